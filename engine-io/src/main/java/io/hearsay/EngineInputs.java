@@ -71,8 +71,6 @@ final class EngineInputs
     UnaryOperator<PacketTransport> transportDecorator = UnaryOperator.identity();
     Long seed;
     boolean isExternalAgent;
-    /** Whether others are told of this node only once {@link GossipEngine#metadata} is called. */
-    boolean isAnnouncedLater;
     boolean isLogMapped;
     /** Only with an identity. */
     boolean hasOriginProof;

@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 import io.hearsay.internal.agent.CounterReader;
 import io.hearsay.internal.agent.EngineAgent;
@@ -46,10 +47,13 @@ final class EngineLauncher
 {
     private final Deque<AutoCloseable> undo = new ArrayDeque<>();
     private final EngineInputs inputs;
+    private final Consumer<EngineResources> beforeFirstCycle;
 
-    EngineLauncher(final GossipEngine.Context context)
+    /** @param beforeFirstCycle may enqueue commands, which the engine executes before it receives any packet. */
+    EngineLauncher(final GossipEngine.Context context, final Consumer<EngineResources> beforeFirstCycle)
     {
         inputs = context.inputs();
+        this.beforeFirstCycle = beforeFirstCycle;
     }
 
     GossipEngine launch()
@@ -157,10 +161,8 @@ final class EngineLauncher
                 inputs.host));
         discovery.ask();
         final MemberEntry self = describe(port.addressForOthers().apply(discovery.firstAddress()));
-        if (!inputs.isAnnouncedLater)
-        {
-            gossip.describe(self);
-        }
+        gossip.describe(self);
+        beforeFirstCycle.accept(resources);
         return new GossipEngine(
             inputs.host,
             agent,

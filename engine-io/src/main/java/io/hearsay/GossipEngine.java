@@ -74,7 +74,7 @@ public final class GossipEngine implements AutoCloseable
      */
     public static GossipEngine launch(final Context context)
     {
-        return new EngineLauncher(context).launch();
+        return new EngineLauncher(context, resources -> {}).launch();
     }
 
     /**

@@ -16,7 +16,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.core.ids.TopicNumber;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.thread.ServiceTask;
@@ -51,7 +50,7 @@ public final class Hearsay implements AutoCloseable
     private static final String TOPICS = "topics";
 
     private final GossipEngine engine;
-    private final GossipClient client;
+    private GossipClient client;
     private final SharedTable topics;
     private final ErrorHandler errorHandler;
     private final Map<String, Integer> numberByTopic = new ConcurrentHashMap<>();
@@ -76,14 +75,18 @@ public final class Hearsay implements AutoCloseable
     {
     }
 
-    private Hearsay(final GossipEngine engine, final ErrorHandler errorHandler)
+    private Hearsay(final GossipEngine.Context context, final EngineInputs inputs)
     {
-        this.engine = engine;
-        this.errorHandler = errorHandler;
-        client = engine.newClient(new ClientContext()
+        errorHandler = inputs.errorHandler == null ? inputs.host.errorHandler() : inputs.errorHandler;
+        final ClientContext options = new ClientContext()
+            .connectTimeoutNs(0)
             .deliverOwn(true)
             .requestHandler(this::onRequest)
-            .memberHandler(this::onMember));
+            .memberHandler(this::onMember);
+        engine = new EngineLauncher(
+            context, resources -> client = GossipClient.connect(resources.directory().path(), options, inputs.host))
+            .launch();
+        client.awaitMembers(1, 5 * PATIENCE_NS);
         topics = client.table(TOPICS);
         wait = new Wait(engine.host, null);
         final Runnable onFailed = () -> isClosed = true;
@@ -100,21 +103,12 @@ public final class Hearsay implements AutoCloseable
     public static Hearsay join(final GossipEngine.Context context)
     {
         final EngineInputs inputs = context.inputs();
-        inputs.isAnnouncedLater = true;
-        final GossipEngine engine = GossipEngine.launch(context);
-        try
+        if (inputs.isExternalAgent)
         {
-            final Hearsay node =
-                new Hearsay(engine, inputs.errorHandler == null ? inputs.host.errorHandler() : inputs.errorHandler);
-            engine.metadata(inputs.get(EngineProperty.METADATA)); // now it hears whoever sees it join
-            engine.awaitMembers(1, PATIENCE_NS); // and knows itself
-            return node;
+            throw new IllegalArgumentException("Hearsay.join does not support externalAgent(true): " +
+                "use GossipEngine.launch to run the engine on an application thread");
         }
-        catch (final RuntimeException | Error ex)
-        {
-            engine.close();
-            throw ex;
-        }
+        return new Hearsay(context, inputs);
     }
 
     /** Call a handler for each message on a topic, from any node, this one included. */
