@@ -6,6 +6,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Finds the cluster's nodes in a registry of your own. For lists, files and DNS there is
  * {@link GossipEngine.Context#discovery(String...)}. Called by one thread at a time, not the engine's; may block.
+ * A call that blocks delays the launch by at most half a second and does not affect other sources. A call that throws
+ * is retried within five seconds.
  */
 @FunctionalInterface
 public interface Discovery

@@ -1,159 +1,122 @@
 package io.hearsay;
 
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-import io.hearsay.internal.agent.CounterReader;
-import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.discovery.AddressSource;
-import io.hearsay.internal.thread.ServiceTask;
+import io.hearsay.internal.host.Host;
 import org.agrona.ErrorHandler;
-import org.agrona.concurrent.NanoClock;
+import org.agrona.LangUtil;
 
-/**
- * Asks the discovery, which may block, in a daemon thread that ends with the agent. After a failure it asks again at
- * the next interval, and the last answer stays valid. An unchanged answer is passed on for addresses that found no room
- * before, but only twice a minute, because it costs a long duty cycle.
- */
-final class DiscoveryRefresh implements AutoCloseable, Runnable
+/** Polls all address sources independently of each other and combines their results. Thread-safe. */
+final class DiscoveryRefresh implements AutoCloseable
 {
-    /** Interval at which an unchanged answer is passed on. */
+    /**
+     * Interval at which an unchanged result is repeated, so that the engine retries addresses for which it had no
+     * capacity. Applying a result causes a long duty cycle.
+     */
     static final long REPEAT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
 
-    private final AddressSource discovery;
-    private final Consumer<String[]> target;
-    private final ErrorHandler errorHandler;
-    private final NanoClock clock;
-    private final CounterReader counters;
-    private final CountDownLatch released;
-    private final CountDownLatch closed = new CountDownLatch(1);
-    private final Object asking = new Object();
-    private String[] last;
+    /** Maximum time that {@link #start} waits for the first lookups. */
+    private static final long START_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final List<SourcePoller> seeds = new ArrayList<>();
+    private final SourcePoller advertised;
+    private final List<SourcePoller> pollers = new ArrayList<>();
+    private final Consumer<Result> listener;
+    private final Host host;
+    private Result last;
     private long lastNs;
-    private Thread thread;
+
+    /**
+     * @param seeds      distinct addresses from all seed sources, in configuration order.
+     * @param advertised addresses that the advertise option resolves to; empty if it is unset or unresolved.
+     * @param isComplete whether the latest lookup of every seed source succeeded.
+     */
+    record Result(List<String> seeds, List<String> advertised, boolean isComplete)
+    {
+    }
 
     DiscoveryRefresh(
-        final AddressSource discovery,
-        final Consumer<String[]> target,
-        final CounterReader counters,
-        final CountDownLatch released,
+        final List<AddressSource> seedSources,
+        final AddressSource advertisedSource,
+        final Consumer<Result> listener,
+        final Runnable countFailure,
         final ErrorHandler errorHandler,
-        final NanoClock clock)
+        final Host host)
     {
-        this.clock = clock;
-        this.discovery = discovery;
-        this.target = target;
-        this.counters = counters;
-        this.released = released;
-        this.errorHandler = errorHandler;
+        this.listener = listener;
+        this.host = host;
+        final Runnable onResult = () -> publish(false);
+        seedSources.forEach(source -> seeds.add(new SourcePoller(source, onResult, countFailure, errorHandler, host)));
+        advertised = new SourcePoller(advertisedSource, onResult, countFailure, errorHandler, host);
+        pollers.add(advertised);
+        pollers.addAll(seeds);
     }
 
-    /** Ask now, in the calling thread, and pass on the answer even if it is unchanged. Counts and throws failures. */
+    /**
+     * Starts polling, which continues until <code>released</code> opens. Waits briefly for the first lookups, so that
+     * a node normally starts with its final advertised address. The listener has been called when this returns.
+     */
+    void start(final CountDownLatch released)
+    {
+        final long deadlineNs = host.nanoTime() + START_TIMEOUT_NS;
+        pollers.forEach(poller -> poller.start(released));
+        pollers.forEach(poller -> poller.awaitFirstLookup(deadlineNs - host.nanoTime()));
+        publish(false);
+    }
+
+    /** Queries every source in the calling thread and publishes the result. Rethrows the first failure. */
     void ask()
     {
-        ask(true);
-    }
-
-    /** First address in the last answer; null if there is none. */
-    String firstAddress()
-    {
-        synchronized (asking)
-        {
-            return last == null || last.length == 0 ? null : last[0];
-        }
-    }
-
-    private void ask(final boolean isAlsoOld)
-    {
-        synchronized (asking)
+        Throwable failure = null;
+        for (final SourcePoller poller : pollers)
         {
             try
             {
-                final String[] addresses = discovery.addresses(this::onFailure).clone(); // the discovery may change it
-                final long nowNs = clock.nanoTime();
-                final boolean isOld = Arrays.equals(addresses, last) && nowNs - lastNs < REPEAT_INTERVAL_NS;
-                if (closed.getCount() > 0 && (isAlsoOld || !isOld))
-                {
-                    last = addresses;
-                    lastNs = nowNs;
-                    target.accept(addresses);
-                }
+                poller.lookUp();
             }
             catch (final RuntimeException | Error ex)
             {
-                count();
-                throw ex;
+                failure = failure == null ? ex : failure;
             }
         }
-    }
-
-    private void onFailure(final Throwable error)
-    {
-        count();
-        errorHandler.onError(error);
-    }
-
-    /** The only writer of this counter. */
-    private void count()
-    {
-        counters.increment(CounterDescriptor.DISCOVERY_FAILURES);
-    }
-
-    /** Ask repeatedly, if the answer may change. */
-    synchronized void start()
-    {
-        if (discovery.refreshIntervalNs() > 0 && thread == null && closed.getCount() > 0)
+        publish(true);
+        if (failure != null)
         {
-            thread = new ServiceTask(
-                this,
-                this::count,
-                "the discovery is no longer asked: call GossipEngine.discover() when the cluster changes, or restart",
-                errorHandler).start("hearsay-discovery");
+            LangUtil.rethrowUnchecked(failure);
         }
     }
 
+    /** Reports lookups that are taking too long. */
+    void reportStalledLookups()
+    {
+        pollers.forEach(SourcePoller::reportIfStalled);
+    }
+
+    private synchronized void publish(final boolean isForced)
+    {
+        final List<SourcePoller.State> states = seeds.stream().map(SourcePoller::state).toList();
+        final Result result = new Result(
+            states.stream().flatMap(state -> state.addresses().stream()).distinct().toList(),
+            advertised.state().addresses(),
+            states.stream().allMatch(SourcePoller.State::isComplete));
+        final long nowNs = host.nanoTime();
+        if (isForced || !result.equals(last) || nowNs - lastNs >= REPEAT_INTERVAL_NS)
+        {
+            last = result;
+            lastNs = nowNs;
+            listener.accept(result);
+        }
+    }
+
+    /** Stops polling without waiting for blocked lookups. Idempotent. */
     @Override
-    public void run()
+    public void close()
     {
-        try
-        {
-            long intervalNs = discovery.refreshIntervalNs();
-            while (intervalNs > 0 && !closed.await(intervalNs, TimeUnit.NANOSECONDS) && released.getCount() > 0)
-            {
-                intervalNs = askAgain(intervalNs);
-            }
-        }
-        catch (final InterruptedException ignore)
-        {
-            // Closed while the discovery was blocked.
-        }
-    }
-
-    /** An Error, for example of a missing library, must not end the thread unnoticed. */
-    private long askAgain(final long intervalNs)
-    {
-        try
-        {
-            ask(false);
-            return discovery.refreshIntervalNs();
-        }
-        catch (final RuntimeException | Error ex)
-        {
-            errorHandler.onError(ex);
-            return intervalNs;
-        }
-    }
-
-    /** Stop asking. Does not wait for a discovery that blocks. Idempotent. */
-    @Override
-    public synchronized void close()
-    {
-        closed.countDown();
-        if (thread != null)
-        {
-            thread.interrupt();
-        }
+        pollers.forEach(SourcePoller::close);
     }
 }

@@ -2,6 +2,7 @@ package io.hearsay;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -22,9 +23,7 @@ import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.crypto.Algorithm;
 import io.hearsay.internal.discovery.AddressSource;
-import io.hearsay.internal.discovery.CompositeDiscovery;
 import io.hearsay.internal.discovery.Discoveries;
-import io.hearsay.internal.discovery.OwnAddress;
 import io.hearsay.internal.file.EngineDirectory;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.journal.JournalContext;
@@ -64,7 +63,8 @@ final class EngineInputs
     NanoClock journalClock = SystemNanoClock.INSTANCE;
     /** The application's own discovery, or null. */
     Discovery registry;
-    AddressSource discovery;
+    List<AddressSource> discovery;
+    AddressSource advertised;
     IdleStrategy idleStrategy;
     ThreadFactory threadFactory;
     ErrorHandler errorHandler;
@@ -139,17 +139,12 @@ final class EngineInputs
         {
             idleStrategy = idleStrategy(get(EngineProperty.IDLE_STRATEGY));
         }
-        discovery = parse(EngineProperty.DISCOVERY, get(EngineProperty.DISCOVERY), Discoveries::parse);
+        discovery = new ArrayList<>(parse(EngineProperty.DISCOVERY, get(EngineProperty.DISCOVERY), Discoveries::parse));
         if (registry != null)
         {
-            final AddressSource other = new RegistryAddresses(registry);
-            discovery = get(EngineProperty.DISCOVERY).isEmpty() ? other : CompositeDiscovery.of(discovery, other);
+            discovery.add(new RegistryAddresses(registry));
         }
-        final String advertised = get(EngineProperty.ADVERTISE);
-        if (!advertised.isEmpty())
-        {
-            discovery = parse(EngineProperty.ADVERTISE, advertised, text -> OwnAddress.leftOut(discovery, text));
-        }
+        advertised = parse(EngineProperty.ADVERTISE, get(EngineProperty.ADVERTISE), Discoveries::parseAdvertised);
         isLogMapped = flag(EngineProperty.LOG_FILE);
         hasOriginProof = flag(EngineProperty.ORIGIN_PROOF);
         concludeDirectory();

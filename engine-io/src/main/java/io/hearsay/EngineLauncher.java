@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -17,6 +18,7 @@ import io.hearsay.internal.agent.EngineResources;
 import io.hearsay.internal.core.agent.GossipAgent;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.EngineProperty;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.GossipContext;
 import io.hearsay.internal.core.spi.OriginProof;
@@ -35,6 +37,7 @@ import io.hearsay.internal.host.Host;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.keys.KeyringCommands;
 import io.hearsay.internal.keys.Membership;
+import io.hearsay.internal.net.AdvertisedAddress;
 import io.hearsay.internal.net.LossGenerator;
 import io.hearsay.internal.net.LossyTransport;
 import io.hearsay.internal.net.UdpTransport;
@@ -122,6 +125,7 @@ final class EngineLauncher
         final SenderKeys senderKeys = protection.senderKeys();
         final long nodeId = senderKeys == null ? random : senderKeys.nodeId(random);
         final EngineResources resources = resources(nodeId);
+        resources.directory().trackFiles();
         final Host.Port port = open(resources, seed);
         final PacketTransport transport = undoable(port.transport());
         resources.file().address(port.address());
@@ -151,23 +155,14 @@ final class EngineLauncher
         undo.clear();
         undo.push(agent::onClose);
 
-        final DiscoveryRefresh discovery =
-            undoable(new DiscoveryRefresh(
-                port.others(),
-                gossip::discovered,
-                resources.counterReader(),
-                agent.released(),
-                resources.errors(),
-                inputs.host));
-        discovery.ask();
-        final MemberEntry self = describe(port.addressForOthers().apply(discovery.firstAddress()));
-        gossip.describe(self);
+        final LocalMember member = new LocalMember(describe(), port, gossip::describe, gossip::discovered);
+        final DiscoveryRefresh discovery = startDiscovery(port, member, resources, agent);
         beforeFirstCycle.accept(resources);
         return new GossipEngine(
             inputs.host,
             agent,
-            text -> gossip.describe(self.with(text)),
-            start(agent, resources, discovery),
+            member::metadata,
+            start(agent, resources),
             discovery,
             resources.counterReader(),
             keys.offered(),
@@ -190,20 +185,20 @@ final class EngineLauncher
         return new Host.Port(
             inputs.transportDecorator.apply(lossy(udp, seed, resources.counters())),
             udp.localAddress(),
-            other -> udp.addressForOthers(inputs.get(EngineProperty.ADVERTISE), other),
-            inputs.discovery);
+            new AdvertisedAddress(udp.localAddress())::select,
+            null);
     }
 
-    /** What the others are told of this node. */
-    private MemberEntry describe(final String address)
+    /** Creates the member entry of this node. {@link LocalMember} adds the address. */
+    private MemberEntry describe()
     {
         final String name = inputs.get(EngineProperty.NODE_NAME); // one from the port says nothing on other machines
         final String version = GossipEngine.class.getPackage().getImplementationVersion();
         return new MemberEntry(
             // Sorted, so that each run of a simulation has the same bytes.
             new TreeMap<>(Map.of(
-                MemberEntry.NAME, name.isEmpty() ? address : name,
-                MemberEntry.ADDRESS, address,
+                MemberEntry.NAME, name,
+                MemberEntry.ADDRESS, "",
                 MemberEntry.VERSION, version == null ? "" : version,
                 MemberEntry.STARTED, Long.toString(inputs.host.time()))),
             new byte[0]).with(inputs.get(EngineProperty.METADATA));
@@ -216,13 +211,29 @@ final class EngineLauncher
             udp : new LossyTransport(udp, LossGenerator.uniform(percentage / 100.0, seed), counters);
     }
 
-    private EngineThread start(
-        final EngineAgent agent, final EngineResources resources, final DiscoveryRefresh discovery)
+    private DiscoveryRefresh startDiscovery(
+        final Host.Port port, final LocalMember member, final EngineResources resources, final EngineAgent agent)
     {
-        final EngineThread thread = inputs.isExternalAgent ?
+        final CounterReader counters = resources.counterReader();
+        final DiscoveryRefresh discovery = undoable(new DiscoveryRefresh(
+            port.others() == null ? inputs.discovery : List.of(port.others()),
+            inputs.advertised,
+            member::onDiscovery,
+            () -> counters.increment(CounterDescriptor.DISCOVERY_FAILURES),
+            resources.errors(),
+            inputs.host));
+        discovery.start(agent.released());
+        if (inputs.host == Host.REAL) // the monitor checks real files, threads and interfaces
+        {
+            new EngineMonitor(resources, discovery, member).start(agent.released());
+        }
+        return discovery;
+    }
+
+    private EngineThread start(final EngineAgent agent, final EngineResources resources)
+    {
+        return inputs.isExternalAgent ?
             null : new EngineThread(agent, inputs.idleStrategy, resources.errors(), inputs.threadFactory, inputs.host);
-        discovery.start();
-        return thread;
     }
 
     private EngineResources resources(final long nodeId) throws IOException

@@ -212,7 +212,12 @@ public final class GossipEngine implements AutoCloseable
         return EngineControl.connect(directory, engineInvoker, offeredKeys, host);
     }
 
-    /** Ask the discovery now, in the calling thread, for example after a change of the cluster. */
+    /**
+     * Queries all discovery sources in the calling thread, for example after the cluster has changed. Blocks until
+     * their lookups have finished. Thread-safe.
+     *
+     * @throws RuntimeException if a custom {@link Discovery} fails.
+     */
     public void discover()
     {
         discovery.ask();

@@ -35,4 +35,10 @@ final class RegistryAddresses implements AddressSource
     {
         return registry.refreshIntervalNs();
     }
+
+    @Override
+    public String toString()
+    {
+        return "the custom Discovery";
+    }
 }

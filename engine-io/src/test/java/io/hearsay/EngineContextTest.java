@@ -203,21 +203,21 @@ class EngineContextTest
         assertEquals(7, context.inputs().settings.get(EngineOption.FANOUT));
         assertEquals("blue", context.inputs().get(EngineProperty.CLUSTER));
         assertEquals("left", context.inputs().directory.getFileName().toString());
-        assertEquals(2, context.inputs().discovery.addresses(Assertions::fail).length);
+        assertEquals(2, context.inputs().discovery.get(0).addresses(Assertions::fail).length);
     }
 
     @Test
-    void shouldNotLookForTheAddressThatItAdvertises()
+    void shouldParseAdvertisedAddress()
     {
         final Map<String, String> properties = Map.of(
             "hearsay.discovery", "203.0.113.9:7400,203.0.113.8:7400", "hearsay.advertise", "203.0.113.9:7400");
         assertArrayEquals(
-            new String[]{"203.0.113.8:7400"},
-            context(properties).insecure().conclude().inputs().discovery.addresses(Assertions::fail));
-        assertArrayEquals(
             new String[]{"203.0.113.9:7400"},
+            context(properties).insecure().conclude().inputs().advertised.addresses(Assertions::fail));
+        assertArrayEquals(
+            new String[]{"203.0.113.8:7400"},
             context(properties).insecure().advertise("203.0.113.8:7400").conclude()
-                .inputs().discovery.addresses(Assertions::fail));
+                .inputs().advertised.addresses(Assertions::fail));
         assertRefused(context(Map.of()).insecure().advertise("here"), "hearsay.advertise=here", "host:port");
         assertRefused(
             context(Map.of("hearsay.discovery", "there")).insecure(), "hearsay.discovery=there", "file:PATH");

@@ -315,11 +315,11 @@ class GossipEngineTest
     }
 
     @Test
-    void shouldUndoALaunchWhoseDiscoveryFails()
+    void shouldUndoALaunchWhoseLastStepFails()
     {
-        final GossipEngine.Context context = context("a").discovery(() ->
+        final GossipEngine.Context context = context("a").threadFactory(task ->
         {
-            throw new IllegalStateException("no discovery");
+            throw new IllegalStateException("no thread");
         });
 
         assertThrows(IllegalStateException.class, () -> GossipEngine.launch(context));
@@ -448,7 +448,7 @@ class GossipEngineTest
     void shouldAskTheDiscoveryAgainAndReportItsFailures()
     {
         final int[] calls = new int[1];
-        launch(context("a").discovery(new Discovery()
+        engines.add(GossipEngine.launch(context("a").discovery(new Discovery()
         {
             @Override
             public List<String> addresses()
@@ -465,7 +465,7 @@ class GossipEngineTest
             {
                 return 1_000_000;
             }
-        }));
+        })));
 
         await(() -> !errors.isEmpty(), () -> {});
         assertEquals("no answer", errors.get(0).getMessage());

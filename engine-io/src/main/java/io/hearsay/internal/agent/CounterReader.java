@@ -57,6 +57,15 @@ public final class CounterReader implements AutoCloseable
         }
     }
 
+    /** Sets a gauge that the agent's thread does not write. Has no effect once the engine is closed. */
+    public synchronized void set(final CounterDescriptor descriptor, final long value)
+    {
+        if (last == null)
+        {
+            counters.set(descriptor, value);
+        }
+    }
+
     /** Keep the last values; the engine calls this before it releases the memory. Idempotent. */
     @Override
     public synchronized void close()

@@ -34,6 +34,7 @@ enum StatGroup
     {
         return switch (descriptor)
         {
+            case DIRECTORY_LOST -> NODE;
             case PUSHES_REPEATED -> PUSH;
             case DISCOVERY_FAILURES, PEERS_CONTESTED, PROBES_SENT, REJECTED_PEERS_FULL -> PEERS;
             default -> Arrays.stream(values())

@@ -1,5 +1,8 @@
 package io.hearsay.internal.discovery;
 
+import java.util.Collection;
+import java.util.function.Consumer;
+
 import org.agrona.ErrorHandler;
 
 /** Finds the addresses of the cluster's nodes. Any thread except the agent's may call it; it may block. */
@@ -14,6 +17,21 @@ public interface AddressSource
      * @throws RuntimeException if nothing could be found out: counts as a failure, and the last answer stands.
      */
     String[] addresses(ErrorHandler errorHandler);
+
+    /**
+     * Works like {@link #addresses(ErrorHandler)}, but may pass addresses to <code>partialResults</code> before it
+     * blocks to look up the remaining ones.
+     */
+    default String[] addresses(final ErrorHandler errorHandler, final Consumer<Collection<String>> partialResults)
+    {
+        return addresses(errorHandler);
+    }
+
+    /** Returns false if a lookup always returns immediately. */
+    default boolean mayBlock()
+    {
+        return true;
+    }
 
     /** How often to ask again, or 0 if the answer never changes. */
     default long refreshIntervalNs()

@@ -21,11 +21,11 @@ public final class Discoveries
     }
 
     /**
-     * Parse a text. If it is empty, there are no addresses.
+     * Parses a text into independent sources. An empty text has none.
      *
      * @throws IllegalArgumentException if a part is none of these.
      */
-    public static AddressSource parse(final String text)
+    public static List<AddressSource> parse(final String text)
     {
         final List<String> rawAddresses = new ArrayList<>();
         final List<AddressSource> parts = new ArrayList<>();
@@ -51,11 +51,29 @@ public final class Discoveries
             }
         }
 
-        if (!rawAddresses.isEmpty() || parts.isEmpty())
+        if (!rawAddresses.isEmpty())
         {
             parts.add(0, StaticDiscovery.of(rawAddresses.toArray(new String[0])));
         }
-        return parts.size() == 1 ? parts.get(0) : CompositeDiscovery.of(parts.toArray(new AddressSource[0]));
+        return parts;
+    }
+
+    /**
+     * Parses the advertised address into a source that resolves it. An empty text resolves to no address.
+     *
+     * @throws IllegalArgumentException if the text is neither <code>host:port</code> nor <code>[v6]:port</code>.
+     */
+    public static AddressSource parseAdvertised(final String text)
+    {
+        if (text.isEmpty())
+        {
+            return StaticDiscovery.of();
+        }
+        if (AddressLiteral.parse(text, 1) == null && !HostNames.isNamed(text))
+        {
+            throw new IllegalArgumentException("'" + text + "' is no address, write host:port or [v6]:port");
+        }
+        return StaticDiscovery.of(text);
     }
 
     private static AddressSource dns(final String part)

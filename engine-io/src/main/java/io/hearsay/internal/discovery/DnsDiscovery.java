@@ -33,7 +33,7 @@ final class DnsDiscovery implements AddressSource
     private final NanoClock clock;
     private List<DnsQuery.Target> targets;
     private String[] answer = new String[0];
-    private boolean isAsked;
+    private boolean isCached;
     private long nextNs;
 
     DnsDiscovery(final String name, final int port, final String server, final long intervalNs, final NanoClock clock)
@@ -74,7 +74,7 @@ final class DnsDiscovery implements AddressSource
     public synchronized String[] addresses(final ErrorHandler errorHandler)
     {
         final long nowNs = clock.nanoTime();
-        if (isAsked && nextNs - nowNs > 0)
+        if (isCached && nextNs - nowNs > 0)
         {
             return answer.clone();
         }
@@ -85,8 +85,8 @@ final class DnsDiscovery implements AddressSource
             isFailed[0] = true;
             errorHandler.onError(error);
         });
-        isAsked = true;
-        nextNs = nowNs + (isFailed[0] ? Math.min(RETRY_INTERVAL_NS, intervalNs) : intervalNs);
+        isCached = !isFailed[0]; // a cached failure would look like a successful, possibly empty, result
+        nextNs = nowNs + intervalNs;
         return answer.clone();
     }
 
@@ -121,5 +121,11 @@ final class DnsDiscovery implements AddressSource
             }
         }
         return found.toArray(new String[0]);
+    }
+
+    @Override
+    public String toString()
+    {
+        return "dns:" + name;
     }
 }

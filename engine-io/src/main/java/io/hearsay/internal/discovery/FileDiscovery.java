@@ -8,9 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 import io.hearsay.internal.file.FileFailure;
 import io.hearsay.internal.net.AddressLiteral;
@@ -51,7 +53,14 @@ final class FileDiscovery implements AddressSource
     }
 
     @Override
-    public synchronized String[] addresses(final ErrorHandler errorHandler)
+    public String[] addresses(final ErrorHandler errorHandler)
+    {
+        return addresses(errorHandler, partial -> {});
+    }
+
+    @Override
+    public synchronized String[] addresses(
+        final ErrorHandler errorHandler, final Consumer<Collection<String>> partialResults)
     {
         try
         {
@@ -70,7 +79,7 @@ final class FileDiscovery implements AddressSource
                 new IOException(path + " cannot be read, its last content stands: " + FileFailure.describe(ex), ex));
         }
 
-        return names.addresses(rawAddresses, errorHandler);
+        return names.addresses(rawAddresses, errorHandler, partialResults);
     }
 
     @Override
@@ -121,5 +130,11 @@ final class FileDiscovery implements AddressSource
         }
 
         return found;
+    }
+
+    @Override
+    public String toString()
+    {
+        return "file:" + path;
     }
 }

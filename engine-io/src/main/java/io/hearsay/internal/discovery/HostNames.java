@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 import io.hearsay.internal.net.AddressLiteral;
 import org.agrona.ErrorHandler;
@@ -35,19 +36,33 @@ final class HostNames
             AddressLiteral.parsePort(rawAddress, colon + 1) > 0;
     }
 
-    String[] addresses(final Collection<String> rawAddresses, final ErrorHandler errorHandler)
+    /** Resolves a list. Literals and newly resolved names go to <code>partialResults</code> before the next lookup. */
+    String[] addresses(
+        final Collection<String> rawAddresses,
+        final ErrorHandler errorHandler,
+        final Consumer<Collection<String>> partialResults)
     {
+        if (rawAddresses.stream().anyMatch(HostNames::isNamed))
+        {
+            partialResults.accept(rawAddresses.stream().filter(rawAddress -> !isNamed(rawAddress)).toList());
+        }
+
         final Set<String> found = new LinkedHashSet<>();
         for (final String rawAddress : rawAddresses)
         {
+            final int resolvedCount = lastFound.size();
             add(rawAddress, found, errorHandler);
+            if (lastFound.size() > resolvedCount)
+            {
+                partialResults.accept(found);
+            }
         }
 
         return found.toArray(new String[0]);
     }
 
     /** Resolve an address and add the results. Literals are added unchanged, names never resolved are left out. */
-    void add(final String rawAddress, final Set<String> found, final ErrorHandler errorHandler)
+    private void add(final String rawAddress, final Set<String> found, final ErrorHandler errorHandler)
     {
         if (!isNamed(rawAddress))
         {

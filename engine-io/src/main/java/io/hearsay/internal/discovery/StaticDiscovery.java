@@ -2,8 +2,10 @@ package io.hearsay.internal.discovery;
 
 import java.net.InetAddress;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 import org.agrona.ErrorHandler;
 
@@ -37,7 +39,19 @@ final class StaticDiscovery implements AddressSource
     @Override
     public String[] addresses(final ErrorHandler errorHandler)
     {
-        return names.addresses(Arrays.asList(rawAddresses), errorHandler);
+        return addresses(errorHandler, partial -> {});
+    }
+
+    @Override
+    public String[] addresses(final ErrorHandler errorHandler, final Consumer<Collection<String>> partialResults)
+    {
+        return names.addresses(Arrays.asList(rawAddresses), errorHandler, partialResults);
+    }
+
+    @Override
+    public boolean mayBlock()
+    {
+        return refreshIntervalNs > 0;
     }
 
     /** 30 seconds if there are names; a list of literals never changes. */
@@ -45,5 +59,11 @@ final class StaticDiscovery implements AddressSource
     public long refreshIntervalNs()
     {
         return refreshIntervalNs;
+    }
+
+    @Override
+    public String toString()
+    {
+        return String.join(",", Arrays.stream(rawAddresses).filter(HostNames::isNamed).toList());
     }
 }

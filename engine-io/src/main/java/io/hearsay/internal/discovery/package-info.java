@@ -1,5 +1,5 @@
 /**
- * Ways to find the other nodes: a fixed list, a file, DNS, and combinations. All of them block, and run outside the
+ * Ways to find the other nodes: a fixed list, a file and DNS. All of them may block, and run outside the
  * agent's thread. Failures are reported to the error handler of the call, and the last answer stands: a short outage
  * forgets no peer.
  */

@@ -11,6 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 import io.hearsay.internal.crypto.PathCheck;
 
@@ -25,7 +30,9 @@ public final class EngineDirectory implements AutoCloseable
 
     private final Path path;
     private final DirectoryLock lock;
-    private boolean isClosed;
+    /** File keys (inodes) by path. A key is null if the file system has none. Not modified after the launch. */
+    private final Map<Path, Object> trackedFiles = new LinkedHashMap<>();
+    private volatile boolean isClosed;
 
     private EngineDirectory(final Path path, final DirectoryLock lock)
     {
@@ -178,6 +185,54 @@ public final class EngineDirectory implements AutoCloseable
         }
     }
 
+    /** Records the identity of the engine's files for {@link #findLostFile()}. Call once, after creating them. */
+    public void trackFiles() throws IOException
+    {
+        for (final String name : List.of(
+            EngineFileDescriptor.FILE_NAME,
+            LOCK_FILE_NAME,
+            TableFile.FILE_NAME,
+            LogFile.FILE_NAME,
+            JOURNAL_PATH_FILE_NAME))
+        {
+            final Path file = path.resolve(name);
+            if (Files.exists(file, NOFOLLOW_LINKS))
+            {
+                trackedFiles.put(file, fileKey(file));
+            }
+        }
+    }
+
+    /** Returns a tracked file that was deleted or replaced, or null if there is none. Thread-safe; performs I/O. */
+    public Path findLostFile()
+    {
+        for (final Path file : trackedFiles.keySet())
+        {
+            if (isLost(file))
+            {
+                return isClosed ? null : file; // checked last, because a concurrent close deletes the files
+            }
+        }
+        return null;
+    }
+
+    private boolean isLost(final Path file)
+    {
+        try
+        {
+            return trackedFiles.containsKey(file) && !Objects.equals(trackedFiles.get(file), fileKey(file));
+        }
+        catch (final IOException ex)
+        {
+            return true;
+        }
+    }
+
+    private static Object fileKey(final Path file) throws IOException
+    {
+        return Files.readAttributes(file, BasicFileAttributes.class, NOFOLLOW_LINKS).fileKey();
+    }
+
     public Path path()
     {
         return path;
@@ -195,9 +250,14 @@ public final class EngineDirectory implements AutoCloseable
         isClosed = true;
         try
         {
-            deleteFiles();
-            Files.deleteIfExists(path.resolve(LOCK_FILE_NAME));
-            deleteDirectory();
+            final Path lockFile = path.resolve(LOCK_FILE_NAME);
+            final boolean hasNewOwner = isLost(lockFile) && Files.exists(lockFile);
+            if (!hasNewOwner && Files.isDirectory(path))
+            {
+                deleteFiles();
+                Files.deleteIfExists(lockFile);
+                deleteDirectory();
+            }
         }
         finally
         {

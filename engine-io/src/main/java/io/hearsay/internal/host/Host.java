@@ -1,10 +1,11 @@
 package io.hearsay.internal.host;
 
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
-import java.util.function.UnaryOperator;
 
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.discovery.AddressSource;
@@ -32,11 +33,14 @@ public interface Host extends NanoClock, EpochClock
      * Where a node meets the network.
      *
      * @param address          that it is bound to.
-     * @param addressForOthers address that others reach it at, from that of one of them, or null.
-     * @param others           finds them.
+     * @param addressForOthers selects the address to advertise, given the seed addresses.
+     * @param others           the source of seed addresses, or null to use the configured discovery.
      */
     record Port(
-        PacketTransport transport, String address, UnaryOperator<String> addressForOthers, AddressSource others)
+        PacketTransport transport,
+        String address,
+        Function<List<String>, String> addressForOthers,
+        AddressSource others)
     {
     }
 

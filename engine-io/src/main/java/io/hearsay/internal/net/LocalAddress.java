@@ -3,23 +3,25 @@ package io.hearsay.internal.net;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
-import java.net.DatagramSocket;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
-import java.net.UnknownHostException;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** The address that a transport is bound to, which decides what other addresses it can reach. Immutable. */
 public final class LocalAddress
 {
-    /** For documentation (RFC 5737): whatever the default route is. */
-    private static final InetSocketAddress ANYWHERE = new InetSocketAddress("192.0.2.1", 9);
+    private static final long LOOKUP_TIMEOUT_MS = 5_000;
 
     final InetSocketAddress address;
     private final Set<InetAddress> broadcasts;
@@ -35,7 +37,7 @@ public final class LocalAddress
             " alone: bind it to [::]:" + address.getPort() + " to reach both";
     }
 
-    /** Parse an address to bind to; the port may be 0. Looks up a host name. */
+    /** Parse an address to bind to; the port may be 0. Waits at most five seconds for a host name lookup. */
     public static InetSocketAddress parseBind(final String text)
     {
         final InetSocketAddress literal = AddressLiteral.parse(text, 0);
@@ -56,50 +58,35 @@ public final class LocalAddress
                 "cannot bind to \"" + text + "\": not an address like 10.0.0.5:7400 or [::1]:7400");
         }
 
-        try
-        {
-            return new InetSocketAddress(InetAddress.getByName(text.substring(0, colon)), port);
-        }
-        catch (final UnknownHostException ex)
-        {
-            throw new IllegalArgumentException("cannot bind to " + text + ": the host's name is unknown", ex);
-        }
+        return new InetSocketAddress(
+            resolve(text, () -> InetAddress.getByName(text.substring(0, colon)), LOOKUP_TIMEOUT_MS), port);
     }
 
-    /**
-     * Address at which others reach this node. If it is bound to all interfaces, that is the one from which packets go
-     * to them.
-     *
-     * @param advertised what the user says, perhaps with a host name; may be empty.
-     * @param other      one of the others; may be null.
-     */
-    String forOthers(final String advertised, final String other)
+    /** Runs the lookup in a daemon thread, because the system resolver has no timeout parameter. */
+    static InetAddress resolve(final String text, final Callable<InetAddress> lookup, final long timeoutMs)
     {
+        final FutureTask<InetAddress> task = new FutureTask<>(lookup);
+        final Thread thread = new Thread(task, "hearsay-resolver");
+        thread.setDaemon(true);
+        thread.start();
         try
         {
-            if (!advertised.isEmpty())
-            {
-                return AddressLiteral.format(parseBind(advertised));
-            }
+            return task.get(timeoutMs, TimeUnit.MILLISECONDS);
         }
-        catch (final IllegalArgumentException ignore)
+        catch (final ExecutionException ex)
         {
-            // a name that is not known yet
+            throw new IllegalArgumentException(
+                "cannot bind to " + text + ": the host's name is unknown", ex.getCause());
         }
-        if (!address.getAddress().isAnyLocalAddress())
+        catch (final TimeoutException ex)
         {
-            return toString();
+            throw new IllegalArgumentException("cannot bind to " + text + ": the DNS lookup timed out after " +
+                timeoutMs + " ms. Check the DNS server, or bind to an IP address.", ex);
         }
-
-        final InetSocketAddress target = other == null ? null : AddressLiteral.parse(other, 1);
-        try (DatagramSocket socket = new DatagramSocket())
+        catch (final InterruptedException ex)
         {
-            socket.connect(target == null ? ANYWHERE : target); // sends nothing
-            return AddressLiteral.format(new InetSocketAddress(socket.getLocalAddress(), address.getPort()));
-        }
-        catch (final SocketException ignore)
-        {
-            return AddressLiteral.format(new InetSocketAddress(InetAddress.getLoopbackAddress(), address.getPort()));
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("cannot bind to " + text + ": interrupted during the DNS lookup", ex);
         }
     }
 
@@ -157,7 +144,7 @@ public final class LocalAddress
         return AddressLiteral.format(address);
     }
 
-    private static boolean isLocal(final InetAddress address)
+    static boolean isLocal(final InetAddress address)
     {
         try
         {

@@ -131,12 +131,6 @@ public final class UdpTransport implements PacketTransport
         }
     }
 
-    /** Address at which others reach this node, see {@link LocalAddress#forOthers}. */
-    public String addressForOthers(final String advertised, final String other)
-    {
-        return local.forOthers(advertised, other);
-    }
-
     /** Host and port that the transport is bound to, with the real port if 0 was requested. */
     public String localAddress()
     {

@@ -118,7 +118,9 @@ class EngineErrorsTest
             engine.discover();
             Await.until(() -> logged.size() == 2, "both errors");
         }
-        assertTrue(logged.get(0).contains("peers cannot be read"), logged.get(0));
-        assertTrue(logged.get(1).startsWith("discovery names limits, which is left out: "), logged.get(1));
+        assertTrue(logged.stream().anyMatch(text -> text.contains("peers cannot be read")), logged::toString);
+        assertTrue(
+            logged.stream().anyMatch(text -> text.startsWith("discovery names limits, which is left out: ")),
+            logged::toString);
     }
 }

@@ -1,6 +1,7 @@
 package io.hearsay.internal.discovery;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,16 +28,17 @@ class DiscoveriesTest
     @Test
     void shouldKnowEachForm() throws IOException
     {
-        assertInstanceOf(StaticDiscovery.class, Discoveries.parse(""));
-        assertInstanceOf(StaticDiscovery.class, Discoveries.parse(" 10.0.0.6:7400, host.example:7400,"));
-        assertInstanceOf(DnsDiscovery.class, Discoveries.parse("dns:nodes.example:7400"));
-        assertInstanceOf(DnsDiscovery.class, Discoveries.parse("dns:_hearsay._udp.example"));
-        assertInstanceOf(FileDiscovery.class, Discoveries.parse("file:peers.txt"));
+        assertEquals(List.of(), Discoveries.parse(""));
+        assertInstanceOf(StaticDiscovery.class, Discoveries.parse(" 10.0.0.6:7400, host.example:7400,").get(0));
+        assertInstanceOf(DnsDiscovery.class, Discoveries.parse("dns:nodes.example:7400").get(0));
+        assertInstanceOf(DnsDiscovery.class, Discoveries.parse("dns:_hearsay._udp.example").get(0));
+        assertInstanceOf(FileDiscovery.class, Discoveries.parse("file:peers.txt").get(0));
 
         final Path file = Files.writeString(directory.resolve("peers"), "10.0.0.7:7400\n");
         assertArrayEquals(
             new String[]{"10.0.0.6:7400", "[::1]:7401", "10.0.0.7:7400"},
-            Discoveries.parse("10.0.0.6:7400,file:" + file + ",[::1]:7401").addresses(errors::add));
+            Discoveries.parse("10.0.0.6:7400,file:" + file + ",[::1]:7401").stream()
+                .flatMap(source -> Stream.of(source.addresses(errors::add))).toArray());
     }
 
     @ParameterizedTest

@@ -175,6 +175,16 @@ class DnsDiscoveryTest
     }
 
     @Test
+    void shouldNotCacheFailureAsEmptyResult()
+    {
+        final DnsDiscovery discovery = discovery("nodes.example", 7_400);
+        server.responseCode(NameServer.SERVER_FAILURE);
+        ask(discovery);
+        ask(discovery);
+        assertEquals(2, errors.size());
+    }
+
+    @Test
     void shouldRefuseWhatIsNoPort()
     {
         assertThrows(IllegalArgumentException.class, () -> DnsDiscovery.of("a.example", 0));

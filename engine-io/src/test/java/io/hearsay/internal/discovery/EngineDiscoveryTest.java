@@ -10,8 +10,10 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -82,7 +84,7 @@ class EngineDiscoveryTest
         final Path file = directory.resolve("peers");
         launch(context -> context.discovery("file:" + file));
         final GossipEngine engine = engines.get(0);
-        assertEquals(1, engine.counter("discovery-failures"), "there is no file");
+        Await.until(() -> engine.counter("discovery-failures") > 0, "the missing file to be counted");
         final GossipEngine other = launch(context -> context);
         Files.writeString(file, "broken\n" + other.localAddress());
         engine.discover();
@@ -127,6 +129,44 @@ class EngineDiscoveryTest
             awaitPeers(2);
             assertEquals(List.of(), errors, "before the server closes, which is an error to those who ask");
         }
+    }
+
+    @Test
+    void shouldJoinLiteralSeedWhileAnotherSourceBlocks()
+    {
+        final GossipEngine seed = launch(context -> context);
+        final CompletableFuture<List<String>> response = new CompletableFuture<>();
+        launch(context -> context.discovery(seed.localAddress()).discovery(response::get));
+        awaitPeers(1);
+    }
+
+    @Test
+    void shouldReportBlockedLookupAndJoinWhenItCompletes()
+    {
+        final GossipEngine seed = launch(context -> context);
+        final CompletableFuture<List<String>> response = new CompletableFuture<>();
+        final GossipEngine engine = launch(context -> context.discovery(response::get));
+        Await.until(() -> errors.stream().anyMatch(TimeoutException.class::isInstance), "the report");
+        assertEquals(1, engine.counter("discovery-failures"));
+
+        response.complete(List.of(seed.localAddress()));
+        awaitPeers(1);
+    }
+
+    @Test
+    void shouldFormLocalClusterWithoutAdvertisingLoopbackBecauseOfSeed()
+    {
+        final GossipEngine seed = launch(context -> context.bind("0.0.0.0:0"));
+        final String loopbackSeed = seed.localAddress().replace("0.0.0.0", "127.0.0.1");
+        launch(context -> context.bind("0.0.0.0:0").discovery(loopbackSeed));
+        Await.until(() -> seed.members().size() == 2, "both members");
+        assertEquals(
+            1,
+            seed.members().stream().map(member -> member.address().split(":")[0]).distinct().count(),
+            () -> "a loopback seed must not affect the advertised host: " + seed.members());
+
+        launch(context -> context.discovery(loopbackSeed));
+        awaitPeers(2);
     }
 
     private GossipEngine launch(final UnaryOperator<GossipEngine.Context> discovery)

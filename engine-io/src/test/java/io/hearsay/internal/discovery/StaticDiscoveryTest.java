@@ -8,8 +8,10 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 import org.junit.jupiter.api.Test;
 
@@ -86,6 +88,21 @@ class StaticDiscoveryTest
         raw[0] = "10.0.0.7:7400";
         assertArrayEquals(new String[]{"10.0.0.6:7400"}, discovery.addresses(errors::add));
         assertEquals(0, StaticDiscovery.of().addresses(errors::add).length);
+    }
+
+    @Test
+    void shouldProvideKnownAddressesBeforeEachLookup()
+    {
+        final Set<String> partial = new HashSet<>();
+        final List<Set<String>> beforeLookups = new ArrayList<>();
+        final NameLookup lookup = name ->
+        {
+            beforeLookups.add(Set.copyOf(partial));
+            return new InetAddress[]{Hosts.of("10.0.0.7")};
+        };
+        new StaticDiscovery(lookup, "a.example:1", "b.example:2", "10.0.0.6:3").addresses(errors::add, partial::addAll);
+
+        assertEquals(List.of(Set.of("10.0.0.6:3"), Set.of("10.0.0.6:3", "10.0.0.7:1")), beforeLookups);
     }
 
     @Test

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
 import java.util.Collections;
+import java.util.concurrent.CompletableFuture;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,5 +98,15 @@ class LocalAddressTest
     void shouldLookUpAHostNameToBindTo()
     {
         assertTrue(LocalAddress.parseBind("localhost:0").getAddress().isLoopbackAddress());
+    }
+
+    @Test
+    void shouldFailWhenBindLookupTimesOut()
+    {
+        final CompletableFuture<InetAddress> response = new CompletableFuture<>();
+        final String message = assertThrows(
+            IllegalArgumentException.class, () -> LocalAddress.resolve("a.example:1", response::get, 1)).getMessage();
+        response.complete(null);
+        assertTrue(message.startsWith("cannot bind to a.example:1: the DNS lookup timed out"), message);
     }
 }

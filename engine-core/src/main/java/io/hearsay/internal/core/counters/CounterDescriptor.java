@@ -201,6 +201,8 @@ public enum CounterDescriptor
         "or reports of lost ones, that left the log before an observer read them"),
     JOURNAL_FAILED(GAUGE, 168, "journal-failed", "yes or no",
         "an error ended its thread: nothing is journaled until the node restarts"),
+    DIRECTORY_LOST(GAUGE, 190, "directory-lost", "yes or no",
+        "the engine directory or one of its files was deleted or replaced: restart the node"),
     THREADS_ENDED(109, "threads-ended", "threads", "of the engine ended by an error, see the error log"),
 
     PEER_LIVE(PEER, GAUGE, 200, "live", "yes or no", "heard from, and not silent since"),

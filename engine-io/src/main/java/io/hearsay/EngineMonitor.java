@@ -1,0 +1,74 @@
+package io.hearsay;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+import io.hearsay.internal.agent.EngineResources;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.thread.ServiceTask;
+
+/** Runs periodic checks that allocate or access the file system, and therefore cannot be part of the duty cycle. */
+final class EngineMonitor
+{
+    private static final long INTERVAL_MS = 1_000;
+
+    private final EngineResources resources;
+    private final DiscoveryRefresh discovery;
+    private final LocalMember member;
+    private boolean isDirectoryLost;
+
+    EngineMonitor(final EngineResources resources, final DiscoveryRefresh discovery, final LocalMember member)
+    {
+        this.resources = resources;
+        this.discovery = discovery;
+        this.member = member;
+    }
+
+    /** Starts a daemon thread that ends as soon as <code>released</code> opens. */
+    void start(final CountDownLatch released)
+    {
+        new ServiceTask(
+            () -> run(released),
+            () -> {},
+            "the engine directory and discovery are no longer monitored: restart the node",
+            resources.errors()).start("hearsay-monitor");
+    }
+
+    private void run(final CountDownLatch released)
+    {
+        while (released.getCount() > 0)
+        {
+            try
+            {
+                if (!released.await(INTERVAL_MS, TimeUnit.MILLISECONDS))
+                {
+                    checkDirectory();
+                    discovery.reportStalledLookups();
+                    member.recheckLoopbackAddress();
+                }
+            }
+            catch (final InterruptedException ignore)
+            {
+                // The application's error handler runs on this thread and must not be able to stop it.
+            }
+        }
+    }
+
+    private void checkDirectory()
+    {
+        final Path lost = resources.directory().findLostFile();
+        if (isDirectoryLost != (lost != null))
+        {
+            isDirectoryLost = lost != null;
+            resources.counterReader().set(CounterDescriptor.DIRECTORY_LOST, isDirectoryLost ? 1 : 0);
+            if (isDirectoryLost)
+            {
+                resources.errors().onError(new IOException("Engine file " + lost + " was deleted or replaced. " +
+                    "New clients and tools may be unable to attach. Restart the node, and exclude its directory " +
+                    "from automatic cleanup."));
+            }
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.hearsay;
+
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.net.AddressLiteral;
+import io.hearsay.internal.net.AdvertisedAddress;
+
+/** Keeps this node's member entry and seed list up to date as discovery results arrive. Thread-safe. */
+final class LocalMember
+{
+    private final Host.Port port;
+    private final Consumer<MemberEntry> entryListener;
+    private final Consumer<String[]> seedListener;
+    private final boolean isNamedByAddress;
+    private MemberEntry entry;
+    private DiscoveryRefresh.Result discovered;
+
+    /** @param entry the initial entry, without an address. If its name is empty, the address serves as the name. */
+    LocalMember(
+        final MemberEntry entry,
+        final Host.Port port,
+        final Consumer<MemberEntry> entryListener,
+        final Consumer<String[]> seedListener)
+    {
+        this.entry = entry;
+        this.port = port;
+        this.entryListener = entryListener;
+        this.seedListener = seedListener;
+        isNamedByAddress = entry.get(MemberEntry.NAME).isEmpty();
+    }
+
+    synchronized void metadata(final String text)
+    {
+        entry = entry.with(text);
+        entryListener.accept(entry);
+    }
+
+    synchronized void onDiscovery(final DiscoveryRefresh.Result result)
+    {
+        discovered = result;
+        updateAddress();
+
+        // With NAT, a probe to the advertised address may never return, so the engine cannot recognize it as local.
+        final List<InetSocketAddress> advertised =
+            result.advertised().stream().map(LocalMember::parse).filter(Objects::nonNull).toList();
+        final List<String> seeds = result.seeds().stream().filter(seed -> !advertised.contains(parse(seed))).toList();
+
+        // The engine interprets a list without other nodes as a single-node cluster.
+        if (result.isComplete() || seeds.stream().anyMatch(seed -> !AdvertisedAddress.isLocal(port.address(), seed)))
+        {
+            seedListener.accept(seeds.toArray(String[]::new));
+        }
+    }
+
+    /** Replaces an automatically selected loopback address if a network interface has come up since. */
+    synchronized void recheckLoopbackAddress()
+    {
+        if (isLoopback(entry.get(MemberEntry.ADDRESS)))
+        {
+            updateAddress();
+        }
+    }
+
+    private void updateAddress()
+    {
+        final String address = selectAddress();
+        if (!address.equals(entry.get(MemberEntry.ADDRESS)))
+        {
+            entry = entry.with(MemberEntry.ADDRESS, address);
+            if (isNamedByAddress)
+            {
+                entry = entry.with(MemberEntry.NAME, address);
+            }
+            entryListener.accept(entry);
+        }
+    }
+
+    private String selectAddress()
+    {
+        final List<String> advertised = discovered.advertised();
+        if (advertised.isEmpty())
+        {
+            return port.addressForOthers().apply(discovered.seeds());
+        }
+
+        final List<String> external = advertised.stream().filter(address -> !isLoopback(address)).toList();
+        final String current = entry.get(MemberEntry.ADDRESS);
+        return external.contains(current) ? // DNS servers rotate their records
+            current : AddressLiteral.format(parse((external.isEmpty() ? advertised : external).get(0)));
+    }
+
+    private static boolean isLoopback(final String address)
+    {
+        final InetSocketAddress parsed = parse(address);
+        return parsed != null && parsed.getAddress().isLoopbackAddress();
+    }
+
+    private static InetSocketAddress parse(final String address)
+    {
+        return AddressLiteral.parse(address, 1);
+    }
+}

@@ -1,0 +1,146 @@
+package io.hearsay.internal.net;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Selects the address to advertise for a socket. For a wildcard socket, the order of preference is the source address
+ * of the route to a seed, that of the default route, and the address of any active interface. Loopback is the last
+ * resort even if all seeds are local, because a node on another machine may join later. Not thread-safe.
+ */
+public final class AdvertisedAddress
+{
+    /** Documentation addresses (RFC 5737 and RFC 3849), which normally match only the default route. */
+    private static final List<String> DEFAULT_ROUTE = List.of("192.0.2.1:9", "[2001:db8::1]:9");
+    private static final int MAX_ROUTE_LOOKUPS = 16;
+
+    private final InetSocketAddress bound;
+    private final Function<InetSocketAddress, InetAddress> routes;
+    private final Supplier<List<InetAddress>> interfaces;
+    private InetAddress selected;
+
+    /** Creates a selector for the socket that is bound to this literal address and port. */
+    public AdvertisedAddress(final String bound)
+    {
+        this(bound, AdvertisedAddress::sourceAddress, AdvertisedAddress::interfaceAddresses);
+    }
+
+    AdvertisedAddress(
+        final String bound,
+        final Function<InetSocketAddress, InetAddress> routes,
+        final Supplier<List<InetAddress>> interfaces)
+    {
+        this.bound = AddressLiteral.parse(bound, 1);
+        this.routes = routes;
+        this.interfaces = interfaces;
+    }
+
+    /** Returns true if the address refers to the socket that is bound to <code>bound</code>. */
+    public static boolean isLocal(final String bound, final String address)
+    {
+        final InetSocketAddress socket = AddressLiteral.parse(bound, 1);
+        final InetSocketAddress other = AddressLiteral.parse(address, 1);
+        if (socket == null || other == null)
+        {
+            return bound.equals(address);
+        }
+        return socket.equals(other) || socket.getPort() == other.getPort() && socket.getAddress().isAnyLocalAddress() &&
+            (other.getAddress().isLoopbackAddress() || LocalAddress.isLocal(other.getAddress()));
+    }
+
+    /** Returns the address to advertise. Keeps the previous selection unless there is a better one. */
+    public String select(final List<String> seeds)
+    {
+        if (!bound.getAddress().isAnyLocalAddress())
+        {
+            return AddressLiteral.format(bound);
+        }
+
+        List<InetAddress> candidates = sourceAddresses(seeds);
+        if (candidates.isEmpty())
+        {
+            candidates = Stream.concat(sourceAddresses(DEFAULT_ROUTE).stream(), interfaces.get().stream())
+                .filter(address -> isUsable(address) && !address.isLinkLocalAddress())
+                .toList();
+        }
+        if (!candidates.contains(selected))
+        {
+            selected = candidates.isEmpty() ? null : candidates.get(0);
+        }
+        return selected == null ? // both wildcard addresses accept IPv4
+            "127.0.0.1:" + bound.getPort() : AddressLiteral.format(new InetSocketAddress(selected, bound.getPort()));
+    }
+
+    private List<InetAddress> sourceAddresses(final List<String> targets)
+    {
+        return targets.stream()
+            .map(target -> AddressLiteral.parse(target, 1))
+            .filter(target -> target != null && isUsable(target.getAddress()))
+            .limit(MAX_ROUTE_LOOKUPS)
+            .map(routes)
+            .filter(Objects::nonNull)
+            .filter(this::isUsable)
+            .toList();
+    }
+
+    private boolean isUsable(final InetAddress address)
+    {
+        return !address.isLoopbackAddress() && !address.isAnyLocalAddress() &&
+            (address instanceof Inet4Address || !(bound.getAddress() instanceof Inet4Address));
+    }
+
+    /** Returns the source address of the route to a target, or null if there is no route. */
+    private static InetAddress sourceAddress(final InetSocketAddress target)
+    {
+        try (DatagramSocket socket = new DatagramSocket())
+        {
+            socket.connect(target); // sends nothing
+            return socket.getLocalAddress();
+        }
+        catch (final SocketException | UncheckedIOException ex)
+        {
+            return null;
+        }
+    }
+
+    /** Returns the addresses of active interfaces, IPv4 first. Physical interfaces usually have the lowest indexes. */
+    private static List<InetAddress> interfaceAddresses()
+    {
+        final List<InetAddress> addresses = new ArrayList<>();
+        try
+        {
+            final List<NetworkInterface> all = Collections.list(NetworkInterface.getNetworkInterfaces());
+            all.sort(Comparator.comparingInt(NetworkInterface::getIndex));
+            for (final NetworkInterface candidate : all)
+            {
+                if (candidate.isUp() && !candidate.isLoopback())
+                {
+                    for (final InetAddress address : Collections.list(candidate.getInetAddresses()))
+                    {
+                        addresses.add(InetAddress.getByAddress(address.getAddress())); // without the IPv6 scope
+                    }
+                }
+            }
+        }
+        catch (final IOException ignore)
+        {
+            // An interface was removed during the scan. The addresses found so far are still valid.
+        }
+        addresses.sort(Comparator.comparing(address -> !(address instanceof Inet4Address)));
+        return addresses;
+    }
+}
