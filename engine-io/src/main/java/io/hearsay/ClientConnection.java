@@ -51,6 +51,7 @@ final class ClientConnection
     final EngineLink link;
     private final ManyToOneRingBuffer publication;
     private final DeliveryWalker deliveryWalker;
+    private final ReassemblyBudget reassemblyBudget = new ReassemblyBudget();
     /** Null if the client does not read the journal. */
     private final JournalReplay replay;
     private final LifeSign engineLife;
@@ -80,8 +81,8 @@ final class ClientConnection
         this.engine = engine;
         link = new EngineLink(host, engine, file.id());
         publication = file.publication();
-        final MessageAssembler assembler =
-            replay == null ? DeliveryWalker.newAssembler(context.gapHandler) : replay.walker.assembler;
+        final MessageAssembler assembler = replay != null ? replay.walker.assembler :
+            DeliveryWalker.newAssembler(context.gapHandler, reassemblyBudget::tryReserve, host);
         final MemberDirectory members = new MemberDirectory(context.memberHandler, this::members);
         deliveryWalker = new DeliveryWalker(
             file.delivery(), context.gapHandler, connector.requests, assembler, members);
@@ -548,7 +549,7 @@ final class ClientConnection
         {
             file.close();
             engine.close();
-            CloseHelper.closeAll(replay, table);
+            CloseHelper.closeAll(reassemblyBudget, replay, table);
         }
     }
 }

@@ -157,7 +157,7 @@ final class Connector
 
         if (followed == null)
         {
-            followed = new JournalReplay(journal, context);
+            followed = new JournalReplay(journal, context, host);
             followedJournal = journal;
             return followed;
         }

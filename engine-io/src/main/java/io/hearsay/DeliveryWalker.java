@@ -9,12 +9,15 @@ import static io.hearsay.internal.core.rings.DeliveryDescriptor.GAP_ORIGIN_OFFSE
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.GAP_TYPE_ID;
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.isRun;
 
+import java.util.function.IntPredicate;
+
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.rings.MessageAssembler;
 import io.hearsay.internal.core.rings.RingReader;
 import io.hearsay.internal.core.wire.RunFlyweight;
 import org.agrona.LangUtil;
 import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
@@ -41,9 +44,10 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
     private int resumeOffset;
     private int resumeCount;
 
+    /** Creates a standalone walker without a heap budget or a clock, for tests. */
     DeliveryWalker(final RingBuffer ring, final GapHandler gapHandler)
     {
-        this(ring, gapHandler, null, newAssembler(gapHandler), null);
+        this(ring, gapHandler, null, newAssembler(gapHandler, length -> true, () -> 0), null);
     }
 
     /** Shares an assembler with another walker to continue the long messages that it began. */
@@ -62,9 +66,9 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         this.assembler = assembler;
     }
 
-    static MessageAssembler newAssembler(final GapHandler gapHandler)
+    static MessageAssembler newAssembler(final GapHandler gapHandler, final IntPredicate budget, final NanoClock clock)
     {
-        return new MessageAssembler((origin, first, last) ->
+        return new MessageAssembler(ReassemblyBudget.POOL_CAPACITY, budget, clock, (origin, first, last) ->
         {
             if (gapHandler != null)
             {

@@ -27,7 +27,7 @@ public enum GapCause
     UNDELIVERABLE(DeliveryDescriptor.GAP_CAUSE_UNDELIVERABLE, "the node that the messages were for did not get them"),
 
     /**
-     * A long message that this client gave up, since parts of it were missing while it needed the memory for others.
+     * This client dropped a fragmented message because of a memory limit, or because the fragments were inconsistent.
      * First and last are the sequences of parts that arrived.
      */
     INCOMPLETE(DeliveryDescriptor.GAP_CAUSE_INCOMPLETE, "parts of a long message did not arrive"),

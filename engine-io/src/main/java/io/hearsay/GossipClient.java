@@ -16,8 +16,8 @@ import org.agrona.DirectBuffer;
  * Any number of threads may offer and claim, one at a time polls, any closes. None of these calls blocks, allocates or
  * reads a clock, but those with a timeout. One daemon thread sends heartbeats for all clients of the process, unless
  * the application calls {@link #keepAlive()}. Memory is bounded by the two rings of the client's file, twice while a
- * reattached client still polls what the previous engine delivered, and by 64 MiB for long messages of which parts are
- * missing.
+ * reattached client still polls what the previous engine delivered, and by a share of the heap for reassembling
+ * fragmented messages. Reassembly reads the clock, and allocates until its pool has reached its working size.
  * <p>
  * Offers return the position behind the message, which is positive, or a negative code, with the values of Aeron's
  * where the meaning is the same; {@link OfferResult} explains them. An offer at the moment at which the engine closes

@@ -16,6 +16,7 @@ import io.hearsay.internal.journal.SkipCause;
 import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
@@ -40,6 +41,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     private final OneToOneRingBuffer ring = new OneToOneRingBuffer(new UnsafeBuffer(BufferUtil.allocateDirectAligned(
         RING_LENGTH + RingBufferDescriptor.TRAILER_LENGTH, BitUtil.CACHE_LINE_LENGTH)));
     final DeliveryWalker walker;
+    private final ReassemblyBudget reassemblyBudget = new ReassemblyBudget();
     private final JournalReader reader;
     private final int[] topics;
     private final boolean deliversOwn;
@@ -57,9 +59,11 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     private volatile boolean isToLook = true;
     private int shares = 1;
 
-    JournalReplay(final Path journal, final ClientContext context) throws IOException
+    JournalReplay(final Path journal, final ClientContext context, final NanoClock clock) throws IOException
     {
-        walker = new DeliveryWalker(ring, context.gapHandler);
+        final MessageAssembler assembler =
+            DeliveryWalker.newAssembler(context.gapHandler, reassemblyBudget::tryReserve, clock);
+        walker = new DeliveryWalker(ring, context.gapHandler, null, assembler, null);
         topics = context.topics;
         deliversOwn = context.deliversOwn;
         isFollowing = context.follows();
@@ -269,6 +273,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     {
         if (--shares == 0)
         {
+            reassemblyBudget.close();
             reader.close();
         }
     }

@@ -15,6 +15,7 @@ import io.hearsay.internal.core.push.Publisher;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.rings.RingReader;
 import io.hearsay.internal.core.spi.ClientPort;
+import io.hearsay.internal.core.table.TableWriter;
 import io.hearsay.internal.core.wire.PartFlyweight;
 import io.hearsay.internal.core.wire.RunFlyweight;
 import org.agrona.MutableDirectBuffer;
@@ -64,6 +65,8 @@ final class ClientSession implements ControlledMessageHandler
 
     /** There was no room for the second part of the next message. */
     private boolean isHalfPublished;
+    private boolean isTableWrite;
+    private boolean isReceiptFailed;
     private boolean isDetaching;
     private int detachReason;
     private boolean isAbandoned;
@@ -128,7 +131,7 @@ final class ClientSession implements ControlledMessageHandler
         }
 
         final long before = longMessage.numberBefore();
-        final long refusedBefore = refused;
+        isReceiptFailed = false;
         final int count = publication.read(this, publishLimit);
         if (count == RingReader.CORRUPT)
         {
@@ -138,7 +141,7 @@ final class ClientSession implements ControlledMessageHandler
         if (count > 0)
         {
             receipts.add(
-                refused == refusedBefore ? before : ReceiptMarks.GIVEN_UP,
+                isReceiptFailed ? ReceiptMarks.GIVEN_UP : before,
                 publisher.lastNumber(),
                 publication.position());
         }
@@ -179,8 +182,8 @@ final class ClientSession implements ControlledMessageHandler
 
         final Origin stream = isDirected ? publisher.streamTo(node.nodeId, to) : node.own;
         final boolean isBestEffort = !isDirected && (flags & PublicationDescriptor.BEST_EFFORT) != 0;
-        return append(stream, buffer, index, payload, payloadLength, 0, isBestEffort) ?
-            Action.CONTINUE : onNoRoom(isBestEffort);
+        return append(stream, buffer, index, payload, payloadLength, isBestEffort) ?
+            onAppended(payloadLength, true) : onNoRoom(isBestEffort);
     }
 
     private Action onPart(
@@ -242,43 +245,54 @@ final class ClientSession implements ControlledMessageHandler
             longMessage.onPassed(offset, length, messageLength, true);
             return skip();
         }
-        final int start = offset == 0 ? PartFlyweight.HEADER_LENGTH : -1;
         final int partLength = PartFlyweight.HEADER_LENGTH + length;
-        if (!append(longMessage.stream(), buffer, index, part, partLength, start, isBestEffort))
+        if (!append(longMessage.stream(), buffer, index, part, partLength, isBestEffort))
         {
             return onNoRoom(isBestEffort && offset == 0);
         }
 
         longMessage.onAppended(offset, length, messageLength);
-        return Action.CONTINUE;
+        return onAppended(partLength, offset == 0);
     }
 
-    /** @param start of the message in the payload; negative if that is a later part. */
     private boolean append(
         final Origin stream,
         final MutableDirectBuffer buffer,
         final int index,
         final int payload,
         final int payloadLength,
-        final int start,
         final boolean isBestEffort)
     {
         final int topic = buffer.getInt(index + PublicationDescriptor.TOPIC_OFFSET);
         final boolean isAppended = stream != null && !publisher.isLimited() &&
             publisher.append(stream, port.id(), topic, isBestEffort, buffer, payload, payloadLength);
         published += isAppended ? 1 : 0;
-        if (isAppended && topic == RunFlyweight.TABLE_TOPIC && !stream.isDirected())
-        {
-            if (start >= 0)
-            {
-                publisher.stampEntry(payloadLength, start);
-            }
-            if (port.id() == TableAnswers.ID)
-            {
-                node.onEntryPublished(publisher.lastSequence(), start >= 0);
-            }
-        }
+        isTableWrite = isAppended && topic == RunFlyweight.TABLE_TOPIC && !stream.isDirected();
         return isAppended;
+    }
+
+    private Action onAppended(final int length, final boolean isStart)
+    {
+        return isTableWrite ? storeEntry(length, isStart) : Action.CONTINUE;
+    }
+
+    private Action storeEntry(final int length, final boolean isStart)
+    {
+        final TableWriter.Result result = publisher.storeEntry(length);
+        isReceiptFailed |= result != TableWriter.Result.ACCEPTED;
+        if (port.id() == TableAnswers.ID)
+        {
+            // Peers need this node's member entry even if the local table is full.
+            node.onEntryPublished(publisher.lastSequence(), isStart);
+        }
+        else if (result == TableWriter.Result.REJECTED)
+        {
+            publisher.removeLast(length);
+            longMessage.end();
+            published--;
+            return refuse();
+        }
+        return Action.CONTINUE;
     }
 
     /** The client was told that the message is undeliverable. */
@@ -312,6 +326,7 @@ final class ClientSession implements ControlledMessageHandler
     {
         node.counters.increment(CounterDescriptor.PUBLICATION_REFUSED);
         refused++;
+        isReceiptFailed = true;
         return Action.CONTINUE;
     }
 

@@ -84,7 +84,7 @@ public enum CounterDescriptor
     CLIENTS_CORRUPT(49, "clients-corrupt", "clients", "closed because their rings were corrupt"),
     PAYLOAD_COPIES(50, "payload-copies", "messages", "received in pushes and responses, new or not"),
     PUBLICATION_REFUSED(51, "publication-refused", "messages",
-        "of clients, refused: malformed or too long"),
+        "of clients, refused: malformed, too long, or rejected by the table"),
 
     CLIENTS_SILENT(52, "clients-silent", "clients", "closed because their process died or hung"),
     CLIENTS_REFUSED(53, "clients-refused", "clients",
@@ -164,7 +164,7 @@ public enum CounterDescriptor
 
     MEMBERS(GAUGE, 123, "members", "nodes", "that are there, this one included"),
     TABLE_USED(GAUGE, 120, "table-used", "bytes", "of the table that current entries take"),
-    TABLE_REFUSED(121, "table-refused", "entries", "not kept: malformed, or no room in the table"),
+    TABLE_REFUSED(121, "table-refused", "entries", "rejected: malformed, incomplete, future-dated, or table full"),
     TABLE_REPAIRED(122, "table-repaired", "entries", "that this node lacked and got from a peer's table"),
 
     JOURNAL_APPENDED(140, "journal-appended", "messages", "accepted or published, and appended to the journal"),

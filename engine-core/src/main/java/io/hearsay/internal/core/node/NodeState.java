@@ -27,6 +27,7 @@ import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.spi.OriginProof;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.spi.SenderKeys;
+import io.hearsay.internal.core.table.EntryReceiver;
 import io.hearsay.internal.core.table.TableStore;
 import io.hearsay.internal.core.wire.RunFlyweight;
 import org.agrona.ErrorHandler;
@@ -53,6 +54,7 @@ public final class NodeState implements EvictionHandler, PeerHandler
     public final RandomGenerator random;
     public final MessageLog log;
     public final TableStore table;
+    public final EntryReceiver entryReceiver;
     public final RetainedIndex index;
     public final OriginTable origins;
     public final RetainedRanges ranges;
@@ -118,6 +120,7 @@ public final class NodeState implements EvictionHandler, PeerHandler
             new MessageLog(requireLength(context.logMemory(), logLength), this);
         table = new TableStore(
             settings.getInt(EngineOption.TABLE_LENGTH), context.tableMemory(), counters, errorHandler);
+        entryReceiver = new EntryReceiver(table, counters, errorHandler);
         index = new RetainedIndex(RetainedIndex.pageCount(logLength, maxOrigins));
         journal = context.journal();
         proof = context.proof();

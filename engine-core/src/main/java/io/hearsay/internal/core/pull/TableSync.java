@@ -56,6 +56,7 @@ public final class TableSync
     /** A peer names a digest. */
     public void onDigest(final Peer peer, final DirectBuffer buffer, final int at)
     {
+        node.table.correctFutureVersions(node.nodeId, node.nowUs);
         final int first = bucket(RangeFlyweight.first(buffer, at));
         final int last = bucket(RangeFlyweight.last(buffer, at));
         if (!isDifferent(buffer, at, first, last))
@@ -119,9 +120,9 @@ public final class TableSync
     /** While a peer answers, only its answers are compared. */
     private boolean mayAsk(final Peer peer, final int first, final int last)
     {
-        if (node.table.answeredCount() != answeredCount)
+        if (node.entryReceiver.answeredCount() != answeredCount)
         {
-            answeredCount = node.table.answeredCount();
+            answeredCount = node.entryReceiver.answeredCount();
             activeNs = node.nowNs;
         }
 
@@ -148,6 +149,7 @@ public final class TableSync
     /** A peer asks for ranges, each with its own digest. */
     public void onRequest(final Peer peer, final DirectBuffer buffer, final int offset, final int length)
     {
+        node.table.correctFutureVersions(node.nodeId, node.nowUs);
         for (int at = offset; at < offset + length && RangeFlyweight.isTable(buffer, at); at += RangeFlyweight.LENGTH)
         {
             final int first = bucket(RangeFlyweight.first(buffer, at));

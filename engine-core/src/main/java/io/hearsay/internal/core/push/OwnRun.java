@@ -122,6 +122,13 @@ final class OwnRun
         count++;
     }
 
+    /** Removes the last message, which must not be published yet. */
+    void removeLast(final int messageLength)
+    {
+        length -= RunFlyweight.ENTRY_HEADER_LENGTH + messageLength;
+        count--;
+    }
+
     /** Offset in the log of the message that was written last. */
     int lastMessage(final int messageLength)
     {
@@ -171,11 +178,6 @@ final class OwnRun
         stream.accept(first, first + added - 1, node.nowNs);
         stream.retained(first, added);
         stream.isChanged = true;
-        if (topic == RunFlyweight.TABLE_TOPIC && stream == node.own)
-        {
-            final int entries = offset + (publishedCount == 0 ? ENTRIES_OFFSET : publishedLength);
-            node.table.onMessages(stream.id(), first, added, node.log.buffer(), entries, false, node.nowUs);
-        }
         publishedCount = count;
         publishedLength = length;
     }

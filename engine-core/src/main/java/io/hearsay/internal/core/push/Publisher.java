@@ -1,11 +1,13 @@
 package io.hearsay.internal.core.push;
 
+import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.pull.OrderReserve;
 import io.hearsay.internal.core.pull.OriginLifecycle;
+import io.hearsay.internal.core.table.TableWriter;
 import io.hearsay.internal.core.wire.RunFlyweight;
 import org.agrona.DirectBuffer;
 
@@ -23,6 +25,7 @@ public final class Publisher
     private final OriginLifecycle lifecycle;
     private final PushLimit pushLimit;
     private final OwnRun run;
+    private final TableWriter tableWriter;
 
     /** Client that the open run is from, if that is for one node. */
     private long runClient;
@@ -44,6 +47,7 @@ public final class Publisher
         this.lifecycle = lifecycle;
         this.pushLimit = pushLimit;
         run = new OwnRun(node, reserve);
+        tableWriter = new TableWriter(node.table, node.settings.get(EngineOption.MAX_CLOCK_SKEW));
     }
 
     /** Whether so many own messages are under way that no other is accepted now, not even a best-effort one. */
@@ -109,11 +113,18 @@ public final class Publisher
         return true;
     }
 
-    /** Make the entry of the table in the message that was appended last the newest of its key. */
-    public void stampEntry(final int length, final int start)
+    /** Applies the last appended message, a table entry or a fragment of an entry, to the local table. */
+    public TableWriter.Result storeEntry(final int length)
     {
-        node.table.stamp(
-            node.log.buffer(), run.lastMessage(length) + start, length - start, node.nodeId, node.nowUs);
+        final int at = run.lastMessage(length) - RunFlyweight.ENTRY_HEADER_LENGTH;
+        return tableWriter.write(node.log.buffer(), at, lastNumber(), node.nodeId, node.nowUs);
+    }
+
+    /** Withdraws the last appended message before it is published. */
+    public void removeLast(final int length)
+    {
+        run.removeLast(length);
+        lengthUntilLastPart = Math.min(lengthUntilLastPart, unsentLength + run.unpublishedLength());
     }
 
     public Receipts receipts()

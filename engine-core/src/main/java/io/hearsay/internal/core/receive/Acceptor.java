@@ -231,7 +231,7 @@ public final class Acceptor
         origin.isChanged = true;
         if (RunFlyweight.topic(log, body) == RunFlyweight.TABLE_TOPIC)
         {
-            node.table.onMessages(
+            node.entryReceiver.onMessages(
                 origin.id(), first, count, log, body + RunFlyweight.HEADER_LENGTH, origin.isDirected(), node.nowUs);
         }
         return true;

@@ -1,84 +1,142 @@
 package io.hearsay.internal.core.rings;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.function.IntPredicate;
 
+import io.hearsay.internal.core.ids.SecretHash;
 import io.hearsay.internal.core.wire.PartFlyweight;
+import io.hearsay.internal.core.wire.RunFlyweight;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Puts long messages together from their parts, which arrive once each, in any order and between those of other
- * messages. Memory is reused, and limited: the message that was begun first is given up for a new one. One thread.
+ * Reassembles fragmented messages. Each fragment arrives once, in any order and interleaved with other messages.
+ * <p>
+ * Fragments are stored in pooled pages, and a complete message is copied to one reused output buffer. An origin that
+ * reaches its quota, or finds the pool exhausted, loses its own oldest message. Messages of other origins are only
+ * reclaimed after {@link #IDLE_TIMEOUT_NS}. Every dropped message is reported. Not thread-safe.
  */
 public final class MessageAssembler
 {
-    /** Most bytes of all messages that are not complete. */
-    public static final int MAX_CAPACITY = 64 * 1024 * 1024;
+    /** Pool capacity in bytes if the heap is large enough. */
+    public static final int MAX_CAPACITY = 128 * 1024 * 1024;
 
-    static final int MIN_BUFFER_LENGTH = 64 * 1024;
+    /** Several times the default gap timeout, after which a missing fragment is no longer requested. */
+    static final long IDLE_TIMEOUT_NS = 60_000_000_000L;
 
+    /** Bounds the search for a fragment's message. */
+    static final int MAX_MESSAGES_PER_ORIGIN = 1_024;
+
+    /** Enough for the longest message and the overhead of its pages. */
+    private static final int MIN_QUOTA = PartFlyweight.MAX_MESSAGE_LENGTH / 16 * 17;
+    private static final long SWEEP_INTERVAL_NS = 1_000_000_000L;
     private static final long NO_MARK = -1;
 
+    private final int maxPages;
+    private final int maxPagesPerOrigin;
+    private final IntPredicate heapBudget;
+    private final NanoClock clock;
     private final GapConsumer gaps;
-
-    /** Messages that are not complete, those begun last at the end. */
-    private final ArrayList<Assembly> open = new ArrayList<>();
-    private final ArrayList<Assembly> free = new ArrayList<>();
-    private int capacity;
+    private final Long2ObjectHashMap<OriginUsage> usageByOrigin = new Long2ObjectHashMap<>();
+    private final ArrayList<PartialMessage> open = new ArrayList<>();
+    private final ArrayDeque<OriginUsage> freeUsages = new ArrayDeque<>(0);
+    private final ArrayDeque<PartialMessage> freeMessages = new ArrayDeque<>(0);
+    private final ArrayDeque<PartialMessage.Page> freePages = new ArrayDeque<>(0);
+    private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
+    private byte[] output = {};
+    private BitSet covered;
+    private int allocatedPages;
+    private long sweptNs;
     private long startMark = NO_MARK;
     private long mark = NO_MARK;
-    private Assembly complete;
+    private PartialMessage complete;
 
-    /** Takes messages that are given up. */
+    /** Receives the messages that are dropped. */
     @FunctionalInterface
     public interface GapConsumer
     {
         /**
-         * A long message will not come.
+         * Reports a message that exceeded a memory limit or whose fragments were inconsistent.
          *
-         * @param first sequence of its first part.
-         * @param last  highest sequence of its parts that arrived.
+         * @param first sequence of its first fragment.
+         * @param last  highest sequence of its received fragments.
          */
         void onIncomplete(long origin, long first, long last);
     }
 
-    public MessageAssembler(final GapConsumer gaps)
+    /**
+     * Creates an assembler with an empty pool.
+     *
+     * @param capacity   of the pool in bytes. One origin may use half of it, or up to seven eighths if the longest
+     *                   message needs that.
+     * @param heapBudget grants or denies the allocation of a number of bytes, for a page or the output buffer.
+     * @param clock      is read about once per page.
+     */
+    public MessageAssembler(
+        final int capacity, final IntPredicate heapBudget, final NanoClock clock, final GapConsumer gaps)
     {
+        maxPages = capacity / PartialMessage.PAGE_LENGTH;
+        maxPagesPerOrigin = Math.max(capacity / 2, Math.min(MIN_QUOTA, capacity / 8 * 7)) / PartialMessage.PAGE_LENGTH;
+        this.heapBudget = heapBudget;
+        this.clock = clock;
         this.gaps = gaps;
     }
 
     /**
-     * Adds a part. Returns whether its message is complete: {@link #message()} is valid until the next part is added,
-     * and {@link #release()} must follow, unless the same part will be added again.
+     * Adds a fragment. Returns whether its message is complete: {@link #message()} is then valid until the next call,
+     * and {@link #release()} must follow, unless the same fragment will be added again.
      */
     public boolean add(
         final long origin, final long sequence, final DirectBuffer buffer, final int part, final int length)
     {
-        if (!PartFlyweight.isValid(buffer, part, length, sequence))
+        if (length > RunFlyweight.MAX_PAYLOAD_LENGTH || !PartFlyweight.isValid(buffer, part, length, sequence))
         {
             return false;
         }
 
-        // read once: the writer may change it after the check
+        // Read once and checked again below, because the writer can change shared memory at any time.
         final int offset = PartFlyweight.offsetInMessage(buffer, part);
         final int messageLength = PartFlyweight.messageLength(buffer, part);
+        final long first = sequence - PartFlyweight.distance(buffer, part);
         final int bytesLength = length - PartFlyweight.HEADER_LENGTH;
-        final Assembly message = find(origin, sequence - PartFlyweight.distance(buffer, part), messageLength);
-        if (!PartFlyweight.isWithin(offset, bytesLength, message.length))
+        final PartialMessage message = findOrOpen(origin, first, messageLength);
+        if (message == null)
         {
+            gaps.onIncomplete(origin, first, sequence);
             return false;
         }
+        if (message.receivedLength > 0 && message.receivedLength == message.length)
+        {
+            return sequence == message.latestSequence && (message == complete || finish(message));
+        }
 
-        message.buffer.putBytes(offset, buffer, part + PartFlyweight.HEADER_LENGTH, bytesLength);
-        message.last = Math.max(message.last, sequence);
+        message.latestSequence = sequence;
+        message.highestSequence = Math.max(message.highestSequence, sequence);
         message.hasFirst |= offset == 0;
-        complete = message.received + bytesLength == message.length ? message : null;
-        message.received += complete == null ? bytesLength : 0; // else the same part may complete it again
-        return complete != null;
+        if (!message.isDropped)
+        {
+            if (messageLength == message.length && PartFlyweight.isWithin(offset, bytesLength, messageLength) &&
+                (message.hasSpace(bytesLength) || addPage(message)))
+            {
+                message.append(offset, buffer, part + PartFlyweight.HEADER_LENGTH, bytesLength);
+            }
+            else
+            {
+                releasePages(message);
+                report(message);
+            }
+        }
+
+        message.receivedLength += bytesLength;
+        return message.receivedLength >= message.length && finish(message);
     }
 
-    /** Where what follows comes from: ascending, for {@link #firstMark}. */
+    /** Sets the source position of the following fragments, for {@link #firstMark}. Positions ascend. */
     public void mark(final long position)
     {
         startMark = startMark == NO_MARK ? position : startMark;
@@ -86,112 +144,279 @@ public final class MessageAssembler
     }
 
     /**
-     * Lowest mark, not below a limit, at which a message began that is incomplete; another value if there is none.
-     * Messages that seem to have begun before the first mark do not count.
+     * Returns the lowest mark, not below a limit, at which an incomplete message began, or <code>otherwise</code> if
+     * there is none. Messages that seem to have begun before the first mark do not count.
      */
     public long firstMark(final long limit, final long otherwise)
     {
+        long lowest = Long.MAX_VALUE;
         for (int i = 0; i < open.size(); i++)
         {
-            final Assembly message = open.get(i);
-            if (message.mark >= limit && (message.hasFirst || message.mark > startMark))
+            final PartialMessage message = open.get(i);
+            if (!message.isDropped && message.mark >= limit && (message.hasFirst || message.mark > startMark))
             {
-                return message.mark;
+                lowest = Math.min(lowest, message.mark);
             }
         }
 
-        return otherwise;
+        return lowest == Long.MAX_VALUE ? otherwise : lowest;
     }
 
-    /** Buffer that begins with the complete message. */
+    /** Returns a buffer that contains exactly the complete message. */
     public UnsafeBuffer message()
     {
-        return complete.buffer;
+        return view;
     }
 
-    /** Length of the complete message. */
+    /** Returns the length of the complete message. */
     public int length()
     {
         return complete.length;
     }
 
-    /** Sequence of the complete message: that of its last part. */
+    /** Returns the sequence of the complete message, which is the sequence of its last fragment. */
     public long sequence()
     {
-        return complete.last;
+        return complete.highestSequence;
     }
 
-    /** The complete message is no longer needed. */
+    /** Returns the memory of the complete message to the pool. */
     public void release()
     {
-        open.remove(complete);
-        complete.received = 0;
-        free.add(complete);
-        complete = null;
+        remove(complete);
     }
 
-    private Assembly find(final long origin, final long first, final int messageLength)
+    private boolean finish(final PartialMessage message)
     {
-        for (int i = open.size() - 1; i >= 0; i--)
+        complete = null;
+        if (message.isDropped || !ensureOutput(message.length) || !message.copyTo(output, covered))
         {
-            final Assembly message = open.get(i);
-            if (message.origin == origin && message.first == first)
+            evict(message);
+            return false;
+        }
+
+        view.wrap(output, 0, message.length);
+        complete = message;
+        return true;
+    }
+
+    private boolean ensureOutput(final int length)
+    {
+        final int capacity = BitUtil.findNextPositivePowerOfTwo(length);
+        final int growth = capacity - output.length;
+        if (growth > 0 && reserveOutput(growth + growth / Byte.SIZE))
+        {
+            covered = new BitSet(capacity);
+            output = new byte[capacity];
+        }
+
+        return length <= output.length;
+    }
+
+    /** Trades free pages for the output buffer if necessary, so that a large pool cannot block delivery permanently. */
+    private boolean reserveOutput(final int length)
+    {
+        if (heapBudget.test(length))
+        {
+            return true;
+        }
+
+        final int pageCount = length / PartialMessage.PAGE_LENGTH + 1;
+        if (freePages.size() < pageCount)
+        {
+            return false;
+        }
+        for (int i = 0; i < pageCount; i++)
+        {
+            freePages.pop();
+        }
+        allocatedPages -= pageCount;
+        return true;
+    }
+
+    /** Returns null if there are already as many open messages as the pool has pages. */
+    private PartialMessage findOrOpen(final long origin, final long first, final int length)
+    {
+        final OriginUsage usage = usage(origin);
+        PartialMessage oldest = null;
+        int count = 0;
+        for (PartialMessage message = usage == null ? null : usage.newest; message != null; message = message.older)
+        {
+            if (message.firstSequence == first)
             {
                 return message;
             }
+            oldest = message;
+            count++;
         }
 
-        final Assembly message = take(messageLength);
+        if (count >= Math.min(MAX_MESSAGES_PER_ORIGIN, maxPagesPerOrigin))
+        {
+            evict(oldest);
+        }
+        else if (open.size() >= maxPages)
+        {
+            evictIdle(clock.nanoTime());
+        }
+
+        return open.size() < maxPages ? open(origin, first, length) : null;
+    }
+
+    private PartialMessage open(final long origin, final long first, final int length)
+    {
+        OriginUsage usage = usage(origin);
+        if (usage == null)
+        {
+            usage = freeUsages.isEmpty() ? new OriginUsage() : freeUsages.pop();
+            usageByOrigin.put(SecretHash.mix(origin), usage);
+        }
+
+        final PartialMessage message = freeMessages.isEmpty() ? new PartialMessage() : freeMessages.pop();
         message.origin = origin;
-        message.first = first;
-        message.last = first;
-        message.length = messageLength;
-        message.received = 0;
+        message.firstSequence = first;
+        message.highestSequence = first;
         message.mark = mark;
+        message.length = length;
+        message.receivedLength = 0;
         message.hasFirst = false;
+        message.isDropped = false;
+        message.index = open.size();
+        message.older = usage.newest;
+        usage.newest = message;
         open.add(message);
         return message;
     }
 
-    private Assembly take(final int messageLength)
+    private boolean addPage(final PartialMessage message)
     {
-        for (int i = free.size() - 1; i >= 0; i--)
+        final OriginUsage usage = usage(message.origin);
+        message.activeNs = clock.nanoTime();
+        while (usage.pageCount >= maxPagesPerOrigin || !ensureFreePage(message.activeNs))
         {
-            if (free.get(i).buffer.capacity() >= messageLength)
+            PartialMessage oldest = null;
+            for (PartialMessage other = usage.newest; other != null; other = other.older)
             {
-                return free.remove(i);
+                oldest = other == message || other.isDropped ? oldest : other;
             }
+            if (oldest == null)
+            {
+                return false;
+            }
+            releasePages(oldest);
+            report(oldest);
         }
 
-        final int length = Math.max(MIN_BUFFER_LENGTH, BitUtil.findNextPositivePowerOfTwo(messageLength));
-        while (capacity + length > MAX_CAPACITY)
-        {
-            final Assembly dropped = free.isEmpty() ? open.remove(0) : free.remove(free.size() - 1);
-            capacity -= dropped.buffer.capacity();
-            if (dropped.received > 0)
-            {
-                gaps.onIncomplete(dropped.origin, dropped.first, dropped.last);
-            }
-        }
-
-        capacity += length;
-        return new Assembly(new UnsafeBuffer(new byte[length]));
+        message.addPage(freePages.pop());
+        usage.pageCount++;
+        return true;
     }
 
-    private static final class Assembly
+    private boolean ensureFreePage(final long nowNs)
     {
-        private final UnsafeBuffer buffer;
-        private long origin;
-        private long first;
-        private long last;
-        private long mark;
-        private boolean hasFirst;
-        private int length;
-        private int received;
-
-        private Assembly(final UnsafeBuffer buffer)
+        if (freePages.isEmpty())
         {
-            this.buffer = buffer;
+            if (allocatedPages < maxPages && heapBudget.test(PartialMessage.PAGE_LENGTH))
+            {
+                freePages.push(new PartialMessage.Page());
+                allocatedPages++;
+            }
+            else
+            {
+                evictIdle(nowNs);
+            }
+        }
+
+        return !freePages.isEmpty();
+    }
+
+    private void evictIdle(final long nowNs)
+    {
+        if (Math.abs(nowNs - sweptNs) < SWEEP_INTERVAL_NS)
+        {
+            return;
+        }
+
+        for (int i = open.size() - 1; i >= 0; i--)
+        {
+            if (nowNs - open.get(i).activeNs >= IDLE_TIMEOUT_NS)
+            {
+                evict(open.get(i));
+            }
+        }
+        sweptNs = nowNs;
+    }
+
+    private void evict(final PartialMessage message)
+    {
+        remove(message);
+        report(message);
+    }
+
+    /** Must be the last step of a state change, because the consumer can throw. */
+    private void report(final PartialMessage message)
+    {
+        if (!message.isDropped)
+        {
+            message.isDropped = true;
+            gaps.onIncomplete(message.origin, message.firstSequence, message.highestSequence);
+        }
+    }
+
+    private void releasePages(final PartialMessage message)
+    {
+        final OriginUsage usage = usage(message.origin);
+        for (PartialMessage.Page page = message.pollPage(); page != null; page = message.pollPage())
+        {
+            freePages.push(page);
+            usage.pageCount--;
+        }
+        complete = message == complete ? null : complete;
+    }
+
+    private void remove(final PartialMessage message)
+    {
+        releasePages(message);
+        final OriginUsage usage = usage(message.origin);
+        usage.unlink(message);
+        if (usage.newest == null)
+        {
+            freeUsages.push(usageByOrigin.remove(SecretHash.mix(message.origin)));
+        }
+
+        final PartialMessage last = open.remove(open.size() - 1);
+        if (last != message)
+        {
+            last.index = message.index;
+            open.set(last.index, last);
+        }
+        freeMessages.push(message);
+    }
+
+    private OriginUsage usage(final long origin)
+    {
+        return usageByOrigin.get(SecretHash.mix(origin));
+    }
+
+    /** The open messages of one origin, and the number of pages that they occupy. */
+    private static final class OriginUsage
+    {
+        private PartialMessage newest;
+        private int pageCount;
+
+        private void unlink(final PartialMessage message)
+        {
+            if (newest == message)
+            {
+                newest = message.older;
+                return;
+            }
+
+            PartialMessage newer = newest;
+            while (newer.older != message)
+            {
+                newer = newer.older;
+            }
+            newer.older = message.older;
         }
     }
 }

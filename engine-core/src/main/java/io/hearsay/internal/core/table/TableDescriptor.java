@@ -82,6 +82,11 @@ final class TableDescriptor
         return record + RecordDescriptor.BODY_OFFSET;
     }
 
+    static long change(final DirectBuffer buffer, final int record)
+    {
+        return buffer.getLong(record + CHANGE_OFFSET);
+    }
+
     static int entryLength(final DirectBuffer buffer, final int record)
     {
         return RecordDescriptor.length(buffer, record) - RecordDescriptor.BODY_OFFSET;

@@ -4,17 +4,13 @@ import static io.hearsay.internal.core.log.RecordDescriptor.aligned;
 
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.EvictionHandler;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.rings.MessageAssembler;
-import io.hearsay.internal.core.wire.PartFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
-import io.hearsay.internal.core.wire.RunFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.MutableDirectBuffer;
@@ -31,12 +27,10 @@ public final class TableStore implements EvictionHandler
 {
     public static final int BUCKET_COUNT = RangeFlyweight.BUCKET_COUNT;
 
-    /** How long a removed key is remembered. A node that was away for longer may bring it back. */
-    public static final long REMOVED_US = 86_400_000_000L;
-
-    /** Otherwise a member could put an entry that no later trust list, without that member, could replace. */
-    private static final long MAX_TRUST_AHEAD_US = 3_600_000_000L;
     private static final int NONE = TableIndex.NONE;
+
+    /** Used while a table is restored: no tombstone expires and no version is implausible. */
+    private static final long UNKNOWN_TIME = 0;
 
     /** Records that one call of {@link #forEach} looks at. */
     private static final int MAX_LOOKS = 1_024;
@@ -48,25 +42,23 @@ public final class TableStore implements EvictionHandler
     private final int maxRecordLength;
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
-    private final CRC32C crc = new CRC32C();
-    private final MessageAssembler assembler = new MessageAssembler((origin, first, last) -> {});
     private EntryConsumer members = (buffer, offset, length) -> true;
     private EntryConsumer trustList = members;
 
     /** Null until the first entry, as the rest, if the memory is not shared. */
     private UnsafeBuffer memory;
-    private ByteBuffer bytes;
+    private TableIntegrity integrity;
     private long[] digests;
     private MessageLog log;
     private TableIndex index;
     private long usedLength;
     private long latestChange;
-    private long lastVersion;
+
+    /** An upper bound of the stored versions. */
+    private long highestVersion;
     private long nowUs;
     private boolean isFull;
     private boolean isComplete;
-
-    private long answeredCount;
 
     /**
      * @param length of the entries' memory, a power of two.
@@ -93,7 +85,8 @@ public final class TableStore implements EvictionHandler
 
     private void begin(final UnsafeBuffer buffer)
     {
-        final UnsafeBuffer damaged = areRecordsValid(buffer) ? null : new UnsafeBuffer(new byte[capacity]);
+        integrity = new TableIntegrity(buffer, capacity);
+        final UnsafeBuffer damaged = integrity.areRecordsValid() ? null : new UnsafeBuffer(new byte[capacity]);
         if (damaged != null)
         {
             damaged.putBytes(0, buffer, 0, capacity);
@@ -102,46 +95,12 @@ public final class TableStore implements EvictionHandler
         log = new MessageLog(new UnsafeBuffer(buffer, 0, TableDescriptor.counts(capacity)), maxRecordLength, this);
         digests = new long[BUCKET_COUNT];
         memory = buffer;
-        bytes = bytes(buffer);
         restore();
         if (damaged != null)
         {
             errorHandler.onError(new IllegalStateException("the table of this node's former life is damaged: " +
                 copy(damaged, capacity) + " keys are left, and the others come from other nodes"));
         }
-    }
-
-    /** The whole memory that a buffer is a part of. */
-    private static ByteBuffer bytes(final DirectBuffer buffer)
-    {
-        return buffer.byteBuffer() == null ? ByteBuffer.wrap(buffer.byteArray()) : buffer.byteBuffer().duplicate();
-    }
-
-    private int checksum(final ByteBuffer source, final int offset, final int length)
-    {
-        source.limit(offset + length).position(offset);
-        crc.reset();
-        crc.update(source);
-        return (int)crc.getValue();
-    }
-
-    private boolean areRecordsValid(final UnsafeBuffer buffer)
-    {
-        final long head = buffer.getLong(capacity + MessageLog.HEAD_OFFSET);
-        long position = buffer.getLong(capacity + MessageLog.TAIL_OFFSET);
-        boolean isValid = position >= 0 && position <= head && head - position <= capacity &&
-            ((position | head) & RecordDescriptor.ALIGNMENT - 1) == 0;
-        while (isValid && position < head)
-        {
-            final int record = (int)position & capacity - 1;
-            final int length = RecordDescriptor.length(buffer, record);
-            isValid = length >= RecordDescriptor.ALIGNMENT && length <= Math.min(capacity - record, head - position) &&
-                (RecordDescriptor.kind(buffer, record) == RecordDescriptor.PADDING ||
-                    EntryFlyweight.isValid(buffer, TableDescriptor.entry(record), length - TableDescriptor.entry(0)));
-            position += aligned(length);
-        }
-
-        return isValid;
     }
 
     /**
@@ -159,11 +118,11 @@ public final class TableStore implements EvictionHandler
             if (RecordDescriptor.kind(memory, record) == RecordDescriptor.ENTRY)
             {
                 RecordDescriptor.flags(memory, record, 0);
-                latestChange = Math.max(latestChange, memory.getLong(record + TableDescriptor.CHANGE_OFFSET));
+                latestChange = Math.max(latestChange, TableDescriptor.change(memory, record));
                 final int entry = TableDescriptor.entry(record);
                 final int known = index.find(memory, entry);
                 if (!MemberEntry.isOne(memory, entry) && (known == NONE ||
-                    EntryFlyweight.isNewer(memory, entry, memory, TableDescriptor.entry(index.record(known)))))
+                    TableDescriptor.change(memory, record) > TableDescriptor.change(memory, index.record(known))))
                 {
                     replace(known);
                     add(record);
@@ -183,23 +142,8 @@ public final class TableStore implements EvictionHandler
      */
     public int copy(final UnsafeBuffer source, final int length)
     {
-        final ByteBuffer sourceBytes = bytes(source);
-        int count = 0;
-        int record = 0;
-        while (record <= length - TableDescriptor.entry(EntryFlyweight.HEADER_LENGTH))
-        {
-            final int entry = TableDescriptor.entry(record);
-            final int entryLength = TableDescriptor.entryLength(source, record);
-            final boolean isWhole = RecordDescriptor.kind(source, record) == RecordDescriptor.ENTRY &&
-                !RecordDescriptor.is(source, record, TableDescriptor.REPLACED) && entryLength <= length - entry &&
-                EntryFlyweight.isValid(source, entry, entryLength) &&
-                source.getInt(record + TableDescriptor.CHECKSUM_OFFSET) ==
-                    checksum(sourceBytes, source.wrapAdjustment() + entry, entryLength);
-            count += isWhole && apply(source, entry, entryLength, 0) ? 1 : 0;
-            record += isWhole ? aligned(RecordDescriptor.length(source, record)) : RecordDescriptor.ALIGNMENT;
-        }
-
-        return count;
+        return new TableIntegrity(source, length).forEachIntact(record ->
+            apply(source, TableDescriptor.entry(record), TableDescriptor.entryLength(source, record), UNKNOWN_TIME));
     }
 
     /** Hands over all {@linkplain MemberEntry entries of members}, and from now on each change of one. */
@@ -250,12 +194,6 @@ public final class TableStore implements EvictionHandler
     public boolean isEmpty()
     {
         return latestChange == 0;
-    }
-
-    /** Number of messages with entries that this node had asked for. */
-    public long answeredCount()
-    {
-        return answeredCount;
     }
 
     /** Digest of the entries in a range of buckets. */
@@ -327,86 +265,67 @@ public final class TableStore implements EvictionHandler
         return position;
     }
 
-    /**
-     * Makes an entry that a client put the newest of its key, before it is published.
-     *
-     * @param nodeId of this node.
-     */
-    public void stamp(
-        final MutableDirectBuffer buffer, final int offset, final int length, final long nodeId, final long timeUs)
+    /** Returns the stored version of an entry's key, or 0 if there is none. */
+    long version(final DirectBuffer buffer, final int offset)
     {
-        if (length < EntryFlyweight.HEADER_LENGTH || length < EntryFlyweight.keyEnd(buffer, offset))
-        {
-            return; // malformed: no node keeps it
-        }
-
         final int link = memory == null ? NONE : index.find(buffer, offset);
-        final long known = link == NONE ? 0 : EntryFlyweight.version(memory, TableDescriptor.entry(index.record(link)));
-        lastVersion = Math.max(Math.max(timeUs, known + 1), lastVersion + 1);
-        EntryFlyweight.stamp(buffer, offset, lastVersion, nodeId);
+        return link == NONE ? 0 : EntryFlyweight.version(memory, TableDescriptor.entry(index.record(link)));
     }
 
     /**
-     * Applies the entries in accepted or own messages.
-     *
-     * @param originId   of the stream.
-     * @param first      sequence of the first message.
-     * @param at         offset of the first message with its length.
-     * @param isDirected whether they came because this node asked for them.
+     * Assigns the current time to entries that were stored while the clock was far ahead. Peers would otherwise request
+     * and reject them indefinitely. Call this only after a packet from a peer has shown that the clock is now
+     * plausible: a node that boots with its clock far behind must not backdate its whole table.
      */
-    public void onMessages(
-        final long originId,
-        final long first,
-        final int count,
-        final DirectBuffer buffer,
-        final int at,
-        final boolean isDirected,
-        final long timeUs)
+    public void correctFutureVersions(final long nodeId, final long timeUs)
     {
-        int next = at;
-        int newCount = 0;
-        for (int i = 0; i < count; i++)
+        if (!Versions.isImplausible(highestVersion, timeUs))
         {
-            final int length = RunFlyweight.entryLength(buffer, next);
-            final int payload = next + RunFlyweight.ENTRY_HEADER_LENGTH;
-            if (!RunFlyweight.isPart(buffer, next))
-            {
-                newCount += apply(buffer, payload, length, timeUs) ? 1 : 0;
-            }
-            else if (PartFlyweight.messageLength(buffer, payload) <= EntryFlyweight.MAX_LENGTH &&
-                assembler.add(originId, first + i, buffer, payload, length))
-            {
-                newCount += apply(assembler.message(), 0, assembler.length(), timeUs) ? 1 : 0;
-                assembler.release();
-            }
-            next = payload + length;
+            return;
         }
 
-        if (isDirected)
+        highestVersion = 0;
+        beginChange();
+        forEach((buffer, entry, length) ->
         {
-            answeredCount += count;
-            counters.add(CounterDescriptor.TABLE_REPAIRED, newCount);
-        }
+            if (Versions.isImplausible(EntryFlyweight.version(memory, entry), timeUs))
+            {
+                final int link = index.find(memory, entry);
+                final int record = index.record(link);
+                remove(link);
+                EntryFlyweight.stamp(memory, entry, timeUs, nodeId);
+                memory.putInt(record + TableDescriptor.CHECKSUM_OFFSET, integrity.checksum(entry, length));
+                add(record);
+            }
+            highestVersion = Math.max(highestVersion, EntryFlyweight.version(memory, entry));
+            return true;
+        });
+        endChange();
     }
 
     /** Keeps an entry that is not published: other nodes make the same one, or find it by digests. */
     public void keep(
         final MutableDirectBuffer buffer, final int length, final long version, final long writer, final long timeUs)
     {
-        EntryFlyweight.stamp(buffer, 0, version, writer);
+        final boolean isStale = Versions.isImplausible(version, timeUs);
+        EntryFlyweight.stamp(buffer, 0, isStale ? Versions.next(version(buffer, 0), timeUs) : version, writer);
         apply(buffer, 0, length, timeUs);
     }
 
     /** Keeps an entry if it is newer than what is known of its key. Returns whether it is kept. */
     boolean apply(final DirectBuffer source, final int offset, final int length, final long timeUs)
     {
+        return merge(source, offset, length, timeUs) == MergeResult.STORED;
+    }
+
+    MergeResult merge(final DirectBuffer source, final int offset, final int length, final long timeUs)
+    {
         nowUs = timeUs;
         if (!EntryFlyweight.isValid(source, offset, length) || EntryFlyweight.version(source, offset) <= 0 ||
-            EntryFlyweight.version(source, offset) >= EntryFlyweight.VERSION_LIMIT ||
-            TrustEntry.isOne(source, offset) && EntryFlyweight.version(source, offset) - timeUs > MAX_TRUST_AHEAD_US)
+            EntryFlyweight.version(source, offset) >= EntryFlyweight.VERSION_LIMIT)
         {
             counters.increment(CounterDescriptor.TABLE_REFUSED);
-            return false;
+            return MergeResult.REJECTED;
         }
         if (memory == null)
         {
@@ -414,11 +333,10 @@ public final class TableStore implements EvictionHandler
         }
 
         final int known = index.find(source, offset);
-        if (known != NONE &&
-            !EntryFlyweight.isNewer(source, offset, memory, TableDescriptor.entry(index.record(known))) ||
-            known == NONE && isExpired(source, offset))
+        if (known == NONE ? Versions.isExpired(source, offset, nowUs) :
+            !supersedes(source, offset, index.record(known)))
         {
-            return false;
+            return MergeResult.SUPERSEDED;
         }
 
         beginChange();
@@ -437,7 +355,14 @@ public final class TableStore implements EvictionHandler
         {
             trustList.accept(source, offset, length);
         }
-        return isKept;
+        return isKept ? MergeResult.STORED : MergeResult.REJECTED;
+    }
+
+    private boolean supersedes(final DirectBuffer source, final int offset, final int record)
+    {
+        final int entry = TableDescriptor.entry(record);
+        return EntryFlyweight.isNewer(source, offset, memory, entry) ||
+            nowUs != UNKNOWN_TIME && Versions.isImplausible(EntryFlyweight.version(memory, entry), nowUs);
     }
 
     private boolean insert(final DirectBuffer source, final int offset, final int length)
@@ -463,7 +388,7 @@ public final class TableStore implements EvictionHandler
         // whenever the node dies, one of the two entries is there
         final int entry = TableDescriptor.entry(record);
         memory.putBytes(entry, source, offset, length);
-        final int checksum = checksum(bytes, memory.wrapAdjustment() + entry, length);
+        final int checksum = integrity.checksum(entry, length);
         log.append(record, recordLength, RecordDescriptor.ENTRY, 0, 0, checksum, ++latestChange);
         replace(index.find(source, offset)); // the claim may have moved it
         add(record);
@@ -485,6 +410,7 @@ public final class TableStore implements EvictionHandler
     private void add(final int record)
     {
         index.add(record);
+        highestVersion = Math.max(highestVersion, EntryFlyweight.version(memory, TableDescriptor.entry(record)));
         usedLength += aligned(RecordDescriptor.length(memory, record));
         final long hash = EntryFlyweight.hash(memory, TableDescriptor.entry(record));
         final int bucket = (int)(hash >>> Long.SIZE - Integer.numberOfTrailingZeros(BUCKET_COUNT));
@@ -525,11 +451,6 @@ public final class TableStore implements EvictionHandler
         }
     }
 
-    private boolean isExpired(final DirectBuffer buffer, final int entry)
-    {
-        return EntryFlyweight.isRemoved(buffer, entry) && nowUs - EntryFlyweight.version(buffer, entry) > REMOVED_US;
-    }
-
     private void beginChange()
     {
         final int changes = TableDescriptor.counts(capacity) + TableDescriptor.CHANGES_OFFSET;
@@ -552,7 +473,7 @@ public final class TableStore implements EvictionHandler
     public boolean isKept(final int offset)
     {
         return !RecordDescriptor.is(memory, offset, TableDescriptor.REPLACED) &&
-            !isExpired(memory, TableDescriptor.entry(offset));
+            !Versions.isExpired(memory, TableDescriptor.entry(offset), nowUs);
     }
 
     @Override

@@ -15,11 +15,12 @@ import org.junit.jupiter.api.Test;
 
 class MessageAssemblerTest
 {
-    private static final int LENGTH = 10_000;
+    private static final int LENGTH = 1_000;
 
     private final List<String> gaps = new ArrayList<>();
-    private final MessageAssembler assembler =
-        new MessageAssembler((origin, first, last) -> gaps.add(origin + "/" + first + "-" + last));
+    private final MessageAssembler assembler = new MessageAssembler(
+        MessageAssembler.MAX_CAPACITY, length -> true, () -> 0,
+        (origin, first, last) -> gaps.add(origin + "/" + first + "-" + last));
     private final UnsafeBuffer part = new UnsafeBuffer(new byte[PartFlyweight.HEADER_LENGTH + LENGTH]);
 
     @Test
@@ -60,20 +61,20 @@ class MessageAssemblerTest
     @Test
     void shouldCompleteARefusedMessageAgain()
     {
-        assertFalse(add(1, 5, 5, 0, 9_000, (byte)1));
-        assertTrue(add(1, 5, 6, 9_000, 1_000, (byte)1));
-        assertTrue(add(1, 5, 6, 9_000, 1_000, (byte)1));
+        assertFalse(add(1, 5, 5, 0, 900, (byte)1));
+        assertTrue(add(1, 5, 6, 900, 100, (byte)1));
+        assertTrue(add(1, 5, 6, 900, 100, (byte)1));
         assembler.release();
 
-        assertFalse(add(1, 7, 8, 9_000, 1_000, (byte)1), "the buffer is reused, what was in it is not");
-        assertTrue(add(1, 7, 7, 0, 9_000, (byte)1));
+        assertFalse(add(1, 7, 8, 900, 100, (byte)1), "the buffer is reused, what was in it is not");
+        assertTrue(add(1, 7, 7, 0, 900, (byte)1));
         assertEquals(8, assembler.sequence());
     }
 
     @Test
-    void shouldGiveUpTheOldestMessageForMemory()
+    void shouldDropTheOldestMessageOfAnOriginThatHasTooMany()
     {
-        final int most = MessageAssembler.MAX_CAPACITY / MessageAssembler.MIN_BUFFER_LENGTH;
+        final int most = MessageAssembler.MAX_MESSAGES_PER_ORIGIN;
         for (int i = 0; i < most; i++)
         {
             add(1, 1 + 10L * i, 3 + 10L * i, 100, 100, (byte)0);
@@ -81,17 +82,17 @@ class MessageAssemblerTest
         assertEquals(List.of(), gaps);
 
         add(2, 1, 1, 0, 100, (byte)0);
+        assertEquals(List.of(), gaps);
+        add(1, 100_000, 100_000, 0, 100, (byte)0);
         assertEquals(List.of("1/1-3"), gaps);
         assertFalse(add(1, 11, 11, 0, 100, (byte)0), "the next one is still there");
         assertTrue(add(1, 11, 15, 200, LENGTH - 200, (byte)0));
     }
 
     @Test
-    void shouldIgnorePartsThatContradictTheFirstOne()
+    void shouldIgnoreAFragmentWithAnInvalidDistance()
     {
         add(1, 5, 5, 0, 100, (byte)0);
-        PartFlyweight.putHeader(part, 0, 1, 2 * LENGTH - 100, 2 * LENGTH);
-        assertFalse(assembler.add(1, 6, part, 0, PartFlyweight.HEADER_LENGTH + 100));
         PartFlyweight.putHeader(part, 0, 6, 100, LENGTH);
         assertFalse(assembler.add(1, 6, part, 0, PartFlyweight.HEADER_LENGTH + 100), "before the first sequence");
         assertTrue(add(1, 5, 7, 100, LENGTH - 100, (byte)0));

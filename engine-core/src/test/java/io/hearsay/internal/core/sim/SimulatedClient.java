@@ -44,10 +44,11 @@ public final class SimulatedClient implements ClientPort
     private final List<ReceivedMessage> messages = new ArrayList<>();
     private final List<ReceivedGap> gaps = new ArrayList<>();
     private final List<MemberEvent> memberEvents = new ArrayList<>(0);
-    private final MessageAssembler assembler = new MessageAssembler((origin, first, last) ->
-    {
-        throw new AssertionError("too many long messages at a time");
-    });
+    private final MessageAssembler assembler = new MessageAssembler(
+        MessageAssembler.MAX_CAPACITY, length -> true, () -> 0, (origin, first, last) ->
+        {
+            throw new AssertionError("too many long messages at a time");
+        });
     private final Map<Long, TreeSet<Long>> incomplete = new HashMap<>();
     private int publicationLength = 64 * 1024;
     private int deliveryLength = 256 * 1024;

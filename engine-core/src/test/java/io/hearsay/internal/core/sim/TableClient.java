@@ -26,6 +26,8 @@ public final class TableClient implements ClientPort
     private final SimulatedNode node;
     private final ManyToOneRingBuffer ring = new ManyToOneRingBuffer(
         new UnsafeBuffer(ByteBuffer.allocateDirect(1024 * 1024 + RingBufferDescriptor.TRAILER_LENGTH)));
+    private long confirmedPosition;
+    private long failedPosition = -1;
 
     /**
      * Attach to a node.
@@ -83,7 +85,7 @@ public final class TableClient implements ClientPort
         final Map<String, String> values = new TreeMap<>();
         node.agent().state().table.forEach((buffer, offset, length) ->
         {
-            if (!EntryFlyweight.isRemoved(buffer, offset))
+            if (!EntryFlyweight.isRemoved(buffer, offset) && EntryFlyweight.nameLength(buffer, offset) > 0)
             {
                 final int keyAt = offset + EntryFlyweight.HEADER_LENGTH + NAME.length;
                 final int keyEnd = EntryFlyweight.keyEnd(buffer, offset);
@@ -94,6 +96,25 @@ public final class TableClient implements ClientPort
             return true;
         });
         return values;
+    }
+
+    /** Returns whether the latest write was confirmed. */
+    public boolean isConfirmed()
+    {
+        return confirmedPosition == ring.producerPosition();
+    }
+
+    /** Returns whether the receipt of the latest write failed. */
+    public boolean hasFailed()
+    {
+        return failedPosition == ring.producerPosition();
+    }
+
+    @Override
+    public void onSettled(final long confirmed, final long givenUp)
+    {
+        confirmedPosition = confirmed;
+        failedPosition = givenUp;
     }
 
     @Override

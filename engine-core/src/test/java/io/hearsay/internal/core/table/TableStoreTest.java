@@ -61,11 +61,11 @@ class TableStoreTest
 
         for (int i = 0; i < 3_000; i++)
         {
-            assertTrue(put("b", "x".repeat(100), 10 + i, 1, TableStore.REMOVED_US + 7));
+            assertTrue(put("b", "x".repeat(100), 10 + i, 1, Versions.REMOVED_US + 7));
         }
 
-        assertFalse(remove("a", 6, TableStore.REMOVED_US + 7));
-        assertTrue(put("a", "1", 5, 1, TableStore.REMOVED_US + 7));
+        assertFalse(remove("a", 6, Versions.REMOVED_US + 7));
+        assertTrue(put("a", "1", 5, 1, Versions.REMOVED_US + 7));
     }
 
     @Test
@@ -341,6 +341,8 @@ class TableStoreTest
     {
         final SplittableRandom random = new SplittableRandom(7);
         final byte[] bytes = new byte[1_100];
+        final TableWriter writer = new TableWriter(store, 0);
+        final EntryReceiver receiver = new EntryReceiver(store, counters, errors::add);
         int keptCount = 0;
         for (int i = 0; i < 200_000; i++)
         {
@@ -360,8 +362,8 @@ class TableStoreTest
                 message.putByte(2 + EntryFlyweight.NAME_LENGTH_OFFSET, (byte)random.nextInt(4));
                 message.putShort(2 + EntryFlyweight.KEY_LENGTH_OFFSET, (short)(random.nextInt(4) << 8));
             }
-            store.stamp(message, 2, length, 1, 1);
-            store.onMessages(random.nextInt(3), random.nextInt(1, 100), 1, message, 0, random.nextBoolean(), i);
+            writer.write(message, 0, i + 1, 1, 1);
+            receiver.onMessages(random.nextInt(3), random.nextInt(1, 100), 1, message, 0, random.nextBoolean(), i);
             keptCount += store.isEmpty() ? 0 : 1;
         }
         assertTrue(keptCount > 0);
@@ -444,21 +446,6 @@ class TableStoreTest
         write("key", "value", 0, 1, 0);
         assertFalse(store.apply(entry, 0, length, 0));
         assertTrue(store.isEmpty());
-    }
-
-    @Test
-    void shouldStampANewerVersionThanAnyKnown()
-    {
-        put("a", "1", 1_000, 1, 0);
-        final int length = write("a", "2", 0, 0, 0);
-
-        store.stamp(entry, 0, length, 5, 10);
-        assertEquals(1_001, EntryFlyweight.version(entry, 0));
-        assertEquals(5, EntryFlyweight.writer(entry, 0));
-        store.stamp(entry, 0, length, 5, 10);
-        assertEquals(1_002, EntryFlyweight.version(entry, 0));
-        store.stamp(entry, 0, length, 5, 2_000);
-        assertEquals(2_000, EntryFlyweight.version(entry, 0));
     }
 
     private int read(final Map<String, String> seen, final int limit)

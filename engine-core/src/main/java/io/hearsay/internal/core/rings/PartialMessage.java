@@ -1,0 +1,119 @@
+package io.hearsay.internal.core.rings;
+
+import java.util.BitSet;
+
+import io.hearsay.internal.core.wire.PartFlyweight;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * The received fragments of one message, stored in arrival order as <code>offset (4), length (4), bytes</code> in a
+ * list of pages. Memory therefore depends on the bytes received, not on the offsets and lengths that a sender declares.
+ */
+final class PartialMessage
+{
+    private static final int RECORD_HEADER_LENGTH = 2 * Integer.BYTES;
+    private static final int FRAGMENTS_PER_PAGE = 6;
+
+    static final int PAGE_LENGTH = FRAGMENTS_PER_PAGE * (RECORD_HEADER_LENGTH + PartFlyweight.BYTES_LENGTH);
+
+    long origin;
+    long firstSequence;
+    long highestSequence;
+    long latestSequence;
+    long mark;
+    long activeNs;
+    int length;
+    int receivedLength;
+    boolean hasFirst;
+
+    /** A dropped message has no pages. It stays open to absorb its remaining fragments without further reports. */
+    boolean isDropped;
+
+    /** Index in the assembler's list of open messages. */
+    int index;
+
+    /** The previous open message of the same origin. */
+    PartialMessage older;
+
+    private Page firstPage;
+    private Page lastPage;
+
+    boolean hasSpace(final int fragmentLength)
+    {
+        return lastPage != null && lastPage.limit + RECORD_HEADER_LENGTH + fragmentLength <= PAGE_LENGTH;
+    }
+
+    void addPage(final Page page)
+    {
+        page.next = null;
+        page.limit = 0;
+        if (lastPage == null)
+        {
+            firstPage = page;
+        }
+        else
+        {
+            lastPage.next = page;
+        }
+        lastPage = page;
+    }
+
+    /** Removes and returns a page, or returns null if there is none. */
+    Page pollPage()
+    {
+        final Page page = firstPage;
+        firstPage = page == null ? null : page.next;
+        lastPage = firstPage == null ? null : lastPage;
+        return page;
+    }
+
+    void append(final int offsetInMessage, final DirectBuffer source, final int offset, final int fragmentLength)
+    {
+        final Page page = lastPage;
+        page.buffer.putInt(page.limit, offsetInMessage);
+        page.buffer.putInt(page.limit + Integer.BYTES, fragmentLength);
+        page.buffer.putBytes(page.limit + RECORD_HEADER_LENGTH, source, offset, fragmentLength);
+        page.limit += RECORD_HEADER_LENGTH + fragmentLength;
+    }
+
+    /**
+     * Copies the fragments to their offsets. Returns whether they wrote every byte of the message exactly once.
+     *
+     * @param covered scratch space that tracks the fragments that arrived out of order.
+     */
+    boolean copyTo(final byte[] target, final BitSet covered)
+    {
+        covered.clear();
+        int prefixLength = 0;
+        for (Page page = firstPage; page != null; page = page.next)
+        {
+            int record = 0;
+            while (record < page.limit)
+            {
+                final int offset = page.buffer.getInt(record);
+                final int fragmentLength = page.buffer.getInt(record + Integer.BYTES);
+                page.buffer.getBytes(record + RECORD_HEADER_LENGTH, target, offset, fragmentLength);
+                if (offset == prefixLength)
+                {
+                    prefixLength += fragmentLength;
+                }
+                else
+                {
+                    covered.set(offset, offset + fragmentLength);
+                }
+                record += RECORD_HEADER_LENGTH + fragmentLength;
+            }
+        }
+
+        // If the lengths add up and no byte is missing, no fragments overlap.
+        return receivedLength == length && covered.nextClearBit(prefixLength) == length;
+    }
+
+    static final class Page
+    {
+        private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[PAGE_LENGTH]);
+        private Page next;
+        private int limit;
+    }
+}

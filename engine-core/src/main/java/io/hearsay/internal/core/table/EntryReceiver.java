@@ -1,0 +1,106 @@
+package io.hearsay.internal.core.table;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.rings.MessageAssembler;
+import io.hearsay.internal.core.wire.PartFlyweight;
+import io.hearsay.internal.core.wire.RunFlyweight;
+import org.agrona.DirectBuffer;
+import org.agrona.ErrorHandler;
+
+/** Reassembles the table entries that peers send, checks their versions, and stores them. */
+public final class EntryReceiver
+{
+    /** Enough for about 120 entries of the maximum length. */
+    private static final int REASSEMBLY_CAPACITY = 8 * 1024 * 1024;
+    private static final long REPORT_INTERVAL_US = 60_000_000L;
+
+    private final TableStore store;
+    private final EngineCounters counters;
+    private final ErrorHandler errorHandler;
+    private final MessageAssembler assembler;
+    private long nowUs;
+    private long reportedUs = -REPORT_INTERVAL_US;
+    private long answeredCount;
+
+    public EntryReceiver(final TableStore store, final EngineCounters counters, final ErrorHandler errorHandler)
+    {
+        this.store = store;
+        this.counters = counters;
+        this.errorHandler = errorHandler;
+        assembler = new MessageAssembler(REASSEMBLY_CAPACITY, length -> true, () -> nowUs * 1_000,
+            (origin, first, last) -> counters.increment(CounterDescriptor.TABLE_REFUSED));
+    }
+
+    /** Returns the number of messages received in response to this node's requests. */
+    public long answeredCount()
+    {
+        return answeredCount;
+    }
+
+    /**
+     * Applies the entries in received messages.
+     *
+     * @param originId   of the stream.
+     * @param first      sequence of the first message.
+     * @param at         offset of the first message with its length.
+     * @param isDirected whether they are a response to a request of this node.
+     */
+    public void onMessages(
+        final long originId,
+        final long first,
+        final int count,
+        final DirectBuffer buffer,
+        final int at,
+        final boolean isDirected,
+        final long timeUs)
+    {
+        nowUs = timeUs;
+        int next = at;
+        int newCount = 0;
+        for (int i = 0; i < count; i++)
+        {
+            final int length = RunFlyweight.entryLength(buffer, next);
+            final int payload = next + RunFlyweight.ENTRY_HEADER_LENGTH;
+            if (!RunFlyweight.isPart(buffer, next))
+            {
+                newCount += apply(buffer, payload, length) ? 1 : 0;
+            }
+            else if (PartFlyweight.messageLength(buffer, payload) > EntryFlyweight.MAX_LENGTH)
+            {
+                counters.increment(CounterDescriptor.TABLE_REFUSED);
+            }
+            else if (assembler.add(originId, first + i, buffer, payload, length))
+            {
+                newCount += apply(assembler.message(), 0, assembler.length()) ? 1 : 0;
+                assembler.release();
+            }
+            next = payload + length;
+        }
+
+        if (isDirected)
+        {
+            answeredCount += count;
+            counters.add(CounterDescriptor.TABLE_REPAIRED, newCount);
+        }
+    }
+
+    private boolean apply(final DirectBuffer buffer, final int entry, final int length)
+    {
+        if (length < EntryFlyweight.HEADER_LENGTH ||
+            Versions.isAcceptable(EntryFlyweight.version(buffer, entry), nowUs))
+        {
+            return store.apply(buffer, entry, length, nowUs);
+        }
+
+        counters.increment(CounterDescriptor.TABLE_REFUSED);
+        if (Math.abs(nowUs - reportedUs) >= REPORT_INTERVAL_US)
+        {
+            // The text is constant, so that a peer cannot fill the log of distinct errors.
+            reportedUs = nowUs;
+            errorHandler.onError(new IllegalStateException(
+                "Rejected a table entry dated more than one hour in the future. Check the clocks of all nodes."));
+        }
+        return false;
+    }
+}

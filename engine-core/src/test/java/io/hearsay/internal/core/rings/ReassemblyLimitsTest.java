@@ -1,0 +1,180 @@
+package io.hearsay.internal.core.rings;
+
+import static io.hearsay.internal.core.wire.PartFlyweight.BYTES_LENGTH;
+import static io.hearsay.internal.core.wire.PartFlyweight.HEADER_LENGTH;
+import static io.hearsay.internal.core.wire.PartFlyweight.MAX_MESSAGE_LENGTH;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+
+import io.hearsay.internal.core.testing.Allocation;
+import io.hearsay.internal.core.wire.PartFlyweight;
+import org.agrona.collections.LongArrayList;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Reassembly with hostile fragments and at its memory limits. */
+class ReassemblyLimitsTest
+{
+    private static final int MIB = 1024 * 1024;
+    private static final int CAPACITY = 20 * MIB;
+    private static final long HONEST = 1;
+    private static final long ATTACKER = 2;
+
+    private final LongArrayList dropped = new LongArrayList(100_000, -1);
+    private final UnsafeBuffer fragment = new UnsafeBuffer(new byte[HEADER_LENGTH + BYTES_LENGTH]);
+    private long nowNs;
+    private boolean hasHeap = true;
+    private MessageAssembler assembler = newAssembler(CAPACITY);
+
+    @Test
+    void shouldAllocateOnlyForBytesThatArrived()
+    {
+        final long allocated = Allocation.of(() ->
+        {
+            for (int i = 1; i <= 8; i++)
+            {
+                add(ATTACKER, i, MAX_MESSAGE_LENGTH - 1, 1, MAX_MESSAGE_LENGTH);
+            }
+        });
+
+        assertTrue(allocated < MIB, allocated + " bytes");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 500, 1000", "499, 500, 1000", "400, 600, 1000", "500, 500, 2000"})
+    void shouldDropFragmentsThatDoNotCoverTheMessageExactly(final int offset, final int length, final int total)
+    {
+        assertTrue(send(HONEST, 1, 0, 1_000, 1_000));
+
+        assertFalse(add(ATTACKER, 1, 0, 500, 1_000));
+        assertFalse(add(ATTACKER, 1, offset, length, total));
+        assertEquals(List.of(ATTACKER), dropped);
+    }
+
+    @Test
+    void shouldNotExposeBytesAfterTheMessage()
+    {
+        assertTrue(send(HONEST, 1, 0, 5_000, 5_000));
+        add(ATTACKER, 1, 0, 1, 2);
+
+        assertTrue(add(ATTACKER, 1, 1, 1, 2));
+        assertEquals(2, assembler.message().capacity());
+    }
+
+    @Test
+    void shouldKeepServingOtherOriginsWhileOneExceedsItsQuota()
+    {
+        send(HONEST, 1, 0, BYTES_LENGTH, MIB);
+        for (int i = 1; i <= 5; i++)
+        {
+            send(ATTACKER, i, BYTES_LENGTH, MAX_MESSAGE_LENGTH, MAX_MESSAGE_LENGTH);
+        }
+
+        assertTrue(send(HONEST, 1, BYTES_LENGTH, MIB, MIB));
+        assertEquals(List.of(ATTACKER, ATTACKER, ATTACKER, ATTACKER), dropped);
+    }
+
+    @Test
+    void shouldBoundMemoryAndEvictNothingWhenManyOriginsFillThePool()
+    {
+        send(HONEST, 1, 0, BYTES_LENGTH, 1_000);
+        final long allocated = Allocation.of(this::fillPool);
+
+        assertTrue(allocated < CAPACITY + CAPACITY / 5, allocated + " bytes");
+        assertTrue(send(HONEST, 1, BYTES_LENGTH, 1_000, 1_000));
+    }
+
+    @Test
+    void shouldReclaimAbandonedMessagesWhenMemoryIsNeeded()
+    {
+        fillPool();
+        assertFalse(send(HONEST, 1, 0, 1_000, 1_000));
+        assertTrue(dropped.containsLong(HONEST));
+
+        nowNs += MessageAssembler.IDLE_TIMEOUT_NS;
+
+        assertTrue(send(HONEST, 10, 0, MAX_MESSAGE_LENGTH, MAX_MESSAGE_LENGTH));
+        assertTrue(dropped.containsLong(ATTACKER));
+    }
+
+    @Test
+    void shouldReportAMessageOnceIfTheHeapBudgetIsExhausted()
+    {
+        assertTrue(send(HONEST, 1, 0, 1_000, 1_000));
+        hasHeap = false;
+
+        assertFalse(send(HONEST, 10, 0, 2_000, 2_000), "no output buffer");
+        assertFalse(send(HONEST, 20, 0, MIB, MIB), "no page");
+        assertEquals(List.of(HONEST, HONEST), dropped);
+        assertTrue(send(HONEST, 10_000, 0, 1_000, 1_000));
+    }
+
+    @Test
+    void shouldRecoverAfterPagesHaveUsedTheWholeHeapBudget()
+    {
+        fillPool();
+        hasHeap = false;
+        nowNs += MessageAssembler.IDLE_TIMEOUT_NS;
+
+        assertTrue(send(HONEST, 1, 0, MIB, MIB));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, 16777216", "100, 1048576", "1000, 20000"})
+    void shouldReassembleConcurrentMessagesWithoutAllocating(final int origins, final int total)
+    {
+        assembler = newAssembler(MessageAssembler.MAX_CAPACITY);
+
+        Allocation.assertEndsAtZero(5, () ->
+        {
+            for (int offset = (total - 1) / BYTES_LENGTH * BYTES_LENGTH; offset >= 0; offset -= BYTES_LENGTH)
+            {
+                for (int origin = 1; origin <= origins; origin++)
+                {
+                    assertEquals(offset == 0, send(origin, 1, offset, offset + 1, total));
+                }
+            }
+        });
+        assertEquals(List.of(), dropped);
+    }
+
+    private MessageAssembler newAssembler(final int capacity)
+    {
+        return new MessageAssembler(
+            capacity, length -> hasHeap, () -> nowNs, (origin, first, last) -> dropped.addLong(origin));
+    }
+
+    private void fillPool()
+    {
+        for (int i = 0; i < 50_000; i++)
+        {
+            add(ATTACKER + i, 1, 0, 1, 2);
+        }
+    }
+
+    /** Adds the fragments that start in a range of offsets, and releases the message if they complete it. */
+    private boolean send(final long origin, final long first, final int from, final int to, final int total)
+    {
+        for (int offset = from; offset < to; offset += BYTES_LENGTH)
+        {
+            if (add(origin, first, offset, Math.min(BYTES_LENGTH, total - offset), total))
+            {
+                assembler.release();
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean add(final long origin, final long first, final int offset, final int length, final int total)
+    {
+        final int distance = (offset + BYTES_LENGTH - 1) / BYTES_LENGTH;
+        PartFlyweight.putHeader(fragment, 0, distance, offset, total);
+        return assembler.add(origin, first + distance, fragment, 0, HEADER_LENGTH + length);
+    }
+}
