@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 import io.hearsay.perf.rig.ExchangeRig;
-import io.hearsay.perf.rig.GuardRig;
 import io.hearsay.perf.rig.HeadToHeadRig;
 import io.hearsay.perf.rig.JmhRun;
+import io.hearsay.perf.rig.RegressionRig;
 import io.hearsay.perf.rig.Results;
 import io.hearsay.perf.rig.Rig;
 import io.hearsay.perf.rig.RigOptions;
@@ -38,8 +38,8 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 public final class Benchmarks
 {
     private static final List<Rig> RIGS = List.of(
-        new ExchangeRig(), new GuardRig(), new HeadToHeadRig(), new MemoryRig(), new RoundTripRig(), new ScaleRig(),
-        new StreamRig());
+        new ExchangeRig(), new HeadToHeadRig(), new MemoryRig(), new RegressionRig(), new RoundTripRig(),
+        new ScaleRig(), new StreamRig());
     private static final String SHORT = "short";
     private static final Map<String, String[]> SHORT_PARAMETERS = Map.of(
         "algorithm", new String[]{"AES_256_OCB"},

@@ -64,7 +64,7 @@ class BenchmarksTest
     @Test
     void shouldFindRigsByName()
     {
-        assertEquals(1, Benchmarks.rigs(List.of("Guard")).size());
+        assertEquals(1, Benchmarks.rigs(List.of("Regression")).size());
         assertEquals(2, Benchmarks.rigs(List.of("HeadToHead", "MemoryRig")).size());
         assertEquals(0, Benchmarks.rigs(List.of("Protection")).size());
     }

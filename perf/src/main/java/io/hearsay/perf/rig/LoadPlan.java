@@ -92,7 +92,8 @@ record LoadPlan(List<Integer> rates, int measureMs, int warmUpMs, int patienceMs
         return TIMEOUT_MS + warmUpMs + (long)rates.size() * (measureMs + SETTLE_MS + 2L * patienceMs);
     }
 
-    private static String progress(final LoadSpec spec, final int round, final int rate, final Row row)
+    /** {@link Comparison} parses this line from the output of other commits, so its format must stay compatible. */
+    static String progress(final LoadSpec spec, final int round, final int rate, final Row row)
     {
         return String.format(
             Locale.ROOT,

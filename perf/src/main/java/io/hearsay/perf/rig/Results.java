@@ -51,7 +51,7 @@ public final class Results
         Files.writeString(file, FORMAT.asString(all) + '\n');
     }
 
-    private static String model()
+    static String model()
     {
         try (Stream<String> lines = Files.lines(PROCESSORS))
         {
@@ -108,7 +108,7 @@ public final class Results
     }
 
     /** One figure of several measurements, without those that are not known. */
-    static Samples samples(final List<Row> rows, final String figure)
+    private static Samples samples(final List<Row> rows, final String figure)
     {
         return new Samples(
             rows.stream().map((row) -> row.figure(figure)).filter((value) -> !value.isNaN()).toList());

@@ -29,6 +29,12 @@ public final class Samples
     }
 
     /** NaN if there are no values. */
+    public double lowest()
+    {
+        return Arrays.stream(sorted).min().orElse(Double.NaN);
+    }
+
+    /** NaN if there are no values. */
     public double highest()
     {
         return Arrays.stream(sorted).max().orElse(Double.NaN);
@@ -42,7 +48,7 @@ public final class Samples
     public String toString()
     {
         final String median = text(median());
-        final String lowest = sorted.length == 0 ? median : text(sorted[0]);
+        final String lowest = text(lowest());
         final String highest = text(highest());
         return lowest.equals(highest) ? median : median + " (" + lowest + '–' + highest + ')';
     }

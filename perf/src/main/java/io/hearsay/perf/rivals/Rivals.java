@@ -8,11 +8,8 @@ import java.util.Map;
  */
 public final class Rivals
 {
-    /** Hearsay. */
-    public static final String HEARSAY = "hearsay";
-
-    /** Bare datagrams: the floor. */
-    public static final String NIO = "nio";
+    private static final String HEARSAY = "hearsay";
+    private static final String NIO = "nio";
 
     private static final Map<String, List<String>> VARIANTS = Map.of(
         HEARSAY, List.of("OCB 8192", "NONE 8192", "OCB 1408", "NONE 1408"),

@@ -1,0 +1,65 @@
+package io.hearsay.perf.rig;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/** Throughput samples of two builds, in millions of messages per second. */
+record Comparison(Samples baseline, Samples candidate)
+{
+    private static final double MIN_RATIO = 0.9;
+
+    /** The progress line of {@link LoadPlan}. Unlike the JSON output, it has the same format in older commits. */
+    private static final Pattern MEASUREMENT =
+        Pattern.compile("^round .*: +(\\d+\\.\\d+) M/s, .* lost (\\S+), dup (\\S+)$", Pattern.MULTILINE);
+
+    /** Extracts the throughput from the output of a {@link HeadToHeadRig} run. Rejects invalid measurements. */
+    static double parseThroughput(final String output)
+    {
+        final List<MatchResult> matches = MEASUREMENT.matcher(output).results().toList();
+        if (matches.size() != 1)
+        {
+            throw new IllegalStateException("Expected one measurement but found " + matches.size() + ":\n" + output);
+        }
+
+        final MatchResult match = matches.get(0);
+        final double throughput = Double.parseDouble(match.group(1));
+        if (throughput == 0 || !"0".equals(match.group(2)) || !"0".equals(match.group(3)))
+        {
+            throw new IllegalStateException("Messages were not delivered exactly once: " + match.group());
+        }
+        return throughput;
+    }
+
+    double ratio()
+    {
+        return candidate.median() / baseline.median();
+    }
+
+    private boolean isRegression()
+    {
+        return ratio() < MIN_RATIO;
+    }
+
+    void requireNoRegression()
+    {
+        if (isRegression())
+        {
+            throw new IllegalStateException(summary());
+        }
+    }
+
+    String summary()
+    {
+        final boolean isNoisy =
+            candidate.lowest() / baseline.highest() < MIN_RATIO && candidate.highest() / baseline.lowest() >= MIN_RATIO;
+        return String.format(
+            Locale.ROOT,
+            "%s: working tree / baseline = %.3f (ratio of medians, minimum %.2f)%s",
+            isRegression() ? "REGRESSION" : "OK",
+            ratio(),
+            MIN_RATIO,
+            isNoisy ? ". Individual samples fall on both sides of the limit: consider more rounds." : "");
+    }
+}

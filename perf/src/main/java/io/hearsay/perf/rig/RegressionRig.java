@@ -1,0 +1,93 @@
+package io.hearsay.perf.rig;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+import org.agrona.IoUtil;
+
+/**
+ * Compares the maximum throughput of the working tree with that of a commit, and fails if it is more than 10% lower.
+ * Each side runs its own version of {@link HeadToHeadRig} in a new JVM, in alternating rounds. Options:
+ * <ul>
+ * <li><code>baseline</code>: the commit to compare with, HEAD by default;</li>
+ * <li><code>rounds</code>: measurements per side, 5;</li>
+ * <li><code>variants</code> (OCB 8192), <code>nodes</code> (3), <code>sizes</code> (64), <code>warmup</code> (7),
+ * <code>seconds</code> (2), <code>placement</code>, <code>idle</code>: as for {@link HeadToHeadRig}, but with a single
+ * value each.</li>
+ * </ul>
+ */
+public final class RegressionRig implements Rig
+{
+    @Override
+    public void run(final RigOptions options, final Results results, final PrintStream out) throws IOException
+    {
+        final int rounds = options.number("rounds", 5);
+        final String revision = options.text("baseline", "HEAD");
+        final List<String> parameters = List.of(
+            "systems=hearsay",
+            "rates=0",
+            "variants=" + options.text("variants", "OCB 8192"),
+            "nodes=" + options.number("nodes", 3),
+            "sizes=" + options.number("sizes", 64),
+            "warmup=" + options.number("warmup", 7),
+            "seconds=" + options.number("seconds", 2),
+            "placement=" + options.text("placement", "app|engines"),
+            "idle=" + options.text("idle", "spinning"));
+
+        final Path directory = Files.createTempDirectory("hearsay-baseline-");
+        try
+        {
+            out.println("Building " + revision + " in " + directory);
+            final Build baseline = Build.ofCommit(revision, directory);
+            final Build candidate = Build.ofWorkingTree();
+            out.println("HeadToHead: " + String.join(", ", parameters) + ", rounds=" + rounds);
+            out.println("Machine: " + Results.model() + ", " + Runtime.getRuntime().availableProcessors() +
+                " processors, JDK " + Runtime.version());
+
+            final Comparison comparison = alternate(rounds, baseline, candidate, build ->
+            {
+                final double throughput = Comparison.parseThroughput(build.runHeadToHead(parameters));
+                out.println(build.label() + ": " + throughput + " M messages/s");
+                results.add(new Row().of("build", build.label()).figure(Figures.THROUGHPUT, throughput));
+                return throughput;
+            });
+            out.println(comparison.summary());
+            comparison.requireNoRegression();
+        }
+        finally
+        {
+            IoUtil.delete(directory.toFile(), true);
+        }
+    }
+
+    /** Reverses the order in every other round, so that a drift in machine speed affects both builds. */
+    static Comparison alternate(
+        final int rounds, final Build baseline, final Build candidate, final Measurement measurement) throws IOException
+    {
+        if (rounds < 1)
+        {
+            throw new IllegalArgumentException("rounds must be at least 1: " + rounds);
+        }
+
+        final List<Double> before = new ArrayList<>();
+        final List<Double> after = new ArrayList<>();
+        for (int round = 0; round < rounds; round++)
+        {
+            for (final Build build : round % 2 == 0 ? List.of(baseline, candidate) : List.of(candidate, baseline))
+            {
+                (build == baseline ? before : after).add(measurement.throughput(build));
+            }
+        }
+        return new Comparison(new Samples(before), new Samples(after));
+    }
+
+    @FunctionalInterface
+    interface Measurement
+    {
+        double throughput(Build build) throws IOException;
+    }
+}

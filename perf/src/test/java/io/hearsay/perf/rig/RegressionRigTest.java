@@ -1,0 +1,81 @@
+package io.hearsay.perf.rig;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.util.Iterator;
+import java.util.List;
+
+import io.hearsay.perf.rivals.LoadSpec;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RegressionRigTest
+{
+    private static final Build BASELINE = new Build("A", List.of());
+    private static final Build CANDIDATE = new Build("B", List.of());
+    private static final String PREFIX = "round 1 hearsay   OCB 8192 3 nodes   64 B     0/s:   ";
+    private static final String VALID = PREFIX + "2.9900 M/s, p50 9.0 us, 660 ns of 1.98 CPUs, 0.0 B, lost 0, dup 0\n";
+
+    @Test
+    void shouldAlternateOrderAndCompareMedians() throws IOException
+    {
+        final StringBuilder order = new StringBuilder();
+        final Iterator<Double> values = List.of(4.0, 3.0, 90.0, 5.0, 1.0, 2.0).iterator();
+        final Comparison comparison = RegressionRig.alternate(3, BASELINE, CANDIDATE, build ->
+        {
+            order.append(build.label());
+            return values.next();
+        });
+
+        assertEquals("ABBAAB", order.toString());
+        assertEquals(0.75, comparison.ratio());
+        assertTrue(comparison.summary().endsWith("consider more rounds."), comparison.summary());
+    }
+
+    @Test
+    void shouldFailOnlyForRegressionAboveTenPercent()
+    {
+        compare(10, 20).requireNoRegression();
+        compare(10, 9).requireNoRegression();
+        assertEquals(
+            "REGRESSION: working tree / baseline = 0.899 (ratio of medians, minimum 0.90)",
+            assertThrows(IllegalStateException.class, compare(10, 8.99)::requireNoRegression).getMessage());
+    }
+
+    @Test
+    void shouldRejectZeroRounds()
+    {
+        assertThrows(IllegalArgumentException.class, () -> RegressionRig.alternate(0, BASELINE, CANDIDATE, build -> 1));
+    }
+
+    @Test
+    void shouldParseOutputOfOlderAndCurrentRigs()
+    {
+        assertEquals(2.99, Comparison.parseThroughput("header\n" + VALID + "| M/s |\n"));
+
+        final LoadSpec spec = HeadToHeadRig.specs(new RigOptions(name -> null)).get(0);
+        final Row row = new Row().figure(Figures.THROUGHPUT, 2.1).figure(Figures.LOST, 0).figure(Figures.DUPLICATES, 0);
+        assertEquals(2.1, Comparison.parseThroughput(LoadPlan.progress(spec, 1, Pacing.FLOOD, row)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {
+        "round 1 {system=hearsay, error=a child ended}",
+        VALID + VALID,
+        PREFIX + "0.0000 M/s, p50 9.0 us, lost 0, dup 0",
+        PREFIX + "2.9900 M/s, p50 9.0 us, lost 3, dup 0",
+        PREFIX + "2.9900 M/s, p50 9.0 us, lost 0, dup 1"})
+    void shouldRejectInvalidMeasurement(final String output)
+    {
+        assertThrows(IllegalStateException.class, () -> Comparison.parseThroughput(output));
+    }
+
+    private static Comparison compare(final double baseline, final double candidate)
+    {
+        return new Comparison(new Samples(List.of(baseline)), new Samples(List.of(candidate)));
+    }
+}
