@@ -80,7 +80,7 @@ final class TrustCommand implements Callable<Integer>
     @Command(
         name = "remove", mixinStandardHelpOptions = true,
         description = {
-            "Remove a node. Its key cannot come back, a new one under the same name can.",
+            "Remove a node. This list then rejects its key, but accepts a new key with the same name.",
             "Example: hearsay trust remove ny-1"})
     int remove(@Parameters(paramLabel = "NAME", description = "name of the node") final String name) throws IOException
     {

@@ -1,5 +1,6 @@
 /**
- * The command line, {@link Hearsay}: a node between standard input and output, and key files. Uses what an embedder
- * uses, and picocli, which is an optional dependency that only this package needs.
+ * The command line, {@link Hearsay}. Its commands run a node, publish and read messages and tables, manage keys and
+ * trust lists, show status and metrics, and inspect journals and datagrams. Only this package needs the optional
+ * picocli dependency.
  */
 package io.hearsay.internal.cli;

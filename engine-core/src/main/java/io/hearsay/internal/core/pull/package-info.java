@@ -1,5 +1,6 @@
 /**
- * Recovery of messages that push missed: nodes name the messages that they hold, ask for those that they lack, and
- * answer from log and journal. Messages that no node holds are declared lost. Owned by the agent's thread.
+ * Anti-entropy for messages and the replicated table. Nodes advertise their message ranges and table digests, request
+ * missing data, and respond from the log, journal or table. Messages that no node can provide are reported as gaps,
+ * and idle origins expire. Owned by the agent's thread.
  */
 package io.hearsay.internal.core.pull;

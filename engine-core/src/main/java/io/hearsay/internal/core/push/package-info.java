@@ -1,5 +1,6 @@
 /**
- * Push: sends own and relayed messages from the log to other nodes. Own ones are held until enough peers have them, and
- * repeated if no peer confirms them. Probes find out what the paths carry. Owned by the agent's thread.
+ * Publishes local messages and pushes local and relayed messages to peers. Includes ACK tracking, retransmission,
+ * receipts and congestion control, as well as liveness, path MTU and multicast probes and the exchange of sender keys.
+ * Owned by the agent's thread.
  */
 package io.hearsay.internal.core.push;
