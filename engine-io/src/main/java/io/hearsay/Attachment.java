@@ -1,5 +1,7 @@
 package io.hearsay;
 
+import java.util.List;
+
 import io.hearsay.internal.host.Host;
 import org.agrona.DirectBuffer;
 
@@ -11,6 +13,7 @@ final class Attachment
 {
     /** Null if the client stays with its first engine. */
     private final Reconnector reconnector;
+    private final Connector connector;
     private final boolean isPublishOnly;
     /** Takes offers. Written under this object's lock, as is {@link #polled}. */
     private volatile ClientConnection current;
@@ -21,10 +24,15 @@ final class Attachment
     final boolean isExternallyKept;
     private final Host host;
     private long keepDeadlineNs;
+    /** ID of the last request that may have used a previous connection. */
+    private volatile long lastStaleRequestId;
+    /** The latest connection whose preceding gap was reported. Polling thread only. */
+    private ClientConnection gapReportedFor;
 
     /** Attach to the running engine, or throw the reason why not. */
     Attachment(final Connector connector)
     {
+        this.connector = connector;
         reconnector = connector.context.reattaches ? new Reconnector(connector) : null;
         isPublishOnly = connector.context.isPublishOnly();
         isExternallyKept = connector.context.isExternallyKept();
@@ -148,22 +156,59 @@ final class Attachment
         }
 
         final long position = connection.deliveryPosition();
-        final int count = connection.poll(handler, limit);
+        final int count = connection.isCorrupt() ? 0 : connection.poll(handler, limit);
         final boolean isDrained = count == 0 && limit > 0 && !connection.isRefusedByHandler() &&
             connection.deliveryPosition() == position; // else gaps were read
-        if (!isDrained)
+        if (!isDrained || isClosed)
         {
             return count;
         }
 
-        pollCurrent();
-        connection.close();
+        final ClientConnection next = current;
+        reconcile(connection, next, handler);
+        if (startPolling(next))
+        {
+            connection.close();
+        }
         return poll(handler, limit);
     }
 
-    private synchronized void pollCurrent()
+    /** Reports the effects of a reattachment. If a handler throws, the next poll continues with the remainder. */
+    private void reconcile(
+        final ClientConnection previous, final ClientConnection next, final ControlledMessageHandler handler)
     {
-        polled = current;
+        final ClientContext context = connector.context;
+        if (gapReportedFor != next && !context.follows())
+        {
+            gapReportedFor = next;
+            if (context.gapHandler != null)
+            {
+                context.gapHandler.onGap(0, 0, 0, GapCause.DISCONNECTED);
+            }
+            else if (previous.isEvicted())
+            {
+                context.errorHandler.onError(new IllegalStateException("The client may have missed messages: it " +
+                    "reattached after a disconnection (" + CloseReason.of(previous.reason()) + ")"));
+            }
+        }
+        connector.requests.onDisconnected(lastStaleRequestId);
+
+        if (connector.memberView != null)
+        {
+            // The new connection reports later departures only for the members that this first poll announces.
+            next.poll(handler, 0);
+            final List<Member> snapshot = next.members(MemberDirectory.ALL);
+            if (next.isConnected())
+            {
+                connector.memberView.removeDeparted(snapshot);
+            }
+        }
+    }
+
+    private synchronized boolean startPolling(final ClientConnection next)
+    {
+        polled = next == current ? next : polled;
+        return polled == next;
     }
 
     /** Keep the client alive if that is up to the application, and due. Returns 1 if it was, else 0. */
@@ -207,7 +252,7 @@ final class Attachment
         }
         else if (isPublishOnly || polled == connection || connection.isDrained())
         {
-            final ClientConnection next = reconnector.step(connection.nodeId(), nowNs);
+            final ClientConnection next = reconnector.step(connection, nowNs);
             if (next != null)
             {
                 replace(connection, next);
@@ -228,6 +273,7 @@ final class Attachment
             else
             {
                 next.follow(old);
+                lastStaleRequestId = connector.requests.lastId();
                 current = next;
                 polled = isPublishOnly ? next : polled;
                 unused = polled == old ? null : old;

@@ -65,6 +65,7 @@ final class ClientConnection
     /** Positions of offers go on from those of the previous connection. */
     private long firstPosition;
     private long confirmedBefore;
+    private int engineGeneration;
     /** Created on first use. Guarded by this. */
     private EngineStatus status;
     /** Opened on first use. Guarded by this. */
@@ -83,7 +84,7 @@ final class ClientConnection
         publication = file.publication();
         final MessageAssembler assembler = replay != null ? replay.walker.assembler :
             DeliveryWalker.newAssembler(context.gapHandler, reassemblyBudget::tryReserve, host);
-        final MemberDirectory members = new MemberDirectory(context.memberHandler, this::members);
+        final MemberDirectory members = new MemberDirectory(connector.memberHandler(), this::members);
         deliveryWalker = new DeliveryWalker(
             file.delivery(), context.gapHandler, connector.requests, assembler, members);
         walker = replay == null ? deliveryWalker : replay.walker;
@@ -257,9 +258,16 @@ final class ClientConnection
     /** Continue the positions of a connection to an engine that is gone, and with it perhaps some messages. */
     void follow(final ClientConnection previous)
     {
+        engineGeneration = previous.engineGeneration + (nodeId == previous.nodeId ? 0 : 1);
         confirmedBefore = previous.confirmedPosition();
         firstPosition = previous.firstPosition +
             previous.ask(shown -> shown.publication().producerPosition() + shown.publication().capacity(), 0);
+    }
+
+    /** Returns a number that is equal for all connections of a client to the same engine. */
+    int engineGeneration()
+    {
+        return engineGeneration;
     }
 
     /** Position up to which every live node has the client's messages; 0 if the connection is closed. */
@@ -415,6 +423,10 @@ final class ClientConnection
             {
                 replay.onBeat();
             }
+            if (reattaches && isCorrupt() && isServed())
+            {
+                link.tryCommand(CommandDescriptor.DETACH_TYPE_ID);
+            }
             nodeId = engine.nodeId();
             final long activityMs = engine.activityMs();
             isEngineAlive =
@@ -443,12 +455,11 @@ final class ClientConnection
         return state() == ClientFileDescriptor.STATE_REFUSED;
     }
 
-    /** Why the engine closed this client; 0 if it did not, or if the client awaits the next engine. */
+    /** Why the engine closed this client; 0 if it did not, or if the client reattaches. */
     int closeReason()
     {
         final boolean isClosedByEngine = uses.isClosed() || state() == ClientFileDescriptor.STATE_CLOSED;
-        final int reason = isClosedByEngine ? reason() : 0;
-        return reason == ClientPort.CLOSED_BY_ENGINE && reattaches ? 0 : reason;
+        return isClosedByEngine && !reattaches ? reason() : 0;
     }
 
     boolean isConnected()
@@ -474,10 +485,10 @@ final class ClientConnection
         }
     }
 
-    /** Number of nodes that are there; 0 if the engine is not connected. */
-    synchronized long memberCount()
+    /** Returns an engine counter, or 0 if the engine is not connected. */
+    synchronized long counter(final CounterDescriptor descriptor)
     {
-        return look((shown) -> shown.get(CounterDescriptor.MEMBERS), 0L);
+        return look((shown) -> shown.get(descriptor), 0L);
     }
 
     /** The member with a node id, or {@link MemberDirectory#ALL}; none if the engine is not connected. */
@@ -488,7 +499,7 @@ final class ClientConnection
 
     private <T> T look(final Function<EngineStatus, T> question, final T otherwise)
     {
-        if (!isConnected() || !enter())
+        if (!isConnected() && !(reattaches && isEngineAlive && isEvicted()) || !enter())
         {
             return otherwise;
         }
@@ -504,16 +515,21 @@ final class ClientConnection
         }
     }
 
-    /** Whether this life of the engine has ended, by death or close, and not because it cut the client off. */
+    /** Returns true if the engine has died, closed, or evicted this client. */
     boolean isLost()
     {
-        final int state = state();
-        if (state == ClientFileDescriptor.STATE_CLOSED)
-        {
-            return reason() == ClientPort.CLOSED_BY_ENGINE;
-        }
+        return state() == ClientFileDescriptor.STATE_CLOSED || !isEngineAlive && !isRefused();
+    }
 
-        return !isEngineAlive && state != ClientFileDescriptor.STATE_REFUSED;
+    /** Returns true if a running engine disconnected this client. */
+    boolean isEvicted()
+    {
+        return state() == ClientFileDescriptor.STATE_CLOSED && reason() != ClientPort.CLOSED_BY_ENGINE;
+    }
+
+    boolean isCorrupt()
+    {
+        return deliveryWalker.isCorrupt();
     }
 
     boolean isDrained()

@@ -130,7 +130,9 @@ public final class ClientContext
      * The options of this context apply to the new engine too: without {@link #history} a client misses what arrives
      * before it is attached; with that in memory it gets messages of other nodes again; with that in a journal neither.
      * <p>
-     * A client that an engine cut off, as too slow, silent or corrupt, does not reattach.
+     * A client that the engine disconnects as too slow, silent or corrupt attaches to the same engine again, without
+     * repeating its history. After any reattachment, pending requests end and a client that does not read a journal
+     * receives a gap with the cause {@link GapCause#DISCONNECTED}.
      */
     public ClientContext reattach(final boolean reattaches)
     {
@@ -208,7 +210,7 @@ public final class ClientContext
 
     /**
      * Handler of changes of the cluster's members: first the nodes that are there, then each change, in the order of
-     * that node's messages. After a reattachment, all again. Called within <code>poll</code>.
+     * that node's messages. After a reattachment, only the differences. Called within <code>poll</code>.
      */
     public ClientContext memberHandler(final MemberHandler handler)
     {
@@ -218,8 +220,8 @@ public final class ClientContext
 
     /**
      * Handler of requests from clients of other nodes ({@link GossipClient#request}), to {@link GossipClient#answer}
-     * them. Called within <code>poll</code>, for requests on any topic. Without it this client ignores requests, and
-     * another one may answer.
+     * them. Called within <code>poll</code>, for requests on any topic. If the handler throws, the request fails.
+     * It should {@linkplain GossipClient#declineRequest decline} requests on topics that it does not serve.
      */
     public ClientContext requestHandler(final MessageHandler handler)
     {
@@ -258,6 +260,7 @@ public final class ClientContext
             (history != null && !replays() ? ClientFileDescriptor.FLAG_RETAINED : 0) |
             (replays() ? ClientFileDescriptor.FLAG_REPLAYS : 0) |
             (follows() ? ClientFileDescriptor.FLAG_FOLLOWS : 0) |
+            (requestHandler != null && !isPublishOnly() && !follows() ? ClientFileDescriptor.FLAG_RESPONDS : 0) |
             (isObserver ? ClientFileDescriptor.FLAG_OBSERVES : 0);
     }
 

@@ -27,6 +27,8 @@ final class Connector
     final Host host;
     final ClientContext context;
     final Requests requests;
+    /** Filters member events across connections. Null unless the client reattaches and has a member handler. */
+    final MemberView memberView;
     /** The client's reader of the journal, kept across engines; null until the first attach. */
     private JournalReplay followed;
     private Path followedJournal;
@@ -37,6 +39,12 @@ final class Connector
         this.context = context;
         this.host = host;
         requests = new Requests(context.requestHandler, host);
+        memberView = context.reattaches && context.memberHandler != null ? new MemberView(context.memberHandler) : null;
+    }
+
+    MemberHandler memberHandler()
+    {
+        return memberView == null ? context.memberHandler : memberView;
     }
 
     /** Attach to the running engine and wait for its answer, unless the timeout is 0. Throws the reason why not. */
@@ -51,7 +59,7 @@ final class Connector
                 "the engine in " + directory + ", process id " + pid + ", is no longer running");
         }
 
-        final ClientConnection connection = create(engine);
+        final ClientConnection connection = create(engine, context.flags());
         try
         {
             if (!connection.link.command(CommandDescriptor.ATTACH_TYPE_ID, context.engineInvoker))
@@ -69,8 +77,8 @@ final class Connector
         }
     }
 
-    /** Start to attach to another life of the engine. Null if there is none; throws if the client cannot attach. */
-    ClientConnection tryReconnect(final long oldNodeId)
+    /** Starts to replace a lost connection. Returns null if no engine is ready, and throws if attaching fails. */
+    ClientConnection tryReconnect(final ClientConnection old)
     {
         if (!Files.exists(directory.resolve(EngineFileDescriptor.FILE_NAME)))
         {
@@ -78,13 +86,16 @@ final class Connector
         }
 
         final EngineFile engine = openEngine();
-        if (engine.facts().nodeId() == oldNodeId || !isAlive(engine))
+        final boolean isSameEngine = engine.nodeId() == old.nodeId();
+        if (isSameEngine && !isReleased(old) || !isAlive(engine))
         {
             engine.close();
             return null;
         }
 
-        final ClientConnection connection = create(engine);
+        // The same engine must not deliver its history twice.
+        final ClientConnection connection =
+            create(engine, isSameEngine ? context.flags() & ~ClientFileDescriptor.FLAG_RETAINED : context.flags());
         if (!connection.link.tryCommand(CommandDescriptor.ATTACH_TYPE_ID))
         {
             connection.close();
@@ -92,6 +103,12 @@ final class Connector
         }
 
         return connection;
+    }
+
+    /** The engine may publish from an evicted client until it deletes the file. New offers must not overtake those. */
+    private boolean isReleased(final ClientConnection old)
+    {
+        return old.isEvicted() && !Files.exists(directory.resolve(ClientFileDescriptor.fileName(old.id())));
     }
 
     private EngineFile openEngine()
@@ -117,13 +134,13 @@ final class Connector
             host.time() - activityMs <= TimeUnit.NANOSECONDS.toMillis(silenceNs);
     }
 
-    private ClientConnection create(final EngineFile engine)
+    private ClientConnection create(final EngineFile engine, final int flags)
     {
         JournalReplay replay = null;
         try
         {
             replay = replay();
-            final ClientConnection connection = new ClientConnection(this, createFile(engine), engine, replay);
+            final ClientConnection connection = new ClientConnection(this, createFile(engine, flags), engine, replay);
             connection.beat(host.nanoTime());
             return connection;
         }
@@ -169,7 +186,7 @@ final class Connector
         return followed.share();
     }
 
-    private ClientFile createFile(final EngineFile engine) throws IOException
+    private ClientFile createFile(final EngineFile engine, final int flags) throws IOException
     {
         final EngineFacts facts = engine.facts();
         while (true)
@@ -181,7 +198,7 @@ final class Connector
                     ProcessHandle.current().pid(),
                     context.publicationRingLengthOr(facts.publicationRingLength()),
                     context.deliveryRingLengthOr(facts.deliveryRingLength()),
-                    context.flags(),
+                    flags,
                     context.topicsToDeliver()));
             }
             catch (final FileAlreadyExistsException ignore)

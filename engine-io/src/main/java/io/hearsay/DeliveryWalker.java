@@ -40,6 +40,7 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
     private boolean isPolling;
     private boolean isStopped;
     private boolean isRefused;
+    private volatile boolean isCorrupt;
     private int remaining;
     private int resumeOffset;
     private int resumeCount;
@@ -83,6 +84,12 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         return isRefused;
     }
 
+    /** Returns true if a poll has found corrupt data. Any thread. */
+    boolean isCorrupt()
+    {
+        return isCorrupt;
+    }
+
     /** Read messages until the handler stops. Returns the number of messages read and not refused. */
     int poll(final ControlledMessageHandler messageHandler, final int limit)
     {
@@ -111,6 +118,7 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
             }
             if (read == RingReader.CORRUPT && remaining == limit && thrown == null)
             {
+                isCorrupt = true;
                 thrown = new IllegalStateException("the delivery ring is corrupt; the client must reattach");
             }
         }
@@ -286,6 +294,7 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
 
     private Action corrupt()
     {
+        isCorrupt = true;
         thrown = new IllegalStateException("the delivery ring is corrupt: a record was skipped");
         resumeCount = 0;
         resumeOffset = 0;

@@ -38,6 +38,12 @@ final class DiscoveryRefresh implements AutoCloseable
      */
     record Result(List<String> seeds, List<String> advertised, boolean isComplete)
     {
+        /** Avoids the generated equals method, through which JDK 17 keeps this class loader reachable. */
+        boolean matches(final Result other)
+        {
+            return other != null && isComplete == other.isComplete && seeds.equals(other.seeds) &&
+                advertised.equals(other.advertised);
+        }
     }
 
     DiscoveryRefresh(
@@ -105,7 +111,7 @@ final class DiscoveryRefresh implements AutoCloseable
             advertised.state().addresses(),
             states.stream().allMatch(SourcePoller.State::isComplete));
         final long nowNs = host.nanoTime();
-        if (isForced || !result.equals(last) || nowNs - lastNs >= REPEAT_INTERVAL_NS)
+        if (isForced || !result.matches(last) || nowNs - lastNs >= REPEAT_INTERVAL_NS)
         {
             last = result;
             lastNs = nowNs;

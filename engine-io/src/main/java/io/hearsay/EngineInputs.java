@@ -68,6 +68,8 @@ final class EngineInputs
     IdleStrategy idleStrategy;
     ThreadFactory threadFactory;
     ErrorHandler errorHandler;
+    /** Calls the error handler or logger asynchronously. If null, the thread that detects an error calls them. */
+    ErrorHandler errorQueue;
     UnaryOperator<PacketTransport> transportDecorator = UnaryOperator.identity();
     Long seed;
     boolean isExternalAgent;

@@ -259,7 +259,9 @@ final class EngineLauncher
             file.facts().statusRows(),
             file.facts().clientRows());
         final CounterReader counterReader = new CounterReader(counters, EngineStatus.of(file));
-        final EngineErrors errors = undoable(new EngineErrors(file.errorLog(), counterReader, inputs.errorHandler));
+        final EngineErrors errors = undoable(inputs.errorQueue == null ?
+            new EngineErrors(file.errorLog(), counterReader, inputs.errorHandler) :
+            new EngineErrors(file.errorLog(), counterReader, inputs.errorQueue, inputs.errorHandler == null));
         final Journal journal = inputs.journal == null ? null : undoable(journal(errors));
         final TableFile table = undoable(TableFile.open(
             journal == null ? directory.path() : inputs.journal.directory(),

@@ -32,6 +32,12 @@ public enum GapCause
      */
     INCOMPLETE(DeliveryDescriptor.GAP_CAUSE_INCOMPLETE, "parts of a long message did not arrive"),
 
+    /** The client has reattached and may have missed messages from any origin. The origin and sequences are 0. */
+    DISCONNECTED(-2, "the client was disconnected from the engine"),
+
+    /** Only for {@link Hearsay}: one listener missed messages because it was blocked. */
+    LISTENER_OVERFLOW(-3, "the backlog of a blocked listener was full"),
+
     /** The engine is of a later version. */
     UNKNOWN(-1, "the messages will not come, for a reason that this version does not know");
 

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongSupplier;
 
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.wire.RunFlyweight;
 import io.hearsay.internal.file.JvmFlags;
@@ -53,17 +54,19 @@ public final class GossipClient implements AutoCloseable
     public static final int BEST_EFFORT = PublicationDescriptor.BEST_EFFORT;
 
     final Attachment attachment;
-    private final Requests requests;
+    final Requests requests;
     private final Wait wait;
     private final LongSupplier settledPosition = this::settledPosition;
     /** The last handler of {@link #poll}, and the same as one that takes every message. */
     private MessageHandler uncontrolled;
     private ControlledMessageHandler controlled;
 
-    private GossipClient(final Connector connector)
+    /** Attaches a client. The caller must arrange for its heartbeats. */
+    GossipClient(final Connector connector)
     {
         attachment = new Attachment(connector);
         requests = connector.requests;
+        requests.bind(attachment);
         wait = new Wait(connector.host, connector.context.engineInvoker);
     }
 
@@ -301,13 +304,36 @@ public final class GossipClient implements AutoCloseable
      *
      * @param request as {@link ClientContext#requestHandler} got it; a {@linkplain MessageHeader#copy() copy} to answer
      *                later, from any thread.
-     * @param length  in bytes, 8 less than {@link #maxMessageLength()} at most.
+     * @param length  in bytes, 9 less than {@link #maxMessageLength()} at most.
      * @return more than 0 if it is accepted, else a negative code of this class. Receipts do not cover it.
      */
     public long answer(final MessageHeader request, final DirectBuffer buffer, final int offset, final int length)
     {
-        return attachment.offerTo(
-            request.origin(), Requests.answerHeader(request), buffer, offset, length, Requests.ANSWER_TOPIC);
+        return requests.respond(request, Requests.STATUS_OK, buffer, offset, length);
+    }
+
+    /**
+     * Ends a request with {@link AnswerHandler.Outcome#FAILED}.
+     *
+     * @param request as for {@link #answer}.
+     * @param reason  for the requester, truncated to 300 characters.
+     * @return as {@link #answer}.
+     */
+    public long failRequest(final MessageHeader request, final String reason)
+    {
+        return requests.fail(request, reason);
+    }
+
+    /**
+     * Reports that this client does not serve a request's topic. The request ends with
+     * {@link AnswerHandler.Outcome#NO_RESPONDER} once every request handler on this engine has declined it.
+     *
+     * @param request as for {@link #answer}.
+     * @return as {@link #answer}.
+     */
+    public long declineRequest(final MessageHeader request)
+    {
+        return requests.decline(request);
     }
 
     /**
@@ -410,7 +436,7 @@ public final class GossipClient implements AutoCloseable
     private long memberCount()
     {
         attachment.keepAlive();
-        return isClosed() ? Wait.CLOSED : attachment.current().memberCount();
+        return isClosed() ? Wait.CLOSED : attachment.current().counter(CounterDescriptor.MEMBERS);
     }
 
     /**
@@ -424,7 +450,7 @@ public final class GossipClient implements AutoCloseable
 
     /**
      * Whether this client was closed, by itself or by the engine. What the engine delivered before can still be polled.
-     * A client that awaits the next engine is not closed.
+     * A client that is reattaching is not closed.
      */
     public boolean isClosed()
     {

@@ -37,7 +37,7 @@ public final class GossipEngine implements AutoCloseable
     private final Consumer<String> metadata;
     private final EngineThread thread;
     private final DiscoveryRefresh discovery;
-    private final CounterReader counters;
+    final CounterReader counters;
     private final OfferedKeys offeredKeys;
     private final Path directory;
     private final String localAddress;
@@ -240,9 +240,7 @@ public final class GossipEngine implements AutoCloseable
     @Override
     public void close()
     {
-        isClosing = true;
-        discovery.close();
-        agent.requestClose();
+        requestClose();
         if (thread == null)
         {
             return;
@@ -256,6 +254,13 @@ public final class GossipEngine implements AutoCloseable
         }
 
         thread.close();
+    }
+
+    void requestClose()
+    {
+        isClosing = true;
+        discovery.close();
+        agent.requestClose();
     }
 
     /**
@@ -449,7 +454,7 @@ public final class GossipEngine implements AutoCloseable
 
         /**
          * Handler of errors, called each time after the engine's error log, by any thread. By default
-         * {@link System.Logger} "io.hearsay" gets each distinct error once.
+         * {@link System.Logger} "io.hearsay" gets each distinct error once. Only with {@link Hearsay} may it block.
          */
         public Context errorHandler(final ErrorHandler handler)
         {

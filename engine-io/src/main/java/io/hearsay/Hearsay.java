@@ -1,240 +1,240 @@
 package io.hearsay;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-import io.hearsay.internal.core.ids.TopicNumber;
-import io.hearsay.internal.host.Host;
-import io.hearsay.internal.thread.ServiceTask;
 import org.agrona.DirectBuffer;
-import org.agrona.ErrorHandler;
-import org.agrona.concurrent.BackoffIdleStrategy;
-import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A node of the cluster for everyday use: text, callbacks and futures. One thread calls all callbacks, one after the
- * other, so a slow one delays the rest; what it throws goes to the error handler. Any thread may call all methods.
+ * A cluster node with a high-level API: text messages, callbacks and futures. All methods are thread-safe and may be
+ * called from callbacks.
  * <pre>{@code
  * try (Hearsay node = Hearsay.join(new GossipEngine.Context()
  *     .nodeName("pricing-3").passphrase(secret).discovery("10.0.0.5:7400")))
  * {
+ *     node.onGap(gap -> reloadLimits());
  *     node.subscribe("limits.changed", message -> apply(message.text()));
  *     node.publish("limits.changed", "EURUSD=1000000").thenRun(() -> log.info("every node has it"));
  * }
  * }</pre>
- * Services that count microseconds use {@link #engine()} and a {@link GossipClient}.
+ * Listeners and responders run on one thread in arrival order, so a slow callback delays the others and eventually
+ * applies back pressure to publishers. Anything that a callback throws goes to the error handler. If a callback blocks
+ * for more than a second, the node becomes {@linkplain #health() unhealthy} and another thread continues with the other
+ * listeners. Each registered listener is always called in order and never concurrently with itself, but state that
+ * several listeners share must be thread-safe.
+ * <p>
+ * Futures complete on separate threads, so callbacks and dependent stages may wait for them. The error handler also
+ * has a separate thread. Latency-critical applications use {@link #engine()} and a {@link GossipClient} instead.
  */
 public final class Hearsay implements AutoCloseable
 {
-    /** Time for which a call waits for room, while other nodes are slower than this one. */
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(1);
+    private final Conductor conductor;
+    private final GossipClient client;
+    private final TopicNames topics;
 
-    private static final int POLL_LIMIT = 64;
-    private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(1);
-
-    /** Table with the name of each topic, by its number. */
-    private static final String TOPICS = "topics";
-
-    private final GossipEngine engine;
-    private GossipClient client;
-    private final SharedTable topics;
-    private final ErrorHandler errorHandler;
-    private final Map<String, Integer> numberByTopic = new ConcurrentHashMap<>();
-    private final Map<Integer, String> topicByNumber = new ConcurrentHashMap<>();
-    private final Map<Integer, List<Consumer<Message>>> subscribers = new ConcurrentHashMap<>();
-    private final Map<Integer, Function<Message, String>> responders = new ConcurrentHashMap<>();
-    private final List<MemberHandler> memberHandlers = new CopyOnWriteArrayList<>();
-    private final Map<Long, Member> members = new ConcurrentHashMap<>();
-    private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
-    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-    private final Queue<Receipt> receipts = new ConcurrentLinkedQueue<>();
-    private final Wait wait;
-    /** Null if the host runs the callbacks. */
-    private final Thread thread;
-    private volatile boolean isClosed;
-
-    private record Receipt(long position, CompletableFuture<Void> future)
+    private Hearsay(final Conductor conductor)
     {
-    }
-
-    private record Watcher(SharedTable table, ChangeHandler handler)
-    {
-    }
-
-    private Hearsay(final GossipEngine.Context context, final EngineInputs inputs)
-    {
-        errorHandler = inputs.errorHandler == null ? inputs.host.errorHandler() : inputs.errorHandler;
-        final ClientContext options = new ClientContext()
-            .connectTimeoutNs(0)
-            .deliverOwn(true)
-            .requestHandler(this::onRequest)
-            .memberHandler(this::onMember);
-        engine = new EngineLauncher(
-            context, resources -> client = GossipClient.connect(resources.directory().path(), options, inputs.host))
-            .launch();
-        client.awaitMembers(1, 5 * PATIENCE_NS);
-        topics = client.table(TOPICS);
-        wait = new Wait(engine.host, null);
-        final Runnable onFailed = () -> isClosed = true;
-        thread = engine.host.runs(this::cycle, onFailed) ? null :
-            new ServiceTask(this::run, onFailed, "no callbacks come: restart the node", errorHandler)
-                .start("hearsay-callbacks");
+        this.conductor = conductor;
+        client = conductor.client;
+        topics = new TopicNames(client);
     }
 
     /**
-     * Start a node and join the cluster. It gets what is published from now on, and all values of tables.
+     * Starts a node and joins the cluster. The node receives messages published from now on, and all table values.
      *
+     * @param context the options, which can be used for only one node.
+     * @return the running node, which the caller must close.
+     * @throws IllegalArgumentException if the options are invalid or set {@link GossipEngine.Context#externalAgent}.
      * @throws RuntimeException as {@link GossipEngine#launch}.
      */
     public static Hearsay join(final GossipEngine.Context context)
     {
-        final EngineInputs inputs = context.inputs();
-        if (inputs.isExternalAgent)
+        if (context.inputs().isExternalAgent)
         {
             throw new IllegalArgumentException("Hearsay.join does not support externalAgent(true): " +
                 "use GossipEngine.launch to run the engine on an application thread");
         }
-        return new Hearsay(context, inputs);
-    }
 
-    /** Call a handler for each message on a topic, from any node, this one included. */
-    public void subscribe(final String topic, final Consumer<Message> handler)
-    {
-        subscribers.computeIfAbsent(number(topic), (number) -> new CopyOnWriteArrayList<>()).add(handler);
+        final Conductor conductor = new Conductor(context);
+        conductor.start();
+        return new Hearsay(conductor);
     }
 
     /**
-     * Publish a text to all nodes. Waits for room for at most a second.
+     * Adds a listener for the messages on a topic, from any node including this node.
      *
-     * @return completes when every live node has it; with an {@link IllegalStateException} that says why, if it was not
-     * accepted or a live node may lack it. See {@link GossipClient#awaitConfirmed}.
+     * @param topic   the topic name.
+     * @param handler receives each message once, in publisher order, unless a {@linkplain #onGap gap} is reported.
+     * @throws IllegalArgumentException if the name has the same hash as another topic name.
+     */
+    public void subscribe(final String topic, final Consumer<Message> handler)
+    {
+        conductor.subscriptions.subscribe(topic, topics.numberOf(topic), Objects.requireNonNull(handler, "handler"));
+    }
+
+    /**
+     * Adds a listener for lost messages. It is called before the messages that follow the gap are delivered, unless it
+     * is itself blocked. A summary of the gaps always goes to the error handler, at most once per second and cause.
+     *
+     * @param handler typically clears or reloads the state that the application derives from messages.
+     */
+    public void onGap(final Consumer<Gap> handler)
+    {
+        conductor.gaps.add(Objects.requireNonNull(handler, "handler"));
+    }
+
+    /**
+     * Publishes a message to all nodes. Blocks for at most a second during back pressure.
+     *
+     * @param topic the topic name.
+     * @param text  the message.
+     * @return a stage that completes when every live member has the message, see {@link GossipClient#awaitConfirmed}.
+     * Otherwise it fails with an {@link IllegalStateException}, at the latest after <code>hearsay.holdTimeout</code> +
+     * <code>hearsay.gapTimeout</code> + 10 s (30 s by default). The message may be delivered despite a failure.
+     * @throws IllegalArgumentException if the name has the same hash as another topic name.
      */
     public CompletionStage<Void> publish(final String topic, final String text)
     {
-        final DirectBuffer bytes = bytes(text);
-        final int number = number(topic);
-        return receipt(() -> client.offer(bytes, 0, bytes.capacity(), number, GossipClient.MUST_DELIVER));
+        final DirectBuffer bytes = Message.encode(text);
+        final int number = topics.numberOf(topic);
+        return conductor.operations.publish(() -> client.offer(bytes, 0, bytes.capacity(), number));
     }
 
     /**
-     * Ask another node, whose {@link #onRequest} answers.
+     * Sends a request to a member's {@linkplain #onRequest responder}. Blocks for at most a second during back
+     * pressure.
      *
-     * @param node name of a member, its address or its id in 16 hexadecimal digits.
-     * @return the answer, or an {@link IllegalStateException} that says why none came within the timeout.
+     * @param node    the member's name, address, or ID in 16 hexadecimal digits.
+     * @param topic   the topic name, which selects the responder.
+     * @param text    the request.
+     * @param timeout the maximum time from this call to the response.
+     * @return the response, or an {@link IllegalStateException} with the reason for the failure. The request fails
+     * immediately if the responder is missing, throws, returns null or returns a response that is too long.
+     * @throws IllegalArgumentException unless exactly one present member matches, or if the topic name has the same
+     * hash as another topic name.
      */
     public CompletionStage<String> request(
         final String node, final String topic, final String text, final Duration timeout)
     {
-        final CompletableFuture<String> answer = engine.host.newFuture();
-        final DirectBuffer bytes = bytes(text);
-        final int number = number(topic);
-        final long nodeId = Member.find(node, members()).nodeId();
-        final long result = offer(() -> client.request(
-            nodeId, bytes, 0, bytes.capacity(), number, timeout.toNanos(), (outcome, payload, offset, length) ->
-            {
-                if (outcome == AnswerHandler.Outcome.ANSWERED)
-                {
-                    answer.complete(payload.getStringWithoutLengthUtf8(offset, length));
-                }
-                else
-                {
-                    answer.completeExceptionally(new IllegalStateException(node + " did not answer: " + outcome));
-                }
-            }));
-        if (result < 0)
+        final List<Member> members = members(); // read first, because a concurrent close empties the list
+        if (members.isEmpty() || conductor.isClosing())
         {
-            answer.completeExceptionally(refusal(result));
+            return conductor.operations.rejected(GossipClient.CLOSED);
         }
-        return answer;
+
+        final long timeoutNs = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
+        return conductor.operations.request(
+            Member.find(node, members), topic, topics.numberOf(topic), Message.encode(text), timeoutNs);
     }
 
-    /** Answer requests on a topic. There is one answer, so a second function takes the place of the first. */
+    /**
+     * Sets the responder for a topic, replacing any previous responder.
+     *
+     * @param topic     the topic name.
+     * @param responder returns the response. If it throws, the requester receives the exception's class and message.
+     * @throws IllegalArgumentException if the name has the same hash as another topic name.
+     */
     public void onRequest(final String topic, final Function<Message, String> responder)
     {
-        responders.put(number(topic), responder);
+        conductor.responders.set(topic, topics.numberOf(topic), Objects.requireNonNull(responder, "responder"));
     }
 
-    /** A table of values that every node has, even one that starts tomorrow. */
+    /**
+     * Returns a table that is replicated to every node, including nodes that join later.
+     *
+     * @param name the table name, 1 to 255 bytes in UTF-8.
+     * @return a thread-safe view of the table.
+     */
     public Table table(final String name)
     {
         return new Table(name);
     }
 
-    /** The nodes of the cluster, this one and those that are gone for less than an hour included. */
+    /**
+     * Lists the members, including this node and members that departed within the last hour.
+     *
+     * @return a snapshot, which is empty after the close.
+     */
     public List<Member> members()
     {
-        return engine.members();
-    }
-
-    /** Call a handler for each node that is there, then for each that joins, changes or is gone. */
-    public void onMember(final MemberHandler handler)
-    {
-        tasks.add(() ->
-        {
-            memberHandlers.add(handler);
-            members.values().forEach(member -> handler.onMember(Member.Event.JOINED, member));
-        });
-    }
-
-    /** Wait until the cluster has so many members, this node included. False if that takes longer than the timeout. */
-    public boolean awaitMembers(final int count, final Duration timeout)
-    {
-        return engine.awaitMembers(count, timeout.toNanos());
-    }
-
-    /** Wait until this node has the values of all tables, see {@link SharedTable#awaitComplete}. */
-    public boolean awaitComplete(final Duration timeout)
-    {
-        return client.table(TOPICS).awaitComplete(timeout.toNanos());
-    }
-
-    /** The engine below, for counters, keys, and clients that allocate nothing. */
-    public GossipEngine engine()
-    {
-        return engine;
+        return engine().members();
     }
 
     /**
-     * Leave the cluster once enough nodes have what was published, or after <code>hearsay.closeTimeout</code>.
-     * Idempotent.
+     * Adds a listener for membership changes.
+     *
+     * @param handler receives JOINED for each present member, and then each change.
+     */
+    public void onMember(final MemberHandler handler)
+    {
+        conductor.members.add(Objects.requireNonNull(handler, "handler"));
+    }
+
+    /**
+     * Waits until the cluster has reached a size.
+     *
+     * @param count   the minimum number of members, including this node.
+     * @param timeout the maximum time to wait.
+     * @return false on timeout, close or interrupt.
+     */
+    public boolean awaitMembers(final int count, final Duration timeout)
+    {
+        return engine().awaitMembers(count, timeout.toNanos());
+    }
+
+    /**
+     * Waits for the initial sync of all tables, see {@link SharedTable#awaitComplete}.
+     *
+     * @param timeout the maximum time to wait.
+     * @return false on timeout, close or interrupt.
+     */
+    public boolean awaitComplete(final Duration timeout)
+    {
+        return client.table(TopicNames.TABLE_NAME).awaitComplete(timeout.toNanos());
+    }
+
+    /**
+     * Checks whether this node can deliver and store data. The node is unhealthy while a callback is blocked, its
+     * client is detached, the engine has stopped or is stuck, the journal cannot be written, the table is rejecting
+     * replicated entries, or the engine directory is missing. The reachability of other members is not considered.
+     *
+     * @return the current state.
+     */
+    public Health health()
+    {
+        return conductor.health();
+    }
+
+    /**
+     * Returns the underlying engine, for counters, key management and allocation-free clients.
+     *
+     * @return the engine. Closing it also closes this node.
+     */
+    public GossipEngine engine()
+    {
+        return conductor.engine;
+    }
+
+    /**
+     * Leaves the cluster once the published messages are acknowledged, or after <code>hearsay.closeTimeout</code>.
+     * Every future is complete when this method returns, and later operations fail. Queued callbacks get about a second
+     * to finish; the rest are discarded and blocked callbacks are interrupted. Only the thread of a callback that
+     * ignores the interrupt remains, until that callback returns. Idempotent.
      */
     @Override
     public void close()
     {
-        engine.close(); // meanwhile callbacks go on
-        isClosed = true;
-        if (thread == null)
-        {
-            wait.await(1, PATIENCE_NS, () -> client.isClosed() ? 1 : 0);
-        }
-        else if (Thread.currentThread() != thread)
-        {
-            try
-            {
-                thread.join(TimeUnit.NANOSECONDS.toMillis(PATIENCE_NS)); // for the callbacks that are under way
-            }
-            catch (final InterruptedException ignore)
-            {
-                Thread.currentThread().interrupt();
-            }
-        }
+        conductor.close();
     }
 
-    /** Values that every node has, as text: see {@link SharedTable}. */
+    /** A replicated table with text keys and values, see {@link SharedTable}. Thread-safe. */
     public final class Table
     {
         private final SharedTable table;
@@ -246,238 +246,64 @@ public final class Hearsay implements AutoCloseable
             table = client.table(name);
         }
 
-        /** Give a key a value on all nodes. Returns as {@link Hearsay#publish}. */
+        /**
+         * Sets the value of a key on all nodes.
+         *
+         * @param key   at most {@link SharedTable#MAX_KEY_LENGTH} bytes in UTF-8.
+         * @param value at most {@link SharedTable#MAX_VALUE_LENGTH} bytes in UTF-8.
+         * @return a stage with the same meaning and deadline as for {@link Hearsay#publish}.
+         */
         public CompletionStage<Void> put(final String key, final String value)
         {
-            return receipt(() -> locked(() -> table.put(key, value)));
+            return write(() -> table.put(key, value));
         }
 
-        /** Remove a key and its value on all nodes. Returns as {@link Hearsay#publish}. */
+        /**
+         * Removes a key on all nodes.
+         *
+         * @param key the key to remove.
+         * @return a stage with the same meaning and deadline as for {@link Hearsay#publish}.
+         */
         public CompletionStage<Void> remove(final String key)
         {
-            return receipt(() -> locked(() -> table.remove(key)));
+            return write(() -> table.remove(key));
         }
 
-        /** The value of a key, as this node has it; null if there is none. */
-        public synchronized String get(final String key)
+        /**
+         * Reads a value from this node's replica.
+         *
+         * @param key the key to read.
+         * @return the value, or null if there is none.
+         */
+        public String get(final String key)
         {
-            return table.get(key);
+            synchronized (table)
+            {
+                return table.get(key);
+            }
         }
 
-        private synchronized long locked(final LongSupplier action)
-        {
-            return action.getAsLong();
-        }
-
-        /** Call a handler for all values, then for each change: with key and value, which is null if it is removed. */
+        /**
+         * Adds a listener that receives all current values and then each change. A slow listener may skip
+         * intermediate values of a key.
+         *
+         * @param changeHandler receives the key and the value, which is null for a removal.
+         */
         public void onChange(final BiConsumer<String, String> changeHandler)
         {
-            watchers.add(new Watcher(client.table(name), (buffer, keyAt, keyLength, valueAt, valueLength) ->
-            {
-                final String key = buffer.getStringWithoutLengthUtf8(keyAt, keyLength);
-                final String value = valueLength == ChangeHandler.REMOVED ?
-                    null : buffer.getStringWithoutLengthUtf8(valueAt, valueLength);
-                call(() -> changeHandler.accept(key, value));
-            }));
+            conductor.subscriptions.watch(
+                name, client.table(name), Objects.requireNonNull(changeHandler, "changeHandler"));
         }
-    }
 
-    /** Number of a topic: a hash of its name. Two names with the same one are refused, on whatever nodes they are. */
-    private int number(final String topic)
-    {
-        return numberByTopic.computeIfAbsent(topic, (name) ->
+        private CompletionStage<Void> write(final LongSupplier action)
         {
-            final int number = TopicNumber.of(name);
-            final String key = Integer.toString(number);
-            synchronized (topics)
+            return conductor.operations.publish(() ->
             {
-                final String known = topics.get(key);
-                final String other = known == null ? topicByNumber.get(number) : known;
-                if (other != null && !other.equals(name))
+                synchronized (table)
                 {
-                    throw new IllegalArgumentException(
-                        "topic " + name + " has the same number as " + other + ": take another name");
-                }
-                if (known == null)
-                {
-                    topics.put(key, name);
-                }
-            }
-            topicByNumber.put(number, name);
-            return number;
-        });
-    }
-
-    private static DirectBuffer bytes(final String text)
-    {
-        return new UnsafeBuffer(text.getBytes(StandardCharsets.UTF_8));
-    }
-
-    private long offer(final LongSupplier action)
-    {
-        final long startNs = engine.host.nanoTime();
-        long result = action.getAsLong();
-        while ((result == GossipClient.BACK_PRESSURED || result == GossipClient.NOT_CONNECTED) &&
-            wait.pause(startNs, PATIENCE_NS))
-        {
-            result = action.getAsLong();
-        }
-
-        return result;
-    }
-
-    private CompletionStage<Void> receipt(final LongSupplier action)
-    {
-        final CompletableFuture<Void> future = engine.host.newFuture();
-        final long result = offer(action);
-        if (result < 0)
-        {
-            future.completeExceptionally(refusal(result));
-        }
-        else
-        {
-            receipts.add(new Receipt(result, future));
-        }
-        return future;
-    }
-
-    private static IllegalStateException refusal(final long result)
-    {
-        return new IllegalStateException("not accepted: " + OfferResult.of(result).explanation());
-    }
-
-    private void run()
-    {
-        final IdleStrategy idleStrategy = new BackoffIdleStrategy(10, 10, 1_000, MAX_PARK_NS);
-        for (int work = cycle(); work != Host.ENDED; work = cycle())
-        {
-            idleStrategy.idle(work);
-        }
-    }
-
-    private int cycle()
-    {
-        final boolean isLast = isClosed;
-        final int work = poll();
-        if (work > 0 || !isLast)
-        {
-            return work;
-        }
-
-        confirm(); // what the engine confirmed last
-        receipts.forEach(receipt -> receipt.future.completeExceptionally(
-            new IllegalStateException("closed before every node confirmed it")));
-        client.close();
-        return Host.ENDED;
-    }
-
-    private int poll()
-    {
-        int work = 0;
-        for (Runnable task = tasks.poll(); task != null; task = tasks.poll())
-        {
-            call(task);
-            work++;
-        }
-        work += client.poll(this::onMessage, POLL_LIMIT);
-        for (final Watcher watcher : watchers)
-        {
-            work += watcher.table.poll(watcher.handler, POLL_LIMIT);
-        }
-
-        return work + confirm();
-    }
-
-    private int confirm()
-    {
-        if (receipts.isEmpty())
-        {
-            return 0;
-        }
-
-        final long confirmed = client.confirmedPosition(); // first, see there
-        final long givenUp = client.givenUpPosition();
-        int count = 0;
-        for (Receipt next = receipts.peek();
-            next != null && next.position <= Math.max(confirmed, givenUp);
-            next = receipts.peek())
-        {
-            final CompletableFuture<Void> future = receipts.remove().future;
-            if (next.position <= givenUp)
-            {
-                future.completeExceptionally(new IllegalStateException(
-                    "not confirmed: no other node is there, or one did not confirm it in time"));
-            }
-            else
-            {
-                future.complete(null);
-            }
-            count++;
-        }
-
-        return count;
-    }
-
-    private void onMessage(final DirectBuffer buffer, final int offset, final int length, final MessageHeader header)
-    {
-        final List<Consumer<Message>> handlers = subscribers.get(header.topic());
-        if (handlers != null)
-        {
-            final Message message = message(buffer, offset, length, header);
-            handlers.forEach(handler -> call(() -> handler.accept(message)));
-        }
-    }
-
-    private void onRequest(final DirectBuffer buffer, final int offset, final int length, final MessageHeader header)
-    {
-        final Function<Message, String> responder = responders.get(header.topic());
-        if (responder != null)
-        {
-            call(() ->
-            {
-                final DirectBuffer answer = bytes(responder.apply(message(buffer, offset, length, header)));
-                final long result = offer(() -> client.answer(header, answer, 0, answer.capacity()));
-                if (result < 0)
-                {
-                    throw refusal(result);
+                    return action.getAsLong();
                 }
             });
-        }
-    }
-
-    private Message message(
-        final DirectBuffer buffer, final int offset, final int length, final MessageHeader header)
-    {
-        return new Message(
-            topicByNumber.get(header.topic()),
-            buffer.getStringWithoutLengthUtf8(offset, length),
-            header.origin(),
-            header.member(),
-            header.publishedMs());
-    }
-
-    private void onMember(final Member.Event event, final Member member)
-    {
-        if (member.isPresent())
-        {
-            members.put(member.nodeId(), member);
-        }
-        else
-        {
-            members.remove(member.nodeId());
-        }
-        memberHandlers.forEach(handler -> call(() -> handler.onMember(event, member)));
-    }
-
-    private void call(final Runnable callback)
-    {
-        try
-        {
-            callback.run();
-        }
-        catch (final RuntimeException ex)
-        {
-            errorHandler.onError(ex);
         }
     }
 }

@@ -7,7 +7,7 @@ import io.hearsay.internal.file.ClientFileDescriptor;
 import org.agrona.ErrorHandler;
 
 /**
- * Attaches a client whose engine is gone to the next one in the same directory, in steps that never wait. Holds at most
+ * Attaches a client that lost its connection to the engine in its directory, in steps that never wait. Holds at most
  * one connection that awaits the engine's answer. The keeping thread calls {@link #step}, any thread closes.
  */
 final class Reconnector
@@ -30,8 +30,8 @@ final class Reconnector
         errorHandler = connector.context.errorHandler;
     }
 
-    /** Take the next step towards another engine than the old one. Null until there is an attached connection. */
-    ClientConnection step(final long oldNodeId, final long nowNs)
+    /** Takes the next step to replace a lost connection. Null until there is an attached connection. */
+    ClientConnection step(final ClientConnection old, final long nowNs)
     {
         final ClientConnection candidate = pending();
         if (candidate != null)
@@ -43,17 +43,17 @@ final class Reconnector
         {
             hasTried = true;
             retryDeadlineNs = nowNs + RETRY_INTERVAL_NS;
-            begin(oldNodeId, nowNs);
+            begin(old, nowNs);
         }
 
         return null;
     }
 
-    private void begin(final long oldNodeId, final long nowNs)
+    private void begin(final ClientConnection old, final long nowNs)
     {
         try
         {
-            final ClientConnection candidate = connector.tryReconnect(oldNodeId);
+            final ClientConnection candidate = connector.tryReconnect(old);
             if (candidate != null && !keep(candidate))
             {
                 candidate.close();

@@ -5,9 +5,11 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.host.Host;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -17,8 +19,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * the request. The engine knows nothing of them. Any thread asks and answers; handlers are called within
  * <code>poll</code>.
  * <pre>
- *  request:  id (8)  topic (4)  payload      answer:  id (8)  payload      big-endian
+ *  request:  id (8)  topic (4)  payload      answer:  id (8)  status (1)  payload      big-endian
  * </pre>
+ * Every client of the receiving engine gets a request. A client that declines it therefore includes the number of
+ * request handlers on its engine, and the request fails only after that many clients have declined.
  */
 final class Requests
 {
@@ -28,6 +32,13 @@ final class Requests
     private static final int ID_LENGTH = Long.BYTES;
     static final int REQUEST_HEADER_LENGTH = ID_LENGTH + Integer.BYTES;
 
+    private static final int ANSWER_HEADER_LENGTH = ID_LENGTH + 1;
+
+    static final byte STATUS_OK = 0;
+    private static final byte STATUS_FAILED = 1;
+    private static final byte STATUS_DECLINED = 2;
+    private static final int MAX_REASON_CHARS = 300;
+
     static final DirectBuffer NOTHING = new UnsafeBuffer(0, 0);
 
     /** Null if this client answers no requests. */
@@ -36,8 +47,9 @@ final class Requests
     private final Map<Long, Open> open = new ConcurrentHashMap<>();
     /** Other clients of the engine get the answers too, so the numbers of two clients must differ. */
     private final AtomicLong lastId;
+    private Attachment attachment;
 
-    private record Open(long to, long deadlineNs, AnswerHandler handler)
+    private record Open(long id, long to, long deadlineNs, AnswerHandler handler, AtomicInteger declineCount)
     {
     }
 
@@ -48,11 +60,27 @@ final class Requests
         lastId = new AtomicLong(host.random());
     }
 
+    /** Sets the attachment for responses, before the first poll. */
+    void bind(final Attachment clientAttachment)
+    {
+        attachment = clientAttachment;
+    }
+
+    long lastId()
+    {
+        return lastId.get();
+    }
+
+    boolean hasPending()
+    {
+        return !open.isEmpty();
+    }
+
     /** Expect an answer, before the request is offered. Returns the request's number. */
     long expect(final long to, final long timeoutNs, final AnswerHandler answerHandler)
     {
         final long id = lastId.incrementAndGet();
-        open.put(id, new Open(to, host.nanoTime() + timeoutNs, answerHandler));
+        open.put(id, new Open(id, to, host.nanoTime() + timeoutNs, answerHandler, new AtomicInteger()));
         return id;
     }
 
@@ -64,7 +92,8 @@ final class Requests
         return header;
     }
 
-    static DirectBuffer answerHeader(final MessageHeader request)
+    long respond(
+        final MessageHeader request, final byte status, final DirectBuffer buffer, final int offset, final int length)
     {
         if (request.requestId == MessageHeader.NO_REQUEST)
         {
@@ -72,9 +101,40 @@ final class Requests
                 "this is the header of no request: copy() the one that the request handler got to answer later");
         }
 
-        final UnsafeBuffer header = new UnsafeBuffer(new byte[ID_LENGTH]);
+        final UnsafeBuffer header = new UnsafeBuffer(new byte[ANSWER_HEADER_LENGTH]);
         header.putLong(0, request.requestId, BIG_ENDIAN);
-        return header;
+        header.putByte(ID_LENGTH, status);
+        return attachment.offerTo(request.origin(), header, buffer, offset, length, ANSWER_TOPIC);
+    }
+
+    long fail(final MessageHeader request, final String reason)
+    {
+        final DirectBuffer bytes = Message.encode(reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARS)));
+        return respond(request, STATUS_FAILED, bytes, 0, bytes.capacity());
+    }
+
+    long decline(final MessageHeader request)
+    {
+        final UnsafeBuffer payload = new UnsafeBuffer(new byte[Integer.BYTES]);
+        payload.putInt(0, handlerCount(), BIG_ENDIAN);
+        return respond(request, STATUS_DECLINED, payload, 0, payload.capacity());
+    }
+
+    static String describeFailure(final Throwable failure)
+    {
+        try
+        {
+            return "the responder threw " + failure;
+        }
+        catch (final Throwable ignore) // toString() is application code too
+        {
+            return "the responder threw " + failure.getClass().getName();
+        }
+    }
+
+    private int handlerCount()
+    {
+        return (int)attachment.current().counter(CounterDescriptor.REQUEST_HANDLERS);
     }
 
     /** The request was not accepted. */
@@ -92,19 +152,39 @@ final class Requests
     /** A request or an answer arrived. What is too short, or answers nothing that is open, is ignored. */
     void onMessage(final DirectBuffer payload, final int offset, final int length, final MessageHeader header)
     {
-        if (header.topic == REQUEST_TOPIC && length >= REQUEST_HEADER_LENGTH && handler != null)
+        if (header.topic == REQUEST_TOPIC && length >= REQUEST_HEADER_LENGTH &&
+            payload.getLong(offset, BIG_ENDIAN) != MessageHeader.NO_REQUEST)
         {
             onRequest(payload, offset, length, header);
         }
-        else if (header.topic == ANSWER_TOPIC && length >= ID_LENGTH)
+        else if (header.topic == ANSWER_TOPIC && length >= ANSWER_HEADER_LENGTH)
         {
-            final long id = payload.getLong(offset, BIG_ENDIAN);
-            final Open request = open.get(id);
-            if (request != null && request.to == header.origin && open.remove(id, request))
+            final Open request = open.get(payload.getLong(offset, BIG_ENDIAN));
+            if (request != null && request.to == header.origin)
             {
-                request.handler.onEnd(
-                    AnswerHandler.Outcome.ANSWERED, payload, offset + ID_LENGTH, length - ID_LENGTH);
+                final byte status = payload.getByte(offset + ID_LENGTH);
+                onResponse(request, status, payload, offset + ANSWER_HEADER_LENGTH, length - ANSWER_HEADER_LENGTH);
             }
+        }
+    }
+
+    private void onResponse(
+        final Open request, final byte status, final DirectBuffer payload, final int offset, final int length)
+    {
+        if (status == STATUS_DECLINED)
+        {
+            if (length >= Integer.BYTES &&
+                request.declineCount.incrementAndGet() >= payload.getInt(offset, BIG_ENDIAN) &&
+                open.remove(request.id, request))
+            {
+                request.handler.onEnd(AnswerHandler.Outcome.NO_RESPONDER, NOTHING, 0, 0);
+            }
+        }
+        else if (open.remove(request.id, request))
+        {
+            final AnswerHandler.Outcome outcome =
+                status == STATUS_OK ? AnswerHandler.Outcome.ANSWERED : AnswerHandler.Outcome.FAILED;
+            request.handler.onEnd(outcome, payload, offset, length);
         }
     }
 
@@ -114,7 +194,19 @@ final class Requests
         header.topic = payload.getInt(offset + ID_LENGTH, BIG_ENDIAN);
         try
         {
-            handler.onMessage(payload, offset + REQUEST_HEADER_LENGTH, length - REQUEST_HEADER_LENGTH, header);
+            if (handler != null)
+            {
+                handler.onMessage(payload, offset + REQUEST_HEADER_LENGTH, length - REQUEST_HEADER_LENGTH, header);
+            }
+            else if (!header.isHistory && handlerCount() == 0)
+            {
+                decline(header);
+            }
+        }
+        catch (final Throwable ex)
+        {
+            fail(header, describeFailure(ex));
+            throw ex;
         }
         finally
         {
@@ -127,6 +219,12 @@ final class Requests
     void onUndeliverable(final long to)
     {
         end(AnswerHandler.Outcome.UNDELIVERABLE, (request) -> request.to == to);
+    }
+
+    /** Ends the requests up to an ID, because their responses may have been lost with a connection. */
+    void onDisconnected(final long lastAffectedId)
+    {
+        end(AnswerHandler.Outcome.DISCONNECTED, (request) -> request.id - lastAffectedId <= 0);
     }
 
     /** End requests whose time is over. */

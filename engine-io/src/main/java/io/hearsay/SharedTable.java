@@ -145,7 +145,7 @@ public final class SharedTable
     /**
      * Read the table: first all current values, then each change. Values that were replaced before this reader came to
      * them are left out, so a slow one sees fewer values, never old ones, and holds nobody up. It may be told of a
-     * value twice, and of removals of keys that it never saw; after a reattachment, of all values again. The first call
+     * value twice, and of removals of keys that it never saw; with a new engine, of all values again. The first call
      * that returns less than the limit has come to the end of the current values.
      *
      * @return the number of values and removals; 0 if there is nothing new, or the client is closed.
@@ -262,22 +262,27 @@ public final class SharedTable
             return false;
         }
 
-        if (current != connection)
-        {
-            reader = null;
-            connection = current;
-        }
         try
         {
-            reader = reader == null ? current.newTableReader() : reader;
+            if (current != connection)
+            {
+                final TableReader next = current.newTableReader();
+                if (connection != null && connection.engineGeneration() == current.engineGeneration())
+                {
+                    next.resumeFrom(reader);
+                }
+                reader = next;
+                connection = current;
+            }
         }
         finally
         {
-            if (reader == null)
+            if (current != connection)
             {
                 current.exit();
             }
         }
+
         return true;
     }
 }

@@ -33,7 +33,7 @@ class ExplanationsTest
         assertEquals(GapCause.UNKNOWN, GapCause.of(0));
         assertEquals(
             GapCause.values().length,
-            IntStream.rangeClosed(0, DeliveryDescriptor.GAP_CAUSE_INCOMPLETE)
+            IntStream.rangeClosed(-3, DeliveryDescriptor.GAP_CAUSE_INCOMPLETE)
                 .mapToObj(GapCause::of).distinct().count());
     }
 

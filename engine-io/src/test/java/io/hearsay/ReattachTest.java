@@ -150,21 +150,52 @@ class ReattachTest
     }
 
     @Test
-    void shouldNotComeBackToTheEngineThatCutItOff() throws IOException
+    void shouldReattachAndReportGapAfterEviction()
+    {
+        try (GossipClient client = connect(context()
+            .gapHandler((origin, first, last, cause) -> received.add(cause.name()))))
+        {
+            for (final int reason :
+                List.of(ClientPort.CLOSED_TOO_SLOW, ClientPort.CLOSED_SILENT, ClientPort.CLOSED_CORRUPT))
+            {
+                received.clear();
+                final long before = offer(client, "a");
+                invoker.invoke();
+                engine.cutOff(engine.ports.get(0), reason);
+                assertEquals(GossipClient.NOT_CONNECTED, offer(client, "lost"));
+                assertFalse(client.isClosed());
+
+                keep(client);
+                assertTrue(offer(client, "b") > client.givenUpPosition());
+                assertTrue(client.givenUpPosition() >= before);
+                invoker.invoke();
+                pollAll(client);
+                assertEquals(List.of("1/a", "DISCONNECTED", "1/b"), received);
+            }
+        }
+        invoker.invoke();
+    }
+
+    @Test
+    void shouldReattachAfterFindingCorruptDeliveryRing()
     {
         try (GossipClient client = connect(context()))
         {
-            engine.cutOff(engine.ports.get(0), ClientPort.CLOSED_TOO_SLOW);
+            offer(client, "a");
+            invoker.invoke();
+            engine.ports.get(0).delivery().buffer().putInt(0, Integer.MAX_VALUE);
+            assertThrows(IllegalStateException.class, () -> poll(client));
+
             keep(client);
-            assertEquals(GossipClient.CLOSED, offer(client, "a"));
-            assertEquals(0, engine.ports.size());
-            endEngine();
-            startEngine();
             keep(client);
-            assertEquals(GossipClient.CLOSED, offer(client, "a"));
-            assertTrue(client.isClosed());
-            assertEquals(CloseReason.TOO_SLOW, client.closeReason());
+            assertTrue(offer(client, "b") > 0);
+            invoker.invoke();
+            pollAll(client);
+
+            assertEquals(List.of("1/b"), received);
+            assertEquals(1, failures.size(), "without a gap handler, the error handler is notified");
         }
+        invoker.invoke();
     }
 
     @Test

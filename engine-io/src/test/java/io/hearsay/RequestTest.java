@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -206,9 +207,63 @@ class RequestTest
     }
 
     @Test
+    void shouldReportMissingResponderOnlyIfEveryClientDeclines()
+    {
+        final GossipClient asking = connect(0, new ClientContext());
+        connect(1, new ClientContext());
+        ask(asking, 1, "no handler", LONG_NS);
+        await(() -> events.size() == 1);
+
+        connect(1, new ClientContext().requestHandler(
+            (payload, offset, length, header) -> clients.get(2).declineRequest(header)));
+        ask(asking, 1, "declined", LONG_NS);
+        await(() -> events.size() == 2);
+
+        serve(1);
+        ask(asking, 1, "served", LONG_NS);
+        await(() -> events.size() == 3);
+        assertEquals(List.of("NO_RESPONDER ", "NO_RESPONDER ", "ANSWERED 1/7/served"), events);
+    }
+
+    @Test
+    void shouldFailRequestIfHandlerThrows()
+    {
+        connect(1, new ClientContext().requestHandler((payload, offset, length, header) ->
+        {
+            throw new ArithmeticException("overflow");
+        }));
+        ask(connect(0, new ClientContext()), 1, "question", LONG_NS);
+
+        assertThrows(ArithmeticException.class, () -> await(() -> false));
+        await(() -> !events.isEmpty());
+        assertEquals(List.of("FAILED the responder threw java.lang.ArithmeticException: overflow"), events);
+    }
+
+    @Test
+    void shouldDecodeResponseFormatAndIgnoreTruncatedResponses()
+    {
+        final GossipClient server =
+            connect(1, new ClientContext().requestHandler((payload, offset, length, header) -> {}));
+        final GossipClient asking = connect(0, new ClientContext());
+        for (final String body : List.of("\0ok", "\1why", "\2\0\0\0\1", "\7unknown"))
+        {
+            ask(asking, 1, "", LONG_NS);
+            message.putLong(0, asking.requests.lastId(), ByteOrder.BIG_ENDIAN);
+            for (final String sent : List.of("", "\2\0", body))
+            {
+                final int length = Long.BYTES + message.putStringWithoutLengthAscii(Long.BYTES, sent);
+                assertTrue(server.offerTo(asking.nodeId(), message, 0, length, Requests.ANSWER_TOPIC) > 0);
+            }
+        }
+
+        await(() -> events.size() == 4);
+        assertEquals(List.of("ANSWERED ok", "FAILED why", "NO_RESPONDER ", "FAILED unknown"), events);
+    }
+
+    @Test
     void shouldSayWhyNoAnswerComes()
     {
-        connect(1, new ClientContext()); // answers nothing
+        connect(1, new ClientContext().requestHandler((payload, offset, length, header) -> {})); // answers nothing
         final List<Long> lost = new ArrayList<>();
         final GossipClient asking = connect(0, new ClientContext().gapHandler((node, first, last, cause) ->
         {

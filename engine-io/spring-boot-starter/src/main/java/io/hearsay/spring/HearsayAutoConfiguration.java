@@ -53,19 +53,25 @@ public final class HearsayAutoConfiguration
         @ConditionalOnEnabledHealthIndicator("hearsay")
         HealthIndicator hearsayHealthIndicator(final Hearsay node)
         {
-            return () -> health(node.members(), node.engine().nodeId(), node.awaitComplete(Duration.ZERO));
+            return () -> health(
+                node.members(), node.engine().nodeId(), node.awaitComplete(Duration.ZERO), node.health().problems());
         }
 
-        /** Up while it hears another node, if it ever met one that did not leave, and has the values of all tables. */
-        static Health health(final List<Member> members, final long ownId, final boolean isComplete)
+        /**
+         * Reports UP if the node has no problems, the initial table sync has finished, and either another member is
+         * alive or there are no other members.
+         */
+        static Health health(
+            final List<Member> members, final long ownId, final boolean isComplete, final List<String> problems)
         {
             final Map<String, Member.State> others = new TreeMap<>();
             members.stream().filter(member -> member.nodeId() != ownId && member.state() != Member.State.LEFT)
                 .forEach(member -> others.merge(member.name(), member.state(), (one, other) ->
                     one.compareTo(other) < 0 ? one : other)); // of several lives of a node the one that is there
             final boolean isConnected = others.isEmpty() || others.containsValue(Member.State.ALIVE);
-            return (isConnected && isComplete ? Health.up() : Health.down())
-                .withDetail("members", others).withDetail("tablesComplete", isComplete).build();
+            return (isConnected && isComplete && problems.isEmpty() ? Health.up() : Health.down())
+                .withDetail("members", others).withDetail("tablesComplete", isComplete)
+                .withDetail("problems", problems).build();
         }
     }
 

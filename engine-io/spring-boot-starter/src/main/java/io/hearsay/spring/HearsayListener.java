@@ -8,8 +8,8 @@ import java.lang.annotation.Target;
 
 /**
  * Calls a method of a bean for each message on a topic, from any node, this one included. The method takes a
- * {@link String} or a {@link io.hearsay.Message}. All are called by one thread, see
- * {@link io.hearsay.Hearsay#subscribe}, from when the application has started until it begins to shut down.
+ * {@link String} or a {@link io.hearsay.Message}. Calls follow the threading rules of
+ * {@link io.hearsay.Hearsay}, from when the application has started until it begins to shut down.
  */
 @Documented
 @Target(ElementType.METHOD)

@@ -1,10 +1,12 @@
 package io.hearsay.spring;
 
 import java.lang.reflect.Method;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Deque;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 
+import io.hearsay.Gap;
 import io.hearsay.Hearsay;
 import io.hearsay.Message;
 import org.springframework.aop.support.AopUtils;
@@ -23,7 +25,9 @@ import org.springframework.util.ReflectionUtils;
 final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
 {
     private final ObjectProvider<Hearsay> node;
-    private final Queue<Runnable> subscriptions = new ConcurrentLinkedQueue<>();
+    private final Deque<Runnable> subscriptions = new ConcurrentLinkedDeque<>();
+    private final AtomicInteger activeCalls = new AtomicInteger();
+    private final AtomicReference<Runnable> onStopped = new AtomicReference<>();
     private volatile boolean isRunning;
 
     HearsayListeners(final ObjectProvider<Hearsay> node)
@@ -41,6 +45,9 @@ final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
                     AnnotatedElementUtils.findMergedAnnotation(method, HearsayListener.class))
                 .forEach((method, listener) -> add(
                     bean, AopUtils.selectInvocableMethod(method, bean.getClass()), listener.value()));
+            MethodIntrospector.selectMethods(type, (ReflectionUtils.MethodFilter)method ->
+                    AnnotatedElementUtils.findMergedAnnotation(method, HearsayGapListener.class) != null)
+                .forEach(method -> addGapListener(bean, AopUtils.selectInvocableMethod(method, bean.getClass())));
         }
         if (isRunning)
         {
@@ -63,11 +70,43 @@ final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
             call(bean, method, type == String.class ? message.text() : message)));
     }
 
-    private synchronized void call(final Object bean, final Method method, final Object argument)
+    private void addGapListener(final Object bean, final Method method)
     {
-        if (isRunning)
+        if (method.getParameterCount() != 1 || method.getParameterTypes()[0] != Gap.class)
         {
-            ReflectionUtils.invokeMethod(method, bean, argument);
+            throw new IllegalStateException(
+                "@HearsayGapListener method " + method + " must have one parameter of type " + Gap.class.getName());
+        }
+
+        ReflectionUtils.makeAccessible(method);
+        // Gap listeners are registered first, so that they cover every message listener from its start.
+        subscriptions.addFirst(() -> node.getObject().onGap(gap -> call(bean, method, gap)));
+    }
+
+    /** Holds no lock, because a blocked listener must not block the others. */
+    private void call(final Object bean, final Method method, final Object argument)
+    {
+        activeCalls.incrementAndGet();
+        try
+        {
+            if (isRunning)
+            {
+                ReflectionUtils.invokeMethod(method, bean, argument);
+            }
+        }
+        finally
+        {
+            activeCalls.decrementAndGet();
+            notifyIfStopped();
+        }
+    }
+
+    private void notifyIfStopped()
+    {
+        final Runnable callback = !isRunning && activeCalls.get() == 0 ? onStopped.getAndSet(null) : null;
+        if (callback != null)
+        {
+            callback.run();
         }
     }
 
@@ -92,18 +131,13 @@ final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
         isRunning = false;
     }
 
-    /** Stop once the call that is under way has returned. Spring waits no longer than its timeout for a phase. */
+    /** Stops when the active calls have returned. Spring waits no longer than its timeout for a phase. */
     @Override
     public void stop(final Runnable callback)
     {
         stop();
-        CompletableFuture.runAsync(() ->
-        {
-            synchronized (this)
-            {
-                callback.run();
-            }
-        });
+        onStopped.set(callback);
+        notifyIfStopped();
     }
 
     @Override

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
+import io.hearsay.Gap;
 import io.hearsay.Hearsay;
 import io.hearsay.Member;
 import io.hearsay.Message;
@@ -118,6 +119,55 @@ class StarterTest
     }
 
     @Test
+    void shouldJoinThroughOneSeedAndStayConnectedWithoutIt() throws InterruptedException
+    {
+        final ConfigurableApplicationContext seed = start("seed");
+        final String discovery = "--hearsay.discovery=" + node(seed).engine().localAddress();
+        final ConfigurableApplicationContext one = start("one", discovery);
+        final ConfigurableApplicationContext other = start("other", discovery);
+        assertTrue(node(one).awaitMembers(3, LONG) && node(other).awaitMembers(3, LONG));
+        assertTrue(node(other).awaitComplete(LONG));
+
+        node(seed).close();
+        node(one).publish("limits.changed", "1");
+
+        assertEquals(List.of("1", "one: 1"), other.getBean(Application.class).take(2));
+        assertEquals(Status.UP, status(other));
+        assertEquals(Status.DOWN, status(seed));
+    }
+
+    @Test
+    void shouldBeDownAndReportGapWhileListenerIsBlocked() throws InterruptedException
+    {
+        final ConfigurableApplicationContext one = start("one", "--hearsay.delivery-ring-length=64k");
+        final Application application = one.getBean(Application.class);
+        assertTrue(node(one).awaitComplete(LONG));
+        try
+        {
+            for (int i = 0; i < 2_000; i++)
+            {
+                node(one).publish("blocking", "x".repeat(1_000));
+            }
+            assertEquals(List.of("LISTENER_OVERFLOW"), application.take(1));
+            node(one).publish("limits.changed", "1");
+            assertEquals(List.of("1", "one: 1"), application.take(2));
+            assertEquals(Status.DOWN, status(one));
+        }
+        finally
+        {
+            application.release.complete(null);
+        }
+
+        assertEquals(List.of("LISTENER_OVERFLOW"), application.take(1));
+        assertEquals(Status.UP, status(one));
+    }
+
+    private static Status status(final ConfigurableApplicationContext application)
+    {
+        return application.getBean("hearsayHealthIndicator", HealthIndicator.class).health().getStatus();
+    }
+
+    @Test
     void shouldServeThePageOfItsNode() throws IOException, InterruptedException
     {
         final ConfigurableApplicationContext one = start(
@@ -126,7 +176,7 @@ class StarterTest
         final String page = "http://127.0.0.1:" + one.getEnvironment().getProperty("local.server.port") +
             "/actuator/hearsay";
         assertTrue(get(page).startsWith("text/html;charset=utf-8\n<!DOCTYPE html>"), get(page));
-        assertTrue(get(page + "/status").contains("node " + Long.toHexString(node(one).engine().nodeId())));
+        assertTrue(get(page + "/status").contains("node %016x".formatted(node(one).engine().nodeId())));
         assertTrue(get(page + "/metrics").contains("\nhearsay_up 1.0\n"));
     }
 
@@ -178,7 +228,7 @@ class StarterTest
         final List<Member> members = new ArrayList<>();
         members.add(new Member(1, "own", "", "", "", 0, Member.State.ALIVE, 0));
         others.forEach((id, state) -> members.add(new Member(id, "node-" + id, "", "", "", 0, state, 0)));
-        return HearsayAutoConfiguration.HealthConfiguration.health(members, 1, isComplete).getStatus();
+        return HearsayAutoConfiguration.HealthConfiguration.health(members, 1, isComplete, List.of()).getStatus();
     }
 
     /** Remembers what it hears, and publishes when its beans are destroyed. */
@@ -187,6 +237,19 @@ class StarterTest
     static class Application
     {
         final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+        final CompletableFuture<Void> release = new CompletableFuture<>();
+
+        @HearsayListener("blocking")
+        void onBlocking(final String text)
+        {
+            release.join();
+        }
+
+        @HearsayGapListener
+        void onGap(final Gap gap)
+        {
+            heard.add(gap.cause().name());
+        }
 
         @HearsayListener("limits.changed")
         void onText(final String text)

@@ -100,6 +100,7 @@ final class ClientRegistry implements MessageHandler
         if (gossip.attach().test(client))
         {
             clients.add(client);
+            countRequestHandler(client, 1);
             file.state(ClientFileDescriptor.STATE_ATTACHED, 0);
         }
         else
@@ -110,6 +111,14 @@ final class ClientRegistry implements MessageHandler
                 client.replays() && !isReadable ? ClientFileDescriptor.REFUSED_NO_JOURNAL :
                 ClientFileDescriptor.REFUSED_TOO_MANY);
             release(client);
+        }
+    }
+
+    private void countRequestHandler(final AttachedClient client, final int delta)
+    {
+        if (client.file.has(ClientFileDescriptor.FLAG_RESPONDS))
+        {
+            counters.add(CounterDescriptor.REQUEST_HANDLERS, delta);
         }
     }
 
@@ -179,6 +188,7 @@ final class ClientRegistry implements MessageHandler
             if (client.isClosed())
             {
                 clients.remove(i);
+                countRequestHandler(client, -1);
                 count++;
                 try
                 {

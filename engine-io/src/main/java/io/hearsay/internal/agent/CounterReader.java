@@ -57,7 +57,7 @@ public final class CounterReader implements AutoCloseable
         }
     }
 
-    /** Sets a gauge that the agent's thread does not write. Has no effect once the engine is closed. */
+    /** Sets a counter that the agent's thread does not write. Has no effect once the engine is closed. */
     public synchronized void set(final CounterDescriptor descriptor, final long value)
     {
         if (last == null)

@@ -24,11 +24,20 @@ public final class EngineErrors implements ErrorHandler, AutoCloseable
     private final Map<String, Throwable> firstByText = new HashMap<>();
     private final CounterReader counters;
     private final ErrorHandler next;
+    private final boolean isDistinctOnly;
     private DistinctErrorLog log;
 
     /** Without a <code>next</code> handler, {@link ErrorLogger} gets each distinct error once. */
     public EngineErrors(final AtomicBuffer buffer, final CounterReader counters, final ErrorHandler next)
     {
+        this(buffer, counters, next == null ? ErrorLogger.INSTANCE : next, next == null);
+    }
+
+    /** With <code>isDistinctOnly</code>, the <code>next</code> handler does not receive repetitions of an error. */
+    public EngineErrors(
+        final AtomicBuffer buffer, final CounterReader counters, final ErrorHandler next, final boolean isDistinctOnly)
+    {
+        this.isDistinctOnly = isDistinctOnly;
         this.counters = counters;
         this.next = next;
         log = new DistinctErrorLog(buffer, SystemEpochClock.INSTANCE);
@@ -43,13 +52,9 @@ public final class EngineErrors implements ErrorHandler, AutoCloseable
         }
 
         final boolean isNew = log(throwable);
-        if (next != null)
+        if (isNew || !isDistinctOnly)
         {
             tell(next, throwable);
-        }
-        else if (isNew)
-        {
-            tell(ErrorLogger.INSTANCE, throwable);
         }
     }
 
@@ -84,7 +89,10 @@ public final class EngineErrors implements ErrorHandler, AutoCloseable
         }
         catch (final Throwable ex)
         {
-            ex.addSuppressed(throwable);
+            if (ex != throwable)
+            {
+                ex.addSuppressed(throwable);
+            }
             ex.printStackTrace();
         }
     }

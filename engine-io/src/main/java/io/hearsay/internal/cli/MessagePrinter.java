@@ -150,6 +150,7 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
         final String positions = "positions " + first + " to " + last + " of the journal are ";
         return switch (cause)
         {
+            case DISCONNECTED, LISTENER_OVERFLOW -> "messages may be missing: " + cause.explanation();
             case LOST -> messages + " lost: no node holds " + (isOne ? "it" : "them");
             case ORDER -> messages + " skipped: the log was full of later ones";
             case JOURNAL_FULL -> (isOne ? "1 message is" : last + " messages are") +

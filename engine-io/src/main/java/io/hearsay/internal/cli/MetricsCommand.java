@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
     description = {
         "Serve the status of an engine: as a page at http://HOST:PORT/, and to Prometheus at /metrics.",
         "Runs until interrupted or terminated, which is exit code 0.",
-        "For probes, /live answers 200 while the engine works and /ready while it also hears another node, else 503.",
+        "For probes, /live answers 200 while the engine works and /ready while it is healthy and has a peer, else 503.",
         "hearsay_up is 1 while the engine works, else 0, with the last values of a dead one. A new engine in the " +
             "same directory is picked up at once.",
         "Anybody who can reach the port can read the metrics; nobody can change anything.",

@@ -35,6 +35,7 @@ enum StatGroup
         return switch (descriptor)
         {
             case DIRECTORY_LOST -> NODE;
+            case DELIVERY_PROBLEMS, DELIVERY_GAPS, REQUEST_HANDLERS -> MESSAGES;
             case PUSHES_REPEATED -> PUSH;
             case DISCOVERY_FAILURES, PEERS_CONTESTED, PROBES_SENT, REJECTED_PEERS_FULL -> PEERS;
             default -> Arrays.stream(values())

@@ -17,7 +17,7 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  |                        layout version                         |
  *  +---------------------------------------------------------------+
  *  |      flags: 1 = ordered, 2 = own, 4 = retained,              |
- *  |               8 = replays, 16 = follows, 32 = observes        |
+ *  |    8 = replays, 16 = follows, 32 = observes, 64 = responds    |
  *  +---------------------------------------------------------------+
  *  |                           client id                           |
  *  |                                                               |
@@ -121,6 +121,9 @@ public final class ClientFileDescriptor
 
     /** Flag: the engine's log does not wait for the client. */
     public static final int FLAG_OBSERVES = 32;
+
+    /** Flag: the client has a request handler. */
+    public static final int FLAG_RESPONDS = 64;
 
     /** State: the engine has not seen the client yet. */
     public static final int STATE_NEW = 0;

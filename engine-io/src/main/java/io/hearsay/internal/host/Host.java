@@ -24,7 +24,7 @@ public interface Host extends NanoClock, EpochClock
     Host REAL = new Host() {};
 
     /** Host of the engines and clients that a thread creates. */
-    ThreadLocal<Host> CURRENT = ThreadLocal.withInitial(() -> REAL);
+    ThreadLocal<Host> CURRENT = new CurrentHost();
 
     /** Result of a duty cycle: it was the last one. */
     int ENDED = -1;

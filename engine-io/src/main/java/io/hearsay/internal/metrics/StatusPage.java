@@ -53,7 +53,7 @@ public final class StatusPage implements HttpHandler
         }
     }
 
-    /** @param isReady whether it also hears another node. */
+    /** @param isReady whether it also reaches another node and has no delivery or storage problem. */
     public record Status(String text, boolean isLive, boolean isReady)
     {
     }
@@ -108,7 +108,7 @@ public final class StatusPage implements HttpHandler
             if (isLive)
             {
                 lines.add(HealthLine.of(status, nowMs));
-                isReady = status.members().stream().anyMatch(member ->
+                isReady = HealthLine.problems(status::get).isEmpty() && status.members().stream().anyMatch(member ->
                     member.state() == MemberEntry.STATE_ALIVE && member.nodeId() != headline.facts().nodeId());
             }
             lines.add(headline.text());

@@ -1,7 +1,10 @@
 package io.hearsay.internal.status;
 
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -12,6 +15,11 @@ import io.hearsay.internal.core.table.MemberEntry;
 public final class HealthLine
 {
     private static final int MAX_NAMED = 3;
+    private static final long UNKNOWN_COUNT = -1;
+    private static final Map<CounterDescriptor, String> STORAGE_PROBLEMS = new EnumMap<>(Map.of(
+        CounterDescriptor.DIRECTORY_LOST, "the engine directory was deleted or replaced",
+        CounterDescriptor.JOURNAL_FAILED, "the journal has failed",
+        CounterDescriptor.JOURNAL_DISK_FULL, "the journal's disk is full"));
 
     private HealthLine()
     {
@@ -19,11 +27,39 @@ public final class HealthLine
 
     public static String of(final EngineStatus status, final long nowMs)
     {
-        return text(
+        final List<String> parts = problems(status::get);
+        final long lostCount = status.get(CounterDescriptor.GAPS_DECLARED);
+        parts.add(text(
             status.rows(CounterScope.MEMBER),
-            status.get(CounterDescriptor.GAPS_DECLARED),
+            lostCount == 0 && status.get(CounterDescriptor.DELIVERY_GAPS) > 0 ? UNKNOWN_COUNT : lostCount,
             status.errors().size(),
-            nowMs);
+            nowMs));
+        return String.join("; ", parts);
+    }
+
+    /** Lists the current delivery and storage problems that an engine's counters show. */
+    public static List<String> problems(final ToLongFunction<CounterDescriptor> counters)
+    {
+        final List<String> problems = storageProblems(counters);
+        if (counters.applyAsLong(CounterDescriptor.DELIVERY_PROBLEMS) > 0)
+        {
+            problems.add("delivery to the application is impaired");
+        }
+        return problems;
+    }
+
+    /** Lists the current storage problems that an engine's counters show. */
+    public static List<String> storageProblems(final ToLongFunction<CounterDescriptor> counters)
+    {
+        final List<String> problems = new ArrayList<>();
+        STORAGE_PROBLEMS.forEach((gauge, problem) ->
+        {
+            if (counters.applyAsLong(gauge) != 0)
+            {
+                problems.add(problem);
+            }
+        });
+        return problems;
     }
 
     /** For example <code>3 of 4 members; pricing-2 silent for 12 s; nothing lost</code>. */
@@ -42,7 +78,7 @@ public final class HealthLine
             parts.add(missed.stream().limit(MAX_NAMED).map(row -> silence(row, nowMs))
                 .collect(Collectors.joining(", ")) + (more > 0 ? " and " + more + " more" : ""));
         }
-        parts.add(lostCount == 0 ? "nothing lost" :
+        parts.add(lostCount == 0 ? "nothing lost" : lostCount == UNKNOWN_COUNT ? "delivery gaps reported" :
             lostCount == 1 ? "1 message lost" : Amounts.full(lostCount) + " messages lost");
         if (errorCount > 0)
         {

@@ -248,7 +248,11 @@ final class SimulatedHost implements Host
     @Override
     public ErrorHandler errorHandler()
     {
-        return LangUtil::rethrowUnchecked;
+        return error ->
+        {
+            cluster.onFailure(error);
+            cluster.network.schedule(0, () -> LangUtil.rethrowUnchecked(error)); // the node would catch it here
+        };
     }
 
     @Override

@@ -251,7 +251,7 @@ class TestClusterTest
         final AssertionError failure = assertThrows(AssertionError.class, () -> TestCluster.testSeed(SEED, cluster ->
         {
             final Hearsay a = cluster.join("a");
-            a.subscribe("x", message -> a.publish("y", "1").toCompletableFuture().join());
+            a.subscribe("x", message -> a.publish("y", "1").toCompletableFuture().newIncompleteFuture().join());
             a.publish("x", "1");
             cluster.run(SECOND);
         }));

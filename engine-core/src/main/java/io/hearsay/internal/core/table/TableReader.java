@@ -30,7 +30,7 @@ public final class TableReader
     private final ExpandableArrayBuffer copy = new ExpandableArrayBuffer(1_024);
 
     /** Number of the latest change when this reader began: it needs no removal from before. */
-    private final long firstChange;
+    private long firstChange;
     private long position;
 
     /** All changes up to this one were read. */
@@ -66,6 +66,16 @@ public final class TableReader
         counts = TableDescriptor.counts(length);
         beginLap(tail());
         firstChange = lapChange;
+    }
+
+    /** Continues at the position of a reader that used another mapping of the same table. */
+    public void resumeFrom(final TableReader previous)
+    {
+        firstChange = previous.firstChange;
+        position = previous.position;
+        readChange = previous.readChange;
+        lapEnd = previous.lapEnd;
+        lapChange = previous.lapChange;
     }
 
     /** Number of bytes that current entries take. */

@@ -1,0 +1,340 @@
+package io.hearsay;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+import io.hearsay.internal.agent.EngineResources;
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.host.Host;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.IdleStrategy;
+
+/**
+ * Assembles a {@link Hearsay} node and runs its duty cycle: polling, timeouts, receipts, heartbeats, reattachment,
+ * stall detection and shutdown. The conductor never runs application code and never takes a lock that is held while
+ * application code runs, so the application cannot stop it.
+ */
+final class Conductor
+{
+    private static final int POLL_LIMIT = 64;
+    private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long TIMER_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** Time that the engine gets to start, and to stop after its close timeout. */
+    private static final long ENGINE_GRACE_NS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Time that application code gets for each step of the shutdown. */
+    private static final long CALLBACK_GRACE_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Capacity of a stalled listener's backlog and of the read-ahead, as a multiple of the queue capacity. */
+    private static final int BACKLOG_FACTOR = 8;
+
+    final GossipEngine engine;
+    final GossipClient client;
+    final Operations operations;
+    final Subscriptions subscriptions;
+    final Responders responders;
+    final MemberListeners members;
+    final GapListeners gaps;
+
+    private final Host host;
+    private final Workers workers;
+    private final ErrorQueue errors;
+    private final Dispatcher dispatcher;
+    private final FutureCompleter completer;
+    private final HealthMonitor monitor;
+    private final long queueCapacity;
+    private final long closeTimeoutNs;
+    private final Thread thread = new Thread(this::run, "hearsay-conductor");
+    private long timerDeadlineNs;
+    private boolean hasFailedSinceTimer;
+    private String lastFailure;
+    private volatile boolean isCloseRequested;
+    private volatile boolean areFuturesDone;
+    private volatile boolean isTerminated;
+
+    Conductor(final GossipEngine.Context context)
+    {
+        final EngineInputs inputs = context.conclude().inputs();
+        host = inputs.host;
+        queueCapacity = inputs.settings.get(EngineOption.DELIVERY_RING_LENGTH);
+        closeTimeoutNs = inputs.settings.get(EngineOption.CLOSE_TIMEOUT) + ENGINE_GRACE_NS;
+        timerDeadlineNs = host.nanoTime();
+        workers = new Workers(host);
+        errors = new ErrorQueue(inputs.errorHandler, host, workers);
+        dispatcher =
+            new Dispatcher("hearsay-callbacks", workers, BACKLOG_FACTOR * queueCapacity, errors::onCallbackError);
+        completer = new FutureCompleter(workers, host.nanoTime());
+        members = new MemberListeners(dispatcher);
+        gaps = new GapListeners(dispatcher, errors, host.nanoTime());
+        subscriptions = new Subscriptions(dispatcher, gaps);
+
+        inputs.errorQueue = errors;
+        final GossipClient[] attached = new GossipClient[1];
+        try
+        {
+            engine = new EngineLauncher(context, resources -> attached[0] = attach(resources)).launch();
+        }
+        catch (final RuntimeException | Error ex)
+        {
+            CloseHelper.quietClose(attached[0]);
+            stopWorkers();
+            throw ex;
+        }
+        finally
+        {
+            inputs.errorQueue = null;
+        }
+
+        client = attached[0];
+        operations = new Operations(host, client, completer, inputs.settings);
+        responders = new Responders(client, operations, dispatcher);
+        monitor = new HealthMonitor(engine.counters, client, dispatcher, errors, host.nanoTime());
+    }
+
+    /** Starts the duty cycle, and waits until the node lists itself as a member. */
+    void start()
+    {
+        try
+        {
+            if (!host.runs(this::doWork, this::abort))
+            {
+                thread.setDaemon(true);
+                thread.start();
+            }
+        }
+        catch (final RuntimeException | Error ex)
+        {
+            abort();
+            engine.close();
+            throw ex;
+        }
+        engine.awaitMembers(1, ENGINE_GRACE_NS);
+    }
+
+    boolean isClosing()
+    {
+        return isCloseRequested || engine.isClosed();
+    }
+
+    Health health()
+    {
+        return isClosing() ?
+            new Health(List.of(isCloseRequested ? "the node is closed" : "the engine has stopped")) : monitor.health();
+    }
+
+    /** Requests the shutdown and waits for it. Any thread. */
+    void close()
+    {
+        operations.stopAccepting();
+        isCloseRequested = true;
+        // A callback cannot wait for its own thread to end.
+        final BooleanSupplier isDone =
+            workers.isCurrentThread() ? () -> areFuturesDone : () -> isTerminated && !thread.isAlive();
+        await(isDone, 2 * closeTimeoutNs);
+    }
+
+    /** Enqueues the attach command, which the engine executes before it receives its first packet. */
+    private GossipClient attach(final EngineResources resources)
+    {
+        resources.file().activityMs(host.time()); // after a slow startup the engine would appear to be dead
+        final ClientContext options = new ClientContext()
+            .connectTimeoutNs(0)
+            .reattach(true)
+            .deliverOwn(true)
+            .errorHandler(errors)
+            .gapHandler(gaps)
+            .memberHandler(members)
+            .requestHandler((buffer, offset, length, header) -> responders.onMessage(buffer, offset, length, header));
+        return new GossipClient(new Connector(resources.directory().path(), options, host));
+    }
+
+    private void run()
+    {
+        final IdleStrategy idleStrategy = new BackoffIdleStrategy(10, 10, 1_000, MAX_PARK_NS);
+        for (int work = doWork(); work != Host.ENDED; work = doWork())
+        {
+            Thread.interrupted();
+            idleStrategy.idle(work);
+        }
+    }
+
+    private int doWork()
+    {
+        if (!isClosing())
+        {
+            return poll();
+        }
+
+        if (!isTerminated)
+        {
+            shutDown();
+        }
+        return Host.ENDED;
+    }
+
+    /** Runs three independent steps, so that a persistent failure of one step cannot stop the others. */
+    private int poll()
+    {
+        final long nowNs = host.nanoTime();
+        int work = 0;
+        try
+        {
+            // A poll with limit 0 still expires requests.
+            final int limit = hasQueueCapacity() ? POLL_LIMIT : 0;
+            work += client.poll(subscriptions, limit);
+            work += responders.sendFailures();
+            work += subscriptions.pollTables(limit);
+        }
+        catch (final Throwable ex)
+        {
+            onFailure(ex);
+        }
+
+        try
+        {
+            work += operations.pollReceipts(nowNs);
+            completer.doWork(nowNs);
+        }
+        catch (final Throwable ex)
+        {
+            onFailure(ex);
+        }
+
+        try
+        {
+            runTimers(nowNs);
+        }
+        catch (final Throwable ex)
+        {
+            onFailure(ex);
+        }
+
+        return work;
+    }
+
+    /** Reads ahead while futures are pending: a callback may be waiting for a response that follows other messages. */
+    private boolean hasQueueCapacity()
+    {
+        final long length = dispatcher.queuedLength();
+        return length < queueCapacity || length < BACKLOG_FACTOR * queueCapacity && operations.hasPending();
+    }
+
+    private void runTimers(final long nowNs)
+    {
+        if (!engine.isClosed()) // otherwise the client could attach to another engine in the same directory
+        {
+            client.attachment.keepOnHost();
+        }
+        if (nowNs - timerDeadlineNs >= 0)
+        {
+            timerDeadlineNs = nowNs + TIMER_INTERVAL_NS;
+            dispatcher.checkProgress(nowNs);
+            errors.checkProgress(nowNs);
+            subscriptions.onTimer();
+            members.reconcile();
+            gaps.onTimer(nowNs);
+            if (!isClosing())
+            {
+                monitor.update(nowNs, gaps.count(), hasFailedSinceTimer);
+            }
+            lastFailure = hasFailedSinceTimer ? lastFailure : null;
+            hasFailedSinceTimer = false;
+        }
+    }
+
+    private void onFailure(final Throwable failure)
+    {
+        hasFailedSinceTimer = true;
+        try
+        {
+            if (!failure.toString().equals(lastFailure))
+            {
+                errors.onError(failure);
+                lastFailure = failure.toString();
+            }
+        }
+        catch (final OutOfMemoryError ignore)
+        {
+            // The health check still reports the failure.
+        }
+    }
+
+    private void shutDown()
+    {
+        try
+        {
+            operations.stopAccepting();
+            engine.requestClose();
+            pollUntil(engine::isClosed, closeTimeoutNs);
+            pollUntil(client.attachment.polled()::isDrained, CALLBACK_GRACE_NS);
+            CloseHelper.close(errors, operations::close);
+            pollUntil(completer::areAllDone, closeTimeoutNs);
+            areFuturesDone = true;
+            pollUntil(() -> dispatcher.isIdle() && completer.isIdle(), CALLBACK_GRACE_NS);
+
+            subscriptions.clear();
+            responders.clear();
+            members.clear();
+            gaps.close();
+            stopWorkers();
+            engine.close();
+        }
+        finally
+        {
+            isTerminated = true;
+        }
+    }
+
+    private void stopWorkers()
+    {
+        dispatcher.close();
+        completer.close();
+        await(errors::isIdle, CALLBACK_GRACE_NS);
+        errors.close();
+        await(workers::interruptAll, CALLBACK_GRACE_NS);
+    }
+
+    /** Releases the client without running application code, as if the process had died. */
+    private void abort()
+    {
+        isTerminated = true;
+        operations.stopAccepting();
+        dispatcher.close();
+        errors.close();
+        client.close();
+    }
+
+    private void pollUntil(final BooleanSupplier condition, final long timeoutNs)
+    {
+        final Wait wait = new Wait(host, null);
+        final long startNs = host.nanoTime();
+        while (!condition.getAsBoolean() && host.nanoTime() - startNs < timeoutNs)
+        {
+            Thread.interrupted();
+            if (poll() == 0)
+            {
+                wait.pause(startNs, timeoutNs);
+            }
+        }
+    }
+
+    /** Waits without reacting to interrupts, and preserves the interrupt flag. */
+    private void await(final BooleanSupplier condition, final long timeoutNs)
+    {
+        final Wait wait = new Wait(host, null);
+        final long startNs = host.nanoTime();
+        boolean isInterrupted = false;
+        while (!condition.getAsBoolean() && host.nanoTime() - startNs < timeoutNs)
+        {
+            isInterrupted |= Thread.interrupted();
+            wait.pause(startNs, timeoutNs);
+        }
+        if (isInterrupted)
+        {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,243 @@
+package io.hearsay;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import io.hearsay.internal.file.LifeSign;
+import io.hearsay.internal.host.Host;
+import org.agrona.ErrorHandler;
+
+/**
+ * Runs callbacks on one thread in submission order, and replaces that thread if a callback blocks.
+ * <p>
+ * The listener of a blocked callback is <em>stalled</em>. The replacement thread moves that listener's calls to a
+ * backlog, which returns to the front of the queue when the callback returns. Each listener is therefore called in
+ * order and never concurrently with itself.
+ * <p>
+ * Producers bound the memory by checking {@link #queuedLength()} and {@link Listener#isBacklogFull()}. Thread-safe.
+ * The lock is never held during a callback.
+ */
+final class Dispatcher
+{
+    static final long STALL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Estimated heap usage of a call in bytes, without its payload. */
+    private static final int CALL_OVERHEAD = 128;
+
+    private final String threadName;
+    private final Workers workers;
+    private final long backlogCapacity;
+    private final ErrorHandler onCallbackError;
+    private final ArrayDeque<Call> queue = new ArrayDeque<>();
+    private final List<Listener> stalled = new ArrayList<>();
+    private final LifeSign progress = new LifeSign(STALL_TIMEOUT_NS, 0, 0);
+    /** The only worker that takes calls from the queue. Started on demand. */
+    private CallWorker active;
+    private long callCount;
+    private volatile long queuedLength;
+    private boolean isClosed;
+
+    private record Call(Listener listener, int length, Runnable callback)
+    {
+    }
+
+    /** One registration of application code. */
+    final class Listener
+    {
+        private final String description;
+        private final ArrayDeque<Call> backlog = new ArrayDeque<>(0);
+        private volatile long backlogLength;
+        private volatile boolean isStalled;
+
+        private Listener(final String description)
+        {
+            this.description = description;
+        }
+
+        /** Queues a callback that retains a payload of the given length in bytes. Ignored after the close. */
+        void submit(final int length, final Runnable callback)
+        {
+            add(new Call(this, CALL_OVERHEAD + length, callback));
+        }
+
+        boolean isStalled()
+        {
+            return isStalled;
+        }
+
+        boolean isBacklogFull()
+        {
+            return backlogLength >= backlogCapacity;
+        }
+    }
+
+    private final class CallWorker extends Workers.Worker
+    {
+        /** The listener being called, or null. Guarded by the dispatcher. */
+        private Listener running;
+        private volatile boolean isRetired;
+
+        @Override
+        int doWork()
+        {
+            int count = 0;
+            for (Call call = next(this, true); call != null; call = next(this, ++count < TASK_LIMIT))
+            {
+                invoke(call.callback);
+            }
+
+            return count == 0 && isRetired ? Host.ENDED : count;
+        }
+    }
+
+    Dispatcher(
+        final String threadName, final Workers workers, final long backlogCapacity, final ErrorHandler onCallbackError)
+    {
+        this.threadName = threadName;
+        this.workers = workers;
+        this.backlogCapacity = backlogCapacity;
+        this.onCallbackError = onCallbackError;
+    }
+
+    Listener newListener(final String description)
+    {
+        return new Listener(description);
+    }
+
+    /** Returns the estimated size of the queue in bytes, excluding the backlogs of stalled listeners. */
+    long queuedLength()
+    {
+        return queuedLength;
+    }
+
+    synchronized List<String> stalledListeners()
+    {
+        return stalled.isEmpty() ? List.of() : stalled.stream().map(listener -> listener.description).toList();
+    }
+
+    /** Returns true if only stalled listeners have unfinished calls. */
+    synchronized boolean isIdle()
+    {
+        return queue.isEmpty() && (active == null || active.running == null);
+    }
+
+    /** Replaces the thread if its callback has exceeded the timeout. A pause of the whole process does not count. */
+    synchronized void checkProgress(final long nowNs)
+    {
+        if (!progress.isAlive(callCount, nowNs) && active != null && active.running != null)
+        {
+            active.running.isStalled = true;
+            stalled.add(active.running);
+            active.isRetired = true;
+            active = null;
+        }
+        if (active == null && !queue.isEmpty())
+        {
+            startWorker();
+        }
+    }
+
+    /** Discards all queued calls. Each thread ends when its current callback returns. */
+    synchronized void close()
+    {
+        isClosed = true;
+        queue.clear();
+        stalled.forEach(listener -> listener.backlog.clear());
+        if (active != null)
+        {
+            active.isRetired = true;
+            active.signal();
+        }
+    }
+
+    private void add(final Call call)
+    {
+        final CallWorker worker;
+        synchronized (this)
+        {
+            if (isClosed)
+            {
+                return;
+            }
+            queue.add(call);
+            queuedLength += call.length;
+            if (active == null)
+            {
+                startWorker();
+            }
+            worker = active;
+        }
+        worker.signal();
+    }
+
+    private void startWorker()
+    {
+        final CallWorker worker = new CallWorker();
+        workers.start(threadName, worker);
+        active = worker;
+    }
+
+    /** Finishes the worker's previous call, and returns its next call or null. */
+    private synchronized Call next(final CallWorker worker, final boolean wantsMore)
+    {
+        if (worker.running != null && worker.running.isStalled)
+        {
+            resume(worker.running);
+        }
+        worker.running = null;
+
+        while (wantsMore && !worker.isRetired && !queue.isEmpty())
+        {
+            final Call call = queue.remove();
+            queuedLength -= call.length;
+            if (!call.listener.isStalled)
+            {
+                worker.running = call.listener;
+                callCount++;
+                return call;
+            }
+            call.listener.backlog.add(call);
+            call.listener.backlogLength += call.length;
+        }
+
+        return null;
+    }
+
+    private void resume(final Listener listener)
+    {
+        while (!listener.backlog.isEmpty())
+        {
+            queue.addFirst(listener.backlog.removeLast());
+        }
+        queuedLength += listener.backlogLength;
+        listener.backlogLength = 0;
+        listener.isStalled = false;
+        stalled.remove(listener);
+        if (active != null)
+        {
+            active.signal();
+        }
+    }
+
+    private void invoke(final Runnable callback)
+    {
+        try
+        {
+            callback.run();
+        }
+        catch (final Throwable ex)
+        {
+            try
+            {
+                onCallbackError.onError(ex);
+            }
+            catch (final Throwable ignore)
+            {
+                // Reporting can fail too, for example when the heap is exhausted. Delivery must continue.
+            }
+        }
+        Thread.interrupted();
+    }
+}

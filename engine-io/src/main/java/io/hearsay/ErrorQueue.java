@@ -1,0 +1,96 @@
+package io.hearsay;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.thread.ErrorLogger;
+import org.agrona.ErrorHandler;
+
+/**
+ * Passes errors to the application's error handler or logger on a separate thread, because both may block or throw.
+ * Errors are also logged while the handler is stalled. Errors that exceed the capacity are counted, and the count
+ * is reported later. Thread-safe.
+ */
+final class ErrorQueue implements ErrorHandler
+{
+    /** Estimated heap usage of an exception in bytes. */
+    private static final int ERROR_LENGTH = 1024;
+    private static final int CAPACITY = 4096 * ERROR_LENGTH;
+
+    private final ErrorHandler handler;
+    private final ErrorHandler callbackErrorHandler;
+    private final Dispatcher dispatcher;
+    private final Dispatcher.Listener handlerListener;
+    private final Dispatcher.Listener logListener;
+    private final AtomicLong discarded = new AtomicLong();
+    private volatile boolean isClosed;
+
+    /** @param handler the application's handler, or null to use the defaults. */
+    ErrorQueue(final ErrorHandler handler, final Host host, final Workers workers)
+    {
+        this.handler = handler == null ? ErrorLogger.INSTANCE : handler;
+        callbackErrorHandler = handler == null ? host.errorHandler() : handler;
+        dispatcher = new Dispatcher("hearsay-errors", workers, CAPACITY, ErrorLogger.INSTANCE);
+        handlerListener = dispatcher.newListener("the error handler");
+        logListener = dispatcher.newListener("the logger");
+    }
+
+    /** Reports a problem of the node itself. */
+    @Override
+    public void onError(final Throwable error)
+    {
+        if (handlerListener.isStalled() && handler != ErrorLogger.INSTANCE && !logListener.isStalled() &&
+            dispatcher.queuedLength() < CAPACITY)
+        {
+            logListener.submit(ERROR_LENGTH, () -> ErrorLogger.INSTANCE.onError(error));
+        }
+
+        if (isFull())
+        {
+            discarded.incrementAndGet();
+        }
+        else
+        {
+            handlerListener.submit(ERROR_LENGTH, () -> handler.onError(error));
+        }
+    }
+
+    /** Reports an exception that application code has thrown. */
+    void onCallbackError(final Throwable error)
+    {
+        if (callbackErrorHandler == handler)
+        {
+            onError(error);
+        }
+        else if (!isClosed)
+        {
+            callbackErrorHandler.onError(error); // a simulated host must record it before its test can end
+        }
+    }
+
+    void checkProgress(final long nowNs)
+    {
+        dispatcher.checkProgress(nowNs);
+        if (discarded.get() > 0 && !isFull())
+        {
+            onError(new IllegalStateException(
+                "Discarded " + discarded.getAndSet(0) + " errors because the error handler was too slow"));
+        }
+    }
+
+    boolean isIdle()
+    {
+        return dispatcher.isIdle();
+    }
+
+    void close()
+    {
+        isClosed = true;
+        dispatcher.close();
+    }
+
+    private boolean isFull()
+    {
+        return dispatcher.queuedLength() >= CAPACITY || handlerListener.isBacklogFull();
+    }
+}

@@ -1,0 +1,115 @@
+package io.hearsay;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import io.hearsay.internal.agent.CounterReader;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.file.LifeSign;
+import io.hearsay.internal.status.HealthLine;
+import org.agrona.ErrorHandler;
+
+/**
+ * Determines a node's health, reports the start of each delivery problem, and publishes the delivery state in the
+ * engine's counters for external tools. The conductor updates the monitor. Any thread may query it.
+ */
+final class HealthMonitor
+{
+    private static final long ENGINE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
+
+    /** Time without a rejected entry after which the table counts as recovered. */
+    private static final long TABLE_RECOVERY_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private final CounterReader counters;
+    private final GossipClient client;
+    private final Dispatcher dispatcher;
+    private final ErrorHandler errors;
+    private final LifeSign engineProgress;
+    private List<String> reported = List.of();
+    private long rejectedEntries;
+    private long tableRecoveryDeadlineNs;
+    private volatile boolean isEngineStuck;
+    private volatile boolean isTableRejecting;
+    private volatile boolean isPollFailing;
+
+    HealthMonitor(
+        final CounterReader counters,
+        final GossipClient client,
+        final Dispatcher dispatcher,
+        final ErrorHandler errors,
+        final long nowNs)
+    {
+        this.counters = counters;
+        this.client = client;
+        this.dispatcher = dispatcher;
+        this.errors = errors;
+        engineProgress = new LifeSign(ENGINE_TIMEOUT_NS, 0, nowNs);
+        tableRecoveryDeadlineNs = nowNs;
+    }
+
+    void update(final long nowNs, final long gapCount, final boolean hasPollFailed)
+    {
+        isPollFailing = hasPollFailed;
+        isEngineStuck = !engineProgress.isAlive(counters.get(CounterDescriptor.DUTY_CYCLES), nowNs);
+        final long rejected = counters.get(CounterDescriptor.TABLE_REFUSED);
+        if (rejected != rejectedEntries)
+        {
+            rejectedEntries = rejected;
+            tableRecoveryDeadlineNs = nowNs + TABLE_RECOVERY_NS;
+        }
+        isTableRejecting = tableRecoveryDeadlineNs - nowNs > 0;
+
+        final List<String> problems = deliveryProblems();
+        counters.set(CounterDescriptor.DELIVERY_PROBLEMS, problems.size());
+        counters.set(CounterDescriptor.DELIVERY_GAPS, gapCount);
+        for (final String problem : problems)
+        {
+            if (!reported.contains(problem))
+            {
+                errors.onError(new IllegalStateException("Delivery is impaired: " + problem));
+            }
+        }
+        reported = problems;
+    }
+
+    Health health()
+    {
+        final List<String> problems = deliveryProblems();
+        problems.addAll(HealthLine.storageProblems(counters::get));
+        if (isTableRejecting)
+        {
+            problems.add("the table is rejecting entries");
+        }
+        if (problems.isEmpty() && !client.isConnected())
+        {
+            problems.add("the client is not attached to the engine");
+        }
+
+        return new Health(problems);
+    }
+
+    private List<String> deliveryProblems()
+    {
+        final List<String> problems = new ArrayList<>();
+        for (final String listener : dispatcher.stalledListeners())
+        {
+            problems.add(listener + " has been blocked for more than a second");
+        }
+        if (isEngineStuck)
+        {
+            problems.add("the engine's duty cycle is stuck");
+        }
+        if (isPollFailing)
+        {
+            problems.add("polling the engine is failing");
+        }
+        final ClientConnection connection = client.attachment.current();
+        if (connection.isEvicted())
+        {
+            problems.add("the client is reattaching after a disconnection: " + CloseReason.of(connection.reason()));
+        }
+
+        return problems;
+    }
+}

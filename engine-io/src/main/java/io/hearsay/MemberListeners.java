@@ -1,0 +1,74 @@
+package io.hearsay;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The member listeners of a node. A listener whose backlog is full skips events, and later receives the difference
+ * between its view and the current membership. Thread-safe.
+ */
+final class MemberListeners implements MemberHandler
+{
+    private final Dispatcher dispatcher;
+    private final Map<Long, Member> present = new LinkedHashMap<>();
+    private final List<Registration> registrations = new ArrayList<>();
+
+    private final class Registration
+    {
+        private final Dispatcher.Listener listener = dispatcher.newListener("a member listener");
+        private final MemberView view;
+        private boolean isStale = true;
+
+        Registration(final MemberHandler handler)
+        {
+            view = new MemberView((event, member) ->
+                listener.submit(member.metadata().length(), () -> handler.onMember(event, member)));
+        }
+    }
+
+    MemberListeners(final Dispatcher dispatcher)
+    {
+        this.dispatcher = dispatcher;
+    }
+
+    synchronized void add(final MemberHandler handler)
+    {
+        registrations.add(new Registration(handler));
+        reconcile();
+    }
+
+    @Override
+    public synchronized void onMember(final Member.Event event, final Member member)
+    {
+        present.compute(member.nodeId(), (nodeId, previous) -> member.isPresent() ? member : null);
+        for (final Registration registration : registrations)
+        {
+            registration.isStale |= registration.listener.isBacklogFull();
+            // Departures are never skipped, because the size of the view limits their number.
+            if (!registration.isStale || !member.isPresent())
+            {
+                registration.view.onMember(event, member);
+            }
+        }
+    }
+
+    /** Updates the listeners that are new or have skipped events. */
+    synchronized void reconcile()
+    {
+        for (final Registration registration : registrations)
+        {
+            if (registration.isStale && !registration.listener.isBacklogFull())
+            {
+                registration.isStale = false;
+                present.values().forEach(member -> registration.view.onMember(Member.Event.JOINED, member));
+            }
+        }
+    }
+
+    synchronized void clear()
+    {
+        registrations.clear();
+    }
+}

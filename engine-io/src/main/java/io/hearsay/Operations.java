@@ -1,0 +1,215 @@
+package io.hearsay;
+
+import java.util.Comparator;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.host.Host;
+import org.agrona.DirectBuffer;
+
+/**
+ * Starts a node's publications, table writes and requests, and tracks their futures. Any thread may start operations.
+ * The conductor resolves them.
+ */
+final class Operations
+{
+    /** Maximum time for which a caller waits during back pressure or a reattachment. */
+    private static final long OFFER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Allowance for the time in the publication ring, before the engine's timeouts start. */
+    private static final long QUEUEING_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final String CLOSED = "not confirmed: the node closed before every member acknowledged it";
+
+    private final Host host;
+    private final Wait wait;
+    private final GossipClient client;
+    private final FutureCompleter completer;
+    private final long receiptTimeoutNs;
+    /** Concurrent publishers can add receipts in any order, so the conductor sorts them by position. */
+    private final Queue<Receipt> added = new ConcurrentLinkedQueue<>();
+    private final Queue<Receipt> receipts = new PriorityQueue<>(Comparator.comparingLong(Receipt::position));
+    private volatile boolean isAccepting = true;
+    private volatile boolean isClosed;
+
+    private record Receipt(long position, long deadlineNs, CompletableFuture<Void> future)
+    {
+    }
+
+    Operations(final Host host, final GossipClient client, final FutureCompleter completer, final Settings settings)
+    {
+        this.host = host;
+        this.client = client;
+        this.completer = completer;
+        wait = new Wait(host, null);
+        receiptTimeoutNs =
+            settings.get(EngineOption.HOLD_TIMEOUT) + settings.get(EngineOption.GAP_TIMEOUT) + QUEUEING_TIMEOUT_NS;
+    }
+
+    /** Offers a message or table write, and returns the future of its receipt. */
+    CompletableFuture<Void> publish(final LongSupplier action)
+    {
+        final long startNs = host.nanoTime();
+        final long position = offer(action, startNs, OFFER_TIMEOUT_NS);
+        if (position < 0)
+        {
+            return rejected(position);
+        }
+
+        final Receipt receipt = new Receipt(position, startNs + receiptTimeoutNs, host.newFuture());
+        added.add(receipt);
+        if (isClosed) // the conductor's final poll may have missed the receipt
+        {
+            receipt.future.completeExceptionally(new IllegalStateException(CLOSED));
+        }
+        return receipt.future;
+    }
+
+    CompletableFuture<String> request(
+        final Member member, final String name, final int topic, final DirectBuffer bytes, final long timeoutNs)
+    {
+        final CompletableFuture<String> future = host.newFuture();
+        final AnswerHandler handler = (outcome, payload, offset, length) ->
+        {
+            final String text = length == 0 ? "" : payload.getStringWithoutLengthUtf8(offset, length);
+            if (outcome == AnswerHandler.Outcome.ANSWERED)
+            {
+                completer.complete(future, text);
+            }
+            else
+            {
+                completer.fail(future, "Request to " + member.name() + " on topic \"" + name + "\" failed (" +
+                    outcome + "): " + explain(outcome, text));
+            }
+        };
+
+        final long startNs = host.nanoTime();
+        final long result = offer(
+            () -> client.request(
+                member.nodeId(), bytes, 0, bytes.capacity(), topic, timeoutNs - (host.nanoTime() - startNs), handler),
+            startNs,
+            Math.min(timeoutNs, OFFER_TIMEOUT_NS));
+        return result < 0 ? rejected(result) : future;
+    }
+
+    <T> CompletableFuture<T> rejected(final long result)
+    {
+        final CompletableFuture<T> future = host.newFuture();
+        future.completeExceptionally(
+            new IllegalStateException("not accepted: " + OfferResult.of(result).explanation()));
+        return future;
+    }
+
+    /** Retries an offer for a limited time, and returns its result. */
+    long offer(final LongSupplier action)
+    {
+        return offer(action, host.nanoTime(), OFFER_TIMEOUT_NS);
+    }
+
+    boolean hasPending()
+    {
+        return !receipts.isEmpty() || client.requests.hasPending();
+    }
+
+    /** Resolves the receipts that are confirmed, unconfirmed or expired. */
+    int pollReceipts(final long nowNs)
+    {
+        for (Receipt receipt = added.poll(); receipt != null; receipt = added.poll())
+        {
+            receipts.add(receipt);
+        }
+        if (receipts.isEmpty())
+        {
+            return 0;
+        }
+
+        final long confirmed = client.confirmedPosition(); // must be read first
+        final long unconfirmed = client.givenUpPosition();
+        int work = 0;
+        for (Receipt receipt = receipts.peek(); receipt != null; receipt = receipts.peek())
+        {
+            if (receipt.position <= unconfirmed)
+            {
+                completer.fail(receipt.future, "not confirmed: no other member was reachable, a member did not " +
+                    "acknowledge it in time, or the client was disconnected from the engine");
+            }
+            else if (receipt.position <= confirmed)
+            {
+                completer.complete(receipt.future, null);
+            }
+            else if (nowNs - receipt.deadlineNs >= 0)
+            {
+                completer.fail(receipt.future, "not confirmed within " +
+                    TimeUnit.NANOSECONDS.toMillis(receiptTimeoutNs) + " ms; it may still be delivered");
+            }
+            else
+            {
+                break;
+            }
+            receipts.remove();
+            work++;
+        }
+
+        return work;
+    }
+
+    /** Rejects all further operations. Any thread. */
+    void stopAccepting()
+    {
+        isAccepting = false;
+    }
+
+    /** Closes the client and resolves every pending future. */
+    void close()
+    {
+        isClosed = true;
+        try
+        {
+            pollReceipts(host.nanoTime());
+            // A request is registered before it is offered, so none can be accepted after this without being seen.
+            client.close();
+        }
+        finally
+        {
+            client.requests.onDisconnected(client.requests.lastId());
+            while (!receipts.isEmpty())
+            {
+                completer.fail(receipts.remove().future, CLOSED);
+            }
+        }
+    }
+
+    private long offer(final LongSupplier action, final long startNs, final long timeoutNs)
+    {
+        while (isAccepting)
+        {
+            // An offer that races with a disconnection may have been published, so a retry could duplicate it.
+            final boolean isConnected = client.isConnected();
+            final long result = isConnected ? action.getAsLong() : GossipClient.NOT_CONNECTED;
+            if (isConnected && result != GossipClient.BACK_PRESSURED || !wait.pause(startNs, timeoutNs))
+            {
+                return result;
+            }
+        }
+
+        return GossipClient.CLOSED;
+    }
+
+    private static String explain(final AnswerHandler.Outcome outcome, final String remoteReason)
+    {
+        return switch (outcome)
+        {
+            case TIMED_OUT -> "no response arrived within the timeout";
+            case UNDELIVERABLE -> "the member has left or is unreachable";
+            case NO_RESPONDER -> "the member has no responder for this topic";
+            case DISCONNECTED -> "this node closed, or its client was disconnected from the engine";
+            default -> remoteReason;
+        };
+    }
+}

@@ -1,0 +1,114 @@
+package io.hearsay;
+
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+import org.agrona.DirectBuffer;
+
+/**
+ * Submits requests to their responders, and sends either the response or the reason why there is none. Any thread may
+ * set responders. All other methods are for the conductor.
+ */
+final class Responders implements MessageHandler
+{
+    /** If more failure responses are waiting for the publication ring, the additional requests time out. */
+    private static final int MAX_UNSENT_FAILURES = 4096;
+
+    private final GossipClient client;
+    private final Operations operations;
+    private final Dispatcher dispatcher;
+    private final Map<Integer, Responder> responders = new ConcurrentHashMap<>();
+    private final Queue<LongSupplier> unsentFailures = new LinkedBlockingQueue<>(MAX_UNSENT_FAILURES);
+
+    private record Responder(String topic, Dispatcher.Listener listener, Function<Message, String> function)
+    {
+    }
+
+    Responders(final GossipClient client, final Operations operations, final Dispatcher dispatcher)
+    {
+        this.client = client;
+        this.operations = operations;
+        this.dispatcher = dispatcher;
+    }
+
+    void set(final String name, final int topic, final Function<Message, String> function)
+    {
+        responders.put(
+            topic, new Responder(name, dispatcher.newListener("the responder for topic \"" + name + "\""), function));
+    }
+
+    @Override
+    public void onMessage(final DirectBuffer buffer, final int offset, final int length, final MessageHeader header)
+    {
+        final Responder responder = responders.get(header.topic());
+        final MessageHeader request = header.copy();
+        if (responder == null)
+        {
+            unsentFailures.offer(() -> client.declineRequest(request));
+        }
+        else if (responder.listener.isBacklogFull())
+        {
+            fail(request, "the responder is blocked and its backlog is full");
+        }
+        else
+        {
+            final Message message = Message.decode(responder.topic, buffer, offset, length, header);
+            responder.listener.submit(length, () -> respond(responder, request, message));
+        }
+    }
+
+    int sendFailures()
+    {
+        int work = 0;
+        while (!unsentFailures.isEmpty() && unsentFailures.element().getAsLong() > 0)
+        {
+            unsentFailures.remove();
+            work++;
+        }
+
+        return work;
+    }
+
+    void clear()
+    {
+        responders.clear();
+    }
+
+    private void respond(final Responder responder, final MessageHeader request, final Message message)
+    {
+        final String response;
+        try
+        {
+            response = responder.function.apply(message);
+        }
+        catch (final Throwable ex)
+        {
+            fail(request, Requests.describeFailure(ex));
+            throw ex;
+        }
+
+        if (response == null)
+        {
+            fail(request, "the responder returned null");
+            return;
+        }
+
+        Thread.interrupted(); // an interrupt flag left by the responder would end the wait for capacity
+        final DirectBuffer bytes = Message.encode(response);
+        final long result = operations.offer(() -> client.answer(request, bytes, 0, bytes.capacity()));
+        if (result < 0)
+        {
+            fail(request, "the response of " + bytes.capacity() + " bytes could not be sent: " +
+                OfferResult.of(result).explanation());
+        }
+    }
+
+    private void fail(final MessageHeader request, final String reason)
+    {
+        unsentFailures.offer(() -> client.failRequest(request, reason));
+    }
+}

@@ -1,0 +1,136 @@
+package io.hearsay;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+import org.agrona.DirectBuffer;
+
+/**
+ * Copies messages and table changes from shared memory and submits them to their listeners. Any thread may add
+ * listeners. All other methods are for the conductor.
+ */
+final class Subscriptions implements MessageHandler
+{
+    private final Dispatcher dispatcher;
+    private final GapListeners gaps;
+    private final Map<Integer, Topic> topics = new ConcurrentHashMap<>();
+    private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
+    private final List<Subscriber> overflowed = new ArrayList<>();
+
+    private record Topic(String name, List<Subscriber> subscribers)
+    {
+    }
+
+    private record Watcher(Dispatcher.Listener listener, SharedTable table, ChangeHandler handler)
+    {
+    }
+
+    private static final class Subscriber
+    {
+        private final Dispatcher.Listener listener;
+        private final Consumer<Message> handler;
+        private long droppedCount;
+
+        Subscriber(final Dispatcher.Listener listener, final Consumer<Message> handler)
+        {
+            this.listener = listener;
+            this.handler = handler;
+        }
+    }
+
+    Subscriptions(final Dispatcher dispatcher, final GapListeners gaps)
+    {
+        this.dispatcher = dispatcher;
+        this.gaps = gaps;
+    }
+
+    void subscribe(final String name, final int topic, final Consumer<Message> handler)
+    {
+        topics.computeIfAbsent(topic, number -> new Topic(name, new CopyOnWriteArrayList<>())).subscribers
+            .add(new Subscriber(dispatcher.newListener("a listener for topic \"" + name + "\""), handler));
+    }
+
+    void watch(final String name, final SharedTable table, final BiConsumer<String, String> handler)
+    {
+        final Dispatcher.Listener listener = dispatcher.newListener("a listener for table \"" + name + "\"");
+        watchers.add(new Watcher(listener, table, (buffer, keyOffset, keyLength, valueOffset, valueLength) ->
+        {
+            final String key = buffer.getStringWithoutLengthUtf8(keyOffset, keyLength);
+            final String value = valueLength == ChangeHandler.REMOVED ?
+                null : buffer.getStringWithoutLengthUtf8(valueOffset, valueLength);
+            listener.submit(keyLength + Math.max(0, valueLength), () -> handler.accept(key, value));
+        }));
+    }
+
+    @Override
+    public void onMessage(final DirectBuffer buffer, final int offset, final int length, final MessageHeader header)
+    {
+        final Topic topic = topics.get(header.topic());
+        if (topic == null)
+        {
+            return;
+        }
+
+        final Message message = Message.decode(topic.name, buffer, offset, length, header);
+        for (final Subscriber subscriber : topic.subscribers)
+        {
+            if (!subscriber.listener.isBacklogFull())
+            {
+                endOverflow(subscriber);
+                subscriber.listener.submit(length, () -> subscriber.handler.accept(message));
+            }
+            else if (subscriber.droppedCount++ == 0)
+            {
+                // The listener may never return, so the start of an overflow is reported as well as its end.
+                overflowed.add(subscriber);
+                gaps.onGap(new Gap(0, 0, GapCause.LISTENER_OVERFLOW));
+            }
+        }
+    }
+
+    /** Reads table changes. A stalled listener needs no backlog, because the table retains the latest values. */
+    int pollTables(final int limit)
+    {
+        int work = 0;
+        for (int i = 0; i < watchers.size(); i++)
+        {
+            final Watcher watcher = watchers.get(i);
+            work += watcher.listener.isStalled() ? 0 : watcher.table.poll(watcher.handler, limit);
+        }
+
+        return work;
+    }
+
+    void onTimer()
+    {
+        for (int i = overflowed.size() - 1; i >= 0; i--)
+        {
+            if (!overflowed.get(i).listener.isBacklogFull())
+            {
+                endOverflow(overflowed.get(i));
+            }
+        }
+    }
+
+    void clear()
+    {
+        topics.clear();
+        watchers.clear();
+        overflowed.clear();
+    }
+
+    private void endOverflow(final Subscriber subscriber)
+    {
+        if (subscriber.droppedCount > 0)
+        {
+            gaps.onGap(new Gap(0, subscriber.droppedCount, GapCause.LISTENER_OVERFLOW));
+            subscriber.droppedCount = 0;
+            overflowed.remove(subscriber);
+        }
+    }
+}

@@ -1,0 +1,21 @@
+package io.hearsay.internal.host;
+
+/**
+ * A thread-local host that defaults to {@link Host#REAL} without storing it. A stored value would keep this library's
+ * class loader reachable from every application thread that has ever started a node.
+ */
+final class CurrentHost extends ThreadLocal<Host>
+{
+    @Override
+    public Host get()
+    {
+        final Host host = super.get();
+        return host == null ? Host.REAL : host;
+    }
+
+    @Override
+    public void set(final Host host)
+    {
+        super.set(host == Host.REAL ? null : host);
+    }
+}
