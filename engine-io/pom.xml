@@ -191,8 +191,9 @@
                 <demo.nodes>5</demo.nodes>
                 <demo.loss>5</demo.loss>
                 <demo.repeat>1</demo.repeat>
+                <demo.timeout>45</demo.timeout>
                 <demo.size>-Ddemo.nodes=${demo.nodes} -Ddemo.repeat=${demo.repeat}</demo.size>
-                <demo.network>-Ddemo.loss=${demo.loss}</demo.network>
+                <demo.network>-Ddemo.loss=${demo.loss} -Ddemo.timeout=${demo.timeout}</demo.network>
                 <demo.properties>"-Ddemo.input=${demo.input}" ${demo.size} ${demo.network}</demo.properties>
                 <demo.main>-classpath %classpath io.hearsay.internal.demo.Demo</demo.main>
             </properties>

@@ -4,21 +4,40 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.ToLongFunction;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.hearsay.GossipEngine;
+import io.hearsay.Hearsay;
+import io.hearsay.Member;
 
-/** Nodes that send each other the lines of a file, encrypted and with losses, and check what they receive. */
+/**
+ * Nodes join through one seed and publish the lines of a file round-robin, encrypted and with packet loss. The seed
+ * stops halfway through the file, and every remaining node must still receive an exact copy.
+ */
 public final class Demo
 {
     private static final String ALGORITHM = "AES-256-OCB";
-    private static final int IN_FLIGHT_LIMIT = 16;
+    private static final String TOPIC = "lines";
+    private static final int MAX_LINES_IN_FLIGHT = 256;
 
-    private Demo()
+    private final List<Node> nodes = new ArrayList<>();
+    private final AtomicInteger confirmedCount = new AtomicInteger();
+    private final DemoCluster cluster;
+    private final DemoInput input;
+    private final PrintStream out;
+    private int publishedCount;
+
+    private record Node(String name, Hearsay hearsay, ReceivedFile file)
     {
+    }
+
+    private Demo(final DemoCluster cluster, final DemoInput input, final PrintStream out)
+    {
+        this.cluster = cluster;
+        this.input = input;
+        this.out = out;
     }
 
     /**
@@ -32,98 +51,112 @@ public final class Demo
 
     static String run(final DemoRunner settings, final PrintStream out) throws IOException
     {
-        final int count = (int)settings.number("demo.nodes", 5, 2, 64);
+        final int count = (int)settings.number("demo.nodes", 5, 3, 64);
         final long loss = settings.number("demo.loss", 5, 0, 100);
         final int repeat = (int)settings.number("demo.repeat", 1, 1, 1_000_000);
-        final DemoInput input = DemoInput.read(Path.of(settings.text("demo.input", "README.md")), count, repeat);
+        final Path file = Path.of(settings.text("demo.input", "README.md"));
+        final DemoInput input = DemoInput.read(file, repeat);
+        final String sha256 = input.sha256();
+        out.printf(Locale.ROOT, "Sending %s: %d lines, SHA-256 %.16s%n", file.getFileName(), input.total(), sha256);
+
         try (DemoCluster cluster = new DemoCluster(settings.timeoutNs()))
         {
-            final List<GossipEngine> engines = cluster.launch(count, (number, context) -> context
-                .option("hearsay.algorithm", ALGORITHM).option("hearsay.loss", loss));
-            final List<DemoNode> nodes = new ArrayList<>();
-            for (final GossipEngine engine : engines)
-            {
-                nodes.add(cluster.closeLater(new DemoNode(nodes.size(), input, engine, nodes)));
-            }
-
-            exchange(cluster, nodes, DemoInput.WARM_UP);
-            nodes.forEach(DemoNode::endWarmUp);
-            try
-            {
-                exchange(cluster, nodes, Integer.MAX_VALUE);
-            }
-            finally
-            {
-                print(out, nodes);
-            }
-
-            final long[] latenciesNs =
-                nodes.stream().map(DemoNode::latenciesNs).flatMapToLong(Arrays::stream).toArray();
-            return String.format(
-                Locale.ROOT,
-                "nodes=%d messages=%d delivered=%d lost=0 duplicated=0 algorithm=%s loss=%d%% p50=%d p99=%d",
-                count, input.total(), latenciesNs.length, ALGORITHM, loss,
-                percentileUs(latenciesNs, 50), percentileUs(latenciesNs, 99));
+            final Demo demo = new Demo(cluster, input, out);
+            demo.join(count, loss);
+            demo.publishUpTo(input.total() / 2);
+            demo.stopSeed();
+            demo.publishUpTo(input.total());
+            demo.verify(sha256);
         }
+
+        return String.format(Locale.ROOT, "nodes=%d lines=%d copies=%d lost=0 duplicated=0 algorithm=%s loss=%d%%",
+            count, input.total(), count - 1, ALGORITHM, loss);
     }
 
-    private static void exchange(final DemoCluster cluster, final List<DemoNode> nodes, final int limit)
+    private void join(final int count, final long loss) throws IOException
     {
-        cluster.exchange(
-            () -> work(nodes, limit),
-            () -> sum(nodes, DemoNode::received),
-            sum(nodes, node -> node.messages(limit)) * (nodes.size() - 1));
-    }
-
-    private static int work(final List<DemoNode> nodes, final int limit)
-    {
-        long inFlight = sum(nodes, DemoNode::sent) - sum(nodes, DemoNode::received) / (nodes.size() - 1);
-        int workCount = 0;
-        for (final DemoNode node : nodes)
+        for (int i = 0; i < count; i++)
         {
-            final int sent = inFlight < IN_FLIGHT_LIMIT ? node.send(limit) : 0;
-            inFlight += sent;
-            workCount += sent + node.poll();
+            final GossipEngine.Context context = cluster.newContext(i)
+                .option("hearsay.algorithm", ALGORITHM)
+                .option("hearsay.loss", loss);
+            if (i > 0)
+            {
+                context.discovery(seedAddress());
+            }
+
+            final String name = "node-" + i;
+            final ReceivedFile file = new ReceivedFile();
+            final Hearsay hearsay = cluster.closeLater(Hearsay.join(context));
+            hearsay.subscribe(TOPIC, message -> file.add(message.text()));
+            nodes.add(new Node(name, hearsay, file));
         }
 
-        return workCount;
+        awaitMembers();
+        out.println(count + " nodes formed a cluster through one seed, node-0 at " + seedAddress());
     }
 
-    private static long sum(final List<DemoNode> nodes, final ToLongFunction<DemoNode> value)
+    private String seedAddress()
     {
-        return nodes.stream().mapToLong(value).sum();
+        return nodes.get(0).hearsay.engine().localAddress();
     }
 
-    private static void print(final PrintStream out, final List<DemoNode> nodes)
+    private void awaitMembers()
     {
-        out.println("node  published  delivered   by push   by pull  duplicates dropped   p50 µs   p99 µs");
-        for (int i = 0; i < nodes.size(); i++)
+        for (final Node node : nodes)
         {
-            final DemoNode node = nodes.get(i);
-            final long[] latenciesNs = node.latenciesNs();
-            out.printf(
-                Locale.ROOT,
-                "%4d  %9d  %9d  %8d  %8d  %18d  %7d  %7d%n",
-                i,
-                node.sent() - DemoInput.WARM_UP,
-                latenciesNs.length,
-                node.counted("messages-by-push"),
-                node.counted("messages-by-pull"),
-                node.counted("duplicates-dropped"),
-                percentileUs(latenciesNs, 50),
-                percentileUs(latenciesNs, 99));
+            cluster.await(
+                () -> node.hearsay.members().stream().filter(Member::isPresent).count() == nodes.size(),
+                node.name + " does not list " + nodes.size() + " members");
         }
-        out.printf(
-            Locale.ROOT,
-            "%d datagrams received, %d more dropped on purpose%n",
-            sum(nodes, node -> node.counted("packets-received")),
-            sum(nodes, node -> node.counted("transport-loss-injected")));
     }
 
-    private static long percentileUs(final long[] latenciesNs, final int percent)
+    private void publishUpTo(final int end)
     {
-        final long[] sorted = latenciesNs.clone();
-        Arrays.sort(sorted);
-        return sorted.length == 0 ? 0 : sorted[(int)((sorted.length - 1) * (long)percent / 100)] / 1_000;
+        cluster.exchange(() -> publishNext(end), this::deliveredCount, end);
+        cluster.await(() -> confirmedCount.get() == end, "some lines were not confirmed");
+        out.println(end + " lines are delivered and confirmed on all " + nodes.size() + " running nodes");
+    }
+
+    private int publishNext(final int end)
+    {
+        if (publishedCount == end || publishedCount - deliveredCount() >= MAX_LINES_IN_FLIGHT)
+        {
+            return 0;
+        }
+
+        final int number = publishedCount++;
+        nodes.get(number % nodes.size()).hearsay.publish(TOPIC, number + ":" + input.line(number))
+            .thenRun(confirmedCount::incrementAndGet)
+            .exceptionally(error ->
+            {
+                cluster.onError(error);
+                return null;
+            });
+        return 1;
+    }
+
+    private long deliveredCount()
+    {
+        return nodes.stream().mapToInt(node -> node.file.lineCount()).min().orElseThrow();
+    }
+
+    private void stopSeed()
+    {
+        nodes.remove(0).hearsay.close();
+        out.println("The seed has stopped");
+    }
+
+    private void verify(final String sha256)
+    {
+        awaitMembers();
+        out.println("node        lines  SHA-256           datagrams received  dropped on purpose");
+        for (final Node node : nodes)
+        {
+            final GossipEngine engine = node.hearsay.engine();
+            out.printf(Locale.ROOT, "%-7s  %8d  %.16s  %18d  %18d%n",
+                node.name, node.file.lineCount(), node.file.verify(node.name, sha256),
+                engine.counter("packets-received"), engine.counter("transport-loss-injected"));
+        }
     }
 }

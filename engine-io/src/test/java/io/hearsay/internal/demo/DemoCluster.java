@@ -8,7 +8,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -16,6 +15,7 @@ import java.util.function.LongSupplier;
 import io.hearsay.GossipEngine;
 import io.hearsay.internal.crypto.KeyFile;
 import org.agrona.CloseHelper;
+import org.agrona.IoUtil;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
@@ -32,6 +32,7 @@ final class DemoCluster implements AutoCloseable
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private final IdleStrategy idleStrategy =
         new BackoffIdleStrategy(10, 5, TimeUnit.MICROSECONDS.toNanos(1), TimeUnit.MICROSECONDS.toNanos(100));
+    private Path key;
 
     DemoCluster(final long timeoutNs)
     {
@@ -39,30 +40,31 @@ final class DemoCluster implements AutoCloseable
         deadlineNs = System.nanoTime() + timeoutNs;
     }
 
-    List<GossipEngine> launch(final int count, final BiConsumer<Integer, GossipEngine.Context> settings)
-        throws IOException
+    /** Returns the options that all nodes share: a free loopback port, the key and the error handler. */
+    GossipEngine.Context newContext(final int number) throws IOException
     {
-        final Path directory = Files.createTempDirectory("hearsay-demo-");
-        final Path key = directory.resolve("key");
-        try
+        if (key == null)
         {
+            final Path directory = Files.createTempDirectory("hearsay-demo-");
+            closeLater(() -> IoUtil.delete(directory.toFile(), true));
+            key = directory.resolve("key");
             KeyFile.generate(key);
-            for (int i = 0; i < count; i++)
-            {
-                final GossipEngine.Context context = new GossipEngine.Context()
-                    .bind("127.0.0.1:0")
-                    .nodeName("demo-" + ProcessHandle.current().pid() + "-" + i)
-                    .keyFile(key)
-                    .discovery(() -> engines.stream().map(GossipEngine::localAddress).toList())
-                    .errorHandler(errors::add);
-                settings.accept(i, context);
-                engines.add(closeLater(GossipEngine.launch(context)));
-            }
         }
-        finally
+
+        return new GossipEngine.Context()
+            .bind("127.0.0.1:0")
+            .nodeName("demo-" + ProcessHandle.current().pid() + "-" + number)
+            .keyFile(key)
+            .errorHandler(errors::add);
+    }
+
+    List<GossipEngine> launch(final int count) throws IOException
+    {
+        for (int i = 0; i < count; i++)
         {
-            Files.deleteIfExists(key);
-            Files.deleteIfExists(directory);
+            final GossipEngine.Context context =
+                newContext(i).discovery(() -> engines.stream().map(GossipEngine::localAddress).toList());
+            engines.add(closeLater(GossipEngine.launch(context)));
         }
 
         engines.forEach(GossipEngine::discover);
@@ -84,13 +86,12 @@ final class DemoCluster implements AutoCloseable
 
     void await(final BooleanSupplier condition, final String failure)
     {
-        final long endNs = System.nanoTime() + Math.min(MEET_TIMEOUT_NS, timeoutNs);
         while (!condition.getAsBoolean())
         {
             idle(0);
-            if (endNs - System.nanoTime() < 0)
+            if (deadlineNs - System.nanoTime() < 0)
             {
-                throw new DemoFailure(failure);
+                throw new DemoFailure(TimeUnit.NANOSECONDS.toSeconds(timeoutNs) + " s were not enough: " + failure);
             }
         }
     }

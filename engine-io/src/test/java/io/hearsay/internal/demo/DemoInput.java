@@ -1,27 +1,27 @@
 package io.hearsay.internal.demo;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 
-import io.hearsay.GossipClient;
-import org.agrona.concurrent.UnsafeBuffer;
-
-/** Messages of the nodes: first some to warm up, then each node has every n-th line of a file. */
-record DemoInput(UnsafeBuffer[] lines, int nodes, int total)
+/**
+ * The lines of a file, repeated up to a total number. They are decoded as ISO 8859-1, which preserves every byte
+ * whatever the file's encoding is.
+ */
+record DemoInput(byte[] bytes, String[] lines, int total)
 {
-    /** Messages of each node that are not measured: code is compiled and peers get to know each other. */
-    static final int WARM_UP = 2_000;
-
-    private static final UnsafeBuffer WARM_UP_MESSAGE = new UnsafeBuffer(new byte[64]);
     private static final long MAX_FILE_LENGTH = 256L * 1024 * 1024;
     private static final long MAX_MESSAGES = 10_000_000;
-    /** Such a message has one sequence, so its number in the input follows from it. */
-    private static final int MAX_LINE_LENGTH = GossipClient.MAX_CLAIM_LENGTH;
+    private static final int MAX_LINE_LENGTH = 2_000;
 
-    static DemoInput read(final Path file, final int nodes, final int repeat) throws IOException
+    static DemoInput read(final Path file, final int repeat) throws IOException
     {
         if (!Files.isRegularFile(file))
         {
@@ -32,41 +32,59 @@ record DemoInput(UnsafeBuffer[] lines, int nodes, int total)
             throw new DemoFailure("input " + file + (Files.size(file) == 0 ? " is empty" : " is too long"));
         }
 
-        final UnsafeBuffer[] lines = split(Files.readAllBytes(file));
+        final byte[] bytes = Files.readAllBytes(file);
+        final String[] lines = split(bytes);
         if ((long)lines.length * repeat > MAX_MESSAGES)
         {
             throw new DemoFailure("demo.repeat=" + repeat + " times " + lines.length + " lines are more than " +
                 MAX_MESSAGES + " messages");
         }
 
-        return new DemoInput(lines, nodes, lines.length * repeat);
+        return new DemoInput(bytes, lines, lines.length * repeat);
     }
 
     /** Split after each line feed, and where a line is very long. */
-    private static UnsafeBuffer[] split(final byte[] bytes)
+    private static String[] split(final byte[] bytes)
     {
-        final List<UnsafeBuffer> lines = new ArrayList<>();
+        final List<String> lines = new ArrayList<>();
         int start = 0;
         for (int end = 1; end <= bytes.length; end++)
         {
             if (end == bytes.length || bytes[end - 1] == '\n' || end - start == MAX_LINE_LENGTH)
             {
-                lines.add(new UnsafeBuffer(bytes, start, end - start));
+                lines.add(new String(bytes, start, end - start, ISO_8859_1));
                 start = end;
             }
         }
 
-        return lines.toArray(UnsafeBuffer[]::new);
+        return lines.toArray(String[]::new);
     }
 
-    int count(final int node)
+    String line(final int number)
     {
-        return WARM_UP + (total - node + nodes - 1) / nodes;
+        return lines[number % lines.length];
     }
 
-    UnsafeBuffer message(final int node, final long index)
+    /** Returns the SHA-256 of the original bytes, repeated as often as the lines. */
+    String sha256()
     {
-        return index < WARM_UP ?
-            WARM_UP_MESSAGE : lines[(int)(((index - WARM_UP) * nodes + node) % lines.length)];
+        final MessageDigest digest = newDigest();
+        for (int i = 0; i < total / lines.length; i++)
+        {
+            digest.update(bytes);
+        }
+        return HexFormat.of().formatHex(digest.digest());
+    }
+
+    static MessageDigest newDigest()
+    {
+        try
+        {
+            return MessageDigest.getInstance("SHA-256");
+        }
+        catch (final NoSuchAlgorithmException ex)
+        {
+            throw new IllegalStateException(ex);
+        }
     }
 }

@@ -1,8 +1,8 @@
 package io.hearsay.internal.demo;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
@@ -15,8 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-import io.hearsay.GossipClient;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +45,7 @@ class DemoTest
     }
 
     @Test
-    void shouldDeliverATextToAllInSpiteOfLosses() throws IOException
+    void shouldDeliverTheFileDespiteLossAndAStoppedSeed() throws IOException
     {
         input("one\n\nthree\nfour\nfive\nsix\nlast without line feed".getBytes(UTF_8));
         properties.put("demo.repeat", "20");
@@ -55,9 +53,14 @@ class DemoTest
         properties.put("demo.loss", "10");
 
         assertEquals(0, run(), out::toString);
-        assertTrue(lastLine().matches("DEMO OK nodes=4 messages=140 delivered=420 lost=0 duplicated=0 " +
-            "algorithm=AES-256-OCB loss=10% p50=\\d+ p99=\\d+"), lastLine());
-        assertEquals(7, out.toString(UTF_8).lines().count());
+        assertEquals(
+            "DEMO OK nodes=4 lines=140 copies=3 lost=0 duplicated=0 algorithm=AES-256-OCB loss=10%", lastLine());
+        assertEquals(
+            List.of(
+                "70 lines are delivered and confirmed on all 4 running nodes",
+                "The seed has stopped",
+                "140 lines are delivered and confirmed on all 3 running nodes"),
+            out.toString(UTF_8).lines().toList().subList(2, 5));
     }
 
     @Test
@@ -67,10 +70,10 @@ class DemoTest
         new SplittableRandom(1).nextBytes(bytes);
         java.util.Arrays.fill(bytes, 10_000, 60_000, (byte)'x');
         input(bytes);
-        properties.put("demo.nodes", "2");
+        properties.put("demo.nodes", "3");
 
         assertEquals(0, run(), out::toString);
-        assertTrue(lastLine().startsWith("DEMO OK nodes=2 "), lastLine());
+        assertTrue(lastLine().startsWith("DEMO OK nodes=3 "), lastLine());
     }
 
     @Test
@@ -80,7 +83,7 @@ class DemoTest
         assertFailed("demo.input", directory.toString(), "is no file");
         assertFailed("demo.input", Files.createFile(directory.resolve("empty")).toString(), "is empty");
         input(new byte[]{'a', '\n', 'b'});
-        assertFailed("demo.nodes", "1", "demo.nodes=1 is not in 2 … 64");
+        assertFailed("demo.nodes", "1", "demo.nodes=1 is not in 3 … 64");
         assertFailed("demo.loss", "much", "demo.loss=much is not in 0 … 100");
         assertFailed("demo.repeat", "0", "demo.repeat=0");
     }
@@ -104,21 +107,20 @@ class DemoTest
     }
 
     @Test
-    void shouldSplitTheInputWithoutLosingAByte() throws IOException
+    void shouldRejectACopyWithAChangedMissingOrDuplicateLine() throws IOException
     {
-        final byte[] bytes = ("one\n\n" + "x".repeat(10_000) + "\nlast").getBytes(UTF_8);
-        final DemoInput demoInput =
-            DemoInput.read(Files.write(directory.resolve("input"), bytes), 2, 1);
-        final UnsafeBuffer all = new UnsafeBuffer(new byte[bytes.length]);
-        int length = 0;
-        for (int i = 0; i < demoInput.total(); i++)
-        {
-            final UnsafeBuffer message = demoInput.message(i % 2, DemoInput.WARM_UP + i / 2);
-            all.putBytes(length, message, 0, message.capacity());
-            length += message.capacity();
-        }
-        assertEquals(3 + (10_000 / GossipClient.MAX_CLAIM_LENGTH + 1), demoInput.total());
-        assertEquals(bytes.length, length);
-        assertArrayEquals(bytes, all.byteArray());
+        final String sha256 = DemoInput.read(Files.writeString(directory.resolve("input"), "a\nb"), 1).sha256();
+
+        verify(sha256, "1:b", "0:a\n");
+        assertThrows(DemoFailure.class, () -> verify(sha256, "0:a\n", "1:c"));
+        assertThrows(DemoFailure.class, () -> verify(sha256, "0:a\n"));
+        assertThrows(DemoFailure.class, () -> verify(sha256, "0:a\n", "1:b", "1:b"));
+    }
+
+    private static void verify(final String sha256, final String... messages)
+    {
+        final ReceivedFile file = new ReceivedFile();
+        List.of(messages).forEach(file::add);
+        file.verify("node", sha256);
     }
 }

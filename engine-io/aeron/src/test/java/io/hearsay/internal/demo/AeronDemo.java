@@ -58,7 +58,7 @@ public final class AeronDemo
     private AeronDemo(final DemoCluster cluster, final int messages) throws IOException
     {
         this.messages = messages;
-        engines = cluster.launch(NODES, (number, context) -> {});
+        engines = cluster.launch(NODES);
         for (int i = 0; i < NODES; i++)
         {
             // What the bridge offers is the first node's own.
