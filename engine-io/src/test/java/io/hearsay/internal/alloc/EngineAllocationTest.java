@@ -12,9 +12,11 @@ import io.hearsay.ChangeHandler;
 import io.hearsay.ClientContext;
 import io.hearsay.GossipClient;
 import io.hearsay.GossipEngine;
+import io.hearsay.ManualHost;
 import io.hearsay.MessageHandler;
 import io.hearsay.SharedTable;
 import io.hearsay.TestEngines;
+import io.hearsay.internal.agent.EngineAgent;
 import io.hearsay.internal.core.testing.Allocation;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentInvoker;
@@ -27,14 +29,22 @@ import org.junit.jupiter.api.io.TempDir;
  * Everything between <code>offer</code> on one node and <code>poll</code> on the others, on one thread, whose count of
  * allocated bytes then covers all of it: rings, log, windows, packets, sealing, real sockets, opening,
  * acknowledgements, delivery.
+ * <p>
+ * Time is virtual, so the result does not depend on the speed of the machine. Each batch spans more than two minutes,
+ * so a timer that allocates at a shorter interval fails every batch.
  */
 class EngineAllocationTest
 {
     private static final int NODES = 3;
     private static final int MESSAGES = 100_000;
     private static final int MAX_BATCHES = 12;
-    private static final long MAX_IDLE_CYCLES = 20_000_000L;
+    private static final long MAX_IDLE_CYCLES = 1_000_000L;
+    private static final long BUSY_CYCLE_NS = 20_000;
+    private static final long IDLE_CYCLE_NS = 10_000_000;
+    private static final int IDLE_SECONDS = 125;
 
+    private ManualHost host;
+    private final List<Throwable> errors = new ArrayList<>();
     private final List<GossipEngine> engines = new ArrayList<>();
     private final List<AgentInvoker> invokers = new ArrayList<>();
     private final List<GossipClient> clients = new ArrayList<>();
@@ -48,7 +58,7 @@ class EngineAllocationTest
     void close()
     {
         CloseHelper.closeAll(clients);
-        CloseHelper.closeAll(invokers);
+        engines.forEach(engine -> ((EngineAgent)engine.agent()).abort()); // a graceful close would wait for the clock
         CloseHelper.closeAll(engines);
     }
 
@@ -57,7 +67,7 @@ class EngineAllocationTest
     {
         start(directory);
 
-        Allocation.assertEndsAtZero(MAX_BATCHES, this::exchange);
+        assertNoAllocation(this::exchange);
 
         for (int i = 1; i < NODES; i++)
         {
@@ -72,7 +82,7 @@ class EngineAllocationTest
         message = new UnsafeBuffer(ByteBuffer.allocateDirect(20_000));
         batchCount = MESSAGES / 50;
 
-        Allocation.assertEndsAtZero(MAX_BATCHES, this::exchange);
+        assertNoAllocation(this::exchange);
     }
 
     /** A node puts short and long values, another one reads each of them in both ways. */
@@ -88,7 +98,7 @@ class EngineAllocationTest
         final long[] changes = {0};
         final ChangeHandler handler = (buffer, keyOffset, keyLength, valueOffset, valueLength) -> changes[0]++;
 
-        Allocation.assertEndsAtZero(MAX_BATCHES, () ->
+        assertNoAllocation(() ->
         {
             for (int i = 0; i < MESSAGES / 10; i++)
             {
@@ -108,6 +118,54 @@ class EngineAllocationTest
         });
 
         assertTrue(changes[0] >= sent);
+    }
+
+    @Test
+    void shouldAllocateNothingWhenPausesCauseRetransmissions(@TempDir final Path directory)
+    {
+        start(directory);
+        batchCount = 100;
+
+        assertNoAllocation(() ->
+        {
+            for (int i = 0; i < 50; i++)
+            {
+                assertTrue(clients.get(0).offer(message, 0, message.capacity()) > 0);
+                sent++;
+                for (int j = 0; j < 50; j++)
+                {
+                    host.advance(IDLE_CYCLE_NS);
+                    invokers.get(0).invoke();
+                }
+                exchange();
+            }
+        });
+
+        assertTrue(engines.get(0).counter("pushes-repeated") > 0);
+    }
+
+    private void assertNoAllocation(final Runnable traffic)
+    {
+        Allocation.assertMeasurementEndsAt(0, MAX_BATCHES, () ->
+        {
+            long allocated = Allocation.of(traffic);
+            for (int i = 0; i < IDLE_SECONDS; i++)
+            {
+                host.runServices(); // discovery may allocate on its own thread, but applying its result must not
+                allocated += Allocation.of(this::idleForOneSecond);
+            }
+            return allocated;
+        });
+        assertEquals(List.of(), errors);
+    }
+
+    private void idleForOneSecond()
+    {
+        for (long ns = 0; ns < 1_000_000_000L; ns += IDLE_CYCLE_NS)
+        {
+            host.advance(IDLE_CYCLE_NS);
+            cycle();
+        }
     }
 
     private void exchange()
@@ -136,50 +194,42 @@ class EngineAllocationTest
 
     private void cycle()
     {
+        host.advance(BUSY_CYCLE_NS);
         for (int i = 0; i < NODES; i++)
         {
             invokers.get(i).invoke();
+            clients.get(i).keepAlive();
             clients.get(i).poll(handlers[i], 1_024);
         }
     }
 
     private void start(final Path directory)
     {
+        host = new ManualHost(TestEngines.keyFile(directory, "key"));
         for (int i = 0; i < NODES; i++)
         {
             final int node = i;
             handlers[i] = (payload, offset, length, header) -> received[node]++;
-            final GossipEngine engine = GossipEngine.launch(new GossipEngine.Context()
+            final GossipEngine engine = host.create(() -> GossipEngine.launch(new GossipEngine.Context()
                 .bind("127.0.0.1:0")
-                .directory(directory.resolve("node-" + i))
-                .keyFile(TestEngines.keyFile(directory, "key"))
+                .directory(directory.resolve("node-" + node))
+                .option("hearsay.logLength", "1m") // the log's index grows until the log is full
                 .discovery(() -> List.of(addresses()))
-                .externalAgent(true));
+                .errorHandler(errors::add)
+                .externalAgent(true)));
             engines.add(engine);
-            final AgentInvoker invoker = new AgentInvoker(Throwable::printStackTrace, null, engine.agent());
+            final AgentInvoker invoker = new AgentInvoker(errors::add, null, engine.agent());
             invokers.add(invoker);
             invoker.start();
-            clients.add(GossipClient.connect(engine.directory(), new ClientContext().engineInvoker(invoker)));
+            clients.add(engine.newClient(new ClientContext().engineInvoker(invoker).externalKeeper(true)));
         }
 
         for (final GossipEngine engine : engines)
         {
             engine.discover();
         }
-        long offered = 0;
-        long cycles = 0;
-        while (received[1] == 0 || received[2] == 0 || received[1] < offered || received[2] < offered)
-        {
-            assertTrue(cycles++ < MAX_IDLE_CYCLES, "the nodes did not meet");
-            // a node that is met late has no right to what was sent before, so the first ones are small in number
-            if (received[1] == 0 || received[2] == 0)
-            {
-                offered += clients.get(0).offer(message, 0, message.capacity()) > 0 ? 1 : 0;
-            }
-            cycle();
-        }
-        received[1] = 0;
-        received[2] = 0;
+        idleForOneSecond();
+        engines.forEach(engine -> assertEquals(NODES, engine.counter("members")));
     }
 
     private String[] addresses()

@@ -16,8 +16,7 @@ import io.hearsay.internal.core.spi.PacketTransport;
 
 /**
  * Applies what discovery and members name: validates each address, adds new ones and forgets those that are gone. Takes
- * time in proportion to the number of addresses. Keeps only the few invalid ones, and allocates only for these and for
- * new ones.
+ * time in proportion to the number of addresses. Keeps only the few invalid ones.
  */
 final class AddressBook
 {
@@ -38,6 +37,8 @@ final class AddressBook
     private List<String> memberAddresses = List.of();
     private Set<String> reported = Set.of();
     private boolean isStarting = true;
+    private volatile String[] latestSubmitted;
+    private volatile boolean areAllApplied;
 
     AddressBook(final NodeState node, final PacketTransport transport, final Members members)
     {
@@ -46,10 +47,15 @@ final class AddressBook
         this.transport = transport;
     }
 
-    /** Set the answer of discovery, which must not be modified afterwards. Any thread. */
+    /** Set the answer of discovery, which must not be modified afterwards. Any thread, one at a time. */
     void discovered(final String[] rawAddresses)
     {
-        discovered.set(Objects.requireNonNull(rawAddresses));
+        // Parsing addresses allocates, so an unchanged result is only applied again to retry rejected addresses.
+        if (!areAllApplied || !Arrays.equals(rawAddresses, latestSubmitted))
+        {
+            latestSubmitted = Objects.requireNonNull(rawAddresses);
+            discovered.set(rawAddresses);
+        }
     }
 
     int onCycle()
@@ -85,12 +91,14 @@ final class AddressBook
         final int count = rawAddresses.length;
         final int start = count <= PROBED_AT_ONCE ? 0 : (int)Long.remainderUnsigned(node.nodeId, count);
         node.peers.beginDiscovery(count);
+        areAllApplied = true;
         for (int i = 0; i < count; i++)
         {
             final String raw = rawAddresses[i < count - start ? start + i : start + i - count];
             final int address = RawAddress.isValid(raw) ? transport.resolve(raw) : PacketTransport.NULL_ADDRESS;
             if (address == PacketTransport.NULL_ADDRESS)
             {
+                areAllApplied = false;
                 report(raw);
                 continue;
             }
@@ -98,6 +106,7 @@ final class AddressBook
             changes += node.peers.isDiscovered(address) ? 0 : 1;
             if (!node.peers.discover(address))
             {
+                areAllApplied = false;
                 transport.release(address);
             }
         }

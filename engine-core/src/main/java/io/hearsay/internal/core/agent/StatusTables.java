@@ -55,7 +55,7 @@ final class StatusTables
 
     private void showAddress(final int address)
     {
-        if (!node.peers.isKept(address) || node.peers.isOwn(address))
+        if (!node.peers.isKept(address) || node.peers.isOwn(address) || node.peers.isRecheckingOwn(address))
         {
             peers.free(address);
             return;

@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.peer;
 
+import java.util.BitSet;
+
 import io.hearsay.internal.core.spi.PacketTransport;
 import org.agrona.collections.IntArrayList;
 import org.agrona.collections.LongArrayList;
@@ -15,6 +17,13 @@ final class OwnAddresses
     /** The first one expires first. */
     private final IntArrayList addresses = new IntArrayList(4, PacketTransport.NULL_ADDRESS);
     private final LongArrayList untilNs = new LongArrayList(4, Long.MIN_VALUE);
+    private final BitSet everOwn = new BitSet();
+
+    /** Returns whether an address was added and not removed, even if it has expired. */
+    boolean wasOwn(final int address)
+    {
+        return everOwn.get(address);
+    }
 
     boolean contains(final int address)
     {
@@ -30,6 +39,7 @@ final class OwnAddresses
     {
         if (!contains(address))
         {
+            everOwn.set(address);
             addresses.addInt(address);
             untilNs.addLong(nowNs + DURATION_NS);
         }
@@ -37,6 +47,7 @@ final class OwnAddresses
 
     void remove(final int address)
     {
+        everOwn.clear(address);
         final int index = addresses.indexOf(address);
         if (index >= 0)
         {

@@ -207,6 +207,12 @@ public final class PeerTable
         return own.contains(address);
     }
 
+    /** Returns whether an address of this node is being probed to check that no other node has taken it over. */
+    public boolean isRecheckingOwn(final int address)
+    {
+        return own.wasOwn(address) && isCandidate(address);
+    }
+
     /** Exclusive limit of the addresses in this table. */
     public int addressLimit()
     {

@@ -3,6 +3,7 @@ package io.hearsay.internal.core.testing;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.management.ManagementFactory;
+import java.util.function.LongSupplier;
 
 import com.sun.management.ThreadMXBean;
 
@@ -35,11 +36,17 @@ public final class Allocation
      */
     public static void assertEndsAt(final long limit, final int maxBatches, final Runnable batch)
     {
+        assertMeasurementEndsAt(limit, maxBatches, () -> of(batch));
+    }
+
+    /** Like {@link #assertEndsAt}, for a batch that measures itself and returns the allocated bytes. */
+    public static void assertMeasurementEndsAt(final long limit, final int maxBatches, final LongSupplier batch)
+    {
         final StringBuilder seen = new StringBuilder();
         long allocated = Long.MAX_VALUE;
         for (int i = 0; i < maxBatches && allocated > limit; i++)
         {
-            allocated = of(batch);
+            allocated = batch.getAsLong();
             seen.append(' ').append(allocated);
         }
 
