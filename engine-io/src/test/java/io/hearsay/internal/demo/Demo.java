@@ -89,6 +89,7 @@ public final class Demo
             final ReceivedFile file = new ReceivedFile();
             final Hearsay hearsay = cluster.closeLater(Hearsay.join(context));
             hearsay.subscribe(TOPIC, message -> file.add(message.text()));
+            hearsay.onGap(gap -> cluster.onError(new DemoFailure(name + " lost messages: " + gap)));
             nodes.add(new Node(name, hearsay, file));
         }
 
