@@ -32,7 +32,7 @@ final class AddressBook
     private final PacketTransport transport;
     private final Members members;
     private final AtomicReference<String[]> discovered = new AtomicReference<>();
-    /** Last answer of discovery; null before the first, and without members. */
+    /** Last answer of discovery; null before the first. */
     private String[] answer;
     private List<String> memberAddresses = List.of();
     private Set<String> reported = Set.of();
@@ -67,15 +67,15 @@ final class AddressBook
         }
 
         final String[] news = discovered.get() == null ? null : discovered.getAndSet(null);
-        answer = news == null || !members.isUsed() ? answer : news;
-        final List<String> changed = answer == null ? null : members.changedAddresses();
+        answer = news == null ? answer : news;
+        final List<String> changed = members.changedAddresses();
         memberAddresses = changed == null ? memberAddresses : changed;
         if (news == null && changed == null)
         {
             return 0;
         }
 
-        final String[] named = news == null ? answer : news;
+        final String[] named = answer == null ? new String[0] : answer;
         return apply(memberAddresses.isEmpty() ? named :
             Stream.concat(Arrays.stream(named), memberAddresses.stream()).distinct().toArray(String[]::new));
     }
@@ -88,6 +88,7 @@ final class AddressBook
     private int apply(final String[] rawAddresses)
     {
         int changes = 0;
+        boolean isConclusive = answer != null;
         final int count = rawAddresses.length;
         final int start = count <= PROBED_AT_ONCE ? 0 : (int)Long.remainderUnsigned(node.nodeId, count);
         node.peers.beginDiscovery(count);
@@ -100,6 +101,7 @@ final class AddressBook
             {
                 areAllApplied = false;
                 report(raw);
+                isConclusive = false;
                 continue;
             }
 
@@ -111,7 +113,7 @@ final class AddressBook
             }
         }
 
-        return changes + node.peers.endDiscovery();
+        return changes + node.peers.endDiscovery(isConclusive);
     }
 
     private void reportIfAlone()

@@ -91,12 +91,6 @@ final class Members
         described.set(entry);
     }
 
-    /** Whether this node says who it is, or another one did. */
-    boolean isUsed()
-    {
-        return own != null || described.get() != null || !members.isEmpty();
-    }
-
     /** Addresses of nodes that are not heard at another one. Null if nothing changed since the last call. */
     List<String> changedAddresses()
     {
@@ -208,7 +202,11 @@ final class Members
         member.isRemoved = false;
         member.version = EntryFlyweight.version(source, offset);
         member.isChanged |= member.entry == null || !Arrays.equals(entry.metadata(), member.entry.metadata());
-        isReachChanged |= member.entry != null && entry.get(MemberEntry.LEFT).isEmpty() == member.hasLeft();
+        if (member.entry != null && entry.get(MemberEntry.LEFT).isEmpty() == member.hasLeft())
+        {
+            isReachChanged = true;
+            areAddressesChanged = true;
+        }
         member.entry = entry;
         member.unheardCount = entry.unheard().size();
         return true;
@@ -375,6 +373,7 @@ final class Members
     private void forget(final Member member)
     {
         isReachChanged = true;
+        areAddressesChanged = true;
         table.free(member.row);
         memberById.remove(member.id);
         members.remove(member);

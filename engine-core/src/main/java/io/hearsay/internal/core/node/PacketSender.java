@@ -185,6 +185,12 @@ public final class PacketSender
         firstFarewell = nextPacketNumber;
     }
 
+    /** Whether {@link #leave()} was called. */
+    public boolean isLeaving()
+    {
+        return isFarewell(nextPacketNumber);
+    }
+
     /** From now on, no packet says that this node is new. */
     void settle()
     {

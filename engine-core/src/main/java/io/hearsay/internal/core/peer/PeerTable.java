@@ -111,31 +111,33 @@ public final class PeerTable
         return addresses.peerCount();
     }
 
-    /** Whether discovery ever gave an answer. */
+    /** Whether discovery has returned a conclusive result. */
     public boolean isDiscoveryAnswered()
     {
         return isDiscoveryAnswered;
     }
 
-    /** Whether another node should be there: a peer that did not leave, or one that discovery may name. */
+    /** Whether another node should be there: a peer that did not leave, or a seed if none has responded. */
     public boolean isAnybodyMissed()
     {
+        boolean hasSeedLeft = false;
         for (int i = 0; i < addresses.peerCount(); i++)
         {
-            if (!addresses.peerAtIndex(i).isParted())
+            final Peer peer = addresses.peerAtIndex(i);
+            if (!peer.isParted())
             {
                 return true;
             }
+            hasSeedLeft |= isDiscovered(peer.address);
         }
 
-        return isFirstExpected();
+        return !isDiscoveryAnswered || !hasSeedLeft && addresses.discovered.cardinality() > own.count();
     }
 
     /** Whether discovery names other nodes, or may do so, and none was heard from yet. */
     public boolean isFirstExpected()
     {
-        return addresses.peerCount() == 0 &&
-            (!isDiscoveryAnswered || addresses.discovered.cardinality() > own.count());
+        return addresses.peerCount() == 0 && isAnybodyMissed();
     }
 
     /** The peer behind an address, or null. */
@@ -268,11 +270,12 @@ public final class PeerTable
     /**
      * Discovery named every address that it knows.
      *
+     * @param isConclusive false if discovery has returned no result yet, or one with unusable addresses.
      * @return the number of addresses that it no longer names.
      */
-    public int endDiscovery()
+    public int endDiscovery(final boolean isConclusive)
     {
-        isDiscoveryAnswered = true;
+        isDiscoveryAnswered = isConclusive;
         int removedCount = 0;
         for (int address = addresses.discovered.nextSetBit(0);
             address >= 0;

@@ -99,10 +99,24 @@ public final class HeldMessages
         }
         else if (!RecordDescriptor.is(node.log.buffer(), record, RecordDescriptor.BEST_EFFORT))
         {
+            if (isOnlyMember())
+            {
+                node.counters.add(CounterDescriptor.MESSAGES_CONFIRMED, count);
+                return;
+            }
             unheldCount += count;
             lastUnheld = last(record);
             receipts.onGivenUp(lastUnheld);
         }
+    }
+
+    /**
+     * Returns true if this node is the whole cluster, so that its messages need no acknowledgement. A leaving node
+     * never is: it marks its peers as departed although they keep running.
+     */
+    private boolean isOnlyMember()
+    {
+        return node.peers.candidateCount() == 0 && !node.peers.isAnybodyMissed() && !node.sender.isLeaving();
     }
 
     Receipts receipts()
@@ -189,7 +203,7 @@ public final class HeldMessages
 
     private boolean releaseIfEnough(final int record)
     {
-        final boolean isEnough = holders.isEnough(record);
+        final boolean isEnough = holders.isEnough(record) || isOnlyMember();
         if (isEnough)
         {
             release(everyone, record);

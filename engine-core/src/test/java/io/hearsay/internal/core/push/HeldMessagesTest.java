@@ -72,7 +72,7 @@ class HeldMessagesTest
     {
         init(new Settings().set(EngineOption.LOG_LENGTH, 64 * 1024));
         node.peers.beginDiscovery(0); // nobody is named, so nothing is held
-        node.peers.endDiscovery();
+        node.peers.endDiscovery(true);
         final Origin other = node.origins.add(9, 0, 0);
         // up to a place from which on the run fits before the end of the buffer
         for (int i = 1; node.log.tail() < node.log.capacity() || node.log.offset(node.log.head()) > 32 * 1024; i++)
