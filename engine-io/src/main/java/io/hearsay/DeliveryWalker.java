@@ -32,7 +32,7 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
     /** Null if no requests arrive here. */
     private final Requests requests;
     final MessageAssembler assembler;
-    /** Null if only messages are read here. */
+    /** Null if the journal is read here, which has no membership records. */
     private final MemberDirectory members;
     final MessageHeader header = new MessageHeader();
     private ControlledMessageHandler handler;
@@ -105,10 +105,6 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         remaining = limit;
         try
         {
-            if (members != null)
-            {
-                members.onPoll();
-            }
             final long position = ring.position();
             int read = ring.read(this, Integer.MAX_VALUE);
             if (remaining == limit && thrown == null && ring.position() != position)
@@ -141,6 +137,10 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
     @Override
     public Action onMessage(final int typeId, final MutableDirectBuffer buffer, final int index, final int length)
     {
+        if (typeId == DeliveryDescriptor.MEMBER_TYPE_ID && members != null)
+        {
+            return onMember(buffer, index, length);
+        }
         if (remaining <= 0)
         {
             return Action.ABORT;
@@ -174,6 +174,10 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         int i = resumeCount;
         try
         {
+            if (members == null && header.members != null)
+            {
+                header.members.onReplayed(header.origin);
+            }
             while (i < count && remaining > 0 && !isStopped)
             {
                 final int start = at;
@@ -263,14 +267,6 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         final int cause = buffer.getInt(index + GAP_CAUSE_OFFSET);
         try
         {
-            if (cause >= DeliveryDescriptor.MEMBER_JOINED)
-            {
-                if (members != null)
-                {
-                    members.onReport(origin, cause);
-                }
-                return Action.CONTINUE;
-            }
             if (cause == GAP_CAUSE_UNDELIVERABLE && requests != null)
             {
                 requests.onUndeliverable(origin);
@@ -289,6 +285,25 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         {
             thrown = ex;
             return Action.BREAK;
+        }
+    }
+
+    private Action onMember(final MutableDirectBuffer buffer, final int index, final int length)
+    {
+        if (length < DeliveryDescriptor.MEMBER_ENTRY_OFFSET)
+        {
+            return corrupt();
+        }
+
+        try
+        {
+            members.onRecord(buffer, index, length);
+            return Action.CONTINUE;
+        }
+        catch (final Throwable ex)
+        {
+            thrown = ex;
+            return Action.ABORT; // the next poll completes the record without repeating the event
         }
     }
 

@@ -10,6 +10,9 @@ import io.hearsay.internal.status.MemberStatus;
 /**
  * A node of the cluster, as it describes itself and as this node sees it. Each node judges for itself whether others
  * are there, so two nodes may disagree while the network between them is disturbed.
+ * <p>
+ * If a publisher's description is unavailable, for example because it crashed right after its start, the name is its
+ * {@link #id()}, the other texts are empty and the start time is 0.
  *
  * @param nodeId      id of this life of the node: the origin of its messages.
  * @param name        <code>hearsay.nodeName</code>; the address if that is not set.
@@ -52,7 +55,7 @@ public record Member(
         /** It is there: since now, or since before this client attached. */
         JOINED,
 
-        /** It has other metadata. */
+        /** Its metadata or address changed, or its description arrived after it joined. */
         UPDATED,
 
         /** It closed in good order. */
@@ -103,22 +106,27 @@ public record Member(
 
     static Member of(final MemberStatus status)
     {
-        final MemberEntry entry = status.entry();
+        final State state = switch (status.state())
+        {
+            case MemberEntry.STATE_ALIVE -> State.ALIVE;
+            case MemberEntry.STATE_LEFT -> State.LEFT;
+            case MemberEntry.STATE_FAILED -> State.FAILED;
+            default -> State.SILENT;
+        };
+        return of(status.nodeId(), status.entry(), state, status.lastHeardMs());
+    }
+
+    static Member of(final long nodeId, final MemberEntry entry, final State state, final long lastHeardMs)
+    {
         return new Member(
-            status.nodeId(),
-            entry.get(MemberEntry.NAME),
+            nodeId,
+            entry.facts().getOrDefault(MemberEntry.NAME, Amounts.nodeId(nodeId)),
             entry.get(MemberEntry.ADDRESS),
             entry.get(MemberEntry.VERSION),
             entry.text(),
             entry.startedMs(),
-            switch (status.state())
-            {
-                case MemberEntry.STATE_ALIVE -> State.ALIVE;
-                case MemberEntry.STATE_LEFT -> State.LEFT;
-                case MemberEntry.STATE_FAILED -> State.FAILED;
-                default -> State.SILENT;
-            },
-            status.lastHeardMs());
+            state,
+            lastHeardMs);
     }
 
     static List<Member> listOf(final List<MemberStatus> members)

@@ -1,105 +1,127 @@
 package io.hearsay;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongFunction;
 
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
+import io.hearsay.internal.core.table.MemberEntry;
+import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
-import org.agrona.collections.LongHashSet;
 
 /**
- * Members as a client knows them: those that its engine showed when it first looked, and what it was told since, in the
- * order of their messages. Polling thread only.
+ * The members that a client knows at its current position in the message stream. For live messages it mirrors the
+ * membership records in the delivery ring, where the engine introduces every publisher before its first message and
+ * expires it after its last. The journal has no such records, so its publishers are looked up. Polling thread only.
  */
 final class MemberDirectory
 {
     /** In the place of a node id. */
     static final long ALL = 0;
 
-    private static final Member NOBODY = new Member(ALL, "", "", "", "", 0, Member.State.FAILED, 0);
+    /** Publishers from the journal that are cached. The oldest is reported as departed when another is needed. */
+    static final int MAX_REPLAYED = 4_096;
 
-    /** Null if nobody wants to hear. */
+    /** Null if the application has none. */
     private final MemberHandler handler;
     private final LongFunction<List<Member>> source;
     private final Long2ObjectHashMap<Member> memberById = new Long2ObjectHashMap<>();
-    /** Those that the handler was told of. */
-    private final LongHashSet present = new LongHashSet();
-    private boolean isLoaded;
+    /** Members that are only known from the journal, oldest first, with the state that the lookup returned. */
+    private final Map<Long, Member> replayed = new LinkedHashMap<>();
 
-    /** @param source gives the member with a node id, as the engine sees it now, or all for {@link #ALL}. */
+    /** @param source looks up the publisher of a replayed message in the engine. */
     MemberDirectory(final MemberHandler handler, final LongFunction<List<Member>> source)
     {
         this.handler = handler;
         this.source = source;
     }
 
-    /** A poll begins: a handler hears of the members that are there first. */
-    void onPoll()
-    {
-        if (!isLoaded && handler != null)
-        {
-            load();
-        }
-    }
-
-    private void load()
-    {
-        isLoaded = true;
-        for (final Member member : source.apply(ALL))
-        {
-            memberById.put(member.nodeId(), member);
-            if (member.isPresent() && present.add(member.nodeId()) && handler != null)
-            {
-                handler.onMember(Member.Event.JOINED, member);
-            }
-        }
-    }
-
-    /** The member with a node id; null if it did not say who it is. */
+    /** Returns the publisher of the current message. */
     Member get(final long nodeId)
     {
-        if (!isLoaded)
-        {
-            load();
-        }
-        if (!memberById.containsKey(nodeId))
-        {
-            memberById.put(nodeId, source.apply(nodeId).stream().findFirst().orElse(NOBODY)); // asked for once
-        }
-        final Member member = memberById.get(nodeId);
-        return member == NOBODY ? null : member;
+        return memberById.get(nodeId);
     }
 
-    /** The engine tells of a member. What it told before this looked is known already. */
-    void onReport(final long nodeId, final int report)
+    /** Introduces the publisher of messages from the journal. Can be repeated if the handler throws. */
+    void onReplayed(final long nodeId)
     {
-        if (!isLoaded)
+        if (memberById.containsKey(nodeId))
+        {
+            return;
+        }
+        if (replayed.size() == MAX_REPLAYED)
+        {
+            evictReplayed();
+        }
+
+        final Member member = source.apply(nodeId).stream().filter(found -> found.nodeId() == nodeId).findFirst()
+            .orElseGet(() -> Member.of(nodeId, MemberEntry.UNKNOWN, Member.State.FAILED, 0));
+        replayed.put(nodeId, member);
+        apply(handler == null ? member : member.in(Member.State.ALIVE));
+    }
+
+    /** Applies a membership record of the delivery ring. Can be repeated if the handler throws. */
+    void onRecord(final DirectBuffer buffer, final int offset, final int length)
+    {
+        final long nodeId = buffer.getLong(offset + DeliveryDescriptor.MEMBER_ID_OFFSET);
+        final int event = buffer.getInt(offset + DeliveryDescriptor.MEMBER_EVENT_OFFSET);
+        if (event == DeliveryDescriptor.MEMBER_SNAPSHOT_END)
+        {
+            while (!replayed.isEmpty())
+            {
+                evictReplayed();
+            }
+            return;
+        }
+
+        replayed.remove(nodeId);
+        if (event == DeliveryDescriptor.MEMBER_EXPIRED)
+        {
+            memberById.remove(nodeId);
+            return;
+        }
+
+        final int entryOffset = DeliveryDescriptor.MEMBER_ENTRY_OFFSET;
+        apply(Member.of(
+            nodeId,
+            MemberEntry.read(buffer, offset + entryOffset, length - entryOffset),
+            event == DeliveryDescriptor.MEMBER_LEFT ? Member.State.LEFT :
+                event == DeliveryDescriptor.MEMBER_FAILED ? Member.State.FAILED : Member.State.ALIVE,
+            buffer.getLong(offset + DeliveryDescriptor.MEMBER_LAST_HEARD_OFFSET)));
+    }
+
+    private void evictReplayed()
+    {
+        final Member member = replayed.remove(replayed.keySet().iterator().next());
+        try
+        {
+            apply(member.isPresent() ? member.in(Member.State.FAILED) : member);
+        }
+        finally
+        {
+            memberById.remove(member.nodeId());
+        }
+    }
+
+    private void apply(final Member member)
+    {
+        final Member before = memberById.put(member.nodeId(), member);
+        final boolean wasPresent = before != null && before.isPresent();
+        if (handler == null)
         {
             return;
         }
 
-        final Member known = memberById.get(nodeId);
-        final Member now = source.apply(nodeId).stream().findFirst().orElse(known);
-        if (now == null || now == NOBODY)
+        if (member.isPresent() != wasPresent)
         {
-            return; // it came and was forgotten since
+            handler.onMember(member.isPresent() ? Member.Event.JOINED :
+                member.state() == Member.State.LEFT ? Member.Event.LEFT : Member.Event.FAILED, member);
         }
-
-        final Member.Event event = switch (report)
+        else if (wasPresent && !(member.name().equals(before.name()) && member.address().equals(before.address()) &&
+            member.metadata().equals(before.metadata())))
         {
-            case DeliveryDescriptor.MEMBER_LEFT -> Member.Event.LEFT;
-            case DeliveryDescriptor.MEMBER_FAILED -> Member.Event.FAILED;
-            default -> present.contains(nodeId) ? Member.Event.UPDATED : Member.Event.JOINED;
-        };
-        final boolean isGone = event == Member.Event.LEFT || event == Member.Event.FAILED;
-        final Member member = now.in(event == Member.Event.LEFT ? Member.State.LEFT :
-            isGone ? Member.State.FAILED : Member.State.ALIVE);
-        memberById.put(nodeId, member);
-        final boolean isNews = isGone ? present.remove(nodeId) :
-            present.add(nodeId) || !known.metadata().equals(member.metadata());
-        if (handler != null && isNews)
-        {
-            handler.onMember(event, member);
+            handler.onMember(Member.Event.UPDATED, member);
         }
     }
 }

@@ -5,10 +5,11 @@ package io.hearsay;
 public interface MemberHandler
 {
     /**
-     * A node joined, changed or is gone. Comes before the first message of a node that joined, and behind the last one
-     * of a node that is gone.
+     * Called when a member joins, changes or departs. The join event always precedes the member's first message. A
+     * departure follows the messages received until then; messages that are repaired later can still follow it.
      *
-     * @param member as it is now; the last that is known if it is gone.
+     * @param event  the kind of change.
+     * @param member the member at the time of the event.
      */
     void onMember(Member.Event event, Member member);
 }

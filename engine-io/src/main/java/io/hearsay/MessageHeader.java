@@ -43,8 +43,8 @@ public final class MessageHeader
     }
 
     /**
-     * The node that published it; null if that does not say who it is, or was forgotten: an hour after its end. For the
-     * polling thread; a {@linkplain #copy() copy} answers any.
+     * Returns the publisher, which is never null for a message from {@link GossipClient#poll}. Call this on the polling
+     * thread, or on a {@linkplain #copy() copy}.
      */
     public Member member()
     {

@@ -25,6 +25,7 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -106,7 +107,7 @@ class MembersTest
         return members.stream().filter((member) -> member.nodeId() == nodeId).findFirst().orElseThrow();
     }
 
-    @Test
+    @RepeatedTest(5)
     void shouldTellAClientOfEachChangeInTheOrderOfTheMembersMessages()
     {
         final List<String> told = new ArrayList<>();
@@ -135,6 +136,22 @@ class MembersTest
         {
             assertTrue(publisher.offer(new UnsafeBuffer(text.getBytes(StandardCharsets.US_ASCII)), 0, 1) > 0);
         }
+    }
+
+    @Test
+    void shouldIdentifyThePublisherWithoutStatusRows()
+    {
+        final List<String> seen = new ArrayList<>();
+        final GossipEngine a = opened(GossipEngine.launch(TestEngines.context(parent.resolve("a"))
+            .option(EngineOption.STATUS_ROWS.key(), 0).nodeName("a").discovery(new String[0])));
+        final GossipClient client =
+            connect(a, new ClientContext().memberHandler((event, member) -> seen.add(event + " " + member.name())));
+
+        publish(launch("b", false, a.localAddress()), "1");
+
+        Await.until(
+            () -> client.poll((buffer, offset, length, header) -> seen.add(header.member().name()), 1) > 0, "message");
+        assertEquals(List.of("JOINED a", "JOINED b", "b"), seen);
     }
 
     @Test

@@ -80,7 +80,7 @@ public final class ClientFileDescriptor
 {
     /** "HEARSAYC" read as a number. */
     public static final long MAGIC = 0x4845_4152_5341_5943L;
-    public static final int LAYOUT_VERSION = 6;
+    public static final int LAYOUT_VERSION = 7;
     public static final int MAGIC_OFFSET = 0;
     public static final int VERSION_OFFSET = MAGIC_OFFSET + Long.BYTES;
     public static final int FLAGS_OFFSET = VERSION_OFFSET + Integer.BYTES;

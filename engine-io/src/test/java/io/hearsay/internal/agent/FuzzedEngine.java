@@ -18,6 +18,7 @@ import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.GossipContext;
+import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.testing.PassThroughProtection;
@@ -119,7 +120,7 @@ final class FuzzedEngine
         {
             throw new AssertionError("the engine's agent threw", ex);
         }
-        honest.delivery().read((typeId, buffer, index, length) -> received++);
+        honest.delivery().read((typeId, buffer, index, length) -> received += DeliveryDescriptor.isRun(typeId) ? 1 : 0);
         assertEquals(ClientFileDescriptor.STATE_ATTACHED, honest.state(), "the honest client was closed");
         for (final Throwable error : errors)
         {

@@ -80,6 +80,10 @@ final class RingClient implements MessageHandler
     @Override
     public void onMessage(final int typeId, final MutableDirectBuffer buffer, final int index, final int length)
     {
+        if (typeId == DeliveryDescriptor.MEMBER_TYPE_ID)
+        {
+            return;
+        }
         if (typeId == DeliveryDescriptor.GAP_TYPE_ID)
         {
             gapCount++;

@@ -62,6 +62,7 @@ public final class GossipAgent implements Agent
     private final NodeState node;
     private final AddressBook addressBook;
     private final Members members;
+    private final MemberLookup memberLookup;
     private final PacketReceiver packetReceiver;
     private final IdRenewal idRenewal;
     private final PushLimit pushLimit;
@@ -128,10 +129,11 @@ public final class GossipAgent implements Agent
         final Pusher pusher = new Pusher(node, ackWindows, hotOrigins, heldMessages, publisher, pushLimit);
         final PullAnswerer answerer = new PullAnswerer(node, syncWriter);
         final TableAnswers tableAnswers = new TableAnswers(node, this::attachInternal);
-        members = new Members(node, transport, tableAnswers);
+        final TableSync tableSync = new TableSync(node, syncWriter, tableAnswers);
+        members = new Members(node, transport, tableAnswers, this::onMemberEvent);
+        memberLookup = new MemberLookup(node, members, tableSync);
         addressBook = new AddressBook(node, transport, members);
         trustSpread = keyExchange == null ? null : new TrustSpread(node, keyExchange, members, tableAnswers);
-        final TableSync tableSync = new TableSync(node, syncWriter, tableAnswers);
         final SyncReceiver syncReceiver =
             new SyncReceiver(node, lifecycle, claims, requester, heldMessages, syncWriter, tableSync);
         final BodyReceiver bodies = new BodyReceiver(
@@ -156,14 +158,14 @@ public final class GossipAgent implements Agent
         final IdleSync idleSync = new IdleSync(node, syncWriter, nowNs());
 
         journalCursor = node.journal == null ? null : new JournalCursor(node);
-        clients = new ClientSessions(node, publisher, reserve, journalCursor);
+        clients = new ClientSessions(node, publisher, reserve, journalCursor, memberLookup);
         lifecycle.originHandler(clients);
         departure = new Departure(node, clients, heldMessages, ackCollector);
         gauges = new Gauges(
             node, pushLimit, ackWindows, clients, journalCursor, new StatusTables(node, transport));
         steps = Stream.of(
             (DutyStep)addressBook::onCycle, // first: messages of the first cycle are for the discovered nodes, too
-            clients::drain, // before receiving: a single message need not wait for an empty poll
+            this::publish, // before receiving: a single message need not wait for an empty poll
             pusher::onCycle,
             this::flush,
             this::receive,
@@ -286,6 +288,20 @@ public final class GossipAgent implements Agent
         }
 
         return work;
+    }
+
+    private int publish()
+    {
+        if (members.announce())
+        {
+            clients.prioritizeInternal();
+        }
+        return clients.drain();
+    }
+
+    private void onMemberEvent(final long nodeId, final int event)
+    {
+        clients.onMemberChange(memberLookup.newChange(nodeId, event));
     }
 
     private int flush()

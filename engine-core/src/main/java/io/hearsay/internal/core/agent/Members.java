@@ -1,7 +1,7 @@
 package io.hearsay.internal.core.agent;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
@@ -10,7 +10,6 @@ import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.CounterTable;
-import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.Peer;
@@ -25,8 +24,7 @@ import org.agrona.collections.Long2ObjectHashMap;
 
 /**
  * The nodes that say in the table who they are, this one included: by the first message of each. Every node judges for
- * itself whether another one is there, so a wrong verdict harms nobody else and heals by itself. Clients are told
- * through the log.
+ * itself whether another one is there, so a wrong verdict harms nobody else and heals by itself.
  */
 final class Members
 {
@@ -53,6 +51,7 @@ final class Members
     private final NodeState node;
     private final PacketTransport transport;
     private final TableAnswers entries;
+    private final Listener listener;
     private final CounterTable table;
     private final long peerTimeoutNs;
 
@@ -61,6 +60,8 @@ final class Members
     private final AtomicReference<MemberEntry> described = new AtomicReference<>();
     private final Long2ObjectHashMap<Member> memberById = new Long2ObjectHashMap<>();
     private final ArrayList<Member> members = new ArrayList<>();
+    /** Members that are checked in the next cycle, ahead of the rotation. */
+    private final ArrayDeque<Member> urgent = new ArrayDeque<>();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1_024);
 
     /** What this node says of itself; null until it is told. */
@@ -68,17 +69,19 @@ final class Members
     /** Id under which it said so. */
     private long ownId;
     private boolean isOwnDue;
+    private long announcedNs;
     private long checkNs;
     private int next;
     private int presentCount;
     private boolean areAddressesChanged;
     private boolean isReachChanged;
 
-    Members(final NodeState node, final PacketTransport transport, final TableAnswers entries)
+    Members(final NodeState node, final PacketTransport transport, final TableAnswers entries, final Listener listener)
     {
         this.node = node;
         this.transport = transport;
         this.entries = entries;
+        this.listener = listener;
         table = node.counters.table(CounterScope.MEMBER);
         peerTimeoutNs = node.settings.get(EngineOption.PEER_TIMEOUT);
         isSampled = node.settings.get(EngineOption.CLUSTER_SIZE) > 0;
@@ -89,6 +92,30 @@ final class Members
     void describe(final MemberEntry entry)
     {
         described.set(entry);
+    }
+
+    long[] presentIds()
+    {
+        return members.stream().filter(member -> member.isPresent).mapToLong(member -> member.id).toArray();
+    }
+
+    boolean isPresent(final long id)
+    {
+        final Member member = memberById.get(id);
+        return member != null && member.isPresent;
+    }
+
+    /** Returns a member's entry, or {@link MemberEntry#UNKNOWN}. */
+    MemberEntry entryOf(final long id)
+    {
+        final Member member = memberById.get(id);
+        return member != null ? member.entry : id == node.nodeId && own != null ? own : MemberEntry.UNKNOWN;
+    }
+
+    long lastHeardNs(final long id)
+    {
+        final Member member = memberById.get(id);
+        return member == null ? 0 : member.heardNs;
     }
 
     /** Addresses of nodes that are not heard at another one. Null if nothing changed since the last call. */
@@ -104,10 +131,10 @@ final class Members
         for (final Member member : members)
         {
             final Peer peer = node.peers.find(member.id);
-            final boolean isElsewhere = peer != null && node.peers.isLive(peer) && !isAt(peer, member.address());
-            if (member.id != node.nodeId && !member.address().isEmpty() && !hasLeft(member, null) && !isElsewhere)
+            final boolean isElsewhere = peer != null && node.peers.isLive(peer) && !isAt(peer, member.address);
+            if (member.id != node.nodeId && !member.address.isEmpty() && !hasLeft(member, null) && !isElsewhere)
             {
-                addresses.add(member.address());
+                addresses.add(member.address);
             }
         }
         return addresses;
@@ -124,7 +151,8 @@ final class Members
         return address.equals(transport.describe(peer.address()));
     }
 
-    void onCycle()
+    /** Offers this node's entry for publication if the entry or the node ID changed. Returns true if it did. */
+    boolean announce()
     {
         final MemberEntry entry = described.get() == null ? null : described.getAndSet(null);
         if (entry != null)
@@ -136,6 +164,27 @@ final class Members
             }
             isOwnDue = true;
         }
+        if (own == null || ownId == node.nodeId && (!isOwnDue || node.nowNs - announcedNs < CHECK_INTERVAL_NS))
+        {
+            return false;
+        }
+
+        ownId = node.nodeId;
+        announcedNs = node.nowNs;
+        isOwnDue = !entries.publish(buffer, own.put(buffer, 0, ownId));
+        return !isOwnDue;
+    }
+
+    void onCycle()
+    {
+        for (int i = urgent.size(); i > 0; i--)
+        {
+            final Member member = urgent.poll();
+            if (memberById.get(member.id) == member)
+            {
+                check(member);
+            }
+        }
         if (node.nowNs - checkNs < CHECK_INTERVAL_NS)
         {
             return;
@@ -146,11 +195,6 @@ final class Members
         {
             isReachChanged = false;
             noteUnheard();
-        }
-        if (own != null && (isOwnDue || ownId != node.nodeId)) // it may go on under another id
-        {
-            ownId = node.nodeId;
-            isOwnDue = !entries.publish(buffer, own.put(buffer, 0, ownId));
         }
         for (int i = Math.min(CHECKED_AT_ONCE, members.size()); i > 0; i--)
         {
@@ -198,17 +242,23 @@ final class Members
         final int keyEnd = EntryFlyweight.keyEnd(source, offset);
         final MemberEntry entry = MemberEntry.read(source, offset + keyEnd, length - keyEnd);
         final Member member = known == null ? add(id) : known;
-        areAddressesChanged |= member.entry == null || !member.address().equals(entry.get(MemberEntry.ADDRESS));
+        areAddressesChanged |= member.entry == null || !member.address.equals(entry.get(MemberEntry.ADDRESS));
         member.isRemoved = false;
         member.version = EntryFlyweight.version(source, offset);
-        member.isChanged |= member.entry == null || !Arrays.equals(entry.metadata(), member.entry.metadata());
+        member.isChanged |= member.entry == null || entry.isUpdateOf(member.entry);
         if (member.entry != null && entry.get(MemberEntry.LEFT).isEmpty() == member.hasLeft())
         {
             isReachChanged = true;
             areAddressesChanged = true;
         }
         member.entry = entry;
+        member.address = entry.get(MemberEntry.ADDRESS);
         member.unheardCount = entry.unheard().size();
+        if (known == null) // the departure of a predecessor at the same address is reported first
+        {
+            members.stream().filter(old -> old.isPresent && old.address.equals(member.address)).forEach(urgent::add);
+        }
+        urgent.add(member);
         return true;
     }
 
@@ -293,7 +343,7 @@ final class Members
     /** Whether this node took the place of one that is gone. */
     private boolean isFormerLife(final Member member)
     {
-        return own != null && member.address().equals(own.get(MemberEntry.ADDRESS));
+        return own != null && member.address.equals(own.get(MemberEntry.ADDRESS));
     }
 
     private void tell(final Member member, final boolean isPresent, final Peer peer)
@@ -301,19 +351,17 @@ final class Members
         final int event = !isPresent ?
             (hasLeft(member, peer) ? DeliveryDescriptor.MEMBER_LEFT : DeliveryDescriptor.MEMBER_FAILED) :
             member.isPresent ? DeliveryDescriptor.MEMBER_UPDATED : DeliveryDescriptor.MEMBER_JOINED;
-        if (node.report(RecordDescriptor.ALL_CLIENTS, member.id, 1, event))
+        if (isPresent != member.isPresent)
         {
-            if (isPresent != member.isPresent)
-            {
-                presentCount += isPresent ? 1 : -1;
-                areAddressesChanged = true;
-                isReachChanged = true;
-                member.isPresent = isPresent;
-                member.wasPresent = true;
-            }
-            member.isChanged = false;
-            compareOptions(member);
+            presentCount += isPresent ? 1 : -1;
+            areAddressesChanged = true;
+            isReachChanged = true;
+            member.isPresent = isPresent;
+            member.wasPresent = true;
         }
+        member.isChanged = false;
+        compareOptions(member);
+        listener.onEvent(member.id, event);
     }
 
     /** Says once of each node what it should agree on and does not. */
@@ -339,7 +387,7 @@ final class Members
         if (!differences.isEmpty())
         {
             node.errorHandler.onError(new IllegalStateException(member.entry.get(MemberEntry.NAME) + " at " +
-                member.address() + " has " + differences + ": set the same on all nodes"));
+                member.address + " has " + differences + ": set the same on all nodes"));
         }
     }
 
@@ -379,11 +427,19 @@ final class Members
         members.remove(member);
     }
 
+    /** Receives the member events of {@link DeliveryDescriptor}. */
+    @FunctionalInterface
+    interface Listener
+    {
+        void onEvent(long nodeId, int event);
+    }
+
     /** A node that has an entry. */
     private static final class Member
     {
         private final long id;
         private MemberEntry entry;
+        private String address;
         private long version;
         /** As clients were told. */
         private boolean isPresent;
@@ -404,11 +460,6 @@ final class Members
         {
             this.id = id;
             presentNs = nowNs;
-        }
-
-        private String address()
-        {
-            return entry.get(MemberEntry.ADDRESS);
         }
 
         private boolean hasLeft()

@@ -12,6 +12,7 @@ final class ArrivalDelivery implements Delivery
 {
     private final NodeState node;
     private final DeliveryRing ring;
+    private final MemberFeed members;
     private final TopicFilter topics;
     private final long clientId;
     private final boolean deliversOwn;
@@ -30,6 +31,7 @@ final class ArrivalDelivery implements Delivery
         final NodeState node,
         final ClientPort port,
         final DeliveryRing ring,
+        final MemberFeed members,
         final TopicFilter topics,
         final long attachedAt,
         final long start)
@@ -37,6 +39,7 @@ final class ArrivalDelivery implements Delivery
         this.node = node;
         this.topics = topics;
         this.ring = ring;
+        this.members = members;
         clientId = port.id();
         this.deliversOwn = port.deliversOwn();
         this.attachedAt = attachedAt;
@@ -63,11 +66,17 @@ final class ArrivalDelivery implements Delivery
         int delivered = 0;
         for (int i = 0; i < limit && cursor.position() < node.log.head(); i++)
         {
+            if (!members.writeUpTo(cursor.position(), true))
+            {
+                return delivered == 0 ? BACK_PRESSURED : delivered;
+            }
+
             final int record = node.log.offset(cursor.position());
             final byte kind = RecordDescriptor.kind(log, record);
             if (kind == RecordDescriptor.RUN && isWanted(log, record))
             {
-                final int written = ring.writeRecord(log, record, passedCount, cursor.position() < attachedAt);
+                final int written = members.introduce(record) ?
+                    ring.writeRecord(log, record, passedCount, cursor.position() < attachedAt) : 0;
                 delivered += written;
                 passedCount += written;
                 if (written == 0)
@@ -88,6 +97,7 @@ final class ArrivalDelivery implements Delivery
             cursor.position(node.log.next(cursor.position()));
         }
 
+        members.writeUpTo(cursor.position(), true);
         return delivered;
     }
 
@@ -104,9 +114,7 @@ final class ArrivalDelivery implements Delivery
 
     private boolean isConcerned(final UnsafeBuffer log, final int gap)
     {
-        final boolean isForAll = log.getLong(gap + RecordDescriptor.CLIENT_OFFSET) == RecordDescriptor.ALL_CLIENTS;
-        return !RecordDescriptor.isReport(log, gap) ||
-            (isForAll ? !topics.isEmpty() : RecordDescriptor.isReportFor(log, gap, clientId));
+        return !RecordDescriptor.isReport(log, gap) || RecordDescriptor.isReportFor(log, gap, clientId);
     }
 
     private boolean isWanted(final UnsafeBuffer log, final int record)

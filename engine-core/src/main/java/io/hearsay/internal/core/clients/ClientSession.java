@@ -41,6 +41,7 @@ final class ClientSession implements ControlledMessageHandler
     private final NodeState node;
     private final Publisher publisher;
     private final ClientPort port;
+    private final MemberSource members;
     private final RingReader publication;
     private final ReceiptMarks receipts;
     private final LongMessage longMessage;
@@ -57,6 +58,7 @@ final class ClientSession implements ControlledMessageHandler
 
     /** Null while nothing is delivered. */
     private DeliveryRing ring;
+    private MemberFeed memberFeed;
 
     private Delivery delivery;
     private long claimTimeoutNs;
@@ -88,12 +90,14 @@ final class ClientSession implements ControlledMessageHandler
         final List<LongMessage> longMessages,
         final OrderReserve reserve,
         final JournalCursor journalCursor,
+        final MemberSource members,
         final ClientPort port)
     {
         this.node = node;
         this.publisher = publisher;
         longMessage = new LongMessage(node, publisher, this, longMessages);
         this.port = port;
+        this.members = members;
         this.journalCursor = journalCursor;
         claimTimeoutNs = node.settings.get(EngineOption.CLIENT_LIVENESS_TIMEOUT);
         publishLimit = node.settings.getInt(EngineOption.PUBLISH_LIMIT);
@@ -283,7 +287,7 @@ final class ClientSession implements ControlledMessageHandler
         if (port.id() == TableAnswers.ID)
         {
             // Peers need this node's member entry even if the local table is full.
-            node.onEntryPublished(publisher.lastSequence(), isStart);
+            node.onEntryPublished(publisher.lastSequence(), isStart, isStart && publisher.isMemberEntry(length));
         }
         else if (result == TableWriter.Result.REJECTED)
         {
@@ -305,7 +309,7 @@ final class ClientSession implements ControlledMessageHandler
 
     private Action onNoRoom(final boolean isDroppable)
     {
-        if (isDroppable && !publisher.isLimited())
+        if (isDroppable && !publisher.isLimited() && port.id() != TableAnswers.ID)
         {
             return drop();
         }
@@ -357,11 +361,15 @@ final class ClientSession implements ControlledMessageHandler
         {
             isReplaying = false;
             final long start = journalCursor.position();
-            ring = new DeliveryRing(port.delivery());
-            delivery = new ArrivalDelivery(node, port, ring, topics, start, start);
+            openRing();
+            delivery = new ArrivalDelivery(node, port, ring, memberFeed, topics, start, start);
             port.onLive(node.journal.position());
         }
 
+        if (memberFeed != null)
+        {
+            memberFeed.reconcile();
+        }
         final int count = delivery.onCycle(RECORDS_PER_CYCLE);
         checkProgress();
         if (ring != null && ring.isCorrupt())
@@ -370,8 +378,9 @@ final class ClientSession implements ControlledMessageHandler
         }
         if (count == Delivery.BACK_PRESSURED)
         {
-            node.counters.increment(CounterDescriptor.DELIVERY_BACK_PRESSURED);
-            deliveryBackPressured++;
+            final int increment = memberFeed.isAwaitingEntry() ? 0 : 1;
+            node.counters.add(CounterDescriptor.DELIVERY_BACK_PRESSURED, increment);
+            deliveryBackPressured += increment;
             return 0;
         }
 
@@ -530,16 +539,32 @@ final class ClientSession implements ControlledMessageHandler
             return new NoDelivery();
         }
 
-        ring = new DeliveryRing(port.delivery());
+        openRing();
         if (followsJournal)
         {
-            // only gaps, which the journal lacks
-            return new ArrivalDelivery(node, port, ring, new TopicFilter(new int[0]), head, head);
+            // only gaps and membership events, which the journal lacks
+            return new ArrivalDelivery(node, port, ring, memberFeed, new TopicFilter(new int[0]), head, head);
         }
 
+        final long start = port.fromRetained() ? node.log.tail() : head;
         return port.isOrdered() ?
-            new OrderedDelivery(node, reserve, port, ring, topics) :
-            new ArrivalDelivery(node, port, ring, topics, head, port.fromRetained() ? node.log.tail() : head);
+            new OrderedDelivery(node, reserve, port, ring, memberFeed, topics) :
+            new ArrivalDelivery(node, port, ring, memberFeed, topics, head, start);
+    }
+
+    private void openRing()
+    {
+        ring = new DeliveryRing(port.delivery());
+        memberFeed = new MemberFeed(node, members, ring, port.replays());
+        memberFeed.writeUpTo(0, true); // the first poll finds the present members
+    }
+
+    void onMemberChange(final MemberChange change)
+    {
+        if (memberFeed != null)
+        {
+            memberFeed.onChange(change);
+        }
     }
 
     private void checkProgress()

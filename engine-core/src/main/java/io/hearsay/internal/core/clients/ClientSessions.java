@@ -21,6 +21,7 @@ public final class ClientSessions implements OriginHandler
     private final NodeState node;
     private final Publisher publisher;
     private final OrderReserve reserve;
+    private final MemberSource members;
 
     /** Null without a journal. */
     private final JournalCursor journalCursor;
@@ -28,7 +29,10 @@ public final class ClientSessions implements OriginHandler
     private final ArrayList<LongMessage> longMessages = new ArrayList<>();
     private final int maxClients;
     private ClientSession internal;
+    private ClientPort internalPort;
     private boolean isLeaving;
+    /** Position in the internal publication ring up to which it takes precedence over the clients. */
+    private long urgentPosition;
     private int first;
     private int shown;
 
@@ -36,11 +40,13 @@ public final class ClientSessions implements OriginHandler
         final NodeState node,
         final Publisher publisher,
         final OrderReserve reserve,
-        final JournalCursor journalCursor)
+        final JournalCursor journalCursor,
+        final MemberSource members)
     {
         this.node = node;
         this.publisher = publisher;
         this.reserve = reserve;
+        this.members = members;
         this.journalCursor = journalCursor;
         maxClients = node.settings.getInt(EngineOption.MAX_CLIENTS);
     }
@@ -72,14 +78,30 @@ public final class ClientSessions implements OriginHandler
     /** Attach a client that is a part of this engine. It does not count. Returns false if the engine leaves. */
     public boolean attachInternal(final ClientPort port)
     {
+        internalPort = port;
         internal = isLeaving ? null : add(port);
         return !isLeaving;
+    }
+
+    /** Publishes the entries that the engine has offered so far ahead of the clients' messages. */
+    public void prioritizeInternal()
+    {
+        urgentPosition = internalPort.publication().producerPosition();
+    }
+
+    /** Queues a membership event for every client. */
+    public void onMemberChange(final MemberChange change)
+    {
+        for (int i = 0; i < sessions.size(); i++)
+        {
+            sessions.get(i).onMemberChange(change);
+        }
     }
 
     private ClientSession add(final ClientPort port)
     {
         final ClientSession session = new ClientSession(
-            node, publisher, longMessages, reserve, journalCursor, port);
+            node, publisher, longMessages, reserve, journalCursor, members, port);
         sessions.add(session);
         longMessages.add(session.longMessage());
         return session;
@@ -130,6 +152,10 @@ public final class ClientSessions implements OriginHandler
         }
 
         first = first + 1 < size ? first + 1 : 0;
+        if (internal != null && internalPort.publication().consumerPosition() < urgentPosition)
+        {
+            first = sessions.indexOf(internal);
+        }
         int work = 0;
         for (int i = 0; i < size; i++)
         {

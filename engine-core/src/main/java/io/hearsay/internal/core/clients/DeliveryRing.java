@@ -11,6 +11,7 @@ import java.lang.invoke.VarHandle;
 
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
+import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.wire.RunFlyweight;
 import io.hearsay.internal.core.wire.RunPart;
 import org.agrona.BitUtil;
@@ -135,6 +136,36 @@ final class DeliveryRing
     {
         return write(
             DeliveryDescriptor.GAP_TYPE_ID, log, record + RecordDescriptor.BODY_OFFSET, DeliveryDescriptor.GAP_LENGTH);
+    }
+
+    /** Returns true if any membership event fits, including padding. Retries on a full ring then allocate nothing. */
+    boolean hasRoomForMember()
+    {
+        return hasRoom(2 * (HEADER_LENGTH + maxMemberLength() + ALIGNMENT));
+    }
+
+    /** Writes a membership event. Returns false if the ring is full. */
+    boolean writeMember(final long nodeId, final int event, final MemberEntry entry, final long lastHeardMs)
+    {
+        if (!hasRoomForMember())
+        {
+            return false;
+        }
+
+        final byte[] value = entry.value();
+        final int length = Math.min(value.length, maxMemberLength() - DeliveryDescriptor.MEMBER_ENTRY_OFFSET);
+        final int at = tryClaim(DeliveryDescriptor.MEMBER_TYPE_ID, DeliveryDescriptor.MEMBER_ENTRY_OFFSET + length);
+        buffer.putLong(at + DeliveryDescriptor.MEMBER_ID_OFFSET, nodeId);
+        buffer.putLong(at + DeliveryDescriptor.MEMBER_LAST_HEARD_OFFSET, lastHeardMs);
+        buffer.putInt(at + DeliveryDescriptor.MEMBER_EVENT_OFFSET, event);
+        buffer.putBytes(at + DeliveryDescriptor.MEMBER_ENTRY_OFFSET, value, 0, length);
+        commit();
+        return true;
+    }
+
+    private int maxMemberLength()
+    {
+        return DeliveryDescriptor.MEMBER_ENTRY_OFFSET + Math.min(MemberEntry.MAX_LENGTH, maxMsgLength / 2);
     }
 
     /** Writes a record. Returns false if the ring is full. */

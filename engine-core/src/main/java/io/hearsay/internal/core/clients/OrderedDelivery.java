@@ -30,6 +30,7 @@ final class OrderedDelivery implements Delivery
     private final NodeState node;
     private final OrderReserve reserve;
     private final DeliveryRing ring;
+    private final MemberFeed members;
     private final TopicFilter topics;
     private final long clientId;
     private final boolean deliversOwn;
@@ -55,12 +56,14 @@ final class OrderedDelivery implements Delivery
         final OrderReserve reserve,
         final ClientPort port,
         final DeliveryRing ring,
+        final MemberFeed members,
         final TopicFilter topics)
     {
         this.node = node;
         this.reserve = reserve;
         this.topics = topics;
         this.ring = ring;
+        this.members = members;
         clientId = port.id();
         this.deliversOwn = port.deliversOwn();
         attachedAt = node.log.head();
@@ -131,13 +134,13 @@ final class OrderedDelivery implements Delivery
     public int onCycle(final int limit)
     {
         final UnsafeBuffer log = node.log.buffer();
-        for (int i = 0; i < limit && wakeCursor.position() < node.log.head(); i++)
+        for (int i = 0; members.writeUpTo(wakeCursor.position(), ready.isEmpty()) &&
+            i < limit && wakeCursor.position() < node.log.head(); i++)
         {
             final int record = node.log.offset(wakeCursor.position());
             if (RecordDescriptor.isReport(log, record))
             {
-                if (RecordDescriptor.isReportFor(log, record, clientId) &&
-                    (isLast(log, record) && !ready.isEmpty() || !ring.writeGap(log, record)))
+                if (RecordDescriptor.isReportFor(log, record, clientId) && !ring.writeGap(log, record))
                 {
                     break;
                 }
@@ -183,13 +186,6 @@ final class OrderedDelivery implements Delivery
             missed.report(); // nothing follows that it could precede
         }
         return delivered;
-    }
-
-    /** Whether a report follows the messages before it: a node is gone. */
-    private static boolean isLast(final UnsafeBuffer log, final int report)
-    {
-        return log.getInt(report + RecordDescriptor.BODY_OFFSET + DeliveryDescriptor.GAP_CAUSE_OFFSET) >=
-            DeliveryDescriptor.MEMBER_LEFT;
     }
 
     @Override
@@ -269,7 +265,8 @@ final class OrderedDelivery implements Delivery
                 return 0;
             }
 
-            final int written = ring.writeRecord(log, record, skipped, node.log.position(record) < attachedAt);
+            final int written = members.introduce(record) ?
+                ring.writeRecord(log, record, skipped, node.log.position(record) < attachedAt) : 0;
             if (written == 0)
             {
                 return BACK_PRESSURED;

@@ -67,9 +67,6 @@ public final class RecordDescriptor
     /** Number of peers asked, if all were: the bits are then those of the peers still awaited. */
     public static final short EVERYBODY = -1;
 
-    /** In the place of a client's id: a report is for all. */
-    public static final long ALL_CLIENTS = 0;
-
     public static final int LENGTH_OFFSET = 0;
     public static final int KIND_OFFSET = LENGTH_OFFSET + Integer.BYTES;
     public static final int FLAGS_OFFSET = KIND_OFFSET + Byte.BYTES;
@@ -128,7 +125,7 @@ public final class RecordDescriptor
         return buffer.getInt(offset + SOURCE_OFFSET);
     }
 
-    /** Whether a gap is none of an origin: it tells one client, or all, of another node. */
+    /** Whether a gap is none of an origin: it tells one client of another node. */
     public static boolean isReport(final DirectBuffer buffer, final int offset)
     {
         return kind(buffer, offset) == GAP && originIndex(buffer, offset) < 0;
@@ -137,8 +134,7 @@ public final class RecordDescriptor
     /** Whether a report is for a client. */
     public static boolean isReportFor(final DirectBuffer buffer, final int offset, final long clientId)
     {
-        final long client = buffer.getLong(offset + CLIENT_OFFSET);
-        return client == clientId || client == ALL_CLIENTS;
+        return buffer.getLong(offset + CLIENT_OFFSET) == clientId;
     }
 
     /** First sequence of a run or gap. */

@@ -71,6 +71,7 @@ public final class NodeState implements EvictionHandler, PeerHandler
     /** Sequences of the own message that says who this node is, or of its parts. */
     private long entryFirst;
     private long entryLast;
+    private boolean isPublishingMemberEntry;
 
     private final int fanout;
     private final int directPeers;
@@ -168,11 +169,12 @@ public final class NodeState implements EvictionHandler, PeerHandler
         return proof == null ? 0 : RunFlyweight.PROOF_HEADER_LENGTH + proof.length();
     }
 
-    /** This node says in an own message who it is, or in a part of one. */
-    public void onEntryPublished(final long sequence, final boolean isBeginning)
+    /** The engine published a table entry or a fragment of one. Only its member entry is retained in the log. */
+    public void onEntryPublished(final long sequence, final boolean isBeginning, final boolean beginsMemberEntry)
     {
-        entryFirst = isBeginning ? sequence : entryFirst;
-        entryLast = sequence;
+        isPublishingMemberEntry = isBeginning ? beginsMemberEntry : isPublishingMemberEntry;
+        entryFirst = beginsMemberEntry ? sequence : entryFirst;
+        entryLast = isPublishingMemberEntry ? sequence : entryLast;
     }
 
     /** The table lacks nothing that other nodes had when this one started. */
@@ -393,7 +395,7 @@ public final class NodeState implements EvictionHandler, PeerHandler
     }
 
     /**
-     * Tell a client, or {@link RecordDescriptor#ALL_CLIENTS}, of another node. Returns false if the log has no room.
+     * Tell a client of another node. Returns false if the log has no room.
      *
      * @param cause of {@link DeliveryDescriptor}.
      */

@@ -2,6 +2,7 @@ package io.hearsay.internal.core.origin;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterTable;
+import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.wire.RunFlyweight;
 
 /**
@@ -65,6 +66,9 @@ public final class Origin
     private long retainedFloor;
     private long restoredEnd;
     private int retainedCount;
+    /** Odd once a message was accepted. Wraps. */
+    private int firstAcceptedMs;
+    private MemberEntry publisherEntry;
 
     Origin(final int index, final Holes holes, final boolean isJournaled)
     {
@@ -89,6 +93,8 @@ public final class Origin
         retainedFloor = base;
         restoredEnd = 0;
         retainedCount = 0;
+        firstAcceptedMs = 0;
+        publisherEntry = MemberEntry.UNKNOWN;
         gapCount = 0;
         duplicateCount = 0;
         reportedMessage = 0;
@@ -133,6 +139,29 @@ public final class Origin
     public long publisher()
     {
         return publisher;
+    }
+
+    /** The publisher's member entry if the table does not store it, so that its messages remain attributable. */
+    public MemberEntry publisherEntry()
+    {
+        return publisherEntry;
+    }
+
+    public void publisherEntry(final MemberEntry entry)
+    {
+        publisherEntry = entry;
+    }
+
+    /** Returns the time since the first message was accepted, with a resolution of 2 ms. */
+    public long ageNs(final long nowNs)
+    {
+        return Integer.toUnsignedLong((int)(nowNs / 1_000_000) - firstAcceptedMs) * 1_000_000;
+    }
+
+    /** Returns true if this process has received every broadcast of the publisher before a sequence. */
+    public boolean hasReceivedAllBefore(final long sequence)
+    {
+        return window.base() == 0 && window.contiguous() >= sequence - 1 && window.lostCount() == 0 && restoredEnd == 0;
     }
 
     /** Whether its messages are for one node alone. */
@@ -253,6 +282,7 @@ public final class Origin
     public void accept(final long first, final long last, final long nowNs)
     {
         lastHeardNs = nowNs;
+        firstAcceptedMs = firstAcceptedMs == 0 ? (int)(nowNs / 1_000_000) - 1 | 1 : firstAcceptedMs;
         window.accept(first, last, nowNs);
     }
 

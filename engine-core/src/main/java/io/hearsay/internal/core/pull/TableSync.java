@@ -132,18 +132,36 @@ public final class TableSync
     /** A PullSync was read: asks its sender for what differs. */
     public void onSyncRead(final Peer peer)
     {
-        if (wantedLength > 0 && node.sender.isReady(node.nowNs))
+        if (wantedLength > 0 && sendRequest(peer, wantedLength))
         {
             askedId = peer.id();
             activeNs = node.nowNs;
-            final MutableDirectBuffer packet = node.sender.packet();
-            packet.putLong(PacketFlyweight.BODY_OFFSET, peer.id(), ByteOrder.BIG_ENDIAN);
-            packet.putBytes(PacketFlyweight.BODY_OFFSET + RangeFlyweight.TO_LENGTH, wanted, 0, wantedLength);
-            node.sender.seal(PacketFlyweight.PULL_REQUEST, RangeFlyweight.TO_LENGTH + wantedLength, node.nowUs);
-            node.sender.sendTo(peer.address(), node.nowNs);
-            node.counters.increment(CounterDescriptor.REQUESTS_SENT);
         }
         wantedLength = 0;
+    }
+
+    /** Requests the entries of one bucket from a peer, without waiting for its next digest. */
+    public void request(final Peer peer, final int bucket)
+    {
+        final long sequence = RangeFlyweight.FIRST_BUCKET + bucket;
+        RangeFlyweight.put(wanted, 0, node.table.digest(bucket, bucket), sequence, sequence);
+        sendRequest(peer, RangeFlyweight.LENGTH);
+    }
+
+    private boolean sendRequest(final Peer peer, final int length)
+    {
+        if (!node.sender.isReady(node.nowNs))
+        {
+            return false;
+        }
+
+        final MutableDirectBuffer packet = node.sender.packet();
+        packet.putLong(PacketFlyweight.BODY_OFFSET, peer.id(), ByteOrder.BIG_ENDIAN);
+        packet.putBytes(PacketFlyweight.BODY_OFFSET + RangeFlyweight.TO_LENGTH, wanted, 0, length);
+        node.sender.seal(PacketFlyweight.PULL_REQUEST, RangeFlyweight.TO_LENGTH + length, node.nowUs);
+        node.sender.sendTo(peer.address(), node.nowNs);
+        node.counters.increment(CounterDescriptor.REQUESTS_SENT);
+        return true;
     }
 
     /** A peer asks for ranges, each with its own digest. */

@@ -7,7 +7,9 @@ import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.pull.OrderReserve;
 import io.hearsay.internal.core.pull.OriginLifecycle;
+import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.table.TableWriter;
+import io.hearsay.internal.core.wire.PartFlyweight;
 import io.hearsay.internal.core.wire.RunFlyweight;
 import org.agrona.DirectBuffer;
 
@@ -118,6 +120,14 @@ public final class Publisher
     {
         final int at = run.lastMessage(length) - RunFlyweight.ENTRY_HEADER_LENGTH;
         return tableWriter.write(node.log.buffer(), at, lastNumber(), node.nodeId, node.nowUs);
+    }
+
+    /** Returns true if the table entry that begins in the last appended message is a member entry. */
+    public boolean isMemberEntry(final int length)
+    {
+        final int payload = run.lastMessage(length);
+        final boolean isPart = RunFlyweight.isPart(node.log.buffer(), payload - RunFlyweight.ENTRY_HEADER_LENGTH);
+        return MemberEntry.isOne(node.log.buffer(), payload + (isPart ? PartFlyweight.HEADER_LENGTH : 0));
     }
 
     /** Withdraws the last appended message before it is published. */

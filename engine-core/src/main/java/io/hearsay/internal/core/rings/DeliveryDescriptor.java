@@ -83,19 +83,33 @@ public final class DeliveryDescriptor
     public static final int GAP_CAUSE_INCOMPLETE = 8;
 
     /**
-     * No gap: the node with the id of the origin joined. This and the following ones are in the order of that node's
-     * messages. What it says of itself is in the table.
+     * Record type of a membership event, in native byte order: node ID (8 bytes), time of the node's last packet in
+     * epoch milliseconds (8), event (4), and the value of its member entry, which is empty if that is unknown.
      */
-    public static final int MEMBER_JOINED = 9;
+    public static final int MEMBER_TYPE_ID = 8;
 
-    /** No gap: that node says something else of itself. */
-    public static final int MEMBER_UPDATED = 10;
+    public static final int MEMBER_ID_OFFSET = 0;
+    public static final int MEMBER_LAST_HEARD_OFFSET = MEMBER_ID_OFFSET + Long.BYTES;
+    public static final int MEMBER_EVENT_OFFSET = MEMBER_LAST_HEARD_OFFSET + Long.BYTES;
+    public static final int MEMBER_ENTRY_OFFSET = MEMBER_EVENT_OFFSET + Integer.BYTES;
 
-    /** No gap: that node left in good order. */
-    public static final int MEMBER_LEFT = 11;
+    /** The member joined. Always precedes its first message in the ring. */
+    public static final int MEMBER_JOINED = 1;
 
-    /** No gap: that node is no longer heard. */
-    public static final int MEMBER_FAILED = 12;
+    /** The member's name, address or metadata changed. */
+    public static final int MEMBER_UPDATED = 2;
+
+    /** The member left gracefully. */
+    public static final int MEMBER_LEFT = 3;
+
+    /** The member is unreachable. */
+    public static final int MEMBER_FAILED = 4;
+
+    /** The client can discard a departed member: no message from it follows without another join event. */
+    public static final int MEMBER_EXPIRED = 5;
+
+    /** All current members were reported. Only for clients that replay the journal; the node ID is 0. */
+    public static final int MEMBER_SNAPSHOT_END = 6;
 
     private DeliveryDescriptor()
     {

@@ -52,8 +52,11 @@ public record MemberEntry(Map<String, String> facts, byte[] metadata)
     /** State: no longer heard. */
     public static final int STATE_FAILED = 4;
 
+    /** Placeholder for a node whose entry has not been received. */
+    public static final MemberEntry UNKNOWN = new MemberEntry(Map.of(), new byte[0]);
+
     /** Longest value that is read. */
-    static final int MAX_LENGTH = 4 * 1_024;
+    public static final int MAX_LENGTH = 4 * 1_024;
 
     /** Name of the members' table. */
     private static final byte[] NO_NAME = {};
@@ -137,13 +140,28 @@ public record MemberEntry(Map<String, String> facts, byte[] metadata)
     /** Writes a whole entry, and returns its length. */
     public int put(final MutableDirectBuffer buffer, final int offset, final long nodeId)
     {
+        final byte[] value = value();
+        final int keyLength = putKey(buffer, offset, nodeId, 0);
+        buffer.putBytes(offset + keyLength, value);
+        return keyLength + value.length;
+    }
+
+    /** Returns the encoded value, as {@link #read} expects it. */
+    public byte[] value()
+    {
         final StringBuilder text = new StringBuilder();
         facts.forEach((fact, value) -> text.append(fact).append('=').append(value).append('\n'));
         final byte[] lines = text.append('\n').toString().getBytes(StandardCharsets.UTF_8);
-        final int keyLength = putKey(buffer, offset, nodeId, 0);
-        buffer.putBytes(offset + keyLength, lines);
-        buffer.putBytes(offset + keyLength + lines.length, metadata);
-        return keyLength + lines.length + metadata.length;
+        final byte[] value = Arrays.copyOf(lines, lines.length + metadata.length);
+        System.arraycopy(metadata, 0, value, lines.length, metadata.length);
+        return value;
+    }
+
+    /** Returns true if this entry differs from an earlier one in a way that applications are notified of. */
+    public boolean isUpdateOf(final MemberEntry earlier)
+    {
+        return !Arrays.equals(metadata, earlier.metadata) || !get(NAME).equals(earlier.get(NAME)) ||
+            !get(ADDRESS).equals(earlier.get(ADDRESS));
     }
 
     /** Reads the value of an entry. What is no fact is left out, and metadata that is too long is cut. */

@@ -44,6 +44,7 @@ public final class TableStore implements EvictionHandler
     private final ErrorHandler errorHandler;
     private EntryConsumer members = (buffer, offset, length) -> true;
     private EntryConsumer trustList = members;
+    private EntryConsumer receivedMembers = members;
 
     /** Null until the first entry, as the rest, if the memory is not shared. */
     private UnsafeBuffer memory;
@@ -152,6 +153,18 @@ public final class TableStore implements EvictionHandler
         members = consumer;
         forEach((buffer, offset, length) ->
             !MemberEntry.isOne(buffer, offset) || consumer.accept(buffer, offset, length));
+    }
+
+    /** Sets the consumer of every valid member entry, called before the entry is stored or rejected. */
+    public void onMemberReceived(final EntryConsumer consumer)
+    {
+        receivedMembers = consumer;
+    }
+
+    /** Returns the bucket of a key with this {@link EntryFlyweight#hash}. */
+    public static int bucket(final long hash)
+    {
+        return (int)(hash >>> Long.SIZE - Integer.numberOfTrailingZeros(BUCKET_COUNT));
     }
 
     /** Hands over the {@linkplain TrustEntry trust list}, and from now on each change of it. */
@@ -327,6 +340,10 @@ public final class TableStore implements EvictionHandler
             counters.increment(CounterDescriptor.TABLE_REFUSED);
             return MergeResult.REJECTED;
         }
+        if (MemberEntry.isOne(source, offset))
+        {
+            receivedMembers.accept(source, offset, length);
+        }
         if (memory == null)
         {
             begin(new UnsafeBuffer(ByteBuffer.allocateDirect(memoryLength(capacity))));
@@ -413,7 +430,7 @@ public final class TableStore implements EvictionHandler
         highestVersion = Math.max(highestVersion, EntryFlyweight.version(memory, TableDescriptor.entry(record)));
         usedLength += aligned(RecordDescriptor.length(memory, record));
         final long hash = EntryFlyweight.hash(memory, TableDescriptor.entry(record));
-        final int bucket = (int)(hash >>> Long.SIZE - Integer.numberOfTrailingZeros(BUCKET_COUNT));
+        final int bucket = bucket(hash);
         memory.putShort(record + TableDescriptor.BUCKET_OFFSET, (short)bucket);
         digests[bucket] ^= EntryFlyweight.digest(memory, TableDescriptor.entry(record), hash);
     }

@@ -83,6 +83,10 @@ final class FuzzedClient
 
     private void onRecord(final int typeId, final MutableDirectBuffer buffer, final int index, final int length)
     {
+        if (typeId == DeliveryDescriptor.MEMBER_TYPE_ID)
+        {
+            return;
+        }
         if (typeId == DeliveryDescriptor.GAP_TYPE_ID)
         {
             assertEquals(DeliveryDescriptor.GAP_LENGTH, length);

@@ -36,7 +36,8 @@ final class SwitchedNodes
     private long nowNs = 1;
     private long receivedCount;
     private final MessageHandler handler = (type, buffer, index, length) ->
-        receivedCount += type != DeliveryDescriptor.GAP_TYPE_ID ? RunFlyweight.count(buffer, index) :
+        receivedCount += DeliveryDescriptor.isRun(type) ? RunFlyweight.count(buffer, index) :
+            type == DeliveryDescriptor.MEMBER_TYPE_ID ? 0 :
             buffer.getLong(index + DeliveryDescriptor.GAP_LAST_OFFSET) -
                 buffer.getLong(index + DeliveryDescriptor.GAP_FIRST_OFFSET) + 1;
 

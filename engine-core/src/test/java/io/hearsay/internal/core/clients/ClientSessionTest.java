@@ -32,7 +32,7 @@ class ClientSessionTest
         appendGap();
         final Publisher publisher = new Publisher(node, new HeldMessages(node), null, null, null);
         final ClientSession session = new ClientSession(
-            node, publisher, List.of(), null, new JournalCursor(node), port);
+            node, publisher, List.of(), null, new JournalCursor(node), new FakeMembers(), port);
         appendRun();
         appendGap();
         appendRun();
@@ -40,7 +40,7 @@ class ClientSessionTest
 
         final List<Integer> types = new ArrayList<>();
         port.delivery().read((type, buffer, index, length) -> types.add(type));
-        assertEquals(List.of(DeliveryDescriptor.GAP_TYPE_ID), types);
+        assertEquals(List.of(DeliveryDescriptor.MEMBER_TYPE_ID, DeliveryDescriptor.GAP_TYPE_ID), types);
         assertEquals(node.log.head(), session.delivery().cursor().position(), "it holds nothing back");
         session.close(ClientPort.CLOSED_BY_CLIENT);
     }

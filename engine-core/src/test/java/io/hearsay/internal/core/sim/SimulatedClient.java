@@ -43,7 +43,7 @@ public final class SimulatedClient implements ClientPort
     private final MessageHandler recordHandler = this::onRecord;
     private final List<ReceivedMessage> messages = new ArrayList<>();
     private final List<ReceivedGap> gaps = new ArrayList<>();
-    private final List<MemberEvent> memberEvents = new ArrayList<>(0);
+    private final MemberHistory members = new MemberHistory();
     private final MessageAssembler assembler = new MessageAssembler(
         MessageAssembler.MAX_CAPACITY, length -> true, () -> 0, (origin, first, last) ->
         {
@@ -351,7 +351,13 @@ public final class SimulatedClient implements ClientPort
      */
     public List<MemberEvent> memberEvents()
     {
-        return Collections.unmodifiableList(memberEvents);
+        return members.events();
+    }
+
+    /** Returns the name in a member's first join event, or null if the member is unknown or has expired. */
+    public String nameAtJoin(final long nodeId)
+    {
+        return members.nameAtJoin(nodeId);
     }
 
     /**
@@ -590,6 +596,10 @@ public final class SimulatedClient implements ClientPort
         {
             onRun(buffer, offset, length);
         }
+        else if (typeId == DeliveryDescriptor.MEMBER_TYPE_ID)
+        {
+            members.onRecord(buffer, offset, length, receivedCount);
+        }
         else if (typeId == DeliveryDescriptor.GAP_TYPE_ID && length == DeliveryDescriptor.GAP_LENGTH)
         {
             final ReceivedGap gap = new ReceivedGap(
@@ -599,11 +609,6 @@ public final class SimulatedClient implements ClientPort
                 buffer.getInt(offset + DeliveryDescriptor.GAP_CAUSE_OFFSET, ByteOrder.nativeOrder()),
                 node.network().nowNs());
             node.note("client ", id + " is told of " + gap);
-            if (gap.cause() >= DeliveryDescriptor.MEMBER_JOINED)
-            {
-                memberEvents.add(new MemberEvent(gap.origin(), gap.cause(), receivedCount));
-                return;
-            }
             gaps.add(gap);
             lostCounts[gap.cause()] += gap.last() - gap.first() + 1;
             if (gap.cause() == DeliveryDescriptor.GAP_CAUSE_UNDELIVERABLE)
@@ -634,6 +639,7 @@ public final class SimulatedClient implements ClientPort
             throw new AssertionError("delivered what is no run");
         }
 
+        members.onMessage(RunFlyweight.origin(buffer, offset));
         final int count = RunFlyweight.count(buffer, offset);
         if (node.network().trace() != null)
         {

@@ -44,6 +44,8 @@ public final class MeasuredNode implements PacketTransport
     private final int logLength;
     private final GossipAgent agent;
     private final List<TestPort> clients = new ArrayList<>();
+    /** Owned by discovery: the agent references the result without copying it. */
+    private String[] discovered = {};
     private long nowNs = 1;
     private int receivedFrom;
     private int receivedLength;
@@ -96,7 +98,7 @@ public final class MeasuredNode implements PacketTransport
     public MemoryFootprint footprint()
     {
         return new MemoryFootprint()
-            .exclude(this, counters, protection, log, log.byteBuffer())
+            .exclude(this, counters, protection, log, log.byteBuffer(), discovered)
             .exclude(clients.toArray())
             .exclude(clients.stream().map(TestPort::publication).toArray())
             .exclude(clients.stream().map(TestPort::delivery).toArray())
@@ -131,7 +133,8 @@ public final class MeasuredNode implements PacketTransport
      */
     public void meet(final int count)
     {
-        agent.discovered(addresses(count));
+        discovered = addresses(count);
+        agent.discovered(discovered);
         run(1);
         for (; peerCount < count; peerCount++)
         {

@@ -1,0 +1,258 @@
+package io.hearsay.internal.core.clients;
+
+import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_EXPIRED;
+import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_FAILED;
+import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_JOINED;
+import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_LEFT;
+import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_SNAPSHOT_END;
+import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_UPDATED;
+
+import java.util.ArrayDeque;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.ids.SecretHash;
+import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.node.Shortage;
+import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.wire.RunFlyweight;
+import org.agrona.collections.Long2ObjectHashMap;
+
+/**
+ * Writes membership events into one client's delivery ring, and tracks which members that client knows.
+ * <p>
+ * Every batch of messages passes {@link #introduce} before it is written to the same ring. A join event therefore
+ * precedes a publisher's first message regardless of the state of the failure detector and the table.
+ */
+final class MemberFeed
+{
+    /** A client that is further behind skips the intermediate events and receives only their net effect. */
+    static final int MAX_BACKLOG = 4_096;
+
+    private final NodeState node;
+    private final MemberSource members;
+    private final DeliveryRing ring;
+    private final long entryTimeoutNs;
+    private final long peerTimeoutNs;
+    private final ArrayDeque<MemberChange> backlog = new ArrayDeque<>();
+    private final Long2ObjectHashMap<Reported> reportedById = new Long2ObjectHashMap<>();
+    /** The same members, in the order in which they are reconciled. */
+    private final ArrayDeque<Reported> rotation = new ArrayDeque<>();
+    private final boolean marksSnapshotEnd;
+    private Reported lastPublisher;
+    private long nextPosition;
+    private int backlogLimit;
+    private long reconciledNs;
+    private long awaitedEntryNs;
+
+    MemberFeed(
+        final NodeState node, final MemberSource members, final DeliveryRing ring, final boolean marksSnapshotEnd)
+    {
+        this.node = node;
+        this.members = members;
+        this.ring = ring;
+        this.marksSnapshotEnd = marksSnapshotEnd;
+        entryTimeoutNs = node.settings.get(EngineOption.ACK_TIMEOUT);
+        peerTimeoutNs = node.settings.get(EngineOption.PEER_TIMEOUT);
+        takeSnapshot();
+    }
+
+    void onChange(final MemberChange change)
+    {
+        if (backlog.size() >= backlogLimit)
+        {
+            takeSnapshot();
+        }
+        backlog.add(change);
+        nextPosition = Math.min(nextPosition, change.position());
+    }
+
+    /** Replaces the backlog with the current members. {@link #reconcile} finds the departures that this discards. */
+    private void takeSnapshot()
+    {
+        backlog.clear();
+        for (final long id : members.presentIds())
+        {
+            final MemberChange join = members.newChange(id, MEMBER_JOINED);
+            backlog.add(new MemberChange(id, MEMBER_JOINED, join.entry(), join.lastHeardMs(), 0));
+        }
+        if (marksSnapshotEnd)
+        {
+            backlog.add(new MemberChange(0, MEMBER_SNAPSHOT_END, MemberEntry.UNKNOWN, 0, 0));
+        }
+        backlogLimit = backlog.size() + MAX_BACKLOG;
+        nextPosition = 0;
+    }
+
+    /**
+     * Writes the events up to a log position. Returns false if one of them has to wait.
+     *
+     * @param isDrained whether the deliverable messages before that position were written. Only joins overtake them.
+     */
+    boolean writeUpTo(final long position, final boolean isDrained)
+    {
+        return position < nextPosition || writeBacklog(position, isDrained);
+    }
+
+    private boolean writeBacklog(final long position, final boolean isDrained)
+    {
+        while (!backlog.isEmpty() && backlog.peek().position() <= position)
+        {
+            if (!isDrained && backlog.peek().event() != MEMBER_JOINED || !write(backlog.peek()))
+            {
+                return false;
+            }
+            backlog.poll();
+        }
+        nextPosition = backlog.isEmpty() ? Long.MAX_VALUE : backlog.peek().position();
+        return true;
+    }
+
+    /** Ensures that the client knows the publisher of a log record. Returns false if the record has to wait. */
+    boolean introduce(final int record)
+    {
+        final long id = RunFlyweight.origin(node.log.buffer(), record + RecordDescriptor.BODY_OFFSET);
+        if (lastPublisher == null || lastPublisher.id != id)
+        {
+            lastPublisher = reportedById.get(SecretHash.mix(id));
+        }
+        return lastPublisher != null || writeJoin(id, record);
+    }
+
+    /** Returns true if a record had to wait in this cycle for its publisher's entry, rather than for the client. */
+    boolean isAwaitingEntry()
+    {
+        return awaitedEntryNs == node.nowNs;
+    }
+
+    private boolean writeJoin(final long id, final int record)
+    {
+        if (members.entryOf(id) == MemberEntry.UNKNOWN && isEntryExpected(record))
+        {
+            awaitedEntryNs = node.nowNs;
+            members.requestEntry(id, RecordDescriptor.source(node.log.buffer(), record));
+            return false;
+        }
+        if (!ring.hasRoomForMember())
+        {
+            return false;
+        }
+
+        // A queued join has an older entry, which must not follow the current one.
+        return write(backlog.stream().filter(change -> change.nodeId() == id && change.event() == MEMBER_JOINED)
+            .findFirst().orElseGet(() -> members.newChange(id, MEMBER_JOINED)));
+    }
+
+    /**
+     * The entry is a node's first broadcast, so it can only be on its way if earlier messages were not received. The
+     * wait is bounded because the publisher may have crashed before any node received the entry.
+     */
+    private boolean isEntryExpected(final int record)
+    {
+        final Origin origin = node.origins.at(RecordDescriptor.originIndex(node.log.buffer(), record));
+        return !origin.hasReceivedAllBefore(RecordDescriptor.first(node.log.buffer(), record)) &&
+            origin.ageNs(node.nowNs) < entryTimeoutNs && node.shortage == Shortage.NONE &&
+            members.presentIds().length > 0;
+    }
+
+    /**
+     * Checks one member per millisecond for changes that the engine raises no event for: a publisher that never became
+     * a present member is updated or departs, or a departed member has no messages left.
+     */
+    void reconcile()
+    {
+        if (node.nowNs - reconciledNs < NodeState.MS_NS || !backlog.isEmpty() || rotation.isEmpty())
+        {
+            return;
+        }
+
+        reconciledNs = node.nowNs;
+        final Reported member = rotation.poll();
+        if (!member.isPresent && tryExpire(member.id))
+        {
+            return;
+        }
+
+        rotation.add(member);
+        if (member.isPresent && !members.isPresent(member.id))
+        {
+            final MemberEntry entry = members.entryOf(member.id);
+            if (entry != MemberEntry.UNKNOWN && entry.isUpdateOf(member.entry))
+            {
+                onChange(members.newChange(member.id, MEMBER_UPDATED));
+            }
+            else if (members.hasLeft(member.id))
+            {
+                onChange(members.newChange(member.id, MEMBER_LEFT));
+            }
+            else if (node.nowNs - member.joinedNs >= peerTimeoutNs && member.id != node.nodeId &&
+                !node.peers.isCandidate(node.addressOf(member.id)))
+            {
+                onChange(members.newChange(member.id, MEMBER_FAILED));
+            }
+        }
+    }
+
+    private boolean tryExpire(final long id)
+    {
+        if (node.origins.find(id) != null || node.origins.findDirected(id, node.nodeId) != null ||
+            !ring.writeMember(id, MEMBER_EXPIRED, MemberEntry.UNKNOWN, 0))
+        {
+            return false;
+        }
+
+        reportedById.remove(SecretHash.mix(id));
+        lastPublisher = null;
+        return true;
+    }
+
+    /** Writes an event unless the client already has that state. Returns false if the ring is full. */
+    private boolean write(final MemberChange change)
+    {
+        if (change.event() == MEMBER_SNAPSHOT_END)
+        {
+            return ring.writeMember(0, MEMBER_SNAPSHOT_END, MemberEntry.UNKNOWN, 0);
+        }
+
+        Reported member = reportedById.get(SecretHash.mix(change.nodeId()));
+        final boolean wasPresent = member != null && member.isPresent;
+        final boolean isPresent = change.event() == MEMBER_JOINED || change.event() == MEMBER_UPDATED;
+        final MemberEntry entry = wasPresent && change.entry() == MemberEntry.UNKNOWN ? member.entry : change.entry();
+        if (isPresent == wasPresent && !(isPresent && entry.isUpdateOf(member.entry)))
+        {
+            return true;
+        }
+
+        final int event = !isPresent ? change.event() : wasPresent ? MEMBER_UPDATED : MEMBER_JOINED;
+        if (!ring.writeMember(change.nodeId(), event, entry, change.lastHeardMs()))
+        {
+            return false;
+        }
+
+        if (member == null)
+        {
+            member = new Reported(change.nodeId(), node.nowNs);
+            reportedById.put(SecretHash.mix(member.id), member);
+            rotation.add(member);
+        }
+        member.entry = entry;
+        member.isPresent = isPresent;
+        return true;
+    }
+
+    /** A member as it was last reported to the client. */
+    private static final class Reported
+    {
+        private final long id;
+        private final long joinedNs;
+        private MemberEntry entry;
+        private boolean isPresent;
+
+        private Reported(final long id, final long joinedNs)
+        {
+            this.id = id;
+            this.joinedNs = joinedNs;
+        }
+    }
+}

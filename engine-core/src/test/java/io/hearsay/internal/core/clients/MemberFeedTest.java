@@ -1,0 +1,79 @@
+package io.hearsay.internal.core.clients;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.LongStream;
+
+import io.hearsay.internal.core.agent.NodeFixture;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.rings.DeliveryDescriptor;
+import io.hearsay.internal.core.testing.TestPort;
+import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
+import org.junit.jupiter.api.Test;
+
+class MemberFeedTest
+{
+    private final NodeState node = new NodeState(new NodeFixture().context(new Settings()));
+    private final FakeMembers members = new FakeMembers();
+    private final ManyToOneRingBuffer ring = TestPort.newRing(4_096);
+    private final MemberFeed feed = new MemberFeed(node, members, new DeliveryRing(ring), false);
+    private final Map<Long, Integer> lastEvents = new HashMap<>();
+    private int eventCount;
+
+    @Test
+    void shouldConvergeAfterTheBacklogOverflowsAndExpireDepartedMembers()
+    {
+        join(1);
+        poll();
+
+        final long last = 3 * MemberFeed.MAX_BACKLOG + 10;
+        for (long id = 2; id <= last; id++)
+        {
+            members.present.remove(id - 1);
+            feed.onChange(members.newChange(id - 1, DeliveryDescriptor.MEMBER_LEFT));
+            join(id);
+        }
+        poll();
+
+        assertTrue(eventCount < MemberFeed.MAX_BACKLOG, "events: " + eventCount);
+        assertEquals(DeliveryDescriptor.MEMBER_JOINED, lastEvents.remove(last));
+        assertEquals(Set.of(DeliveryDescriptor.MEMBER_EXPIRED), Set.copyOf(lastEvents.values()));
+    }
+
+    @Test
+    void shouldReportMoreMembersThanTheRingHolds()
+    {
+        LongStream.rangeClosed(1, 500).forEach(this::join);
+
+        assertFalse(feed.writeUpTo(0, true));
+        poll();
+
+        assertEquals(members.present, lastEvents.keySet());
+        assertEquals(500, eventCount);
+    }
+
+    private void join(final long id)
+    {
+        members.present.add(id);
+        feed.onChange(members.newChange(id, DeliveryDescriptor.MEMBER_JOINED));
+    }
+
+    private void poll()
+    {
+        for (int i = 0; i < 1_000; i++)
+        {
+            node.onCycle(node.nowNs + NodeState.MS_NS, 0);
+            feed.reconcile();
+            feed.writeUpTo(0, true);
+            eventCount += ring.read((type, buffer, index, length) -> lastEvents.put(
+                buffer.getLong(index + DeliveryDescriptor.MEMBER_ID_OFFSET),
+                buffer.getInt(index + DeliveryDescriptor.MEMBER_EVENT_OFFSET)));
+        }
+    }
+}
