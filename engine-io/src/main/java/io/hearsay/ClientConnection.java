@@ -532,9 +532,10 @@ final class ClientConnection
         return deliveryWalker.isCorrupt();
     }
 
+    /** Returns true if no message or gap is unread. The next engine reports the membership again. */
     boolean isDrained()
     {
-        return ask(shown -> shown.delivery().size(), 0) == 0;
+        return ask(shown -> DeliveryWalker.hasOnlyMemberEvents(shown.delivery()) ? 0 : 1, 0) == 0;
     }
 
     /** Detach from the engine. Idempotent, any thread. */

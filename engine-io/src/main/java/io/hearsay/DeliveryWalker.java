@@ -18,6 +18,7 @@ import io.hearsay.internal.core.wire.RunFlyweight;
 import org.agrona.LangUtil;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.ringbuffer.RecordDescriptor;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
@@ -76,6 +77,25 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
                 gapHandler.onGap(origin, first, last, GapCause.INCOMPLETE);
             }
         });
+    }
+
+    /** Returns true if all unread records of a ring are membership events. Consumes nothing. */
+    static boolean hasOnlyMemberEvents(final RingBuffer ring)
+    {
+        final long head = ring.consumerPosition() & -RecordDescriptor.ALIGNMENT;
+        final int size = ring.size();
+        for (long read = 0; read < size;)
+        {
+            final int index = (int)(head + read) & ring.capacity() - 1;
+            final int length = ring.buffer().getIntVolatile(RecordDescriptor.lengthOffset(index));
+            final int typeId = ring.buffer().getInt(RecordDescriptor.typeOffset(index));
+            if (length <= 0 || typeId != DeliveryDescriptor.MEMBER_TYPE_ID && typeId != RingBuffer.PADDING_MSG_TYPE_ID)
+            {
+                return false;
+            }
+            read += (long)length + RecordDescriptor.ALIGNMENT - 1 & -RecordDescriptor.ALIGNMENT;
+        }
+        return true;
     }
 
     /** Whether the last poll ended because the handler refused a message. */

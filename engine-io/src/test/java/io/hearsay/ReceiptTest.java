@@ -101,14 +101,14 @@ class ReceiptTest
     }
 
     @Test
-    void shouldNotTakeNobodyForEverybody()
+    void shouldConfirmOnASingleNodeCluster()
     {
         final GossipClient client = connect(launch("alone"));
         final long position = offer(client, 10);
 
-        assertFalse(client.awaitConfirmed(position, EVER_NS));
-        assertEquals(position, client.givenUpPosition());
-        assertEquals(0, client.confirmedPosition());
+        assertTrue(client.awaitConfirmed(position, EVER_NS));
+        assertEquals(0, client.givenUpPosition());
+        assertEquals(position, client.confirmedPosition());
     }
 
     @Test

@@ -56,7 +56,7 @@ public final class Origin
     public long reportedMessage;
 
     /** Null without a journal. */
-    private final LostRanges lost;
+    private final JournalState journal;
     private final int index;
     private long wireId;
     private long publisher;
@@ -64,7 +64,6 @@ public final class Origin
     private boolean isOutbound;
     private long lowestRetained;
     private long retainedFloor;
-    private long restoredEnd;
     private int retainedCount;
     /** Odd once a message was accepted. Wraps. */
     private int firstAcceptedMs;
@@ -74,15 +73,16 @@ public final class Origin
     {
         this.index = index;
         window = new Window(holes);
-        lost = isJournaled ? new LostRanges() : null;
+        journal = isJournaled ? new JournalState() : null;
     }
 
     void init(final long originId, final long base, final long nowNs)
     {
         window.init(base, nowNs);
-        if (lost != null)
+        if (journal != null)
         {
-            lost.clear();
+            journal.lost.clear();
+            journal.restoredEnd = 0;
         }
         wireId = originId;
         publisher = originId;
@@ -91,7 +91,6 @@ public final class Origin
         lastHeardNs = nowNs;
         lowestRetained = base + 1;
         retainedFloor = base;
-        restoredEnd = 0;
         retainedCount = 0;
         firstAcceptedMs = 0;
         publisherEntry = MemberEntry.UNKNOWN;
@@ -161,7 +160,8 @@ public final class Origin
     /** Returns true if this process has received every broadcast of the publisher before a sequence. */
     public boolean hasReceivedAllBefore(final long sequence)
     {
-        return window.base() == 0 && window.contiguous() >= sequence - 1 && window.lostCount() == 0 && restoredEnd == 0;
+        return window.base() == 0 && window.contiguous() >= sequence - 1 && window.lostCount() == 0 &&
+            restoredEnd() == 0;
     }
 
     /** Whether its messages are for one node alone. */
@@ -296,7 +296,7 @@ public final class Origin
     public long restore(final long first, final long last, final int spare, final long nowNs)
     {
         lastHeardNs = nowNs;
-        restoredEnd = last;
+        journal.restoredEnd = last;
         return window.restore(first, last, spare, nowNs);
     }
 
@@ -311,31 +311,31 @@ public final class Origin
     /** Highest sequence that was accepted before the restart, or 0. */
     public long restoredEnd()
     {
-        return restoredEnd;
+        return journal == null ? 0 : journal.restoredEnd;
     }
 
     /** Known messages are neither in the log nor in the journal. */
     public void lost(final long first, final long last)
     {
-        if (lost != null)
+        if (journal != null)
         {
-            lost.add(first, last);
+            journal.lost.add(first, last);
         }
     }
 
     long nextLost(final long from)
     {
-        return lost == null ? LostRanges.NOTHING : lost.next(from);
+        return journal == null ? LostRanges.NOTHING : journal.lost.next(from);
     }
 
     long endOfLost(final long lostSequence)
     {
-        return lost.end(lostSequence);
+        return journal.lost.end(lostSequence);
     }
 
     long lostFloor()
     {
-        return lost == null ? 0 : lost.floor();
+        return journal == null ? 0 : journal.lost.floor();
     }
 
     /** Declare a hole lost. */
@@ -344,5 +344,12 @@ public final class Origin
         retainedFloor = Math.max(retainedFloor, hole.last);
         lost(hole.first, hole.last);
         window.close(hole);
+    }
+
+    /** State that only a node with a journal needs. */
+    private static final class JournalState
+    {
+        private final LostRanges lost = new LostRanges();
+        private long restoredEnd;
     }
 }
