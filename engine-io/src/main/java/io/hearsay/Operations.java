@@ -137,7 +137,8 @@ final class Operations
             if (receipt.position <= unconfirmed)
             {
                 completer.fail(receipt.future, "not confirmed: no other member was reachable, a member did not " +
-                    "acknowledge it in time, or the client was disconnected from the engine");
+                    "acknowledge it in time, the table rejected a write, " +
+                    "or the client was disconnected from the engine");
             }
             else if (receipt.position <= confirmed)
             {

@@ -33,6 +33,7 @@ final class TableCommand implements Runnable
     static final String NAME = "table";
 
     private static final int POLL_LIMIT = 256;
+    private static final long RECEIPT_TIMEOUT_NS = 30_000_000_000L;
 
     @Spec
     private CommandSpec spec;
@@ -62,7 +63,7 @@ final class TableCommand implements Runnable
         @Parameters(paramLabel = "KEY") final String key,
         @Parameters(paramLabel = "VALUE") final String value) throws IOException
     {
-        return with(name, (client, table) -> report(table.put(key, value)));
+        return with(name, (client, table) -> report(client, table.put(key, value)));
     }
 
     @Command(name = "remove", mixinStandardHelpOptions = true, description = "Remove a key, on all nodes.")
@@ -70,7 +71,7 @@ final class TableCommand implements Runnable
         @Parameters(paramLabel = "TABLE", description = "name of the table") final String name,
         @Parameters(paramLabel = "KEY") final String key) throws IOException
     {
-        return with(name, (client, table) -> report(table.remove(key)));
+        return with(name, (client, table) -> report(client, table.remove(key)));
     }
 
     @Command(
@@ -190,14 +191,16 @@ final class TableCommand implements Runnable
         }
     }
 
-    /** Exit code for what a table returned. What the engine accepted is published after this client has left. */
-    private int report(final long result)
+    /** Waits for the receipt of a write, and returns the exit code. */
+    private int report(final GossipClient client, final long result)
     {
-        if (result < 0)
+        if (result >= 0 && client.awaitConfirmed(result, RECEIPT_TIMEOUT_NS))
         {
-            Terminal.report(spec.commandLine().getErr(), OfferResult.of(result).explanation());
+            return 0;
         }
 
-        return result < 0 ? 1 : 0;
+        Terminal.report(spec.commandLine().getErr(), result < 0 ? OfferResult.of(result).explanation() :
+            "not confirmed: the table rejected the write, or a member did not acknowledge it. See 'hearsay errors'.");
+        return 1;
     }
 }

@@ -11,7 +11,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.hearsay.ClientContext;
 import io.hearsay.CloseReason;
+import io.hearsay.GossipClient;
 import io.hearsay.GossipEngine;
 import io.hearsay.TestEngines;
 import io.hearsay.internal.core.testing.Await;
@@ -55,6 +57,24 @@ class TableCommandTest
             assertEquals(0, run("list", "limits", "--dir", directory));
             assertEquals("\"a\"\\n = 5\n", out.toString());
             assertEquals(1, run("put", "limits", "k".repeat(300), "", "--dir", directory));
+        }
+    }
+
+    @Test
+    void shouldFailIfTheEngineRejectsTheWrite()
+    {
+        try (GossipEngine engine =
+            GossipEngine.launch(TestEngines.context(parent.resolve("a")).option("hearsay.tableLength", "64k"));
+            GossipClient client = engine.newClient(new ClientContext()))
+        {
+            // Clients do not check the capacity for tombstones, so only the engine can reject them.
+            for (int i = 0; i < 1_000; i++)
+            {
+                assertTrue(client.table("limits").remove("key" + i) > 0);
+            }
+            Await.until(() -> engine.counter("table-refused") > 0, "a full table");
+
+            assertEquals(1, run("remove", "limits", "another key", "--dir", engine.directory().toString()));
         }
     }
 
