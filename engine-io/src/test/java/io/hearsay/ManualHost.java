@@ -12,7 +12,8 @@ import io.hearsay.internal.host.Host;
 /** A host with real sockets and files, whose clock and background services only advance when the test calls them. */
 public final class ManualHost implements Host
 {
-    private final long startMs = System.currentTimeMillis();
+    private static final long START_MS = 1_700_000_000_000L;
+
     private final List<IntSupplier> services = new ArrayList<>();
     private final Path keyFile;
     private long nowNs;
@@ -64,7 +65,7 @@ public final class ManualHost implements Host
     @Override
     public long time()
     {
-        return startMs + nowNs / 1_000_000;
+        return START_MS + nowNs / 1_000_000;
     }
 
     @Override
