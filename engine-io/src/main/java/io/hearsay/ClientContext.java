@@ -27,6 +27,8 @@ public final class ClientContext
     private boolean isObserver;
     private boolean isExternallyKept;
     boolean reattaches;
+    /** If false, the client reattaches only after a running engine has evicted it. */
+    boolean followsEngineRestarts = true;
     /** Null for none. */
     History history;
     int[] topics;

@@ -18,7 +18,7 @@ import org.agrona.concurrent.IdleStrategy;
  */
 final class Conductor
 {
-    private static final int POLL_LIMIT = 64;
+    private static final int POLL_LIMIT = 256;
     private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long TIMER_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -148,12 +148,13 @@ final class Conductor
             .gapHandler(gaps)
             .memberHandler(members)
             .requestHandler((buffer, offset, length, header) -> responders.onMessage(buffer, offset, length, header));
+        options.followsEngineRestarts = false;
         return new GossipClient(new Connector(resources.directory().path(), options, host));
     }
 
     private void run()
     {
-        final IdleStrategy idleStrategy = new BackoffIdleStrategy(10, 10, 1_000, MAX_PARK_NS);
+        final IdleStrategy idleStrategy = new BackoffIdleStrategy(10, Integer.getInteger("y", 0), 1_000, MAX_PARK_NS);
         for (int work = doWork(); work != Host.ENDED; work = doWork())
         {
             Thread.interrupted();
@@ -197,6 +198,7 @@ final class Conductor
         {
             work += operations.pollReceipts(nowNs);
             completer.doWork(nowNs);
+            dispatcher.flush();
         }
         catch (final Throwable ex)
         {
@@ -224,10 +226,7 @@ final class Conductor
 
     private void runTimers(final long nowNs)
     {
-        if (!engine.isClosed()) // otherwise the client could attach to another engine in the same directory
-        {
-            client.attachment.keepOnHost();
-        }
+        client.attachment.keepOnHost();
         if (nowNs - timerDeadlineNs >= 0)
         {
             timerDeadlineNs = nowNs + TIMER_INTERVAL_NS;

@@ -80,7 +80,8 @@ final class Connector
     /** Starts to replace a lost connection. Returns null if no engine is ready, and throws if attaching fails. */
     ClientConnection tryReconnect(final ClientConnection old)
     {
-        if (!Files.exists(directory.resolve(EngineFileDescriptor.FILE_NAME)))
+        if (!context.followsEngineRestarts && !old.isEvicted() ||
+            !Files.exists(directory.resolve(EngineFileDescriptor.FILE_NAME)))
         {
             return null;
         }

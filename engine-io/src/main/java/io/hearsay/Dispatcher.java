@@ -56,7 +56,7 @@ final class Dispatcher
             this.description = description;
         }
 
-        /** Queues a callback that retains a payload of the given length in bytes. Ignored after the close. */
+        /** Queues a callback that retains the given number of bytes. It may not run before the next flush. */
         void submit(final int length, final Runnable callback)
         {
             add(new Call(this, CALL_OVERHEAD + length, callback));
@@ -133,10 +133,7 @@ final class Dispatcher
             active.isRetired = true;
             active = null;
         }
-        if (active == null && !queue.isEmpty())
-        {
-            startWorker();
-        }
+        flush();
     }
 
     /** Discards all queued calls. Each thread ends when its current callback returns. */
@@ -152,31 +149,38 @@ final class Dispatcher
         }
     }
 
-    private void add(final Call call)
+    /** Wakes the thread for the submitted calls. Waking it once per batch avoids a context switch for every call. */
+    void flush()
     {
-        final CallWorker worker;
-        synchronized (this)
+        if (queuedLength > 0)
         {
-            if (isClosed)
+            final CallWorker worker = activeWorker();
+            if (worker != null)
             {
-                return;
+                worker.signal();
             }
-            queue.add(call);
-            queuedLength += call.length;
-            if (active == null)
-            {
-                startWorker();
-            }
-            worker = active;
         }
-        worker.signal();
     }
 
-    private void startWorker()
+    private synchronized void add(final Call call)
     {
-        final CallWorker worker = new CallWorker();
-        workers.start(threadName, worker);
-        active = worker;
+        if (!isClosed)
+        {
+            queue.add(call);
+            queuedLength += call.length;
+        }
+    }
+
+    private synchronized CallWorker activeWorker()
+    {
+        if (active == null && !isClosed)
+        {
+            final CallWorker worker = new CallWorker();
+            workers.start(threadName, worker);
+            active = worker;
+        }
+
+        return active;
     }
 
     /** Finishes the worker's previous call, and returns its next call or null. */

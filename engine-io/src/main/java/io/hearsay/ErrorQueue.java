@@ -53,6 +53,7 @@ final class ErrorQueue implements ErrorHandler
         {
             handlerListener.submit(ERROR_LENGTH, () -> handler.onError(error));
         }
+        dispatcher.flush();
     }
 
     /** Reports an exception that application code has thrown. */

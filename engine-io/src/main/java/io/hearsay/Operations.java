@@ -1,7 +1,6 @@
 package io.hearsay;
 
-import java.util.Comparator;
-import java.util.PriorityQueue;
+import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -34,7 +33,8 @@ final class Operations
     private final long receiptTimeoutNs;
     /** Concurrent publishers can add receipts in any order, so the conductor sorts them by position. */
     private final Queue<Receipt> added = new ConcurrentLinkedQueue<>();
-    private final Queue<Receipt> receipts = new PriorityQueue<>(Comparator.comparingLong(Receipt::position));
+    private final ArrayDeque<Receipt> receipts = new ArrayDeque<>();
+    private final ArrayDeque<Receipt> displaced = new ArrayDeque<>();
     private volatile boolean isAccepting = true;
     private volatile boolean isClosed;
 
@@ -122,7 +122,7 @@ final class Operations
     {
         for (Receipt receipt = added.poll(); receipt != null; receipt = added.poll())
         {
-            receipts.add(receipt);
+            insertSorted(receipt);
         }
         if (receipts.isEmpty())
         {
@@ -183,6 +183,20 @@ final class Operations
             {
                 completer.fail(receipts.remove().future, CLOSED);
             }
+        }
+    }
+
+    /** Inserts from the tail, because nearly all receipts are already in order. */
+    private void insertSorted(final Receipt receipt)
+    {
+        while (!receipts.isEmpty() && receipts.getLast().position > receipt.position)
+        {
+            displaced.push(receipts.removeLast());
+        }
+        receipts.add(receipt);
+        while (!displaced.isEmpty())
+        {
+            receipts.add(displaced.pop());
         }
     }
 
