@@ -1,7 +1,5 @@
 package io.hearsay;
 
-import java.util.List;
-
 import io.hearsay.internal.host.Host;
 import org.agrona.DirectBuffer;
 
@@ -165,7 +163,7 @@ final class Attachment
         }
 
         final ClientConnection next = current;
-        reconcile(connection, next, handler);
+        reconcile(connection, next);
         if (startPolling(next))
         {
             connection.close();
@@ -174,8 +172,7 @@ final class Attachment
     }
 
     /** Reports the effects of a reattachment. If a handler throws, the next poll continues with the remainder. */
-    private void reconcile(
-        final ClientConnection previous, final ClientConnection next, final ControlledMessageHandler handler)
+    private void reconcile(final ClientConnection previous, final ClientConnection next)
     {
         final ClientContext context = connector.context;
         if (gapReportedFor != next && !context.follows())
@@ -192,17 +189,6 @@ final class Attachment
             }
         }
         connector.requests.onDisconnected(lastStaleRequestId);
-
-        if (connector.memberView != null)
-        {
-            // The new connection reports later departures only for the members that this first poll announces.
-            next.poll(handler, 0);
-            final List<Member> snapshot = next.members(MemberDirectory.ALL);
-            if (next.isConnected())
-            {
-                connector.memberView.removeDeparted(snapshot);
-            }
-        }
     }
 
     private synchronized boolean startPolling(final ClientConnection next)

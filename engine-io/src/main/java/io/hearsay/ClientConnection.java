@@ -84,7 +84,7 @@ final class ClientConnection
         publication = file.publication();
         final MessageAssembler assembler = replay != null ? replay.walker.assembler :
             DeliveryWalker.newAssembler(context.gapHandler, reassemblyBudget::tryReserve, host);
-        final MemberDirectory members = new MemberDirectory(connector.memberHandler(), this::members);
+        final MemberDirectory members = new MemberDirectory(connector.memberHandler, this::members);
         deliveryWalker = new DeliveryWalker(
             file.delivery(), context.gapHandler, connector.requests, assembler, members);
         walker = replay == null ? deliveryWalker : replay.walker;
@@ -499,7 +499,7 @@ final class ClientConnection
 
     private <T> T look(final Function<EngineStatus, T> question, final T otherwise)
     {
-        if (!isConnected() && !(reattaches && isEngineAlive && isEvicted()) || !enter())
+        if (!isConnected() || !enter())
         {
             return otherwise;
         }

@@ -154,7 +154,7 @@ final class Conductor
 
     private void run()
     {
-        final IdleStrategy idleStrategy = new BackoffIdleStrategy(10, Integer.getInteger("y", 0), 1_000, MAX_PARK_NS);
+        final IdleStrategy idleStrategy = new BackoffIdleStrategy(10, 10, 1_000, MAX_PARK_NS);
         for (int work = doWork(); work != Host.ENDED; work = doWork())
         {
             Thread.interrupted();

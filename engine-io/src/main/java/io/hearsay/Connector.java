@@ -27,8 +27,8 @@ final class Connector
     final Host host;
     final ClientContext context;
     final Requests requests;
-    /** Filters member events across connections. Null unless the client reattaches and has a member handler. */
-    final MemberView memberView;
+    /** Outlives the connections. Null if the application has no handler. */
+    final MemberHandler memberHandler;
     /** The client's reader of the journal, kept across engines; null until the first attach. */
     private JournalReplay followed;
     private Path followedJournal;
@@ -39,12 +39,8 @@ final class Connector
         this.context = context;
         this.host = host;
         requests = new Requests(context.requestHandler, host);
-        memberView = context.reattaches && context.memberHandler != null ? new MemberView(context.memberHandler) : null;
-    }
-
-    MemberHandler memberHandler()
-    {
-        return memberView == null ? context.memberHandler : memberView;
+        memberHandler = context.reattaches && context.memberHandler != null ?
+            new MemberView(context.memberHandler) : context.memberHandler;
     }
 
     /** Attach to the running engine and wait for its answer, unless the timeout is 0. Throws the reason why not. */
@@ -95,8 +91,8 @@ final class Connector
         }
 
         // The same engine must not deliver its history twice.
-        final ClientConnection connection =
-            create(engine, isSameEngine ? context.flags() & ~ClientFileDescriptor.FLAG_RETAINED : context.flags());
+        final int flags = isSameEngine ? context.flags() & ~ClientFileDescriptor.FLAG_RETAINED : context.flags();
+        final ClientConnection connection = create(engine, flags | ClientFileDescriptor.FLAG_REATTACHING);
         if (!connection.link.tryCommand(CommandDescriptor.ATTACH_TYPE_ID))
         {
             connection.close();

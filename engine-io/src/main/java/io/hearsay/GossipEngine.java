@@ -20,6 +20,7 @@ import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.file.JvmFlags;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.keys.OfferedKeys;
+import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
@@ -241,11 +242,7 @@ public final class GossipEngine implements AutoCloseable
     public void close()
     {
         requestClose();
-        if (thread == null)
-        {
-            return;
-        }
-        if (thread.isCurrent())
+        if (thread != null && thread.isCurrent())
         {
             final Thread closer = new Thread(thread::close, "hearsay-closer");
             closer.setDaemon(true);
@@ -253,7 +250,7 @@ public final class GossipEngine implements AutoCloseable
             return;
         }
 
-        thread.close();
+        CloseHelper.close(thread);
     }
 
     void requestClose()

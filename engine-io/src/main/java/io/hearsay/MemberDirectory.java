@@ -72,6 +72,10 @@ final class MemberDirectory
             {
                 evictReplayed();
             }
+            if (handler instanceof MemberView view)
+            {
+                view.removeDeparted(memberById::containsKey, source);
+            }
             return;
         }
 

@@ -1,8 +1,10 @@
 package io.hearsay;
 
-import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 
 /**
  * Tracks which members a handler considers present, so that its events stay consistent after an interruption: JOINED
@@ -38,17 +40,23 @@ final class MemberView implements MemberHandler
         }
     }
 
-    /** Reports the departure of each member that is missing from a snapshot, or is listed there as departed. */
-    void removeDeparted(final Collection<Member> snapshot)
+    /**
+     * Reports the members that departed between two connections. Can be repeated if the handler throws.
+     *
+     * @param isAnnounced tests whether the new connection's snapshot contained a node ID.
+     * @param source      looks up a member in the engine, to distinguish LEFT from FAILED.
+     */
+    void removeDeparted(final LongPredicate isAnnounced, final LongFunction<List<Member>> source)
     {
-        final Map<Long, Member> latest = new LinkedHashMap<>();
-        present.forEach((nodeId, member) -> latest.put(nodeId, member.in(Member.State.FAILED)));
-        snapshot.forEach(member -> latest.replace(member.nodeId(), member));
-        for (final Member member : latest.values())
+        for (final Member member : List.copyOf(present.values()))
         {
-            if (!member.isPresent())
+            if (!isAnnounced.test(member.nodeId()))
             {
-                onMember(member.state() == Member.State.LEFT ? Member.Event.LEFT : Member.Event.FAILED, member);
+                final boolean hasLeft =
+                    source.apply(member.nodeId()).stream().anyMatch(latest -> latest.state() == Member.State.LEFT);
+                onMember(
+                    hasLeft ? Member.Event.LEFT : Member.Event.FAILED,
+                    member.in(hasLeft ? Member.State.LEFT : Member.State.FAILED));
             }
         }
     }

@@ -19,7 +19,9 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.host.Host;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.Test;
 
@@ -57,7 +59,13 @@ class HearsayLifecycleTest extends HearsayFixture
         final Hearsay b = join("b", context -> freezable(context).option("hearsay.gapTimeout", "1s"));
         join("c");
         b.subscribe("invalidate", message -> events.add(message.text()));
-        b.onGap(gap -> events.add("gap " + gap.nodeId() + " " + (gap.count() > 0)));
+        b.onGap(gap ->
+        {
+            if (gap.nodeId() == a.engine().nodeId() && gap.count() > 0)
+            {
+                events.add("gap");
+            }
+        });
 
         freeze();
         awaitProblem(b, "stuck");
@@ -66,7 +74,7 @@ class HearsayLifecycleTest extends HearsayFixture
         IntStream.range(0, 40).forEach(i -> get(a.publish("prices", "x".repeat(500_000))));
         release.countDown();
 
-        assertEquals("gap " + a.engine().nodeId() + " true", events.take());
+        assertEquals("gap", events.take());
         do
         {
             a.publish("invalidate", "later"); // may fall into another gap while the log is full
@@ -169,6 +177,26 @@ class HearsayLifecycleTest extends HearsayFixture
         IoUtil.delete(a.engine().directory().toFile(), false);
 
         awaitProblem(a, "directory");
+    }
+
+    @Test
+    void shouldResolveReceiptsThatAreAddedOutOfOrder()
+    {
+        final Hearsay a = join("a");
+        final GossipClient client = a.engine().newClient();
+        final FutureCompleter completer = new FutureCompleter(new Workers(Host.REAL), 0);
+        final Operations operations = new Operations(Host.REAL, client, completer, new Settings());
+        final long position = client.offer(Message.encode("x"), 0, 1);
+        assertTrue(client.awaitConfirmed(position, LONG.toNanos()));
+
+        final CompletionStage<Void> later = operations.publish(() -> position + 1);
+        final CompletionStage<Void> earlier = operations.publish(() -> position);
+        operations.close();
+        completer.doWork(0);
+        completer.close();
+
+        get(earlier);
+        assertFails("closed", later);
     }
 
     @Test

@@ -17,7 +17,8 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  |                        layout version                         |
  *  +---------------------------------------------------------------+
  *  |      flags: 1 = ordered, 2 = own, 4 = retained,              |
- *  |    8 = replays, 16 = follows, 32 = observes, 64 = responds    |
+ *  |    8 = replays, 16 = follows, 32 = observes, 64 = responds,   |
+ *  |    128 = reattaching                                          |
  *  +---------------------------------------------------------------+
  *  |                           client id                           |
  *  |                                                               |
@@ -124,6 +125,9 @@ public final class ClientFileDescriptor
 
     /** Flag: the client has a request handler. */
     public static final int FLAG_RESPONDS = 64;
+
+    /** Flag: the client replaces an earlier connection. */
+    public static final int FLAG_REATTACHING = 128;
 
     /** State: the engine has not seen the client yet. */
     public static final int STATE_NEW = 0;

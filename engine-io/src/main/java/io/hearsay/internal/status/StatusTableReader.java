@@ -25,7 +25,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** Reads consistent rows from a table that the engine keeps writing, and trusts only the ids of its columns. */
 final class StatusTableReader
 {
-    /** A row that keeps changing is skipped, as is the half-written one that a dead engine may leave. */
+    /** Limits the wait for a row whose writer was preempted or has died. */
     private static final int MAX_ATTEMPTS = 1_000;
 
     private static final int MAX_COLUMNS = (ROWS_OFFSET - COLUMN_IDS_OFFSET) / Integer.BYTES;
@@ -35,6 +35,8 @@ final class StatusTableReader
     private final int rowLength;
     private final CounterDescriptor[] columns;
     private final UnsafeBuffer copy;
+    /** The last consistent version of each row, or null. It replaces a half-written row, which must not vanish. */
+    private final StatusRow[] lastRows;
 
     /** Reads a table at the start of a buffer, which may hold more. An engine of another release has other columns. */
     StatusTableReader(final AtomicBuffer buffer, final CounterScope scope, final int rowCount)
@@ -46,6 +48,7 @@ final class StatusTableReader
         columns = new CounterDescriptor[Math.min(MAX_COLUMNS, Math.max(0, columnCount))];
         rowLength = CounterTableDescriptor.rowLength(columns.length);
         this.rowCount = Math.min(rowsLength / rowLength, Math.max(0, rowCount));
+        lastRows = new StatusRow[this.rowCount];
         copy = new UnsafeBuffer(new byte[rowLength]);
         for (int i = 0; i < columns.length; i++)
         {
@@ -65,10 +68,15 @@ final class StatusTableReader
         final List<StatusRow> rows = new ArrayList<>();
         for (int row = 0; row < rowCount; row++)
         {
-            final int labelLength = copyOf(ROWS_OFFSET + row * rowLength) ? copy.getInt(LABEL_LENGTH_OFFSET) : -1;
-            if (labelLength >= 0)
+            if (copyOf(ROWS_OFFSET + row * rowLength))
             {
-                rows.add(new StatusRow(copy.getLong(KEY_OFFSET), label(labelLength), values()));
+                final int labelLength = copy.getInt(LABEL_LENGTH_OFFSET);
+                lastRows[row] =
+                    labelLength < 0 ? null : new StatusRow(copy.getLong(KEY_OFFSET), label(labelLength), values());
+            }
+            if (lastRows[row] != null)
+            {
+                rows.add(lastRows[row]);
             }
         }
 

@@ -121,6 +121,18 @@ class StatusTableReaderTest
     }
 
     @Test
+    void shouldKeepPreviousVersionOfRowWhileWriterIsPreempted()
+    {
+        final StatusTableReader reader = reader();
+        table.take(0, "member");
+        write(0, 4);
+        reader.read();
+        table.begin(0, 5);
+
+        assertEquals(List.of(4L), reader.read().stream().map(StatusRow::key).toList());
+    }
+
+    @Test
     void shouldLeaveOutARowThatItsWriterDidNotFinish()
     {
         table.take(0, "dead");

@@ -555,7 +555,7 @@ final class ClientSession implements ControlledMessageHandler
     private void openRing()
     {
         ring = new DeliveryRing(port.delivery());
-        memberFeed = new MemberFeed(node, members, ring, port.replays());
+        memberFeed = new MemberFeed(node, members, ring, port.replays() || port.isReattaching());
         memberFeed.writeUpTo(0, true); // the first poll finds the present members
     }
 

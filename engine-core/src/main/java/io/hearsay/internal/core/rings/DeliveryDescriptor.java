@@ -108,7 +108,7 @@ public final class DeliveryDescriptor
     /** The client can discard a departed member: no message from it follows without another join event. */
     public static final int MEMBER_EXPIRED = 5;
 
-    /** All current members were reported. Only for clients that replay the journal; the node ID is 0. */
+    /** All current members were reported. Only for clients that reattach or replay the journal; the node ID is 0. */
     public static final int MEMBER_SNAPSHOT_END = 6;
 
     private DeliveryDescriptor()

@@ -73,6 +73,12 @@ public interface ClientPort
         return false;
     }
 
+    /** Returns true if the client replaces an earlier connection, and must reconcile its members. */
+    default boolean isReattaching()
+    {
+        return false;
+    }
+
     /** Whether a client that {@link #replays()} keeps reading the journal, so that only gaps are delivered. */
     default boolean follows()
     {
