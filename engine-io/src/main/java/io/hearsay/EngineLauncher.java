@@ -135,6 +135,7 @@ final class EngineLauncher
         {
             membership.start(resources.errors());
         }
+        final MemberEntry self = describe();
         final GossipAgent gossip = new GossipAgent(new GossipContext(
             nodeId,
             transport,
@@ -148,14 +149,14 @@ final class EngineLauncher
             resources.log() == null ? null : resources.log().log(),
             resources.table().memory(),
             resources.journal(),
-            proof));
+            proof), self);
         final KeyringCommands keys = new KeyringCommands(
             protection, inputs.secret.origin(cluster), resources.file().answers(), resources.errors());
         final EngineAgent agent = new EngineAgent(resources, gossip, keys, "hearsay-" + inputs.nodeName);
         undo.clear();
         undo.push(agent::onClose);
 
-        final LocalMember member = new LocalMember(describe(), port, gossip::describe, gossip::discovered);
+        final LocalMember member = new LocalMember(self, port, gossip::describe, gossip::discovered);
         final DiscoveryRefresh discovery = startDiscovery(port, member, resources, agent);
         beforeFirstCycle.accept(resources);
         return new GossipEngine(

@@ -22,6 +22,7 @@ import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.testing.PassThroughProtection;
+import io.hearsay.internal.core.testing.TestMembers;
 import io.hearsay.internal.crypto.ClusterKey;
 import io.hearsay.internal.crypto.ClusterProtection;
 import io.hearsay.internal.file.ClientFacts;
@@ -76,7 +77,7 @@ final class FuzzedEngine
                 .set(EngineOption.LOG_LENGTH, 64 * 1024).set(EngineOption.MAX_CLIENTS, 4).conclude();
             final GossipAgent gossip = new GossipAgent(new GossipContext(
                 42, new FakeTransport(), new PassThroughProtection(), clock, clock, new SplittableRandom(1), settings,
-                counters, log));
+                counters, log), TestMembers.LOCAL);
             final KeyringCommands keys = new KeyringCommands(
                 new ClusterProtection().key(ClusterKey.take(new byte[ClusterKey.LENGTH])).build(),
                 new KeyOrigin("", Map.of()), file.answers(), log);

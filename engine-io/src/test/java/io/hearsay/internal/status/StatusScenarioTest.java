@@ -61,7 +61,7 @@ class StatusScenarioTest
     @Test
     void shouldShowWhoIsThereAndWhoIsGone()
     {
-        cluster.members().start(4).run(1_000 * MS_NS);
+        cluster.start(4).run(1_000 * MS_NS);
         assertEquals(
             Map.of("node-0", 1L, "node-1", 1L, "node-2", 1L, "node-3", 1L), memberStates(cluster.node(0)));
 
@@ -83,6 +83,7 @@ class StatusScenarioTest
     void shouldShowPeersAndWhatTheyDo()
     {
         cluster.start(3).run(500 * MS_NS);
+        final long entries = peer(cluster.node(1), cluster.node(0)).get(CounterDescriptor.PEER_MESSAGES_NEW);
         for (int i = 0; i < 10; i++)
         {
             cluster.node(0).client().offer("message " + i);
@@ -97,7 +98,7 @@ class StatusScenarioTest
         assertTrue(peer.is(CounterDescriptor.PEER_DISCOVERED));
         assertTrue(peer.is(CounterDescriptor.PEER_ASKED));
         assertTrue(peer.get(CounterDescriptor.PEER_LAST_HEARD) > 0);
-        assertEquals(10, peer.get(CounterDescriptor.PEER_MESSAGES_NEW));
+        assertEquals(entries + 10, peer.get(CounterDescriptor.PEER_MESSAGES_NEW));
         assertTrue(peer.get(CounterDescriptor.PEER_MESSAGES_RECEIVED) >= 10);
         assertTrue(peer.get(CounterDescriptor.PEER_PACKETS_RECEIVED) >= 10);
         assertTrue(peer.get(CounterDescriptor.PEER_BYTES_RECEIVED) >= 10 * 46);
@@ -126,14 +127,15 @@ class StatusScenarioTest
         assertTrue(alive.get(CounterDescriptor.PEER_LAST_HEARD) - dead.get(CounterDescriptor.PEER_LAST_HEARD) > 5_000);
 
         final SimulatedNode late = cluster.add();
-        late.agent().discovered(new String[]{cluster.node(0).address(), cluster.node(2).address()});
+        late.agent().discovered(new String[]{cluster.node(0).address(), cluster.node(2).address(), "10.9.9.9:1"});
         cluster.run(3_000 * MS_NS);
         assertEquals(0, peer(late, cluster.node(2)).key(), "never heard from");
+        assertTrue(rows(late, CounterScope.PEER).stream().anyMatch(row -> row.label().equals("10.9.9.9:1")));
         assertEquals(0, peer(late, cluster.node(2)).get(CounterDescriptor.PEER_LAST_HEARD));
         late.agent().discovered(new String[]{cluster.node(0).address()});
         cluster.run(100 * MS_NS);
         assertTrue(rows(late, CounterScope.PEER).stream()
-            .noneMatch(row -> row.label().equals(cluster.node(2).address())), "forgotten with its address");
+            .noneMatch(row -> row.label().equals("10.9.9.9:1")), "forgotten with its address");
     }
 
     @Test
@@ -149,13 +151,13 @@ class StatusScenarioTest
 
         final StatusRow own = origin(cluster.node(0), cluster.node(0));
         assertEquals("own", own.label());
-        assertEquals(5, own.get(CounterDescriptor.ORIGIN_HIGHEST));
+        assertEquals(6, own.get(CounterDescriptor.ORIGIN_HIGHEST), "including the member entry");
         final StatusRow origin = origin(cluster.node(1), cluster.node(0));
         assertEquals("", origin.label());
         assertEquals(0, origin.get(CounterDescriptor.ORIGIN_BASE));
-        assertEquals(5, origin.get(CounterDescriptor.ORIGIN_CONTIGUOUS));
-        assertEquals(5, origin.get(CounterDescriptor.ORIGIN_HIGHEST));
-        assertEquals(5, origin.get(CounterDescriptor.ORIGIN_RETAINED));
+        assertEquals(6, origin.get(CounterDescriptor.ORIGIN_CONTIGUOUS));
+        assertEquals(6, origin.get(CounterDescriptor.ORIGIN_HIGHEST));
+        assertEquals(6, origin.get(CounterDescriptor.ORIGIN_RETAINED));
         assertEquals(0, origin.get(CounterDescriptor.ORIGIN_MISSING));
         assertEquals(0, origin.get(CounterDescriptor.ORIGIN_LOST));
     }

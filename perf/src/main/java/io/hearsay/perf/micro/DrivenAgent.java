@@ -11,6 +11,7 @@ import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.GossipContext;
 import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.testing.TestCounters;
+import io.hearsay.internal.core.testing.TestMembers;
 
 /**
  * A whole agent with the system's clocks, between a {@link RingClient} and a {@link FakeWire}, all on one thread: what
@@ -67,7 +68,7 @@ final class DrivenAgent
             new SplittableRandom(1),
             settings.conclude(),
             counters,
-            (throwable) -> error = throwable));
+            (throwable) -> error = throwable), TestMembers.LOCAL);
         signsOfLife = new FakeWire.Push[peerCount];
         final String[] addresses = new String[peerCount];
         for (int i = 0; i < peerCount; i++)

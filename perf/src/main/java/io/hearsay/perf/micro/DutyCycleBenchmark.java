@@ -64,7 +64,7 @@ public class DutyCycleBenchmark
         agent.requireCalm();
         agent.require(peers, CounterDescriptor.PEERS_LIVE);
         agent.require(Math.min(ORIGINS, peers), CounterDescriptor.MESSAGES_DELIVERED);
-        agent.require(0, CounterDescriptor.MESSAGES_PUBLISHED);
+        agent.require(1, CounterDescriptor.MESSAGES_PUBLISHED); // the member entry
     }
 
     /** Run one duty cycle. */

@@ -56,7 +56,7 @@ public class SendPathBenchmark
         final long offered = agent.client().offeredCount();
         agent.await(CounterDescriptor.MESSAGES_CONFIRMED, offered);
         agent.requireCalm();
-        agent.require(offered, CounterDescriptor.MESSAGES_PUBLISHED);
+        agent.require(offered + 1, CounterDescriptor.MESSAGES_PUBLISHED); // and the member entry
         agent.require(agent.wire().sentPushes(), CounterDescriptor.PUSHES_SENT);
         agent.require(agent.wire().acknowledgedCount(), CounterDescriptor.ACKS_RECEIVED);
         agent.require(PEERS * offered, agent.wire().sentCopies(), "copies that were sent");

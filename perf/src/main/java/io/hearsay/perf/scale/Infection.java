@@ -23,11 +23,9 @@ final class Infection implements AutoCloseable
     static final long ROUND_TRIP_NS = 10_000_000;
 
     private static final long SAMPLE_NS = ROUND_TRIP_NS / 20;
-    private static final long WARM_UP_NS = 10 * ROUND_TRIP_NS;
     private static final long LIMIT_NS = 500 * ROUND_TRIP_NS;
     private static final long REST_NS = 30 * ROUND_TRIP_NS;
     private static final long COLLECT_NS = 20_000_000;
-    private static final int SMALL = 16;
     private static final int MESSAGE_LENGTH = 100;
 
     private final SparseMemory logs = new SparseMemory();
@@ -55,9 +53,9 @@ final class Infection implements AutoCloseable
         }
     }
 
-    /** Start a cluster whose nodes know each other, or a sample of each other if that is not 0. */
+    /** Starts a cluster and waits until its membership has converged. */
     Infection(
-        final int nodeCount, final double loss, final Dissemination dissemination, final int sample, final long seed)
+        final int nodeCount, final double loss, final Dissemination dissemination, final long seed)
     {
         this.nodeCount = nodeCount;
         final long before = usedBytes();
@@ -66,12 +64,10 @@ final class Infection implements AutoCloseable
             .dutyCycle(ROUND_TRIP_NS / 5)
             .busyCycle(ROUND_TRIP_NS / 100)
             .set(EngineOption.EAGER_HOPS, dissemination.eagerHops())
-            .set(EngineOption.LOG_LENGTH, 1 << 16)
-            .set(EngineOption.MAX_ORIGINS, SMALL)
-            .set(EngineOption.ACK_WINDOWS, SMALL)
-            .set(EngineOption.ORIGIN_TOMBSTONES, SMALL)
+            .set(EngineOption.LOG_LENGTH, 1 << 20)
+            .set(EngineOption.TABLE_LENGTH, 1 << 20)
+            .set(EngineOption.MAX_ORIGINS, 4L * nodeCount)
             .set(EngineOption.MAX_PEERS, 2L * nodeCount)
-            .set(EngineOption.CLUSTER_SIZE, sample == 0 ? 0 : nodeCount)
             .statusRows(0)
             .logMemory(logs::allocate);
         for (int i = 0; i < nodeCount; i++)
@@ -79,15 +75,8 @@ final class Infection implements AutoCloseable
             cluster.add();
         }
         cluster.node(0).attach(new SimulatedClient());
-        if (sample == 0)
-        {
-            cluster.discoverAll();
-        }
-        else
-        {
-            cluster.discoverSample(sample);
-        }
-        cluster.run(WARM_UP_NS);
+        cluster.discoverAll();
+        cluster.awaitMembers();
         bytesPerNode = (usedBytes() - before) / nodeCount;
     }
 
@@ -124,6 +113,7 @@ final class Infection implements AutoCloseable
             missing.addInt(i);
         }
 
+        final long copies = cluster.sum(CounterDescriptor.PAYLOAD_COPIES);
         final long datagrams = datagrams();
         final long bytes = cluster.sum(CounterDescriptor.BYTES_SENT);
         if (!cluster.node(0).client().offer("m".repeat(MESSAGE_LENGTH)))
@@ -150,7 +140,7 @@ final class Infection implements AutoCloseable
         cluster.assertNoErrors();
         return new Figures(
             Arrays.copyOf(reachedNs, reached),
-            (double)cluster.sum(CounterDescriptor.PAYLOAD_COPIES) / (nodeCount - 1),
+            (double)(cluster.sum(CounterDescriptor.PAYLOAD_COPIES) - copies) / (nodeCount - 1),
             (double)(datagrams() - datagrams) / nodeCount,
             (double)sentBytes / nodeCount,
             bytesPerNode);
@@ -164,8 +154,8 @@ final class Infection implements AutoCloseable
 
     private static boolean hasIt(final SimulatedNode node)
     {
-        return node.counter(CounterDescriptor.MESSAGES_BY_PUSH) > 0 ||
-            node.counter(CounterDescriptor.MESSAGES_BY_PULL) > 0;
+        return node.messages(CounterDescriptor.MESSAGES_BY_PUSH) > 0 ||
+            node.messages(CounterDescriptor.MESSAGES_BY_PULL) > 0;
     }
 
     private long datagrams()

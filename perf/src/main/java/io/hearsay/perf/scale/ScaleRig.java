@@ -13,15 +13,13 @@ import io.hearsay.perf.rig.RigOptions;
 import io.hearsay.perf.rig.Row;
 
 /**
- * One message of 100 bytes to thousands of nodes: real agents in virtual time, beside what the literature expects. The
+ * One message of 100 bytes to hundreds of nodes: real agents in virtual time, beside what the literature expects. The
  * figures are averages per node. <i>copies</i> are received payloads; <i>datagrams</i> leave out idle syncs and probes;
  * <i>RTT</i> are round trips until 99 % or all of the nodes have the message; <i>KiB</i> is memory beside the log.
  * Options:
  * <ul>
- * <li><code>nodes</code>: 1000,10000; <code>loss</code>: percent of datagrams, 0,1,5,20; <code>runs</code>: seeds,
+ * <li><code>nodes</code>: 100,300; <code>loss</code>: percent of datagrams, 0,1,5,20; <code>runs</code>: seeds,
  * 3;</li>
- * <li><code>sample</code>: random addresses that discovery names to each node, 0 for all: more than some ten thousand
- * nodes need it;</li>
  * <li><code>chart</code>: file for a chart (SVG) of the last cluster size with the first loss above zero.</li>
  * </ul>
  */
@@ -35,10 +33,9 @@ public final class ScaleRig implements Rig
     @Override
     public void run(final RigOptions options, final Results results, final PrintStream out) throws IOException
     {
-        final List<Integer> sizes = options.numbers("nodes", "1000,10000");
+        final List<Integer> sizes = options.numbers("nodes", "100,300");
         final List<Integer> losses = options.numbers("loss", "0,1,5,20");
         final int runs = options.number("runs", 3);
-        final int sample = options.number("sample", 0);
         for (final int size : sizes)
         {
             out.printf(
@@ -49,7 +46,7 @@ public final class ScaleRig implements Rig
             {
                 for (int seed = 1; seed <= runs; seed++)
                 {
-                    results.add(row(size, loss, sample, seed));
+                    results.add(row(size, loss, seed));
                 }
             }
         }
@@ -58,14 +55,14 @@ public final class ScaleRig implements Rig
         if (!chart.isEmpty())
         {
             final int loss = losses.stream().filter((each) -> each > 0).findFirst().orElse(0);
-            Files.writeString(Path.of(chart), chart(sizes.get(sizes.size() - 1), loss, sample));
+            Files.writeString(Path.of(chart), chart(sizes.get(sizes.size() - 1), loss));
         }
     }
 
-    private static Row row(final int size, final int loss, final int sample, final int seed)
+    private static Row row(final int size, final int loss, final int seed)
     {
         final long startNs = System.nanoTime();
-        final Infection.Figures figures = infect(size, loss, Dissemination.HEARSAY, sample, seed);
+        final Infection.Figures figures = infect(size, loss, Dissemination.HEARSAY, seed);
         return new Row()
             .of("nodes", size)
             .of("loss", loss + " %")
@@ -79,20 +76,20 @@ public final class ScaleRig implements Rig
     }
 
     private static Infection.Figures infect(
-        final int size, final int loss, final Dissemination dissemination, final int sample, final long seed)
+        final int size, final int loss, final Dissemination dissemination, final long seed)
     {
-        try (Infection infection = new Infection(size, loss / PERCENT, dissemination, sample, seed))
+        try (Infection infection = new Infection(size, loss / PERCENT, dissemination, seed))
         {
             return infection.run();
         }
     }
 
-    private static String chart(final int size, final int loss, final int sample)
+    private static String chart(final int size, final int loss)
     {
         final InfectionChart chart = new InfectionChart(size, loss / PERCENT);
         for (final Dissemination dissemination : Dissemination.values())
         {
-            chart.add(dissemination.title(), infect(size, loss, dissemination, sample, 1));
+            chart.add(dissemination.title(), infect(size, loss, dissemination, 1));
         }
 
         return chart.svg();

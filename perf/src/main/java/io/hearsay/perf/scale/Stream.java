@@ -51,7 +51,8 @@ final class Stream
             .dutyCycle(Infection.ROUND_TRIP_NS / 5)
             .busyCycle(Infection.ROUND_TRIP_NS / 100)
             .set(EngineOption.LOG_LENGTH, LOG_LENGTH)
-            .set(EngineOption.MAX_ORIGINS, Math.max(4, 2 * originCount))
+            .set(EngineOption.MAX_ORIGINS, 4L * nodeCount)
+            .set(EngineOption.TABLE_LENGTH, 1 << 20)
             .set(EngineOption.ACK_WINDOWS, WINDOWS)
             .statusRows(0);
         for (int i = 0; i < nodeCount; i++)
@@ -67,7 +68,7 @@ final class Stream
             watchers.add(cluster.node(nodeCount - 1 - i).attach(new SimulatedClient()));
         }
         cluster.discoverAll();
-        cluster.run(Infection.ROUND_TRIP_NS);
+        cluster.awaitMembers();
     }
 
     /** Publish for a while, after a second that does not count. */

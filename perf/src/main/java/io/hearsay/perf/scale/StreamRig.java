@@ -12,7 +12,7 @@ import io.hearsay.perf.rig.RigOptions;
  * <i>datagrams</i>, <i>syncs</i> among them and <i>bytes</i> are what one message costs each node. <i>missing</i> are
  * messages that 20 nodes together did not get. Options:
  * <ul>
- * <li><code>nodes</code>: 1000; <code>origins</code>: how many of them publish, 100;</li>
+ * <li><code>nodes</code>: 300; <code>origins</code>: how many of them publish, 100;</li>
  * <li><code>rate</code>: messages a second of all together, 100,1000,10000; <code>length</code>: of a message,
  * 100;</li>
  * <li><code>loss</code>: percent of datagrams, 1; <code>ms</code>: of virtual time to measure, 1000;
@@ -30,7 +30,7 @@ public final class StreamRig implements Rig
         for (final int rate : options.numbers("rate", "100,1000,10000"))
         {
             results.add(new Stream(
-                options.number("nodes", 1_000),
+                options.number("nodes", 300),
                 options.number("origins", 100),
                 options.number("length", 100),
                 options.number("loss", 1) / PERCENT,

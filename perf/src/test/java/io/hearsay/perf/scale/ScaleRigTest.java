@@ -48,8 +48,8 @@ class ScaleRigTest
     @Test
     void shouldReachEverybodyInTheSameWayForTheSameSeed()
     {
-        final Infection.Figures one = run(0);
-        final Infection.Figures other = run(0);
+        final Infection.Figures one = run();
+        final Infection.Figures other = run();
 
         assertEquals(NODES - 1, one.reachedNs().length);
         assertTrue(one.copies() >= 1, "copies a node: " + one.copies());
@@ -59,15 +59,9 @@ class ScaleRigTest
         assertEquals(Double.POSITIVE_INFINITY, one.roundTrips(1, NODES));
     }
 
-    @Test
-    void shouldReachEverybodyThatASampleConnects()
+    private static Infection.Figures run()
     {
-        assertEquals(NODES - 1, run(10).reachedNs().length);
-    }
-
-    private static Infection.Figures run(final int sample)
-    {
-        try (Infection infection = new Infection(NODES, 0.05, Dissemination.HEARSAY, sample, 7))
+        try (Infection infection = new Infection(NODES, 0.05, Dissemination.HEARSAY, 7))
         {
             return infection.run();
         }

@@ -87,7 +87,8 @@ public final class GossipAgent implements Agent
     private final long originNs;
     private boolean isClosed;
 
-    public GossipAgent(final GossipContext context)
+    /** @param self the initial member entry of this node, which is published as its first message. */
+    public GossipAgent(final GossipContext context, final MemberEntry self)
     {
         nanoClock = context.nanoClock();
         epochClock = context.epochClock();
@@ -130,7 +131,7 @@ public final class GossipAgent implements Agent
         final PullAnswerer answerer = new PullAnswerer(node, syncWriter);
         final TableAnswers tableAnswers = new TableAnswers(node, this::attachInternal);
         final TableSync tableSync = new TableSync(node, syncWriter, tableAnswers);
-        members = new Members(node, transport, tableAnswers, this::onMemberEvent);
+        members = new Members(node, transport, tableAnswers, self, this::onMemberEvent);
         memberLookup = new MemberLookup(node, members, tableSync);
         addressBook = new AddressBook(node, transport, members);
         trustSpread = keyExchange == null ? null : new TrustSpread(node, keyExchange, members, tableAnswers);
@@ -207,7 +208,7 @@ public final class GossipAgent implements Agent
         addressBook.discovered(rawAddresses);
     }
 
-    /** Set what this node says of itself, so that it is a member. Any thread; applied in the next cycle. */
+    /** Replaces this node's member entry. Any thread; applied in the next cycle. */
     public void describe(final MemberEntry entry)
     {
         members.describe(entry);

@@ -40,7 +40,6 @@ final class Members
         EngineOption.FANOUT,
         EngineOption.DIRECT_PEERS,
         EngineOption.EAGER_HOPS,
-        EngineOption.CLUSTER_SIZE,
         EngineOption.ACK_TIMEOUT,
         EngineOption.ACK_DELAY,
         EngineOption.PULL_INTERVAL,
@@ -54,9 +53,6 @@ final class Members
     private final Listener listener;
     private final CounterTable table;
     private final long peerTimeoutNs;
-
-    /** Whether this node is to know a few of the others alone. Then it believes the rest. */
-    private final boolean isSampled;
     private final AtomicReference<MemberEntry> described = new AtomicReference<>();
     private final Long2ObjectHashMap<Member> memberById = new Long2ObjectHashMap<>();
     private final ArrayList<Member> members = new ArrayList<>();
@@ -64,11 +60,11 @@ final class Members
     private final ArrayDeque<Member> urgent = new ArrayDeque<>();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1_024);
 
-    /** What this node says of itself; null until it is told. */
+    /** What this node says of itself. */
     private MemberEntry own;
     /** Id under which it said so. */
     private long ownId;
-    private boolean isOwnDue;
+    private boolean isOwnDue = true;
     private long announcedNs;
     private long checkNs;
     private int next;
@@ -76,7 +72,12 @@ final class Members
     private boolean areAddressesChanged;
     private boolean isReachChanged;
 
-    Members(final NodeState node, final PacketTransport transport, final TableAnswers entries, final Listener listener)
+    Members(
+        final NodeState node,
+        final PacketTransport transport,
+        final TableAnswers entries,
+        final MemberEntry self,
+        final Listener listener)
     {
         this.node = node;
         this.transport = transport;
@@ -84,7 +85,7 @@ final class Members
         this.listener = listener;
         table = node.counters.table(CounterScope.MEMBER);
         peerTimeoutNs = node.settings.get(EngineOption.PEER_TIMEOUT);
-        isSampled = node.settings.get(EngineOption.CLUSTER_SIZE) > 0;
+        own = withSharedOptions(self);
         node.table.onMembers(this::onEntry);
     }
 
@@ -92,6 +93,16 @@ final class Members
     void describe(final MemberEntry entry)
     {
         described.set(entry);
+    }
+
+    private MemberEntry withSharedOptions(final MemberEntry entry)
+    {
+        MemberEntry result = entry;
+        for (final EngineOption option : SHARED_OPTIONS)
+        {
+            result = result.with(option.key(), option.unit().format(node.settings.get(option)));
+        }
+        return result;
     }
 
     long[] presentIds()
@@ -109,7 +120,7 @@ final class Members
     MemberEntry entryOf(final long id)
     {
         final Member member = memberById.get(id);
-        return member != null ? member.entry : id == node.nodeId && own != null ? own : MemberEntry.UNKNOWN;
+        return member != null ? member.entry : id == node.nodeId ? own : MemberEntry.UNKNOWN;
     }
 
     long lastHeardNs(final long id)
@@ -121,7 +132,7 @@ final class Members
     /** Addresses of nodes that are not heard at another one. Null if nothing changed since the last call. */
     List<String> changedAddresses()
     {
-        if (!areAddressesChanged || isSampled)
+        if (!areAddressesChanged)
         {
             return null;
         }
@@ -157,14 +168,11 @@ final class Members
         final MemberEntry entry = described.get() == null ? null : described.getAndSet(null);
         if (entry != null)
         {
-            own = entry;
-            for (final EngineOption option : SHARED_OPTIONS)
-            {
-                own = own.with(option.key(), option.unit().format(node.settings.get(option)));
-            }
+            own = withSharedOptions(entry);
+            isReachChanged = true; // restores the list of unreachable members
             isOwnDue = true;
         }
-        if (own == null || ownId == node.nodeId && (!isOwnDue || node.nowNs - announcedNs < CHECK_INTERVAL_NS))
+        if (ownId == node.nodeId && (!isOwnDue || node.nowNs - announcedNs < CHECK_INTERVAL_NS))
         {
             return false;
         }
@@ -191,7 +199,7 @@ final class Members
         }
 
         checkNs = node.nowNs;
-        if (own != null && isReachChanged)
+        if (isReachChanged)
         {
             isReachChanged = false;
             noteUnheard();
@@ -252,6 +260,7 @@ final class Members
             areAddressesChanged = true;
         }
         member.entry = entry;
+        member.isLeft = !entry.get(MemberEntry.LEFT).isEmpty();
         member.address = entry.get(MemberEntry.ADDRESS);
         member.unheardCount = entry.unheard().size();
         if (known == null) // the departure of a predecessor at the same address is reported first
@@ -329,7 +338,7 @@ final class Members
         }
         if (peer == null)
         {
-            return isSampled && !member.hasLeft() && !member.isRemoved;
+            return false;
         }
         if (peer.isParted() || node.peers.isLive(peer))
         {
@@ -343,7 +352,7 @@ final class Members
     /** Whether this node took the place of one that is gone. */
     private boolean isFormerLife(final Member member)
     {
-        return own != null && member.address.equals(own.get(MemberEntry.ADDRESS));
+        return member.address.equals(own.get(MemberEntry.ADDRESS));
     }
 
     private void tell(final Member member, final boolean isPresent, final Peer peer)
@@ -367,7 +376,7 @@ final class Members
     /** Says once of each node what it should agree on and does not. */
     private void compareOptions(final Member member)
     {
-        if (own == null || member.isCompared || member.id == node.nodeId)
+        if (member.isCompared || member.id == node.nodeId)
         {
             return;
         }
@@ -445,6 +454,7 @@ final class Members
         private boolean isPresent;
         private boolean wasPresent;
         private boolean isChanged;
+        private boolean isLeft;
         private boolean isRemoved;
         private boolean isCompared;
         private long heardNs;
@@ -464,7 +474,7 @@ final class Members
 
         private boolean hasLeft()
         {
-            return !entry.get(MemberEntry.LEFT).isEmpty();
+            return isLeft;
         }
     }
 }

@@ -302,7 +302,7 @@ final class ClientSession implements ControlledMessageHandler
     /** The client was told that the message is undeliverable. */
     private Action skip()
     {
-        node.counters.increment(CounterDescriptor.MESSAGES_DIRECTED);
+        node.counters.add(CounterDescriptor.MESSAGES_DIRECTED, port.id() == TableAnswers.ID ? 0 : 1);
         published++;
         return Action.CONTINUE;
     }

@@ -152,8 +152,7 @@ final class MemberFeed
     {
         final Origin origin = node.origins.at(RecordDescriptor.originIndex(node.log.buffer(), record));
         return !origin.hasReceivedAllBefore(RecordDescriptor.first(node.log.buffer(), record)) &&
-            origin.ageNs(node.nowNs) < entryTimeoutNs && node.shortage == Shortage.NONE &&
-            members.presentIds().length > 0;
+            origin.ageNs(node.nowNs) < entryTimeoutNs && node.shortage == Shortage.NONE;
     }
 
     /**

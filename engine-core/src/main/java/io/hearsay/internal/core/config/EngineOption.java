@@ -14,8 +14,6 @@ public enum EngineOption
     DIRECT_PEERS("directPeers", COUNT, 63, 0, 64, "with at most this many other nodes, a push goes to all of them"),
     EAGER_HOPS("eagerHops", COUNT, -1, -1, 255,
         "hops made by push before pull takes over; -1 = from the cluster's size, 0 = pull only"),
-    CLUSTER_SIZE("clusterSize", COUNT, 0, 0, 10_000_000,
-        "nodes of the cluster; 0 = addresses not known to be silent + 1"),
     BATCH_LENGTH("batchLength", BYTES, 0, 0, 8_192,
         "longest datagram; 0 = from the interface's MTU, else at least 1152"),
     ACK_TIMEOUT("ackTimeout", TIME, 300_000_000L, 1_000_000L, 60_000_000_000L,

@@ -429,7 +429,11 @@ public final class NodeState implements EvictionHandler, PeerHandler
 
     /**
      * Keeps the newest own message. Otherwise a peer that missed it could never learn that anything is missing, once
-     * the logs have moved on and this node publishes nothing more. Also keeps the message that says who this node is.
+     * the logs have moved on and this node publishes nothing more.
+     * <p>
+     * Also keeps the member entry while the message after it is unacknowledged, so that a peer which receives that
+     * message late finds no gap before it. Keeping it longer would advertise the stream from its start, and new nodes
+     * would wait for all the evicted messages in between.
      */
     @Override
     public boolean isKept(final int offset)
@@ -443,7 +447,13 @@ public final class NodeState implements EvictionHandler, PeerHandler
 
         final long last = RecordDescriptor.last(buffer, offset);
         return last >= own.window.highest() ||
-            last >= entryFirst && RecordDescriptor.first(buffer, offset) <= entryLast;
+            last >= entryFirst && RecordDescriptor.first(buffer, offset) <= entryLast && isUnacknowledged(entryLast + 1);
+    }
+
+    private boolean isUnacknowledged(final long sequence)
+    {
+        final int record = index.get(own.index(), sequence);
+        return record >= 0 && RecordDescriptor.is(log.buffer(), record, RecordDescriptor.HELD);
     }
 
     @Override

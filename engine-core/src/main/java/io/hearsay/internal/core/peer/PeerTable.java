@@ -1,6 +1,5 @@
 package io.hearsay.internal.core.peer;
 
-import static io.hearsay.internal.core.config.EngineOption.CLUSTER_SIZE;
 import static io.hearsay.internal.core.config.EngineOption.MAX_PEERS;
 import static io.hearsay.internal.core.config.EngineOption.PEER_TIMEOUT;
 
@@ -51,7 +50,6 @@ public final class PeerTable
     private final Long2ObjectHashMap<Peer> peerById = new Long2ObjectHashMap<>();
     /** Addresses in the answer that discovery is giving. */
     private final BitSet named = new BitSet();
-    private final int clusterSize;
     private final int maxPeers;
     /** Addresses of verified peers that were not polled yet; the rest of many waits for an idle sync. */
     private final IntArrayQueue newcomers = new IntArrayQueue(2 * MAX_NEWCOMERS, PacketTransport.NULL_ADDRESS);
@@ -70,16 +68,15 @@ public final class PeerTable
         this.random = random;
         this.counters = counters;
         this.handler = handler;
-        clusterSize = settings.getInt(CLUSTER_SIZE);
         maxPeers = settings.getInt(MAX_PEERS);
         probes = new ProbeSchedule(addresses, own, handler, settings);
         strangers = new SilentStrangers(addresses, probes, settings.get(PEER_TIMEOUT));
     }
 
-    /** Number of nodes, this one included: as configured, or the candidates + 1. */
+    /** Number of nodes, this one included: the candidates + 1. */
     public int clusterSize()
     {
-        return clusterSize > 0 ? clusterSize : addresses.candidateCount() + 1;
+        return addresses.candidateCount() + 1;
     }
 
     /** Number of addresses that were discovered or heard from, and are not silent. */

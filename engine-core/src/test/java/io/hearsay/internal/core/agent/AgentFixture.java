@@ -6,6 +6,7 @@ import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.testing.Datagram;
 import io.hearsay.internal.core.testing.FakeTransport;
+import io.hearsay.internal.core.testing.TestMembers;
 
 /**
  * A whole agent, stepped by a test that speaks for all of its peers.
@@ -17,13 +18,13 @@ public final class AgentFixture
 
     public AgentFixture(final Settings settings)
     {
-        agent = new GossipAgent(node.context(settings));
+        agent = new GossipAgent(node.context(settings), TestMembers.LOCAL);
     }
 
     public AgentFixture(final Settings settings, final int batchLength)
     {
         node.transport.batchLength(batchLength);
-        agent = new GossipAgent(node.context(settings));
+        agent = new GossipAgent(node.context(settings), TestMembers.LOCAL);
     }
 
     public void discover(final int... addresses)

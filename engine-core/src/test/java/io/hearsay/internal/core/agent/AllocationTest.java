@@ -79,7 +79,7 @@ class AllocationTest
         exchangeDirected();
         Allocation.assertEndsAtZero(MAX_BATCHES - 1, this::exchangeDirected);
 
-        assertEquals(0, nodes.sum(CounterDescriptor.MESSAGES_PUBLISHED));
+        assertEquals(2, nodes.sum(CounterDescriptor.MESSAGES_PUBLISHED), "only the member entries");
         assertEquals(0, nodes.sum(CounterDescriptor.MESSAGES_UNDELIVERABLE));
     }
 

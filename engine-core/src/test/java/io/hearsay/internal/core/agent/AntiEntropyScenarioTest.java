@@ -102,7 +102,7 @@ class AntiEntropyScenarioTest
         final long lost = client.gaps().stream().mapToLong((gap) -> gap.last() - gap.first() + 1).sum();
         assertTrue(lost > 1_024, "lost " + lost);
         assertEquals(5_002, client.messages().size() + lost, "each message or a gap: " + client.gaps());
-        assertEquals(5_002, client.messages().get(client.messages().size() - 1).sequence());
+        assertEquals(1 + 5_002, client.messages().get(client.messages().size() - 1).sequence());
         assertEquals(lost, cluster.node(2).counter(CounterDescriptor.GAPS_DECLARED));
         assertEquals(0, cluster.node(1).client().gaps().size());
         long before = 0;

@@ -163,7 +163,7 @@ class ClientLifecycleScenarioTest
         final List<ReceivedMessage> messages = cluster.node(1).client().messages();
         for (int i = 0; i < 400; i++)
         {
-            assertEquals(i + 1, messages.get(i).sequence());
+            assertEquals(i + 2, messages.get(i).sequence()); // the member entry is sequence 1
             assertEquals(i / 100, messages.get(i).topic());
         }
     }

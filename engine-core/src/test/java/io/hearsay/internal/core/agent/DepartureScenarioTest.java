@@ -104,7 +104,7 @@ class DepartureScenarioTest
         cluster.stop(0);
 
         assertTrue(cluster.network().nowNs() - startNs < MS_NS);
-        assertEquals(10, node.counter(CounterDescriptor.MESSAGES_PUBLISHED));
+        assertEquals(10, node.messages(CounterDescriptor.MESSAGES_PUBLISHED));
         assertEquals(10, node.counter(CounterDescriptor.CLOSE_ABANDONED), "held for the first to come");
         assertEquals(1, node.errors().size());
     }

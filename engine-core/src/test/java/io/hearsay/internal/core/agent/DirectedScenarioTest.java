@@ -32,12 +32,11 @@ class DirectedScenarioTest
     @ValueSource(ints = {3, 12, 40})
     void shouldCostOneDatagramAndItsAcknowledgement(final int nodeCount)
     {
-        final SimulatedCluster cluster = new SimulatedCluster(nodeCount).start(nodeCount);
-        cluster.run(SECOND_NS);
+        final SimulatedCluster cluster = new SimulatedCluster(nodeCount).start(nodeCount).awaitMembers();
         final long pushes = cluster.sum(CounterDescriptor.PUSHES_SENT);
         final long acks = cluster.sum(CounterDescriptor.ACKS_SENT);
         final long probes = cluster.sum(CounterDescriptor.PROBES_SENT);
-        final long syncs = cluster.sum(CounterDescriptor.SYNCS_SENT);
+        final long syncs = triggeredSyncs(cluster);
 
         final SimulatedNode to = cluster.node(nodeCount - 1);
         cluster.node(0).client().offerTo(to, "hello");
@@ -46,13 +45,18 @@ class DirectedScenarioTest
 
         assertEquals(List.of("hello"), to.client().texts());
         assertEquals(cluster.node(0).nodeId(), to.client().messages().get(0).origin());
-        assertEquals(1, cluster.sum(CounterDescriptor.MESSAGES_BY_PUSH));
+        assertEquals(1, cluster.messages(CounterDescriptor.MESSAGES_BY_PUSH));
         assertEquals(1, cluster.sum(CounterDescriptor.PUSHES_SENT) - pushes);
         assertEquals(
             1, cluster.sum(CounterDescriptor.ACKS_SENT) - acks - (cluster.sum(CounterDescriptor.PROBES_SENT) - probes));
-        assertEquals(0, cluster.sum(CounterDescriptor.SYNCS_SENT) - syncs);
+        assertEquals(0, triggeredSyncs(cluster) - syncs);
         assertEquals(0, cluster.node(0).counter(CounterDescriptor.LOG_HELD));
         cluster.settle(SECOND_NS);
+    }
+
+    private static long triggeredSyncs(final SimulatedCluster cluster)
+    {
+        return cluster.sum(CounterDescriptor.SYNCS_SENT) - cluster.sum(CounterDescriptor.IDLE_SYNCS_SENT);
     }
 
     @ParameterizedTest
@@ -75,7 +79,7 @@ class DirectedScenarioTest
         assertEquals(500, receiver.messages().stream().filter((message) -> message.isDirected()).count());
         cluster.nodes().forEach((node) -> assertEquals(List.of(), node.client().gaps()));
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
-        assertEquals(0, cluster.sum(CounterDescriptor.MESSAGES_UNDELIVERABLE));
+        assertEquals(0, cluster.messages(CounterDescriptor.MESSAGES_UNDELIVERABLE));
         cluster.assertNoErrors();
     }
 
@@ -95,7 +99,7 @@ class DirectedScenarioTest
             (i) -> cluster.node(i).client().receivedCount() == 1_000), 10 * SECOND_NS);
 
         assertTrue(cluster.sum(CounterDescriptor.REFUSED_NO_ROOM) > 0, "no log was ever full");
-        assertEquals(0, cluster.sum(CounterDescriptor.MESSAGES_UNDELIVERABLE));
+        assertEquals(0, cluster.messages(CounterDescriptor.MESSAGES_UNDELIVERABLE));
         assertEquals(0, cluster.node(2).client().receivedCount());
         cluster.settle(SECOND_NS);
         cluster.assertNoErrors();
@@ -133,7 +137,7 @@ class DirectedScenarioTest
 
         assertEquals(List.of(), other.gaps(), "another client was told");
         assertEquals(0, cluster.node(2).client().receivedCount(), "the new life got what was for the old one");
-        assertEquals(10, cluster.node(0).counter(CounterDescriptor.MESSAGES_UNDELIVERABLE));
+        assertEquals(10, cluster.node(0).messages(CounterDescriptor.MESSAGES_UNDELIVERABLE));
         sender.offerTo(before, "to nobody");
         sender.offerTo(cluster.node(2), "hello");
         cluster.runUntil(() -> cluster.node(2).client().receivedCount() == 1, SECOND_NS);
@@ -154,7 +158,7 @@ class DirectedScenarioTest
         cluster.network().heal();
         cluster.runUntil(() -> cluster.node(2).client().receivedCount() == 100, 3 * SECOND_NS);
 
-        assertEquals(0, cluster.sum(CounterDescriptor.MESSAGES_UNDELIVERABLE));
+        assertEquals(0, cluster.messages(CounterDescriptor.MESSAGES_UNDELIVERABLE));
         cluster.settle(SECOND_NS);
     }
 
@@ -210,7 +214,7 @@ class DirectedScenarioTest
                 .mapToInt((message) -> message.payload().length).toArray());
         }
         assertEquals(0, cluster.node(1).client().receivedCount());
-        assertEquals(0, cluster.sum(CounterDescriptor.MESSAGES_UNDELIVERABLE));
+        assertEquals(0, cluster.messages(CounterDescriptor.MESSAGES_UNDELIVERABLE));
         cluster.assertNoErrors();
     }
 
@@ -287,7 +291,7 @@ class DirectedScenarioTest
         assertTrue(third.offer(0, 0, new byte[MIB / 2]));
         cluster.runUntil(() -> cluster.node(3).client().messages().size() == 2, SECOND_NS);
         cluster.settle(20 * SECOND_NS);
-        assertEquals(0, cluster.sum(CounterDescriptor.MESSAGES_UNDELIVERABLE));
+        assertEquals(0, cluster.messages(CounterDescriptor.MESSAGES_UNDELIVERABLE));
     }
 
     @Test
@@ -356,7 +360,7 @@ class DirectedScenarioTest
         {
             for (final WireTap.Part part : packet.parts())
             {
-                if (part.last() > Origin.MAX_SEQUENCE)
+                if (part.last() > Origin.MAX_SEQUENCE && part.last() <= Origin.MAX_DIRECTED_SEQUENCE)
                 {
                     count++;
                     assertTrue(

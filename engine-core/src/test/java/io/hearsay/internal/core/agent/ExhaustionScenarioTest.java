@@ -60,15 +60,17 @@ class ExhaustionScenarioTest
             cluster.run(2 * SECOND_NS);
         }
         fillLog(cluster);
-        assertEquals(4, cluster.node(0).counter(CounterDescriptor.ORIGINS));
+        final SimulatedNode node = cluster.node(0);
+        assertEquals(4, node.counter(CounterDescriptor.ORIGINS));
+        final long forgotten = node.counter(CounterDescriptor.ORIGINS_FORGOTTEN);
 
-        assertTrue(cluster.node(1).client().offer("one origin more"));
+        cluster.ledger().onOfferedElsewhere(99, "one origin more");
+        cluster.network().inject("10.8.0.1:1", node.address(), WireTap.push(cluster, 99, 1, 99, 1, "one origin more"));
         cluster.run(2 * SECOND_NS);
 
-        final SimulatedNode node = cluster.node(0);
         assertEquals(4, node.client().messages().size());
         assertEquals(0, node.counter(CounterDescriptor.REFUSED_ORIGINS_FULL));
-        assertEquals(1, node.counter(CounterDescriptor.ORIGINS_FORGOTTEN));
+        assertEquals(forgotten + 1, node.counter(CounterDescriptor.ORIGINS_FORGOTTEN));
         assertTrue(node.counter(CounterDescriptor.LOG_USED) > 32_768, "the log was emptied for nothing");
     }
 

@@ -18,6 +18,7 @@ import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.testing.TestCounters;
+import io.hearsay.internal.core.testing.TestMembers;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -55,7 +56,7 @@ final class FuzzedNode
         logMemory.setMemory(0, logMemory.capacity(), (byte)0);
         agent = new GossipAgent(new GossipContext(
             nodeId, transport, new PassThroughProtection(), () -> world.nowNs, () -> world.nowUs,
-            new SplittableRandom(nodeId), settings(), counters, errors::add, logMemory, null, null, null));
+            new SplittableRandom(nodeId), settings(), counters, errors::add, logMemory, null, null, null), TestMembers.LOCAL);
     }
 
     static UnsafeBuffer logMemory()

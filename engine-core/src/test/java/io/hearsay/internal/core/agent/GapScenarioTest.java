@@ -53,7 +53,7 @@ class GapScenarioTest
             {
                 assertEquals(2, client.messages().size());
                 assertEquals(1, client.gaps().size(), "adjacent gaps are one: " + client.gaps());
-                assertGap(client.gaps().get(0), origin, 2, 3);
+                assertGap(client.gaps().get(0), origin, 3, 4);
             }
             assertEquals(2, node.counter(CounterDescriptor.GAPS_DECLARED));
         }
@@ -78,7 +78,7 @@ class GapScenarioTest
         cluster.run(5 * SECOND_NS);
 
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
-        assertEquals(0, cluster.sum(CounterDescriptor.HISTORY_SKIPPED));
+        assertEquals(0, cluster.messages(CounterDescriptor.HISTORY_SKIPPED));
     }
 
     /** A publisher is slowed down to what its log holds until messages had time to spread. */
@@ -98,7 +98,7 @@ class GapScenarioTest
         cluster.run(5 * SECOND_NS);
 
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
-        assertEquals(0, cluster.sum(CounterDescriptor.HISTORY_SKIPPED));
+        assertEquals(0, cluster.messages(CounterDescriptor.HISTORY_SKIPPED));
         assertTrue(cluster.isComplete());
     }
 
@@ -148,7 +148,7 @@ class GapScenarioTest
         final SimulatedClient client = cluster.node(1).client();
         assertEquals(1, client.gaps().size(), client.gaps().toString());
         final ReceivedGap gap = client.gaps().get(0);
-        assertEquals(2, gap.first());
+        assertEquals(3, gap.first());
         assertEquals(101, client.messages().size() + gap.last() - gap.first() + 1);
         assertTrue(gap.atNs() - healedNs < SECOND_NS, "after " + (gap.atNs() - healedNs) + " ns");
     }
@@ -185,9 +185,9 @@ class GapScenarioTest
         final List<Long> received = client.messages().stream().filter((m) -> m.origin() == origin)
             .map(ReceivedMessage::sequence).toList();
         final List<ReceivedGap> gaps = client.gaps().stream().filter((g) -> g.origin() == origin).toList();
-        assertEquals(List.of(1L, 4L), received);
+        assertEquals(List.of(2L, 5L), received);
         assertEquals(1, gaps.size(), gaps.toString());
-        assertGap(gaps.get(0), origin, 2, 3);
+        assertGap(gaps.get(0), origin, 3, 4);
         final long requests = cluster.sum(CounterDescriptor.REQUESTS_SENT);
         cluster.run(3 * SECOND_NS);
         assertEquals(requests, cluster.sum(CounterDescriptor.REQUESTS_SENT));

@@ -19,6 +19,7 @@ import io.hearsay.internal.core.testing.Datagram;
 import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.testing.Seeded;
+import io.hearsay.internal.core.testing.TestMembers;
 import io.hearsay.internal.core.wire.AckFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
@@ -39,7 +40,7 @@ class GossipAgentTest
     private static final int ADDRESS = 3;
 
     private final NodeFixture node = new NodeFixture();
-    private GossipAgent agent = new GossipAgent(node.context(new Settings()));
+    private GossipAgent agent = new GossipAgent(node.context(new Settings()), TestMembers.LOCAL);
 
     @Test
     void shouldAnswerAProbe()
@@ -97,7 +98,7 @@ class GossipAgentTest
     @Test
     void shouldSaturateHops()
     {
-        agent = new GossipAgent(node.context(new Settings().set(EngineOption.EAGER_HOPS, 255)));
+        agent = new GossipAgent(node.context(new Settings().set(EngineOption.EAGER_HOPS, 255)), TestMembers.LOCAL);
         discover(ADDRESS, 4);
         receive(4, node.from(PEER + 1, PUSH).bytes());
         receive(node.from(PEER, PUSH).run(9, 1, 254, payload(1)));
@@ -246,7 +247,7 @@ class GossipAgentTest
     void shouldFinishARunThatItBeganToRelay()
     {
         node.transport.batchLength(128);
-        agent = new GossipAgent(node.context(new Settings().set(EngineOption.DIRECT_PEERS, 0)));
+        agent = new GossipAgent(node.context(new Settings().set(EngineOption.DIRECT_PEERS, 0)), TestMembers.LOCAL);
         final int[] many = new int[200];
         for (int i = 0; i < many.length; i++)
         {
@@ -293,7 +294,7 @@ class GossipAgentTest
         {
             final NodeFixture other = new NodeFixture();
             other.nowNs = startNs;
-            final GossipAgent tested = new GossipAgent(other.context(new Settings()));
+            final GossipAgent tested = new GossipAgent(other.context(new Settings()), TestMembers.LOCAL);
             tested.discovered(new String[] {"x:3", "x:4"});
             tested.doWork();
             other.transport.receive(3, other.from(PEER, PUSH).run(9, 1, 200, payload(1)).bytes());
@@ -322,7 +323,7 @@ class GossipAgentTest
                 .set(EngineOption.ORIGIN_LINGER, 10 * NodeFixture.MS)
                 .set(EngineOption.WINDOW_WIDTH, 1_024)
                 .set(EngineOption.GAP_TIMEOUT, 20 * NodeFixture.MS);
-            final GossipAgent tested = new GossipAgent(other.context(settings));
+            final GossipAgent tested = new GossipAgent(other.context(settings), TestMembers.LOCAL);
             final HostilePeer peer = new HostilePeer(other, random);
             for (int i = 0; i < 5_000; i++)
             {

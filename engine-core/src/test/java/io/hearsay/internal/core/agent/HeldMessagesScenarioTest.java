@@ -32,7 +32,7 @@ class HeldMessagesScenarioTest
         cluster.runUntil(traffic::isComplete, SECOND_NS);
         cluster.run(MS_NS);
 
-        assertEquals(50, cluster.node(0).counter(CounterDescriptor.MESSAGES_CONFIRMED));
+        assertEquals(50, cluster.node(0).messages(CounterDescriptor.MESSAGES_CONFIRMED));
         assertEquals(0, cluster.node(0).counter(CounterDescriptor.HOLD_EXPIRED));
     }
 
@@ -48,10 +48,10 @@ class HeldMessagesScenarioTest
         cluster.network().block(receiver.address(), publisher.address());
         cluster.run(100 * MS_NS);
         assertEquals(1, receiver.client().messages().size());
-        assertEquals(0, publisher.counter(CounterDescriptor.MESSAGES_CONFIRMED));
+        assertEquals(0, publisher.messages(CounterDescriptor.MESSAGES_CONFIRMED));
         cluster.network().heal();
 
-        cluster.runUntil(() -> publisher.counter(CounterDescriptor.MESSAGES_CONFIRMED) == 1, SECOND_NS);
+        cluster.runUntil(() -> publisher.messages(CounterDescriptor.MESSAGES_CONFIRMED) == 1, SECOND_NS);
 
         assertEquals(0, publisher.counter(CounterDescriptor.HOLD_EXPIRED));
     }
@@ -66,10 +66,10 @@ class HeldMessagesScenarioTest
         assertTrue(publisher.client().offer("held"));
         cluster.run(100 * MS_NS);
         assertEquals(1, cluster.node(1).client().messages().size());
-        assertEquals(0, publisher.counter(CounterDescriptor.MESSAGES_CONFIRMED));
+        assertEquals(0, publisher.messages(CounterDescriptor.MESSAGES_CONFIRMED));
         cluster.network().filter((from, to, packet) -> WireTap.type(packet) != PacketFlyweight.PULL_SYNC);
 
-        cluster.runUntil(() -> publisher.counter(CounterDescriptor.MESSAGES_CONFIRMED) == 1, SECOND_NS);
+        cluster.runUntil(() -> publisher.messages(CounterDescriptor.MESSAGES_CONFIRMED) == 1, SECOND_NS);
 
         assertEquals(1, publisher.counter(CounterDescriptor.PUSHES_REPEATED));
         assertEquals(0, publisher.counter(CounterDescriptor.HOLD_EXPIRED));
@@ -86,11 +86,11 @@ class HeldMessagesScenarioTest
         cluster.network().filter((from, to, packet) -> !from.equals(silent) || !to.equals(publisher.address()));
         assertTrue(publisher.client().offer("held"));
         cluster.run(100 * MS_NS);
-        assertEquals(0, publisher.counter(CounterDescriptor.MESSAGES_CONFIRMED));
+        assertEquals(0, publisher.messages(CounterDescriptor.MESSAGES_CONFIRMED));
 
         cluster.runUntil(() -> publisher.counter(CounterDescriptor.PUSHES_REPEATED) == 1, SECOND_NS);
         cluster.network().filter(null);
-        cluster.runUntil(() -> publisher.counter(CounterDescriptor.MESSAGES_CONFIRMED) == 1, SECOND_NS);
+        cluster.runUntil(() -> publisher.messages(CounterDescriptor.MESSAGES_CONFIRMED) == 1, SECOND_NS);
         cluster.run(10 * MS_NS);
 
         for (int i = 1; i < 5; i++)
@@ -109,7 +109,7 @@ class HeldMessagesScenarioTest
         cluster.network().block(publisher.address(), cluster.node(1).address());
         final Traffic held = new Traffic(cluster).lengths(500, 500).from(publisher.client(), 200);
         cluster.run(100 * MS_NS);
-        final long appended = publisher.counter(CounterDescriptor.MESSAGES_PUBLISHED);
+        final long appended = publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED);
         assertTrue(appended > 40 && appended * 500 <= SMALLEST / 2, appended + " messages");
 
         final FakePeer peer = new FakePeer(cluster, "10.9.0.1:1", 77);
@@ -120,7 +120,7 @@ class HeldMessagesScenarioTest
 
         assertEquals(300, publisher.client().messages().size());
         assertEquals(0, publisher.counter(CounterDescriptor.REFUSED_NO_ROOM));
-        assertEquals(appended, publisher.counter(CounterDescriptor.MESSAGES_PUBLISHED));
+        assertEquals(appended, publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED));
         assertEquals(0, publisher.counter(CounterDescriptor.HOLD_EXPIRED));
         assertFalse(held.isComplete());
     }
@@ -176,7 +176,7 @@ class HeldMessagesScenarioTest
         cluster.runUntil(traffic::isOffered, SECOND_NS);
         cluster.run(MS_NS);
 
-        assertEquals(1_000, cluster.node(0).counter(CounterDescriptor.MESSAGES_PUBLISHED));
+        assertEquals(1_000, cluster.node(0).messages(CounterDescriptor.MESSAGES_PUBLISHED));
         assertEquals(0, cluster.node(0).counter(CounterDescriptor.HOLD_EXPIRED));
     }
 
@@ -188,7 +188,7 @@ class HeldMessagesScenarioTest
         final Traffic traffic = new Traffic(cluster).lengths(500, 500).from(publisher.client(), 300);
         cluster.rest(8 * SECOND_NS);
         assertFalse(traffic.isOffered(), "half of the log is held, and the ring is full");
-        final long published = publisher.counter(CounterDescriptor.MESSAGES_PUBLISHED);
+        final long published = publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED);
         assertTrue(published > 40 && published * 500 <= SMALLEST / 2, published + " messages");
 
         final SimulatedNode late = cluster.restart(1);
@@ -207,12 +207,12 @@ class HeldMessagesScenarioTest
         final Traffic traffic = new Traffic(cluster).lengths(500, 500).from(publisher.client(), 1_000);
         cluster.rest(9 * SECOND_NS);
         assertEquals(0, publisher.counter(CounterDescriptor.HOLD_EXPIRED));
-        final long held = publisher.counter(CounterDescriptor.MESSAGES_PUBLISHED);
+        final long held = publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED);
 
         cluster.rest(12 * SECOND_NS);
 
         assertTrue(traffic.isOffered(), "it is alone, and goes on");
-        assertEquals(1_000, publisher.counter(CounterDescriptor.MESSAGES_PUBLISHED));
+        assertEquals(1_000, publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED));
         assertTrue(publisher.counter(CounterDescriptor.HOLD_EXPIRED) >= held);
         assertEquals(2, publisher.errors().size(), publisher.errors().toString());
         assertTrue(publisher.errors().get(0).getMessage().startsWith("no other node was heard from"));
@@ -230,7 +230,7 @@ class HeldMessagesScenarioTest
         cluster.run(100 * MS_NS);
         final long dropped = node.counter(CounterDescriptor.BEST_EFFORT_DROPPED);
         assertTrue(dropped > 700, dropped + " dropped");
-        assertEquals(1_000, dropped + node.counter(CounterDescriptor.MESSAGES_PUBLISHED));
+        assertEquals(1_000, dropped + node.messages(CounterDescriptor.MESSAGES_PUBLISHED));
 
         for (int i = 0; i < 50; i++)
         {
@@ -238,7 +238,7 @@ class HeldMessagesScenarioTest
             assertTrue(node.client().offer(0, PublicationDescriptor.MUST_DELIVER, payload));
         }
         cluster.run(100 * MS_NS);
-        assertEquals(1_000 - dropped, node.counter(CounterDescriptor.MESSAGES_PUBLISHED));
+        assertEquals(1_000 - dropped, node.messages(CounterDescriptor.MESSAGES_PUBLISHED));
         assertEquals(dropped, node.counter(CounterDescriptor.BEST_EFFORT_DROPPED));
 
         reader.rate(SimulatedClient.UNLIMITED);

@@ -46,7 +46,7 @@ class HostileClientScenarioTest
         cluster.runUntil(cluster::isComplete, SECOND_NS);
 
         assertEquals(4, node.counter(CounterDescriptor.PUBLICATION_REFUSED));
-        assertEquals(1, node.counter(CounterDescriptor.MESSAGES_PUBLISHED));
+        assertEquals(1, node.messages(CounterDescriptor.MESSAGES_PUBLISHED));
         assertEquals("an honest one", cluster.node(1).client().messages().get(0).text());
         assertEquals(0, hostile.closedCount());
         cluster.assertNoErrors();

@@ -60,7 +60,8 @@ class IdRenewalScenarioTest
     @Test
     void shouldGoOnWhileItLacksMessagesOfAllTheOriginsThatItHasRoomFor()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(3).set(EngineOption.MAX_ORIGINS, NODES).start(NODES);
+        final SimulatedCluster cluster = new SimulatedCluster(3).set(EngineOption.MAX_ORIGINS, NODES).start(1)
+            .set(EngineOption.MAX_ORIGINS, 1_024).start(NODES - 1);
         final SimulatedNode victim = cluster.node(0);
         cluster.run(SECOND_NS);
         cluster.network().filter((from, to, packet) ->

@@ -37,13 +37,13 @@ class JoinHistoryScenarioTest
         final SimulatedNode late = join(cluster, 0);
         cluster.rest(20 * SECOND_NS);
         assertEquals(0, late.client().receivedCount());
-        assertEquals(2 * COUNT, late.counter(CounterDescriptor.HISTORY_SKIPPED));
+        assertEquals(2 * COUNT, late.messages(CounterDescriptor.HISTORY_SKIPPED));
 
         publish(cluster, 0, COUNT);
 
         cluster.runUntil(() -> late.client().receivedCount() == COUNT, 20 * SECOND_NS);
         assertToldNoGap(cluster, late);
-        assertEquals(2 * COUNT, late.counter(CounterDescriptor.HISTORY_SKIPPED));
+        assertEquals(2 * COUNT, late.messages(CounterDescriptor.HISTORY_SKIPPED));
     }
 
     /** The first message that it hears of is that of a stream; what may have been on its way with it is wanted. */
@@ -57,7 +57,7 @@ class JoinHistoryScenarioTest
         publish(cluster, 0, COUNT);
 
         cluster.rest(20 * SECOND_NS);
-        assertEquals(3 * COUNT, late.client().receivedCount() + late.counter(CounterDescriptor.HISTORY_SKIPPED));
+        assertEquals(3 * COUNT, late.client().receivedCount() + late.messages(CounterDescriptor.HISTORY_SKIPPED));
         assertTrue(late.client().receivedCount() > COUNT - 100, "got only " + late.client().receivedCount());
         assertTrue(late.client().receivedCount() <= COUNT + 64, "got " + late.client().receivedCount());
         assertToldNoGap(cluster, late);
@@ -74,7 +74,7 @@ class JoinHistoryScenarioTest
         cluster.runUntil(() -> late.client().receivedCount() == 600, 20 * SECOND_NS);
         cluster.rest(20 * SECOND_NS);
         assertEquals(600, late.client().receivedCount());
-        assertEquals(2 * COUNT - 600, late.counter(CounterDescriptor.HISTORY_SKIPPED));
+        assertEquals(2 * COUNT - 600, late.messages(CounterDescriptor.HISTORY_SKIPPED));
         assertToldNoGap(cluster, late);
     }
 
@@ -87,7 +87,7 @@ class JoinHistoryScenarioTest
 
         cluster.runUntil(() -> late.client().receivedCount() == 2 * COUNT, 20 * SECOND_NS);
         assertToldNoGap(cluster, late);
-        assertEquals(0, late.counter(CounterDescriptor.HISTORY_SKIPPED));
+        assertEquals(0, late.messages(CounterDescriptor.HISTORY_SKIPPED));
     }
 
     /** What it asks back for does not make it refuse what comes now, however narrow its window is. */
@@ -124,9 +124,9 @@ class JoinHistoryScenarioTest
             cluster.crash(index);
             final SimulatedNode back = cluster.restart(index);
             cluster.rest(20 * SECOND_NS);
-            assertEquals(600, back.counter(CounterDescriptor.JOURNAL_RESTORED));
+            assertEquals(600, back.messages(CounterDescriptor.JOURNAL_RESTORED));
             assertEquals(0, back.client().receivedCount());
-            assertEquals(2 * COUNT - 600, back.counter(CounterDescriptor.HISTORY_SKIPPED));
+            assertEquals(2 * COUNT - 600, back.messages(CounterDescriptor.HISTORY_SKIPPED));
         }
     }
 
@@ -144,11 +144,11 @@ class JoinHistoryScenarioTest
         publish(cluster, 1, COUNT);
         cluster.runUntil(() -> cluster.node(0).client().receivedCount() == COUNT, 10 * SECOND_NS);
         final SimulatedNode back = cluster.restart(2);
-        assertEquals(10, back.counter(CounterDescriptor.JOURNAL_RESTORED));
+        assertEquals(10, back.messages(CounterDescriptor.JOURNAL_RESTORED));
 
         cluster.runUntil(() -> back.client().receivedCount() == 2 * COUNT, 30 * SECOND_NS);
 
-        assertEquals(0, back.counter(CounterDescriptor.HISTORY_SKIPPED));
+        assertEquals(0, back.messages(CounterDescriptor.HISTORY_SKIPPED));
         assertToldNoGap(cluster, back);
     }
 
@@ -168,7 +168,7 @@ class JoinHistoryScenarioTest
 
         cluster.runUntil(() -> cutOff.client().receivedCount() == COUNT, 20 * SECOND_NS);
 
-        assertEquals(0, cutOff.counter(CounterDescriptor.HISTORY_SKIPPED));
+        assertEquals(0, cutOff.messages(CounterDescriptor.HISTORY_SKIPPED));
         assertToldNoGap(cluster, cutOff);
     }
 

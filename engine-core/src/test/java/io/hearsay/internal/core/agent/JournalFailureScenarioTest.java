@@ -32,7 +32,7 @@ class JournalFailureScenarioTest
         publish(cluster, MESSAGES);
 
         assertTrue(cluster.network().nowNs() - startNs < SECOND_NS, "it held up the others");
-        assertEquals(100, node.counter(CounterDescriptor.JOURNAL_APPENDED));
+        assertEquals(100, node.messages(CounterDescriptor.JOURNAL_APPENDED));
         assertEquals(100, cluster.journal(2).appendedCount());
         assertEquals(MESSAGES, node.counter(CounterDescriptor.JOURNAL_SKIPPED));
         assertEquals(0, node.counter(CounterDescriptor.JOURNAL_BACK_PRESSURED));
@@ -41,7 +41,7 @@ class JournalFailureScenarioTest
         cluster.crash(2);
         final SimulatedNode back = cluster.restart(2);
         cluster.runUntil(cluster::isComplete, 20 * SECOND_NS);
-        assertEquals(100, back.counter(CounterDescriptor.JOURNAL_RESTORED));
+        assertEquals(100, back.messages(CounterDescriptor.JOURNAL_RESTORED));
         assertEquals(MESSAGES, back.client().receivedCount());
         assertEquals(100 + MESSAGES, cluster.journal(2).appendedCount());
         cluster.settle(10 * SECOND_NS);

@@ -45,7 +45,7 @@ class JournalScenarioTest
         publish(cluster, 0, 10 * LAP);
         publish(cluster, 1, 10 * LAP);
         final SimulatedNode back = cluster.restart(2);
-        assertEquals(100, back.counter(CounterDescriptor.JOURNAL_RESTORED));
+        assertEquals(100, back.messages(CounterDescriptor.JOURNAL_RESTORED));
 
         final long tookNs = cluster.runUntil(cluster::isComplete, 60 * SECOND_NS);
 
@@ -148,7 +148,7 @@ class JournalScenarioTest
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
 
         assertEquals(60, back.client().receivedCount());
-        assertEquals(50, back.counter(CounterDescriptor.JOURNAL_RESTORED));
+        assertEquals(50, back.messages(CounterDescriptor.JOURNAL_RESTORED));
         assertEquals(0, back.counter(CounterDescriptor.GAPS_DECLARED));
         cluster.settle(20 * SECOND_NS);
         assertEquals(110, cluster.journal(2).appendedCount());
@@ -167,7 +167,7 @@ class JournalScenarioTest
         cluster.nodes().forEach((node) -> cluster.network().block(node.address(), cluster.node(2).address()));
         final SimulatedNode back = cluster.restart(2);
         cluster.rest(30 * SECOND_NS);
-        assertEquals(60, back.counter(CounterDescriptor.JOURNAL_RESTORED));
+        assertEquals(60, back.messages(CounterDescriptor.JOURNAL_RESTORED));
         cluster.network().heal();
 
         cluster.runUntil(() -> back.client().receivedCount() == 40, 20 * SECOND_NS);
@@ -182,15 +182,15 @@ class JournalScenarioTest
     void shouldAskForWhatComesBeforeTheFirstThatItHas(final int joinHistory, final int received, final int skipped)
     {
         final SimulatedCluster cluster = new SimulatedCluster(10).set(EngineOption.JOIN_HISTORY, joinHistory);
-        start(cluster, 3, 0);
+        start(cluster, 2, 0).start(1);
+        cluster.crash(2); // before it journals the publisher's member entry
         cluster.run(SECOND_NS);
-        cluster.crash(2);
         publish(cluster, 0, 50);
-        appendRun(cluster.journal(2), cluster.node(0).nodeId(), 21, 10);
+        appendRun(cluster.journal(2), cluster.node(0).nodeId(), 22, 10);
         cluster.nodes().forEach((node) -> cluster.network().block(node.address(), cluster.node(2).address()));
         final SimulatedNode back = cluster.restart(2);
         cluster.rest(30 * SECOND_NS);
-        assertEquals(skipped, back.counter(CounterDescriptor.HISTORY_SKIPPED), "nobody could be asked for more");
+        assertEquals(skipped, back.messages(CounterDescriptor.HISTORY_SKIPPED), "nobody could be asked for more");
         cluster.network().heal();
 
         cluster.runUntil(() -> back.client().receivedCount() == received, 20 * SECOND_NS);
@@ -198,7 +198,7 @@ class JournalScenarioTest
 
         assertEquals(received, back.client().receivedCount());
         assertEquals(List.of(), back.client().gaps());
-        assertEquals(skipped, back.counter(CounterDescriptor.HISTORY_SKIPPED));
+        assertEquals(skipped, back.messages(CounterDescriptor.HISTORY_SKIPPED));
     }
 
     /** They were published into a network that took nothing, and their publisher crashed: only its journal has them. */
@@ -218,7 +218,7 @@ class JournalScenarioTest
         cluster.rest(20 * SECOND_NS);
 
         final SimulatedNode back = cluster.restart(0);
-        assertEquals(30, cluster.journal(0).ownCount());
+        assertEquals(1 + 30, cluster.journal(0).ownCount(), "including the member entry");
 
         cluster.runUntil(() -> received(cluster, 1, earlier) == 30 && received(cluster, 2, earlier) == 30,
             10 * SECOND_NS);
@@ -319,7 +319,10 @@ class JournalScenarioTest
             node.counter(CounterDescriptor.JOURNAL_CUT_OFF) + " times");
         assertEquals(1, node.counter(CounterDescriptor.JOURNAL_CUT_OFF));
         assertEquals(List.of(node.counter(CounterDescriptor.JOURNAL_SKIPPED)), journal.gaps());
-        assertEquals(topic, journal.appendedCount() + node.counter(CounterDescriptor.JOURNAL_SKIPPED));
+        assertEquals(topic, node.messages(CounterDescriptor.MESSAGES_PUBLISHED));
+        assertEquals(
+            node.counter(CounterDescriptor.MESSAGES_PUBLISHED),
+            journal.appendedCount() + journal.tableCount() + node.counter(CounterDescriptor.JOURNAL_SKIPPED));
     }
 
     /** What a journal lacks its node does not say to hold, so who was down gets it from another, or is told. */
@@ -469,7 +472,7 @@ class JournalScenarioTest
 
         cluster.runUntil(() -> late.client().receivedCount() == 4 * LAP, 10 * SECOND_NS);
 
-        assertEquals(0, cluster.node(2).counter(CounterDescriptor.JOURNAL_APPENDED));
+        assertEquals(0, cluster.node(2).messages(CounterDescriptor.JOURNAL_APPENDED));
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         cluster.settle(20 * SECOND_NS);
     }
@@ -498,7 +501,7 @@ class JournalScenarioTest
 
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
 
-        assertEquals(100, cluster.node(2).counter(CounterDescriptor.JOURNAL_RESTORED));
+        assertEquals(100, cluster.node(2).messages(CounterDescriptor.JOURNAL_RESTORED));
         assertTrue(cluster.node(2).counter(CounterDescriptor.ORIGINS_FORGOTTEN) > 0);
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         cluster.settle(20 * SECOND_NS);

@@ -71,7 +71,7 @@ class LateJoinerScenarioTest
         assertEquals(0, late.client().gaps().size(), late.client().gaps().toString());
         assertEquals(400, newest(late));
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
-        assertEquals(400, late.client().messages().size() + late.counter(CounterDescriptor.HISTORY_SKIPPED));
+        assertEquals(400, late.client().messages().size() + late.messages(CounterDescriptor.HISTORY_SKIPPED));
     }
 
     /**
@@ -93,13 +93,13 @@ class LateJoinerScenarioTest
         cluster.settle(20 * SECOND_NS);
 
         assertTrue(cluster.sum(CounterDescriptor.GAPS_DECLARED) > 0, "somebody was told in time");
-        assertTrue(cluster.sum(CounterDescriptor.HISTORY_SKIPPED) > 0, "somebody was not");
+        assertTrue(cluster.messages(CounterDescriptor.HISTORY_SKIPPED) > 0, "somebody was not");
         for (final SimulatedNode node : cluster.nodes().subList(1, 9))
         {
             final SimulatedClient client = node.client();
             final long lost = client.gaps().stream().mapToLong((gap) -> gap.last() - gap.first() + 1).sum();
             assertEquals(
-                count, client.messages().size() + lost + node.counter(CounterDescriptor.HISTORY_SKIPPED));
+                count, client.messages().size() + lost + node.messages(CounterDescriptor.HISTORY_SKIPPED));
         }
     }
 

@@ -250,7 +250,7 @@ class LongMessageScenarioTest
 
         assertEquals(1, cluster.node(1).client().messages().size());
         assertArrayEquals(message(2, 30_000), cluster.node(1).client().messages().get(0).payload());
-        assertEquals(30_000 / 640 + 1, cluster.node(0).counter(CounterDescriptor.MESSAGES_PUBLISHED));
+        assertEquals(30_000 / 640 + 1, cluster.node(0).messages(CounterDescriptor.MESSAGES_PUBLISHED));
         assertEquals(20_000 / 640, cluster.node(0).counter(CounterDescriptor.PUBLICATION_REFUSED));
     }
 
@@ -278,7 +278,7 @@ class LongMessageScenarioTest
         cluster.node(0).wake();
         cluster.run(MS_NS);
         assertEquals(8, cluster.node(0).counter(CounterDescriptor.PUBLICATION_REFUSED));
-        assertEquals(3, cluster.node(0).counter(CounterDescriptor.MESSAGES_PUBLISHED));
+        assertEquals(3, cluster.node(0).messages(CounterDescriptor.MESSAGES_PUBLISHED));
 
         assertTrue(cluster.node(0).client().offer(0, 0, message(2, 30_000)));
         cluster.runUntil(() -> !cluster.node(1).client().messages().isEmpty(), SECOND_NS);

@@ -50,7 +50,7 @@ class MajorityScenarioTest
 
         final long id = cluster.node(0).nodeId();
         assertEquals(1, cluster.node(0).counter(CounterDescriptor.PUSHES_MISSED));
-        assertEquals(11, cluster.sum(CounterDescriptor.MESSAGES_BY_PULL));
+        assertEquals(11, cluster.messages(CounterDescriptor.MESSAGES_BY_PULL));
         final long missedNs = tap.pushes().get(0).atNs();
         final long syncedNs = tap.ofType(PacketFlyweight.PULL_SYNC).stream()
             .filter((sync) -> sync.sender() == id && sync.names(id)).findFirst().orElseThrow().atNs();
@@ -91,7 +91,7 @@ class MajorityScenarioTest
 
         cluster.runUntil(cluster::isComplete, 50 * MS_NS);
         assertEquals(1, cluster.node(0).counter(CounterDescriptor.PUSHES_MISSED));
-        assertEquals(1, cluster.node(4).counter(CounterDescriptor.MESSAGES_BY_PULL));
+        assertEquals(1, cluster.node(4).messages(CounterDescriptor.MESSAGES_BY_PULL));
     }
 
     @Test

@@ -248,8 +248,7 @@ class MembersScenarioTest
     {
         return new SimulatedCluster(seed)
             .link(SimulatedLink.LAN)
-            .set(EngineOption.TABLE_LENGTH, 256 * 1024)
-            .members();
+            .set(EngineOption.TABLE_LENGTH, 256 * 1024);
     }
 
     private static boolean hasMembers(final SimulatedCluster cluster, final int count)

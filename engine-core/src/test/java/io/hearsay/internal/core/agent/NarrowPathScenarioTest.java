@@ -38,7 +38,7 @@ class NarrowPathScenarioTest
 
         publish(EACH, LONG, LONG);
 
-        assertEquals(HEALTHY * EACH, cluster.sum(CounterDescriptor.MESSAGES_PUBLISHED));
+        assertEquals(HEALTHY * EACH, cluster.messages(CounterDescriptor.MESSAGES_PUBLISHED));
         assertTrue(slowestNs < MS_NS, "the others had a message after " + slowestNs + " ns");
         cluster.assertNoErrors();
     }
@@ -50,7 +50,7 @@ class NarrowPathScenarioTest
 
         publish(EACH, LONG, SHORT);
 
-        assertEquals(HEALTHY * EACH, cluster.sum(CounterDescriptor.MESSAGES_PUBLISHED));
+        assertEquals(HEALTHY * EACH, cluster.messages(CounterDescriptor.MESSAGES_PUBLISHED));
         assertTrue(slowestNs < MS_NS, "the others had a message after " + slowestNs + " ns");
         assertEquals(HEALTHY * EACH / 2, narrow.client().receivedCount());
         cluster.rest(12 * SECOND_NS);

@@ -40,7 +40,7 @@ class ProofScenarioTest
         cluster.settle(10 * SECOND_NS);
 
         // 1 050 bytes without a proof, 66 less with one of 8 members
-        assertEquals(16 + 7, cluster.node(0).counter(CounterDescriptor.MESSAGES_PUBLISHED));
+        assertEquals(16 + 7, cluster.node(0).messages(CounterDescriptor.MESSAGES_PUBLISHED));
         assertEquals(0, cluster.sum(CounterDescriptor.REFUSED_UNPROVEN));
     }
 
@@ -103,12 +103,12 @@ class ProofScenarioTest
         cluster.network().block(cluster.node(0).address(), last.address());
         cluster.node(0).client().offer("genuine");
         cluster.run(SECOND_NS);
-        assertEquals(1, last.counter(CounterDescriptor.HISTORY_SKIPPED));
+        assertEquals(1, last.messages(CounterDescriptor.HISTORY_SKIPPED));
 
         cluster.network().unblock(cluster.node(0).address(), last.address());
         cluster.run(SECOND_NS);
         assertEquals(1, last.client().messages().size());
-        assertEquals(0, last.counter(CounterDescriptor.HISTORY_SKIPPED));
+        assertEquals(0, last.messages(CounterDescriptor.HISTORY_SKIPPED));
         cluster.assertNoErrors();
     }
 
@@ -140,7 +140,7 @@ class ProofScenarioTest
 
         assertEquals(100, late.client().messages().size());
         assertEquals(List.of(), late.client().gaps());
-        assertEquals(2_000, late.counter(CounterDescriptor.HISTORY_SKIPPED));
+        assertEquals(2_000, late.messages(CounterDescriptor.HISTORY_SKIPPED));
         assertTrue(late.counter(CounterDescriptor.REQUESTS_SENT) < 20, "it went on asking");
         cluster.assertNoErrors();
     }

@@ -40,7 +40,7 @@ class PublicationTimeScenarioTest
         cluster.discoverAll();
         cluster.runUntil(() -> late.client().messages().size() == COUNT, 5 * SECOND_NS);
 
-        assertTrue(cluster.sum(CounterDescriptor.MESSAGES_BY_PULL) > COUNT);
+        assertTrue(cluster.messages(CounterDescriptor.MESSAGES_BY_PULL) > COUNT);
         for (int i = 1; i < cluster.nodes().size(); i++)
         {
             assertTimes(cluster.node(i).client().messages());

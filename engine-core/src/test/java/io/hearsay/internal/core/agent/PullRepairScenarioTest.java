@@ -34,7 +34,7 @@ class PullRepairScenarioTest
 
         cluster.runUntil(cluster::isComplete, SECOND_NS);
 
-        assertTrue(cluster.sum(CounterDescriptor.MESSAGES_BY_PULL) > 0);
+        assertTrue(cluster.messages(CounterDescriptor.MESSAGES_BY_PULL) > 0);
         assertNothingWasLost(cluster);
     }
 
@@ -88,7 +88,7 @@ class PullRepairScenarioTest
         cluster.runUntil(cluster::isComplete, 2 * SECOND_NS);
 
         final SimulatedNode node = cluster.node(5);
-        assertEquals(1_000, node.counter(CounterDescriptor.MESSAGES_BY_PULL));
+        assertEquals(1_000, node.messages(CounterDescriptor.MESSAGES_BY_PULL));
         assertEquals(1_000, node.counter(CounterDescriptor.PAYLOAD_COPIES), "each message came once");
         final long asked = tap.ofType(PacketFlyweight.PULL_REQUEST).stream()
             .filter((request) -> request.from().equals(deaf)).mapToLong(WireTap.Packet::messageCount).sum();

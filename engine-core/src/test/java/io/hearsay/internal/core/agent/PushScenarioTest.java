@@ -163,8 +163,8 @@ class PushScenarioTest
         cluster.runUntil(cluster::isComplete, 50 * MS_NS);
 
         assertEquals(0, tap.pushes().size());
-        assertEquals(11, cluster.sum(CounterDescriptor.MESSAGES_BY_PULL));
-        assertEquals(0, cluster.sum(CounterDescriptor.MESSAGES_BY_PUSH));
+        assertEquals(11, cluster.messages(CounterDescriptor.MESSAGES_BY_PULL));
+        assertEquals(0, cluster.messages(CounterDescriptor.MESSAGES_BY_PUSH));
     }
 
     @Test
@@ -177,8 +177,8 @@ class PushScenarioTest
         cluster.runUntil(cluster::isComplete, 50 * MS_NS);
         cluster.run(50 * MS_NS);
 
-        assertEquals(8, cluster.sum(CounterDescriptor.MESSAGES_BY_PUSH));
-        assertEquals(0, cluster.sum(CounterDescriptor.MESSAGES_BY_PULL));
+        assertEquals(8, cluster.messages(CounterDescriptor.MESSAGES_BY_PUSH));
+        assertEquals(0, cluster.messages(CounterDescriptor.MESSAGES_BY_PULL));
         assertEquals(0, cluster.sum(CounterDescriptor.REQUESTS_SENT));
     }
 
@@ -188,7 +188,7 @@ class PushScenarioTest
         // a chain: each node hears from the one before it alone, and knows the next one alone
         final int n = 5;
         final SimulatedCluster cluster = new SimulatedCluster(7).set(EngineOption.EAGER_HOPS, 2)
-            .set(EngineOption.FANOUT, 1).set(EngineOption.DIRECT_PEERS, 0).set(EngineOption.CLUSTER_SIZE, 100)
+            .set(EngineOption.FANOUT, 1).set(EngineOption.DIRECT_PEERS, 0)
             .start(n);
         chain(cluster);
         cluster.run(300 * MS_NS);
@@ -207,7 +207,7 @@ class PushScenarioTest
                 .anyMatch((part) -> part.hops() == expected), "no copy with " + i + " hops came to node " + i);
         }
         assertTrue(tap.pushes().stream().allMatch((push) -> push.parts().get(0).hops() <= 2));
-        assertTrue(cluster.node(n - 1).counter(CounterDescriptor.MESSAGES_BY_PULL) > 0);
+        assertTrue(cluster.node(n - 1).messages(CounterDescriptor.MESSAGES_BY_PULL) > 0);
     }
 
     @Test

@@ -21,7 +21,7 @@ class SingleNodeScenarioTest
     private static final long MS_NS = 1_000_000L;
     private static final long SECOND_NS = 1_000 * MS_NS;
 
-    private final SimulatedCluster cluster = new SimulatedCluster(1).link(SimulatedLink.LAN).dutyCycle(MS_NS).members();
+    private final SimulatedCluster cluster = new SimulatedCluster(1).link(SimulatedLink.LAN).dutyCycle(MS_NS);
     private final SimulatedNode node = cluster.add();
     private final SimulatedClient client = node.attach(new SimulatedClient());
 

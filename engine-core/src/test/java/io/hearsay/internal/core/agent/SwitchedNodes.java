@@ -14,6 +14,7 @@ import io.hearsay.internal.core.sim.ClearProtection;
 import io.hearsay.internal.core.sim.SimulatedProof;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.testing.TestCounters;
+import io.hearsay.internal.core.testing.TestMembers;
 import io.hearsay.internal.core.testing.TestPort;
 import io.hearsay.internal.core.wire.RunFlyweight;
 import org.agrona.BufferUtil;
@@ -71,7 +72,7 @@ final class SwitchedNodes
             null,
             null,
             journal,
-            members == null ? null : new SimulatedProof(i, members)));
+            members == null ? null : new SimulatedProof(i, members)), TestMembers.entry("node-" + i, lossySwitch.end(i).describe(i)));
         final String[] addresses = new String[agents.length];
         for (int j = 0; j < addresses.length; j++)
         {

@@ -71,7 +71,7 @@ class TableScenarioTest
         assertEquals(count + 1, TableClient.values(joiner).size());
         assertTrue(tookNs < 1_500 * MS_NS, "after " + tookNs / MS_NS + " ms");
         // some of it comes as history, too
-        final long sent = cluster.sum(CounterDescriptor.MESSAGES_DIRECTED);
+        final long sent = cluster.messages(CounterDescriptor.MESSAGES_DIRECTED);
         assertTrue(sent < 3 * count / 2, "entries sent: " + sent);
         cluster.assertNoErrors();
     }
@@ -93,7 +93,6 @@ class TableScenarioTest
         cluster.nodes().forEach((node) -> assertTrue(node.agent().state().table.isComplete()));
 
         final List<SimulatedNode> joiners = List.of(cluster.add(), cluster.add());
-        joiners.forEach((node) -> cluster.ledger().expectForgeries(node.nodeId()));
         cluster.discoverAll();
         final List<SimulatedNode> waiting = new ArrayList<>(joiners);
         final long startNs = cluster.network().nowNs();
@@ -117,7 +116,7 @@ class TableScenarioTest
     @Test
     void shouldKnowAtOnceThatANewNodeHasTheTable()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(1).members().start(5);
+        final SimulatedCluster cluster = new SimulatedCluster(1).start(5);
         cluster.run(2 * SECOND_NS);
 
         for (int i = 0; i < 10; i++)
@@ -131,7 +130,7 @@ class TableScenarioTest
     @Test
     void shouldKnowThatThereIsNoOlderTable()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(1).members().start(5);
+        final SimulatedCluster cluster = new SimulatedCluster(1).start(5);
         cluster.run(2 * SECOND_NS);
         cluster.nodes().forEach((node) -> assertTrue(node.agent().state().table.isComplete()));
 
@@ -194,7 +193,7 @@ class TableScenarioTest
 
         for (int i = 0; i < 3; i++)
         {
-            cluster.ledger().expectForgeries(cluster.restart(i).nodeId());
+            cluster.restart(i);
             settle(cluster, 10 * SECOND_NS);
         }
 

@@ -29,7 +29,7 @@ class TableVersionScenarioTest
     private static final int ENTRY = RunFlyweight.ENTRY_HEADER_LENGTH;
     private static final long ATTACKER = 666;
 
-    private final SimulatedCluster cluster = new SimulatedCluster(1).members().set(EngineOption.TABLE_LENGTH, 65_536);
+    private final SimulatedCluster cluster = new SimulatedCluster(1).set(EngineOption.TABLE_LENGTH, 65_536);
     private final UnsafeBuffer message = new UnsafeBuffer(new byte[256]);
     private SimulatedNode a;
     private SimulatedNode b;
@@ -118,13 +118,11 @@ class TableVersionScenarioTest
     {
         a.clock().skewUs(2 * HOUR_US);
         cluster.runUntil(() -> a.counter(CounterDescriptor.IDS_RENEWED) == 1, SECOND_NS);
-        cluster.ledger().expectForgeries(a.nodeId());
         client.put("key", "old");
         client.put("untouched", "old");
         cluster.run(SECOND_NS);
         a.clock().skewUs(0);
         cluster.runUntil(() -> a.counter(CounterDescriptor.IDS_RENEWED) == 2, SECOND_NS);
-        cluster.ledger().expectForgeries(a.nodeId());
         cluster.run(15 * SECOND_NS);
 
         assertWritable("key");

@@ -27,10 +27,9 @@ class ThousandNodesScenarioTest
         final SimulatedCluster cluster = new SimulatedCluster(1_000)
             .link(SimulatedLink.LAN.withDelay(5 * MS_NS, 5 * MS_NS + 500_000).withLoss(loss))
             .dutyCycle(2 * MS_NS).busyCycle(100_000)
-            .set(EngineOption.LOG_LENGTH, 65_536).set(EngineOption.MAX_ORIGINS, 16)
-            .set(EngineOption.ACK_WINDOWS, 16).set(EngineOption.ORIGIN_TOMBSTONES, 16)
+            .set(EngineOption.LOG_LENGTH, 1 << 19).set(EngineOption.MAX_ORIGINS, 4 * NODES)
             .statusRows(0).start(NODES);
-        cluster.run(100 * MS_NS);
+        final long copiesBefore = cluster.awaitMembers().sum(CounterDescriptor.PAYLOAD_COPIES);
         cluster.node(0).client().offer("to a thousand");
 
         long tookNs = 0;
@@ -42,7 +41,7 @@ class ThousandNodesScenarioTest
         }
 
         cluster.run(200 * MS_NS);
-        final double copies = (double)cluster.sum(CounterDescriptor.PAYLOAD_COPIES) / (NODES - 1);
+        final double copies = (double)(cluster.sum(CounterDescriptor.PAYLOAD_COPIES) - copiesBefore) / (NODES - 1);
         assertTrue(copies <= 1.35, "copies per node: " + copies + " in " + tookNs / MS_NS + " ms");
         cluster.assertNoErrors();
     }

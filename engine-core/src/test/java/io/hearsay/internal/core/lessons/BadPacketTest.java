@@ -59,10 +59,10 @@ class BadPacketTest
         assertEquals(spoiltCount, dropped(victim));
         assertEquals(0, answeredCount, "what is wrong was answered");
         assertEquals(MESSAGES, victim.client().messages().size());
-        assertEquals(MESSAGES, victim.counter(CounterDescriptor.MESSAGES_BY_PUSH));
+        assertEquals(MESSAGES, victim.messages(CounterDescriptor.MESSAGES_BY_PUSH));
         assertEquals(MESSAGES, victim.counter(CounterDescriptor.PAYLOAD_COPIES));
         assertEquals(0, victim.counter(CounterDescriptor.REQUESTS_SENT), "nothing had to be asked for again");
-        assertEquals(MESSAGES, speaker.counter(CounterDescriptor.MESSAGES_CONFIRMED));
+        assertEquals(MESSAGES, speaker.messages(CounterDescriptor.MESSAGES_CONFIRMED));
         assertEquals(0, speaker.counter(CounterDescriptor.PUSHES_MISSED));
         cluster.network().filter(null);
         cluster.assertNoErrors();

@@ -70,15 +70,15 @@ class ByzantineAnswersTest
         assertEquals(1, node.counter(CounterDescriptor.ACKS_RECEIVED));
         assertEquals(6, node.counter(CounterDescriptor.ACKS_UNSOLICITED));
         assertEquals(1, node.counter(CounterDescriptor.ACKS_MISDIRECTED));
-        assertEquals(0, node.counter(CounterDescriptor.MESSAGES_CONFIRMED), "one of three is not all");
+        assertEquals(0, node.messages(CounterDescriptor.MESSAGES_CONFIRMED), "one of three is not all");
         assertEquals(0, node.counter(CounterDescriptor.PUSHES_ENDED));
 
         ack(node, second, node.nodeId(), number, 1);
         cluster.run(MS_NS);
-        assertEquals(0, node.counter(CounterDescriptor.MESSAGES_CONFIRMED), "two of three are not all");
+        assertEquals(0, node.messages(CounterDescriptor.MESSAGES_CONFIRMED), "two of three are not all");
         ack(node, asked.get(2), node.nodeId(), number, 0);
         cluster.run(MS_NS);
-        assertEquals(1, node.counter(CounterDescriptor.MESSAGES_CONFIRMED));
+        assertEquals(1, node.messages(CounterDescriptor.MESSAGES_CONFIRMED));
         assertEquals(1, node.counter(CounterDescriptor.PUSHES_ENDED));
         assertEquals(0, node.counter(CounterDescriptor.PUSHES_MISSED));
         ack(node, asked.get(2), node.nodeId(), number, 0);
@@ -191,7 +191,7 @@ class ByzantineAnswersTest
         cluster.network().filter(null);
         Rest.pass(cluster, 12);
 
-        assertEquals(60, victim.counter(CounterDescriptor.MESSAGES_BY_PULL));
+        assertEquals(60, victim.messages(CounterDescriptor.MESSAGES_BY_PULL));
         // not by the copies: what the victim had not confirmed by then is pushed to it once more
         final int answered = tap.select((packet) -> packet.type() == PacketFlyweight.PULL_RESPONSE &&
             packet.to().equals(victim.address())).stream().mapToInt(WireTap.Packet::messageCount).sum();
@@ -251,7 +251,7 @@ class ByzantineAnswersTest
         cluster.run(100_000);
 
         assertEquals(15, node.client().messages().size());
-        assertEquals(15, node.counter(CounterDescriptor.MESSAGES_BY_PULL));
+        assertEquals(15, node.messages(CounterDescriptor.MESSAGES_BY_PULL));
         assertEquals(15, node.counter(CounterDescriptor.DUPLICATES_DROPPED));
         assertEquals(30, node.counter(CounterDescriptor.PAYLOAD_COPIES));
         cluster.run(20 * MS_NS);

@@ -88,7 +88,7 @@ class ClosingTest
         cluster.run(SECOND_NS);
 
         node.clients().forEach((client) -> assertEquals(1, client.closedCount()));
-        final long published = node.counter(CounterDescriptor.MESSAGES_PUBLISHED);
+        final long published = node.messages(CounterDescriptor.MESSAGES_PUBLISHED);
         assertTrue(cluster.ledger().receivedCount(cluster.node(1).client(), node.nodeId()) <= published);
         assertEquals(0, cluster.node(1).client().gaps().size());
         cluster.assertNoErrors();

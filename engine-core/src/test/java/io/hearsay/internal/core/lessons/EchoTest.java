@@ -52,8 +52,8 @@ class EchoTest
         cluster.run(SECOND_NS);
 
         assertEquals(4 * MESSAGES, node.counter(CounterDescriptor.REFUSED_OWN_ORIGIN));
-        assertEquals(0, node.counter(CounterDescriptor.MESSAGES_BY_PUSH));
-        assertEquals(0, node.counter(CounterDescriptor.MESSAGES_BY_PULL));
+        assertEquals(0, node.messages(CounterDescriptor.MESSAGES_BY_PUSH));
+        assertEquals(0, node.messages(CounterDescriptor.MESSAGES_BY_PULL));
         assertEquals(List.of(), node.client().messages());
         assertEquals(MESSAGES, curious.messages().size(), "its own, from here, once each");
         assertEquals(List.of(), node.client().gaps());

@@ -187,7 +187,7 @@ class FirstContactTest
         cluster.runUntil(() -> receiver.client().receivedCount() == count, SECOND_NS);
 
         assertEquals(count, cluster.node(2).client().receivedCount());
-        assertEquals(0, cluster.sum(CounterDescriptor.HISTORY_SKIPPED));
+        assertEquals(0, cluster.messages(CounterDescriptor.HISTORY_SKIPPED));
         assertEquals(List.of(), receiver.client().gaps());
         final long skipped = ordered.gaps().stream().mapToLong((gap) -> gap.last() - gap.first() + 1).sum();
         assertEquals(count, ordered.receivedCount() + skipped, "in order, or told");

@@ -108,7 +108,7 @@ class IncarnationTest
         assertEquals(MESSAGES, cluster.ledger().receivedCount(reborn.client(), listener.nodeId()));
         assertEquals(List.of(), listener.client().gaps());
         assertEquals(1, listener.counter(CounterDescriptor.PEERS_LIVE));
-        assertEquals(MESSAGES, listener.counter(CounterDescriptor.MESSAGES_CONFIRMED));
+        assertEquals(MESSAGES, listener.messages(CounterDescriptor.MESSAGES_CONFIRMED));
         assertEquals(0, listener.counter(CounterDescriptor.ACKS_MISDIRECTED));
         final WireTap tap = WireTap.on(cluster);
         assertTrue(listener.client().offer("to the living"));
@@ -149,7 +149,7 @@ class IncarnationTest
         assertEquals(strayed[PacketFlyweight.PUSH_ACK], reborn.counter(CounterDescriptor.ACKS_MISDIRECTED));
         assertEquals(strayed[PacketFlyweight.PULL_REQUEST], reborn.counter(CounterDescriptor.REQUESTS_MISDIRECTED));
         assertEquals(MESSAGES, cluster.ledger().receivedCount(cluster.node(0).client(), reborn.nodeId()));
-        assertEquals(MESSAGES, reborn.counter(CounterDescriptor.MESSAGES_CONFIRMED));
+        assertEquals(MESSAGES, reborn.messages(CounterDescriptor.MESSAGES_CONFIRMED));
         assertEquals(0, reborn.counter(CounterDescriptor.ACKS_UNSOLICITED));
         assertPrefix(reborn.client(), cluster.node(0).nodeId());
         cluster.assertNoErrors();

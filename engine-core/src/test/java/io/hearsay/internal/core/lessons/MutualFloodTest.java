@@ -88,7 +88,7 @@ class MutualFloodTest
     {
         final SimulatedCluster cluster = slow(seed, 8, SMALLEST, 16 * SLOW);
         final Traffic traffic = new Traffic(cluster).lengths(100, 300).fromAll(MESSAGES);
-        cluster.runUntil(() -> cluster.node(0).counter(CounterDescriptor.MESSAGES_PUBLISHED) > 300, 5 * SECOND_NS);
+        cluster.runUntil(() -> cluster.node(0).messages(CounterDescriptor.MESSAGES_PUBLISHED) > 300, 5 * SECOND_NS);
         cluster.crash(7);
 
         // far sooner than the dead one is given up as a peer
@@ -97,7 +97,7 @@ class MutualFloodTest
         for (int i = 0; i < 7; i++)
         {
             final SimulatedNode node = cluster.node(i);
-            cluster.runUntil(() -> node.counter(CounterDescriptor.MESSAGES_CONFIRMED) == MESSAGES, 2 * SECOND_NS);
+            cluster.runUntil(() -> node.messages(CounterDescriptor.MESSAGES_CONFIRMED) == MESSAGES, 2 * SECOND_NS);
             assertEquals(0, node.counter(CounterDescriptor.HOLD_EXPIRED));
         }
         cluster.assertNoErrors();
@@ -113,14 +113,14 @@ class MutualFloodTest
         final Traffic traffic = new Traffic(cluster).lengths(300, 500).fromAll(MESSAGES);
 
         cluster.runUntil(stuck::isClosed, 12 * SECOND_NS);
-        assertTrue(cluster.node(0).counter(CounterDescriptor.MESSAGES_PUBLISHED) < MESSAGES, "nobody waited for it");
+        assertTrue(cluster.node(0).messages(CounterDescriptor.MESSAGES_PUBLISHED) < MESSAGES, "nobody waited for it");
 
         cluster.runUntil(traffic::isOffered, 5 * SECOND_NS);
         cluster.run(SECOND_NS);
         for (int i = 0; i < 3; i++)
         {
             final SimulatedNode node = cluster.node(i);
-            assertEquals(MESSAGES, node.counter(CounterDescriptor.MESSAGES_CONFIRMED));
+            assertEquals(MESSAGES, node.messages(CounterDescriptor.MESSAGES_CONFIRMED));
             assertEquals(List.of(), node.client().gaps());
             assertEquals(0, node.counter(CounterDescriptor.HOLD_EXPIRED));
         }
@@ -145,7 +145,7 @@ class MutualFloodTest
             assertTrue(node.counter(CounterDescriptor.BEST_EFFORT_DROPPED) > MESSAGES / 2);
             assertEquals(
                 MESSAGES,
-                node.counter(CounterDescriptor.MESSAGES_PUBLISHED) +
+                node.messages(CounterDescriptor.MESSAGES_PUBLISHED) +
                     node.counter(CounterDescriptor.BEST_EFFORT_DROPPED));
         }
 
@@ -176,10 +176,10 @@ class MutualFloodTest
 
         for (final SimulatedNode node : cluster.nodes())
         {
-            assertEquals(MESSAGES, node.counter(CounterDescriptor.MESSAGES_CONFIRMED));
+            assertEquals(MESSAGES, node.messages(CounterDescriptor.MESSAGES_CONFIRMED));
             assertEquals(
                 2 * MESSAGES,
-                node.counter(CounterDescriptor.MESSAGES_PUBLISHED) +
+                node.messages(CounterDescriptor.MESSAGES_PUBLISHED) +
                     node.counter(CounterDescriptor.BEST_EFFORT_DROPPED));
             assertEquals(0, node.counter(CounterDescriptor.HOLD_EXPIRED));
         }
@@ -195,8 +195,8 @@ class MutualFloodTest
         final SimulatedCluster cluster = slow(seed, 3, SMALLEST, 3 * SLOW);
         final Traffic traffic = new Traffic(cluster).lengths(300, 600).fromAll(MESSAGES);
         final SimulatedNode victim = cluster.node(2);
-        cluster.runUntil(() -> victim.counter(CounterDescriptor.MESSAGES_PUBLISHED) > 300 + 20 * seed, SECOND_NS * 5);
-        assertTrue(victim.counter(CounterDescriptor.MESSAGES_PUBLISHED) < MESSAGES);
+        cluster.runUntil(() -> victim.messages(CounterDescriptor.MESSAGES_PUBLISHED) > 300 + 20 * seed, SECOND_NS * 5);
+        assertTrue(victim.messages(CounterDescriptor.MESSAGES_PUBLISHED) < MESSAGES);
         if (isOrderly)
         {
             cluster.stop(2);
@@ -234,7 +234,7 @@ class MutualFloodTest
         cluster.runUntil(traffic::isOffered, 8 * SECOND_NS);
         cluster.run(SECOND_NS);
 
-        assertEquals(MESSAGES, left.counter(CounterDescriptor.MESSAGES_PUBLISHED));
+        assertEquals(MESSAGES, left.messages(CounterDescriptor.MESSAGES_PUBLISHED));
         assertEquals(0, left.counter(CounterDescriptor.PEERS_LIVE));
         assertEquals(0, left.counter(CounterDescriptor.LOG_HELD));
         assertEquals(0, left.counter(CounterDescriptor.ACK_WINDOWS_OPEN));
@@ -262,13 +262,13 @@ class MutualFloodTest
     private static void assertNothingLost(final SimulatedCluster cluster)
     {
         final long all = (long)cluster.nodes().size() * MESSAGES;
-        cluster.runUntil(() -> cluster.sum(CounterDescriptor.MESSAGES_CONFIRMED) >= all, 5 * SECOND_NS);
+        cluster.runUntil(() -> cluster.messages(CounterDescriptor.MESSAGES_CONFIRMED) >= all, 5 * SECOND_NS);
         for (final SimulatedNode node : cluster.nodes())
         {
             final int others = cluster.nodes().size() - 1;
             assertEquals(others * MESSAGES, node.client().messages().size());
             assertEquals(List.of(), node.client().gaps());
-            assertEquals(MESSAGES, node.counter(CounterDescriptor.MESSAGES_CONFIRMED));
+            assertEquals(MESSAGES, node.messages(CounterDescriptor.MESSAGES_CONFIRMED));
             assertEquals(0, node.counter(CounterDescriptor.HOLD_EXPIRED));
             assertEquals(0, node.counter(CounterDescriptor.CLIENTS_CUT_OFF));
             assertTrue(node.counter(CounterDescriptor.PUBLISH_BACK_PRESSURED) > 0, "nothing ever waited");
@@ -280,7 +280,7 @@ class MutualFloodTest
     /** All that one node published, the client of the other one got or was told to be lost. */
     private static void assertAccountedFor(final SimulatedNode from, final SimulatedNode to)
     {
-        assertEquals(from.counter(CounterDescriptor.MESSAGES_PUBLISHED), accounted(to.client(), from.nodeId()));
+        assertEquals(from.messages(CounterDescriptor.MESSAGES_PUBLISHED), accounted(to.client(), from.nodeId()));
     }
 
     private static long accounted(final SimulatedClient client, final long origin)

@@ -92,7 +92,7 @@ class OrderedFloodTest
             {
                 final long told = client.gaps().stream().mapToLong((gap) -> gap.last() - gap.first() + 1).sum();
                 assertEquals(
-                    other.counter(CounterDescriptor.MESSAGES_PUBLISHED), client.messages().size() + told);
+                    other.messages(CounterDescriptor.MESSAGES_PUBLISHED), client.messages().size() + told);
             }
         }
         assertEquals(0, cluster.sum(CounterDescriptor.CLIENTS_CUT_OFF));

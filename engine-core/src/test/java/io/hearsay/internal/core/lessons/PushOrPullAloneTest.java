@@ -36,8 +36,8 @@ class PushOrPullAloneTest
         cluster.runUntil(() -> receivedCount(cluster) == expectedCount(n), 5 * SECOND_NS);
 
         assertEquals(List.of(), tap.pushes());
-        assertEquals(0, cluster.sum(CounterDescriptor.MESSAGES_BY_PUSH));
-        assertEquals(expectedCount(n), cluster.sum(CounterDescriptor.MESSAGES_BY_PULL));
+        assertEquals(0, cluster.messages(CounterDescriptor.MESSAGES_BY_PUSH));
+        assertEquals(expectedCount(n), cluster.messages(CounterDescriptor.MESSAGES_BY_PULL));
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         cluster.link(SimulatedLink.LAN);
         Rest.assertAtRest(cluster, 2);
@@ -55,10 +55,10 @@ class PushOrPullAloneTest
         cluster.runUntil(() -> receivedCount(cluster) == expectedCount(n), SECOND_NS);
         cluster.run(SECOND_NS);
 
-        assertEquals(expectedCount(n), cluster.sum(CounterDescriptor.MESSAGES_BY_PUSH));
-        assertEquals(0, cluster.sum(CounterDescriptor.MESSAGES_BY_PULL));
+        assertEquals(expectedCount(n), cluster.messages(CounterDescriptor.MESSAGES_BY_PUSH));
+        assertEquals(0, cluster.messages(CounterDescriptor.MESSAGES_BY_PULL));
         assertEquals(0, cluster.sum(CounterDescriptor.REQUESTS_SENT));
-        assertEquals(n * MESSAGES, cluster.sum(CounterDescriptor.MESSAGES_CONFIRMED));
+        assertEquals(n * MESSAGES, cluster.messages(CounterDescriptor.MESSAGES_CONFIRMED));
         cluster.assertNoErrors();
     }
 
@@ -76,8 +76,8 @@ class PushOrPullAloneTest
 
         cluster.runUntil(() -> receivedCount(cluster) == (long)MESSAGES * (n - 1), 5 * SECOND_NS);
 
-        final long pushed = cluster.sum(CounterDescriptor.MESSAGES_BY_PUSH);
-        final long pulled = cluster.sum(CounterDescriptor.MESSAGES_BY_PULL);
+        final long pushed = cluster.messages(CounterDescriptor.MESSAGES_BY_PUSH);
+        final long pulled = cluster.messages(CounterDescriptor.MESSAGES_BY_PULL);
         assertEquals((long)MESSAGES * (n - 1), pushed + pulled);
         assertTrue(pushed > pulled && pulled > 0, pushed + " by push, " + pulled + " by pull");
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));

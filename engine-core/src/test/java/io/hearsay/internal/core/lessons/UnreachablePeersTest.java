@@ -47,7 +47,7 @@ class UnreachablePeersTest
 
         assertEquals(MESSAGES * (NODES - 1), tap.pushes().size());
         assertEquals(0, cluster.sum(CounterDescriptor.PUSHES_MISSED));
-        assertEquals(MESSAGES, cluster.sum(CounterDescriptor.MESSAGES_CONFIRMED));
+        assertEquals(MESSAGES, cluster.messages(CounterDescriptor.MESSAGES_CONFIRMED));
         Rest.pass(cluster, 10);
         final long seconds = (cluster.network().nowNs() - fromNs) / SECOND_NS + 1;
         for (final String ghost : ghosts)
@@ -79,7 +79,7 @@ class UnreachablePeersTest
         Rest.pass(cluster, 5);
 
         assertEquals(0, cluster.sum(CounterDescriptor.HOLD_EXPIRED));
-        assertEquals(NODES, cluster.sum(CounterDescriptor.MESSAGES_CONFIRMED));
+        assertEquals(NODES, cluster.messages(CounterDescriptor.MESSAGES_CONFIRMED));
         cluster.assertNoErrors();
     }
 

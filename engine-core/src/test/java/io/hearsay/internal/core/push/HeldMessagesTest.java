@@ -43,7 +43,7 @@ class HeldMessagesTest
     void isNotDirect()
     {
         init(new Settings()
-            .set(EngineOption.DIRECT_PEERS, 0).set(EngineOption.FANOUT, 4).set(EngineOption.CLUSTER_SIZE, 10));
+            .set(EngineOption.DIRECT_PEERS, 0).set(EngineOption.FANOUT, 4));
     }
 
     @Test

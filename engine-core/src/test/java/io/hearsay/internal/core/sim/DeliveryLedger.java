@@ -97,6 +97,34 @@ public final class DeliveryLedger
         return account == null ? 0 : account.received.total() + account.gaps.total() + account.restored.total();
     }
 
+    /** Returns the number of published application messages that a client neither received nor has a gap for. */
+    long untoldCount(final SimulatedClient client, final long origin, final long published)
+    {
+        final Account account = account(client, origin);
+        final SequenceSet table = offersOf(origin).table;
+        return published == 0 ? 0 : published - table.total() - account.received.total() -
+            account.gaps.totalWithout(table) - account.restored.totalWithout(table);
+    }
+
+    /** Records that a node used a sequence for a table or member entry. */
+    void onTableMessage(final long id, final long sequence)
+    {
+        final Renewal renewal = renewalOf(id);
+        offersOf(renewal.firstId).table.add(renewal.published + sequence, renewal.published + sequence);
+    }
+
+    /** Returns how many sequences of a range a node used for table and member entries. */
+    public long tableCount(final long id, final long first, final long last)
+    {
+        final Renewal renewal = renewalOf(id);
+        final SequenceSet range = new SequenceSet();
+        if (first <= last)
+        {
+            range.add(renewal.published + first, renewal.published + last);
+        }
+        return range.total() - range.totalWithout(offersOf(renewal.firstId).table);
+    }
+
     /**
      * Number of messages of one origin that a client does not get, as an earlier life of its node journaled them.
      *
@@ -107,7 +135,7 @@ public final class DeliveryLedger
     public long restoredCount(final SimulatedClient client, final long origin)
     {
         final Account account = find(client, origin);
-        return account == null ? 0 : account.restored.total();
+        return account == null ? 0 : account.restored.totalWithout(offersOf(origin).table);
     }
 
     /**
@@ -262,7 +290,7 @@ public final class DeliveryLedger
     long incomplete(final SimulatedClient client, final long origin, final long published)
     {
         return client.incomplete(origin).stream()
-            .filter((first) -> account(client, origin).received.nextLacking(first) > published)
+            .filter((first) -> account(client, origin).received.nextLacking(first, offersOf(origin).table) > published)
             .findFirst().orElse(0L);
     }
 
@@ -320,7 +348,7 @@ public final class DeliveryLedger
         while (sequence <= last)
         {
             final long next = account.restored.nextLacking(
-                account.gaps.nextLacking(account.received.nextLacking(sequence)));
+                account.gaps.nextLacking(account.received.nextLacking(known.table.nextLacking(sequence))));
             if (next == sequence && isOwed(client, known.contents.get(sequence)))
             {
                 return sequence;
@@ -356,7 +384,8 @@ public final class DeliveryLedger
         if (!known.hasForgeries)
         {
             final int unseen = known.unseen.getOrDefault(fresh, 0);
-            require(unseen > 0 && sequence <= known.count, client, "got what nobody offered", origin, sequence);
+            require(unseen > 0 && sequence <= known.count + known.table.total(),
+                client, "got what nobody offered", origin, sequence);
             if (unseen == 1)
             {
                 known.unseen.remove(fresh);
@@ -389,7 +418,7 @@ public final class DeliveryLedger
             return; // of which origins the messages were that it missed it was not told
         }
 
-        final long next = account.restored.nextLacking(last + 1);
+        final long next = account.restored.nextLacking(last + 1, offersOf(origin).table);
         require(client.topics() != null || sequence <= next, client, what, origin, sequence);
         for (long skipped = next; skipped < sequence; skipped++)
         {
@@ -453,6 +482,8 @@ public final class DeliveryLedger
         private final Long2LongHashMap times = new Long2LongHashMap(-1);
         private final Map<Integer, Long> topicCounts = new HashMap<>();
         private final Set<Content> wholes = new HashSet<>();
+        /** Sequences of table messages, which no client receives. */
+        private final SequenceSet table = new SequenceSet();
         private long count;
         private boolean hasForgeries;
     }

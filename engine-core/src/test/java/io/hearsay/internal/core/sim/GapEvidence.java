@@ -36,7 +36,6 @@ final class GapEvidence
     private final long gapTimeoutNs;
     private final long ackTimeoutNs;
     private final long peerTimeoutNs;
-    private final int clusterSize;
     private final int maxSyncs;
     private final long granularityNs;
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
@@ -61,7 +60,6 @@ final class GapEvidence
         gapTimeoutNs = node.settings().get(EngineOption.GAP_TIMEOUT);
         ackTimeoutNs = node.settings().get(EngineOption.ACK_TIMEOUT);
         peerTimeoutNs = node.settings().get(EngineOption.PEER_TIMEOUT);
-        clusterSize = node.settings().getInt(EngineOption.CLUSTER_SIZE);
         maxSyncs = Math.max(16, 65_536 / nodeCount);
         granularityNs = nodeCount <= 64 ? 1_000_000 : 250_000_000;
     }
@@ -191,7 +189,7 @@ final class GapEvidence
         final LongHashSet deniers = new LongHashSet();
         final LongHashSet claimers = new LongHashSet();
         hear(origin, sequence, atNs, deniers, claimers);
-        final int rounds = (int)Math.ceil(Math.log(clusterSize > 0 ? clusterSize : liveCount + 1)) + 3;
+        final int rounds = (int)Math.ceil(Math.log(liveCount + 1)) + 3;
         final long needed = Math.max(1, Math.min(liveCount, rounds));
         if (deniers.size() < needed)
         {

@@ -90,7 +90,8 @@ final class NodeInvariants
      */
     long takenCount()
     {
-        return get(CounterDescriptor.MESSAGES_PUBLISHED) + get(CounterDescriptor.MESSAGES_DIRECTED) +
+        return node.messages(CounterDescriptor.MESSAGES_PUBLISHED) +
+            node.messages(CounterDescriptor.MESSAGES_DIRECTED) +
             get(CounterDescriptor.BEST_EFFORT_DROPPED) + get(CounterDescriptor.PUBLICATION_REFUSED);
     }
 

@@ -27,7 +27,6 @@ final class NodeOptions
     int publicationLength = 64 * 1024;
     int deliveryLength = 256 * 1024;
     boolean hasClients = true;
-    boolean areMembers;
     boolean keepsMessages = true;
     IntFunction<UnsafeBuffer> logMemory = (length) -> null;
     /** By the number of the node; null for none. */
@@ -42,6 +41,7 @@ final class NodeOptions
     {
         final Settings settings = new Settings();
         settings.set(EngineOption.LOG_LENGTH, 1 << 20);
+        settings.set(EngineOption.TABLE_LENGTH, 1 << 19);
         settings.set(EngineOption.MAX_ORIGINS, 1_024);
         settings.set(EngineOption.MAX_PEERS, 16_384);
         settings.set(EngineOption.ORIGIN_TOMBSTONES, 4_096);

@@ -12,8 +12,10 @@ import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.wire.PartFlyweight;
 import io.hearsay.internal.core.wire.RunFlyweight;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Checks each receipt of one node's clients: a confirmed message is on every node that was live when it was published
@@ -23,8 +25,8 @@ import io.hearsay.internal.core.wire.RunFlyweight;
 final class ReceiptEvidence
 {
     private final SimulatedNode node;
-    private final Map<SimulatedClient, ArrayDeque<Offer>> offered = new IdentityHashMap<>();
-    private final Map<SimulatedClient, ArrayDeque<Published>> published = new IdentityHashMap<>();
+    private final Map<PublishingClient, ArrayDeque<Offer>> offered = new IdentityHashMap<>();
+    private final Map<PublishingClient, ArrayDeque<Published>> published = new IdentityHashMap<>();
     /** The peers that are live, with the look at them from which on each one was. */
     private Map<Peer, Long> live = new IdentityHashMap<>();
     private long liveBits;
@@ -40,7 +42,7 @@ final class ReceiptEvidence
     }
 
     /** A client offered a must-deliver message. */
-    void onOffered(final SimulatedClient client, final int topic, final byte[] payload)
+    void onOffered(final PublishingClient client, final int topic, final byte[] payload)
     {
         final List<byte[]> parts = node.ledger().partsOf(payload);
         for (final byte[] part : parts)
@@ -112,7 +114,7 @@ final class ReceiptEvidence
         final Map<Content, Long> sequences = offered.isEmpty() ? Map.of() : publishedNow();
         for (final var entry : offered.entrySet())
         {
-            final SimulatedClient client = entry.getKey();
+            final PublishingClient client = entry.getKey();
             final ArrayDeque<Offer> offers = entry.getValue();
             while (!offers.isEmpty() && (offers.peek().position <= client.publication().consumerPosition() ||
                 offers.peek().isPart && sequences.containsKey(offers.peek().content)))
@@ -129,7 +131,7 @@ final class ReceiptEvidence
         offered.values().removeIf(ArrayDeque::isEmpty);
         for (final var entry : published.entrySet())
         {
-            final SimulatedClient client = entry.getKey();
+            final PublishingClient client = entry.getKey();
             final ArrayDeque<Published> messages = entry.getValue();
             while (!messages.isEmpty() &&
                 messages.peek().position <= Math.max(client.confirmedPosition(), client.givenUpPosition()))
@@ -171,6 +173,10 @@ final class ReceiptEvidence
                 // nobody knew the distance when it was offered
                 Arrays.fill(payload, PartFlyweight.DISTANCE_OFFSET, PartFlyweight.OFFSET_OFFSET, (byte)0);
             }
+            if (RunFlyweight.topic(state.log.buffer(), run) == RunFlyweight.TABLE_TOPIC)
+            {
+                clearVersion(new UnsafeBuffer(payload), RunFlyweight.isPart(state.log.buffer(), entry));
+            }
             sequences.merge(
                 new Content(RunFlyweight.topic(state.log.buffer(), run), ByteBuffer.wrap(payload)),
                 sequence,
@@ -180,7 +186,16 @@ final class ReceiptEvidence
         return sequences;
     }
 
-    private void check(final SimulatedClient client, final Published message)
+    /** The engine assigns the version and the writer of a table entry after it was offered. */
+    private static void clearVersion(final UnsafeBuffer payload, final boolean isPart)
+    {
+        if (!isPart || PartFlyweight.offsetInMessage(payload, 0) == 0)
+        {
+            EntryFlyweight.stamp(payload, isPart ? PartFlyweight.HEADER_LENGTH : 0, 0, 0);
+        }
+    }
+
+    private void check(final PublishingClient client, final Published message)
     {
         final List<SimulatedNode> others = message.isForAll ? node.others() : List.of();
         for (final SimulatedNode other : others)

@@ -93,6 +93,26 @@ final class SequenceSet
         return at < count && firsts[at] <= from ? lasts[at] + 1 : from;
     }
 
+    /** Returns the lowest sequence, starting at <code>from</code>, that is in neither set. */
+    long nextLacking(final long from, final SequenceSet other)
+    {
+        long next = nextLacking(from);
+        while (other.contains(next))
+        {
+            next = nextLacking(other.nextLacking(next));
+        }
+        return next;
+    }
+
+    /** Returns the number of sequences that are in this set but not in the other. */
+    long totalWithout(final SequenceSet other)
+    {
+        final long[] shared = {0};
+        forEach((first, last) ->
+            other.forEach((from, to) -> shared[0] += Math.max(0, Math.min(last, to) - Math.max(first, from) + 1)));
+        return total() - shared[0];
+    }
+
     /**
      * Tell all ranges, ascending.
      */

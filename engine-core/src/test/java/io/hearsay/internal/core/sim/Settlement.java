@@ -182,7 +182,7 @@ final class Settlement
     private String wrongSum(final SimulatedNode node)
     {
         final long accepted =
-            node.counter(CounterDescriptor.MESSAGES_BY_PUSH) + node.counter(CounterDescriptor.MESSAGES_BY_PULL);
+            node.messages(CounterDescriptor.MESSAGES_BY_PUSH) + node.messages(CounterDescriptor.MESSAGES_BY_PULL);
         final long declared = node.counter(CounterDescriptor.GAPS_DECLARED);
         long received = 0;
         for (final SimulatedClient client : node.clients())
@@ -216,7 +216,7 @@ final class Settlement
         final DeliveryLedger ledger = cluster.ledger();
         return cluster.nodes().stream()
             .filter((origin) -> origin.isRunning() && origin != client.node() && !ledger.hasForgeries(origin.nodeId()))
-            .mapToLong((origin) -> publishedFor(client, origin) - ledger.toldCount(client, origin.nodeId()))
+            .mapToLong((origin) -> ledger.untoldCount(client, origin.nodeId(), publishedFor(client, origin)))
             .sum() - missedCount(client);
     }
 

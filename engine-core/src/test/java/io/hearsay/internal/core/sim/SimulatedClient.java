@@ -35,7 +35,7 @@ import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
  * client.offer("hello");
  * }</pre>
  */
-public final class SimulatedClient implements ClientPort
+public final class SimulatedClient implements PublishingClient
 {
     /** Rate at which a client polls all that there is. */
     public static final double UNLIMITED = Double.POSITIVE_INFINITY;
@@ -385,6 +385,7 @@ public final class SimulatedClient implements ClientPort
      *
      * @return the position in its publication ring.
      */
+    @Override
     public long confirmedPosition()
     {
         return confirmedPosition;
@@ -395,6 +396,7 @@ public final class SimulatedClient implements ClientPort
      *
      * @return the position in its publication ring.
      */
+    @Override
     public long givenUpPosition()
     {
         return givenUpPosition;

@@ -1,13 +1,17 @@
 package io.hearsay.internal.core.sim;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
@@ -48,7 +52,7 @@ public final class SimulatedCluster
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final List<SimulatedJournal> journals = new ArrayList<>(0);
     private final NodeOptions options = new NodeOptions();
-    private final SimulatedDiscovery discovery;
+    private final SimulatedDiscovery discovery = new SimulatedDiscovery();
     private boolean isDisturbed;
     private Debt debt;
     private final UnsafeBuffer sharedStatus = SimulatedNode.newStatus(0);
@@ -65,7 +69,6 @@ public final class SimulatedCluster
         network = new SimulatedNetwork(actualSeed);
         network.trace(Repetition.trace());
         random = new SplittableRandom(actualSeed ^ 0x5DEE_CE66DL);
-        discovery = new SimulatedDiscovery(actualSeed ^ 0xD15C_0FE2L);
     }
 
     /**
@@ -162,18 +165,6 @@ public final class SimulatedCluster
     public SimulatedCluster withoutClients()
     {
         options.hasClients = false;
-        return this;
-    }
-
-    /**
-     * Let nodes that are started from now on say who they are: <code>node-0</code> and so on. The ledger does not know
-     * what they publish for that, so they are taken for forgers.
-     *
-     * @return this.
-     */
-    public SimulatedCluster members()
-    {
-        options.areMembers = true;
         return this;
     }
 
@@ -333,19 +324,6 @@ public final class SimulatedCluster
      */
     public void discoverAll()
     {
-        discovery.all();
-        discovery.tell(nodes);
-    }
-
-    /**
-     * Tell every running node the addresses of some nodes, drawn at random for each; its own may be among them. To be
-     * used with {@link EngineOption#CLUSTER_SIZE}.
-     *
-     * @param count of addresses for each node.
-     */
-    public void discoverSample(final int count)
-    {
-        discovery.sample(count);
         discovery.tell(nodes);
     }
 
@@ -499,6 +477,37 @@ public final class SimulatedCluster
     public long sum(final CounterDescriptor descriptor)
     {
         return nodes.stream().mapToLong((node) -> node.counter(descriptor)).sum();
+    }
+
+    /** Returns the sum of {@link SimulatedNode#messages} over all nodes. */
+    public long messages(final CounterDescriptor descriptor)
+    {
+        return nodes.stream().mapToLong((node) -> node.messages(descriptor)).sum();
+    }
+
+    /** Returns a function that gives the growth of a counter's {@link #sum} since this call. */
+    public ToLongFunction<CounterDescriptor> measure()
+    {
+        final Map<CounterDescriptor, Long> before = Arrays.stream(CounterDescriptor.values())
+            .filter((counter) -> counter.scope() == CounterDescriptor.PACKETS_SENT.scope())
+            .collect(Collectors.toMap(Function.identity(), this::sum));
+        return (counter) -> sum(counter) - before.get(counter);
+    }
+
+    /** Runs until all running nodes see each other as members and the exchange of member entries has ended. */
+    public SimulatedCluster awaitMembers()
+    {
+        final List<SimulatedNode> running = nodes.stream().filter(SimulatedNode::isRunning).toList();
+        runUntil(() -> running.stream().allMatch((node) -> node.counter(CounterDescriptor.MEMBERS) == running.size()),
+            LEAVE_NS);
+        long copies;
+        do
+        {
+            copies = sum(CounterDescriptor.PAYLOAD_COPIES);
+            rest(2 * EngineOption.PULL_INTERVAL.defaultValue());
+        }
+        while (copies != sum(CounterDescriptor.PAYLOAD_COPIES));
+        return this;
     }
 
     /**

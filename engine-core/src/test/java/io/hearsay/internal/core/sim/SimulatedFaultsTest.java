@@ -197,29 +197,6 @@ class SimulatedFaultsTest
     }
 
     @Test
-    void shouldDrawASampleForEachNode()
-    {
-        final SimulatedCluster cluster =
-            new SimulatedCluster(6).withoutClients().statusRows(0).set(EngineOption.CLUSTER_SIZE, 100);
-        for (int i = 0; i < 100; i++)
-        {
-            cluster.add();
-        }
-        cluster.discoverSample(10);
-        cluster.run(SECOND);
-        for (final SimulatedNode node : cluster.nodes())
-        {
-            final long live = node.counter(CounterDescriptor.PEERS_LIVE);
-            assertTrue(live >= 9 && live <= 40, node.address() + " has " + live);
-            assertEquals(0, node.clients().size());
-        }
-        cluster.node(7).attach(new SimulatedClient()).offer("to all");
-
-        cluster.runUntil(() -> cluster.sum(CounterDescriptor.MESSAGES_BY_PUSH) +
-            cluster.sum(CounterDescriptor.MESSAGES_BY_PULL) == 99, SECOND);
-    }
-
-    @Test
     void shouldEndClientsAsApplicationsDo()
     {
         final SimulatedCluster cluster = new SimulatedCluster(7).start(2);

@@ -34,6 +34,7 @@ public final class SimulatedJournal implements MessageJournal
     private long position;
     private long storedCount;
     private long appendedCount;
+    private long tableCount;
 
     private record Entry(long origin, long first, long last, boolean isOwn, byte[] run)
     {
@@ -132,6 +133,12 @@ public final class SimulatedJournal implements MessageJournal
         return appendedCount;
     }
 
+    /** Returns the number of appended table and member entries, which {@link #appendedCount()} excludes. */
+    public long tableCount()
+    {
+        return tableCount;
+    }
+
     /**
      * Whether a message was appended, still stored or not.
      *
@@ -219,7 +226,9 @@ public final class SimulatedJournal implements MessageJournal
         final Stored stored = storedByOrigin.computeIfAbsent(origin, (key) -> new Stored());
         stored.highest = Math.max(stored.highest, last);
         entries.add(entry);
-        appendedCount += last - first + 1;
+        final boolean isTable = RunFlyweight.topic(buffer, offset) == RunFlyweight.TABLE_TOPIC;
+        appendedCount += isTable ? 0 : last - first + 1;
+        tableCount += isTable ? last - first + 1 : 0;
         storedCount += last - first + 1;
         storedLength += length;
         position += length;

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 
 import io.hearsay.internal.core.agent.GossipAgent;
@@ -19,7 +18,7 @@ import io.hearsay.internal.core.node.GossipContext;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.OriginProof;
 import io.hearsay.internal.core.spi.PacketProtection;
-import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.testing.TestMembers;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -47,12 +46,14 @@ public final class SimulatedNode
     private final EngineCounters counters;
     private final SimulatedJournal journal;
     private final List<long[]> restored;
+    private final long restoredTableCount;
     private final GossipAgent agent;
     private final List<SimulatedClient> clients = new ArrayList<>(1);
     private final List<Throwable> errors = new ArrayList<>(0);
     private final Runnable cycle = this::onCycle;
     private final NodeInvariants invariants = new NodeInvariants(this);
     private final ReceiptEvidence receipts = new ReceiptEvidence(this);
+    private final TableTraffic tableTraffic = new TableTraffic();
     private final GapEvidence evidence;
     private final BaseEvidence baseEvidence;
     private long[] publishedNs = new long[0];
@@ -92,13 +93,14 @@ public final class SimulatedNode
             options.statusRows, options.statusRows);
         journal = options.journals.apply(index);
         restored = journal == null ? List.of() : journal.open();
+        restoredTableCount = journal == null ? 0 : journal.tableCount();
         final OriginProof proof = options.proofs.apply(index);
         final long id = random.nextLong();
         agent = new GossipAgent(new GossipContext(
             proof == null ? id : SimulatedProof.nodeId(id, index), transport, protection, clock, clock,
             random.split(), settings, counters, errors::add,
             options.logMemory.apply((int)settings.get(EngineOption.LOG_LENGTH) + MessageLog.TRAILER_LENGTH), null,
-            journal, proof));
+            journal, proof), TestMembers.entry("node-" + index, address));
         nodeId = agent.nodeId();
         onId(nodeId);
         evidence = protection instanceof ClearProtection ? new GapEvidence(this, cluster.nodes().size() + 1) : null;
@@ -109,15 +111,6 @@ public final class SimulatedNode
             restored.forEach((range) -> evidence.onRestored(range[0], range[2]));
         }
         transport.witness(this::onHandedOver);
-        if (options.areMembers || agent.state().keys != null && agent.state().keys.list() != null)
-        {
-            cluster.ledger().expectForgeries(nodeId); // it publishes what it says of itself, or the trust list
-        }
-        if (options.areMembers)
-        {
-            agent.describe(new MemberEntry(
-                Map.of(MemberEntry.NAME, "node-" + index, MemberEntry.ADDRESS, address), new byte[0]));
-        }
         note("starts as ", Long.toHexString(nodeId()));
     }
 
@@ -221,6 +214,19 @@ public final class SimulatedNode
     public long counter(final CounterDescriptor descriptor)
     {
         return counters.get(descriptor);
+    }
+
+    /** Returns a message counter without the share of table and member entries. */
+    public long messages(final CounterDescriptor descriptor)
+    {
+        return counter(descriptor) - switch (descriptor)
+        {
+            case JOURNAL_RESTORED -> restoredTableCount;
+            case JOURNAL_APPENDED -> journal == null ? 0 : journal.tableCount() - restoredTableCount;
+            case HISTORY_SKIPPED -> TableTraffic.skippedCount(agent.state().origins, ledger());
+            case MESSAGES_CONFIRMED -> tableTraffic.count(CounterDescriptor.MESSAGES_DIRECTED); // once they are settled
+            default -> tableTraffic.count(descriptor);
+        };
     }
 
     /**
@@ -536,6 +542,7 @@ public final class SimulatedNode
         {
             evidence.onCycle(counter(CounterDescriptor.GAPS_DECLARED), counter(CounterDescriptor.PEERS_LIVE));
         }
+        tableTraffic.scan(agent.state().log, ledger());
         receipts.afterCycle();
         notePublished(timeNs);
         work += poll();

@@ -2,12 +2,12 @@ package io.hearsay.internal.core.sim;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 
 import io.hearsay.internal.core.rings.PartsWriter;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
-import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.wire.RunFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -16,10 +16,9 @@ import org.agrona.concurrent.ringbuffer.RingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
- * Client of a simulated node that puts and removes values, and sees what the table of its node holds. The ledger does
- * not know what it offers, so the nodes of its cluster are taken for forgers.
+ * Client of a simulated node that puts and removes values, and sees what the table of its node holds.
  */
-public final class TableClient implements ClientPort
+public final class TableClient implements PublishingClient
 {
     private static final byte[] NAME = "limits".getBytes(StandardCharsets.UTF_8);
 
@@ -37,7 +36,6 @@ public final class TableClient implements ClientPort
     public TableClient(final SimulatedCluster cluster, final int index)
     {
         node = cluster.node(index);
-        cluster.nodes().forEach((other) -> cluster.ledger().expectForgeries(other.nodeId()));
         if (!node.agent().attach(this))
         {
             throw new AssertionError("refused");
@@ -75,6 +73,11 @@ public final class TableClient implements ClientPort
         final boolean isWritten = length > RunFlyweight.MAX_PAYLOAD_LENGTH ?
             PartsWriter.write(ring, RunFlyweight.TABLE_TOPIC, 0, buffer, payload, length) > 0 :
             ring.write(PublicationDescriptor.MESSAGE_TYPE_ID, buffer, 0, payload + length);
+        if (isWritten)
+        {
+            node.receipts().onOffered(
+                this, RunFlyweight.TABLE_TOPIC, Arrays.copyOfRange(buffer.byteArray(), payload, payload + length));
+        }
         node.wake();
         return isWritten;
     }
@@ -108,6 +111,18 @@ public final class TableClient implements ClientPort
     public boolean hasFailed()
     {
         return failedPosition == ring.producerPosition();
+    }
+
+    @Override
+    public long confirmedPosition()
+    {
+        return confirmedPosition;
+    }
+
+    @Override
+    public long givenUpPosition()
+    {
+        return failedPosition;
     }
 
     @Override

@@ -73,7 +73,7 @@ final class AckAccounts implements NetworkObserver
         for (final SimulatedNode node : cluster.nodes())
         {
             final long said = newCounts.get(node.nodeId());
-            final long done = node.counter(CounterDescriptor.MESSAGES_BY_PUSH);
+            final long done = node.messages(CounterDescriptor.MESSAGES_BY_PUSH);
             if (said > done)
             {
                 throw cluster.failure(

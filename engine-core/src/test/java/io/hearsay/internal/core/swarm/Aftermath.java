@@ -91,7 +91,7 @@ final class Aftermath
         {
             throw cluster.failure(publisher.node().address() + " takes no message after all", null);
         }
-        final long published = publisher.node().counter(CounterDescriptor.MESSAGES_PUBLISHED);
+        final long published = publisher.node().messages(CounterDescriptor.MESSAGES_PUBLISHED);
         final CopyCount copies = new CopyCount(publisher.node().nodeId(), published + 1);
         cluster.network().observer(copies);
         final long tookNs = cluster.runUntil(() -> received() >= goalCount, 20_000 * MS);
@@ -271,7 +271,7 @@ final class Aftermath
 
     private long accepted()
     {
-        return cluster.sum(CounterDescriptor.MESSAGES_BY_PUSH) + cluster.sum(CounterDescriptor.MESSAGES_BY_PULL);
+        return cluster.messages(CounterDescriptor.MESSAGES_BY_PUSH) + cluster.messages(CounterDescriptor.MESSAGES_BY_PULL);
     }
 
     private long asked()

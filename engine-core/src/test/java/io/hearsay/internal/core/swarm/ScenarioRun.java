@@ -178,7 +178,6 @@ public final class ScenarioRun
             final SimulatedNode node = logOf(index).restart(index);
             if (hasTable)
             {
-                cluster.ledger().expectForgeries(node.nodeId());
             }
         }
         else if (node(index).isLeaving())
@@ -370,7 +369,7 @@ public final class ScenarioRun
     /** A node left in good order: all that it published is with everybody, unless it said that it is not. */
     private void requireAllOf(final SimulatedNode origin)
     {
-        final long published = origin.counter(CounterDescriptor.MESSAGES_PUBLISHED);
+        final long published = origin.messages(CounterDescriptor.MESSAGES_PUBLISHED);
         if (origin.counter(CounterDescriptor.CLOSE_ABANDONED) == 0)
         {
             cluster.nodes().stream().filter(SimulatedNode::isRunning).map(SimulatedNode::client)
@@ -426,7 +425,6 @@ public final class ScenarioRun
         node.attach(new SimulatedClient().rings(PUBLICATION_LENGTH, scenario.deliveryLength()).keepsMessages(false));
         if (hasTable)
         {
-            cluster.ledger().expectForgeries(node.nodeId());
         }
     }
 

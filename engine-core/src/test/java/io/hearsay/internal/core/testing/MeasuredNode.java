@@ -76,7 +76,7 @@ public final class MeasuredNode implements PacketTransport
             log,
             null,
             null,
-            null));
+            null), TestMembers.LOCAL);
     }
 
     public GossipAgent agent()

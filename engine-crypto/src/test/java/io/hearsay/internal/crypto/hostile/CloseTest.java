@@ -14,6 +14,7 @@ import io.hearsay.internal.core.sim.SimulatedNetwork;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.testing.TestCounters;
+import io.hearsay.internal.core.testing.TestMembers;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.crypto.Algorithm;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,7 @@ class CloseTest
         final SimulatedClock clock = new SimulatedClock(new SimulatedNetwork(1), 1);
         final GossipAgent agent = new GossipAgent(new GossipContext(
             1, transport, protection, clock, clock, new SplittableRandom(1), settings, TestCounters.create(),
-            ex -> {}));
+            ex -> {}), TestMembers.LOCAL);
 
         final Throwable failure = assertThrows(RuntimeException.class, agent::onClose);
         assertEquals("broken", failure.getMessage());

@@ -236,8 +236,8 @@ class IdentityScenarioTest
     private static void assertNoEffect(final ProtectedCluster cluster, final SimulatedNode victim)
     {
         assertEquals(List.of(), victim.client().texts());
-        assertEquals(0, victim.counter(CounterDescriptor.MESSAGES_BY_PUSH));
-        assertEquals(0, victim.counter(CounterDescriptor.MESSAGES_BY_PULL));
+        assertEquals(0, victim.messages(CounterDescriptor.MESSAGES_BY_PUSH));
+        assertEquals(0, victim.messages(CounterDescriptor.MESSAGES_BY_PULL));
         assertEquals(0, victim.counter(CounterDescriptor.PAYLOAD_COPIES));
         assertEquals(0, victim.counter(CounterDescriptor.SYNCS_RECEIVED));
         assertEquals(0, victim.counter(CounterDescriptor.REQUESTS_RECEIVED));

@@ -1,0 +1,19 @@
+package io.hearsay.internal.core.testing;
+
+import io.hearsay.internal.core.table.MemberEntry;
+
+/** Member entries for nodes in tests. */
+public final class TestMembers
+{
+    /** For a node whose peers are scripted, so that no engine uses its address. */
+    public static final MemberEntry LOCAL = entry("local", "local:1");
+
+    private TestMembers()
+    {
+    }
+
+    public static MemberEntry entry(final String name, final String address)
+    {
+        return MemberEntry.UNKNOWN.with(MemberEntry.NAME, name).with(MemberEntry.ADDRESS, address);
+    }
+}
