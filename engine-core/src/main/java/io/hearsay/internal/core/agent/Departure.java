@@ -3,11 +3,15 @@ package io.hearsay.internal.core.agent;
 import io.hearsay.internal.core.clients.ClientSessions;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.pull.TableAnswers;
 import io.hearsay.internal.core.push.HeldMessages;
 import io.hearsay.internal.core.receive.AckCollector;
 import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.core.wire.RunPart;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Lets a node leave in its own duty cycles: tells clients to offer nothing more, publishes what they offered and holds
@@ -34,6 +38,7 @@ final class Departure
     private final AckCollector ackCollector;
     private final long closeTimeoutNs;
     private final long ackTimeoutNs;
+    private final RunPart part = new RunPart();
     private int phase = STAYING;
     private long deadlineNs;
     private long roundNs;
@@ -156,9 +161,49 @@ final class Departure
             roundCount++;
             roundNs = node.nowNs;
             nextAddress = 0;
+            resendMemberEntry();
             return probeNext();
         }
         return 0;
+    }
+
+    /** Peers may not have pulled a recent member entry yet, and could not deliver the messages after it in order. */
+    private void resendMemberEntry()
+    {
+        final UnsafeBuffer log = node.log.buffer();
+        final long last = node.entryLast() < node.own.window.highest() ? node.entryLast() : -1;
+        for (long sequence = node.entryFirst(); sequence <= last && node.sender.isReady(node.nowNs); sequence++)
+        {
+            final int record = node.index.get(node.own.index(), sequence);
+            if (record >= 0 && isRecent(record))
+            {
+                part.selectRest(
+                    log, record + RecordDescriptor.BODY_OFFSET, record + RecordDescriptor.length(log, record), 0);
+                part.copyTo(node.sender.packet(), PacketFlyweight.BODY_OFFSET, 1);
+                node.sender.seal(PacketFlyweight.PULL_RESPONSE, part.length(), node.nowUs);
+                sendToLivePeers();
+                sequence = RecordDescriptor.last(log, record);
+            }
+        }
+    }
+
+    private boolean isRecent(final int record)
+    {
+        final int publishedMs = node.log.buffer().getInt(record + RecordDescriptor.TIME_OFFSET);
+        final int ageMs = (int)(node.nowNs / NodeState.MS_NS) - publishedMs;
+        return ageMs * NodeState.MS_NS < node.settings.get(EngineOption.GAP_TIMEOUT);
+    }
+
+    private void sendToLivePeers()
+    {
+        for (int i = 0; i < Math.min(ADDRESSES_PER_CYCLE, node.peers.candidateCount()); i++)
+        {
+            final Peer peer = node.peers.candidatePeer(i);
+            if (peer != null && node.sender.sendTo(peer.address(), node.nowNs))
+            {
+                node.counters.increment(CounterDescriptor.RESPONSES_SENT);
+            }
+        }
     }
 
     /** Probe the next candidates. An answer shows that the peer has read whether this node leaves. */

@@ -352,7 +352,7 @@ final class Members
     /** Whether this node took the place of one that is gone. */
     private boolean isFormerLife(final Member member)
     {
-        return member.address.equals(own.get(MemberEntry.ADDRESS));
+        return !member.address.isEmpty() && member.address.equals(own.get(MemberEntry.ADDRESS));
     }
 
     private void tell(final Member member, final boolean isPresent, final Peer peer)

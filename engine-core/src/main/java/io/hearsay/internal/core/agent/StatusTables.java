@@ -55,7 +55,8 @@ final class StatusTables
 
     private void showAddress(final int address)
     {
-        if (!node.peers.isKept(address) || node.peers.isOwn(address) || node.peers.isRecheckingOwn(address))
+        if (!node.peers.isKept(address) || node.peers.isOwn(address) || node.peers.isRecheckingOwn(address) ||
+            node.peers.isAlias(address))
         {
             peers.free(address);
             return;

@@ -177,6 +177,18 @@ public final class NodeState implements EvictionHandler, PeerHandler
         entryLast = isPublishingMemberEntry ? sequence : entryLast;
     }
 
+    /** Returns the first sequence of the latest local member entry. */
+    public long entryFirst()
+    {
+        return entryFirst;
+    }
+
+    /** Returns the last sequence of the latest local member entry, which can have several fragments. */
+    public long entryLast()
+    {
+        return entryLast;
+    }
+
     /** The table lacks nothing that other nodes had when this one started. */
     public void onTableComplete()
     {
@@ -447,7 +459,8 @@ public final class NodeState implements EvictionHandler, PeerHandler
 
         final long last = RecordDescriptor.last(buffer, offset);
         return last >= own.window.highest() ||
-            last >= entryFirst && RecordDescriptor.first(buffer, offset) <= entryLast && isUnacknowledged(entryLast + 1);
+            last >= entryFirst && RecordDescriptor.first(buffer, offset) <= entryLast &&
+            isUnacknowledged(entryLast + 1);
     }
 
     private boolean isUnacknowledged(final long sequence)

@@ -320,6 +320,12 @@ public final class Window
         return isNamed && acceptedCount == 0 && lostCount == 0;
     }
 
+    /** Records that the origin itself has confirmed the base, so that it no longer depends on other peers' syncs. */
+    public void confirmBase()
+    {
+        isNamed = false;
+    }
+
     /** Use up the jump if messages that are about to be accepted need it. */
     public void jump(final long first, final long last, final int width)
     {

@@ -4,6 +4,8 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.random.RandomGenerator;
 
+import org.agrona.collections.Int2ObjectHashMap;
+
 /**
  * Addresses by their transport handle, and the peers behind some of them. A list from discovery may be long while most
  * of its addresses never answer, so an address without a peer takes about six bytes, and arrays grow by an eighth.
@@ -22,6 +24,9 @@ final class KnownAddresses
 
     /** Probes that an address without a peer left unanswered. */
     byte[] unansweredProbes = new byte[MIN_LENGTH];
+
+    /** Discovered addresses that lead to a peer at another address. They are still probed, in case that changes. */
+    final Int2ObjectHashMap<Peer> aliases = new Int2ObjectHashMap<>();
 
     private final BitSet candidates = new BitSet();
     private Peer[] peerByAddress = new Peer[MIN_LENGTH];
@@ -81,6 +86,7 @@ final class KnownAddresses
         {
             peers = Arrays.copyOf(peers, peerCount * 2);
         }
+        aliases.remove(peer.address);
         peer.index = peerCount;
         peers[peerCount++] = peer;
         peerByAddress[peer.address] = peer;

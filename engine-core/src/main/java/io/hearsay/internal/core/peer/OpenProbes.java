@@ -27,6 +27,22 @@ final class OpenProbes
         next = (next + 1) % CAPACITY;
     }
 
+    /** Returns the address of an open probe, or {@link PacketTransport#NULL_ADDRESS} unless there is exactly one. */
+    int addressOf(final long packetNumber)
+    {
+        int address = PacketTransport.NULL_ADDRESS;
+        int count = 0;
+        for (int i = 0; i < CAPACITY; i++)
+        {
+            if (packetNumbers[i] == packetNumber && sentNs[i] != 0)
+            {
+                address = addresses[i];
+                count++;
+            }
+        }
+        return count == 1 ? address : PacketTransport.NULL_ADDRESS;
+    }
+
     /**
      * Close the probe with a number that was sent to an address.
      *

@@ -127,6 +127,10 @@ public final class PeerTable
             }
             hasSeedLeft |= isDiscovered(peer.address);
         }
+        for (final Peer peer : addresses.aliases.values())
+        {
+            hasSeedLeft |= peer.isParted();
+        }
 
         return !isDiscoveryAnswered || !hasSeedLeft && addresses.discovered.cardinality() > own.count();
     }
@@ -292,6 +296,7 @@ public final class PeerTable
     void undiscover(final int address)
     {
         addresses.discovered.clear(address);
+        addresses.aliases.remove(address);
         if (at(address) == null)
         {
             own.remove(address);
@@ -418,8 +423,28 @@ public final class PeerTable
             }
             onVerified(peer, address);
         }
+        else
+        {
+            addAlias(openProbes.addressOf(packetNumber), find(sender));
+        }
 
         return sentNs;
+    }
+
+    private void addAlias(final int address, final Peer peer)
+    {
+        if (peer != null && isDiscovered(address) && at(address) == null)
+        {
+            addresses.aliases.put(address, peer);
+            addresses.removeCandidate(address);
+        }
+    }
+
+    /** Returns true if an address is a second address of a known peer, rather than another node. */
+    public boolean isAlias(final int address)
+    {
+        final Peer peer = addresses.aliases.get(address);
+        return peer != null && find(peer.id()) == peer;
     }
 
     /**
@@ -462,6 +487,7 @@ public final class PeerTable
         takeOver(address);
         final int oldAddress = peer.address;
         addresses.remove(peer);
+        addAlias(oldAddress, peer);
         onVacated(oldAddress);
         peer.address = address;
         addresses.add(peer);

@@ -180,7 +180,7 @@ public final class OriginLifecycle
      * Messages were published before this node became a member, so their proof says nothing to it. While it joins, they
      * are history, and so is what precedes them.
      */
-    public void onTooOld(final Origin origin, final long first, final long last)
+    public void onTooOld(final Origin origin, final long first, final long last, final boolean isFromOrigin)
     {
         final Window window = origin.window;
         final boolean isNext = first <= window.base() + 1 && last > window.base();
@@ -194,6 +194,10 @@ public final class OriginLifecycle
         if (hole != null && hole.first == window.base() + 1 && hole.last >= first && hole.first <= last)
         {
             node.counters.add(CounterDescriptor.HISTORY_SKIPPED, origin.skipHistory(last));
+            if (isFromOrigin)
+            {
+                window.confirmBase(); // otherwise an old member entry would be requested again after every sync
+            }
             originHandler.onBeginningMoved(origin);
         }
     }

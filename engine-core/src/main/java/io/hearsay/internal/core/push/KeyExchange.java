@@ -50,6 +50,7 @@ public final class KeyExchange
     private String twin;
     private int stepCount;
     private long checkNs;
+    private long settledNs;
     private long drawnNs;
     private boolean isHandingOver;
 
@@ -70,6 +71,13 @@ public final class KeyExchange
         {
             send(address, id, KeyFlyweight.OFFER, null);
         }
+    }
+
+    /** Returns true if an address never responds, while a node with both keys recently responded from another one. */
+    boolean mayRespondFromElsewhere(final int address)
+    {
+        return node.nowNs - settledNs < REFUSAL_NS && node.peers.at(address) == null &&
+            !node.peers.isCandidate(address) && !contacts.containsKey(address);
     }
 
     /** Address of the next node that has this node's key and gave its own, or {@link PacketTransport#NULL_ADDRESS}. */
@@ -103,6 +111,7 @@ public final class KeyExchange
         final int kind = KeyFlyweight.kind(buffer, body);
         final boolean hasOurs = KeyFlyweight.heldKey(buffer, body) == keys.ownKeyId();
         final boolean isLacking = keys.keyId(sender) != KeyFlyweight.newestKey(buffer, body);
+        settledNs = hasOurs && !isLacking ? node.nowNs : settledNs;
         if (node.peers.isKept(address))
         {
             contact(address, sender).hasOurs = hasOurs;

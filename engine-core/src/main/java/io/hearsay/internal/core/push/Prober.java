@@ -35,6 +35,10 @@ public final class Prober
             else
             {
                 keyExchange.offer(address);
+                if (keyExchange.mayRespondFromElsewhere(address))
+                {
+                    probe(address, null, 0); // unlike the response to an offer, an ACK identifies the probed address
+                }
             }
             probes++;
         }

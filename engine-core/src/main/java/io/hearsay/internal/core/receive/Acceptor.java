@@ -176,7 +176,7 @@ public final class Acceptor
         packet.isForged |= result == OriginProof.INVALID;
         if (origin != null && result == OriginProof.TOO_OLD)
         {
-            lifecycle.onTooOld(origin, first, last);
+            lifecycle.onTooOld(origin, first, last, packet.sender == id);
         }
         return false;
     }

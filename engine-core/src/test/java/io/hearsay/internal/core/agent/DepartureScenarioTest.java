@@ -61,7 +61,7 @@ class DepartureScenarioTest
         cluster.run(MS_NS);
 
         cluster.stop(0);
-        cluster.run(MS_NS);
+        cluster.run(MS_NS + MS_NS / 10); // gauges are updated in the first cycle after each millisecond
         assertLive(3, cluster);
 
         cluster.run(100 * MS_NS); // late datagrams of it come

@@ -1,15 +1,15 @@
 package io.hearsay.internal.core.agent;
 
-import io.hearsay.internal.core.sim.ClearProtection;
-import io.hearsay.internal.core.sim.SimulatedCluster;
-import io.hearsay.internal.core.sim.SimulatedNode;
-import io.hearsay.internal.core.wire.PacketFlyweight;
-import io.hearsay.internal.core.wire.RangeFlyweight;
-import io.hearsay.internal.core.wire.RunFlyweight;
-
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 
+import io.hearsay.internal.core.sim.ClearProtection;
+import io.hearsay.internal.core.sim.SimulatedCluster;
+import io.hearsay.internal.core.sim.SimulatedNode;
+import io.hearsay.internal.core.testing.TestMembers;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.core.wire.RangeFlyweight;
+import io.hearsay.internal.core.wire.RunFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -44,6 +44,14 @@ final class FakePeer
     long nodeId()
     {
         return nodeId;
+    }
+
+    /** Stores this peer's member entry on a node, as table replication would. */
+    void introduceTo(final SimulatedNode node)
+    {
+        final long nowUs = node.clock().microTime();
+        final int length = TestMembers.entry("fake", address).put(packet, 0, nodeId);
+        node.agent().state().table.keep(packet, length, nowUs, nodeId, nowUs);
     }
 
     /**

@@ -56,7 +56,8 @@ final class FuzzedNode
         logMemory.setMemory(0, logMemory.capacity(), (byte)0);
         agent = new GossipAgent(new GossipContext(
             nodeId, transport, new PassThroughProtection(), () -> world.nowNs, () -> world.nowUs,
-            new SplittableRandom(nodeId), settings(), counters, errors::add, logMemory, null, null, null), TestMembers.LOCAL);
+            new SplittableRandom(nodeId), settings(), counters, errors::add, logMemory, null, null, null),
+            TestMembers.entry("node-" + nodeId, ""));
     }
 
     static UnsafeBuffer logMemory()

@@ -102,6 +102,21 @@ class JoinOrderScenarioTest
     }
 
     @Test
+    void shouldReceiveTheEntryOfAMemberThatLeavesAfterItsFirstReceipt()
+    {
+        dropEntryOfPublisher();
+        final SimulatedNode publisher = startPublisher();
+        cluster.run(20 * MS_NS);
+        publisher.client().offer("first");
+        cluster.runUntil(publisher.client()::isConfirmed, SECOND_NS);
+        cluster.network().filter(null);
+        cluster.stop(2);
+
+        assertJoinedFirst(publisher.nodeId(), "node-2");
+        assertEquals(List.of(), client.gaps());
+    }
+
+    @Test
     void shouldReportJoinAndDepartureOfAMemberThatWasNeverAPeer()
     {
         final SimulatedNode publisher = startRelayedPublisher();

@@ -3,17 +3,17 @@ package io.hearsay.internal.core.agent;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
+
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.sim.ReceivedGap;
 import io.hearsay.internal.core.sim.ReceivedMessage;
 import io.hearsay.internal.core.sim.SimulatedClient;
 import io.hearsay.internal.core.sim.SimulatedCluster;
 import io.hearsay.internal.core.sim.SimulatedLink;
 import io.hearsay.internal.core.sim.SimulatedNode;
-
-import java.util.List;
-
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +26,8 @@ class LateJoinerScenarioTest
 {
     private static final long MS_NS = 1_000_000L;
     private static final long SECOND_NS = 1_000 * MS_NS;
+
+    private long oldestAtJoin;
 
     @Test
     void shouldGiveALateJoinerAllThatIsRetained()
@@ -68,18 +70,21 @@ class LateJoinerScenarioTest
         final SimulatedCluster cluster = new SimulatedCluster(3);
         final SimulatedNode late = joinBehindFullLogs(cluster, SimulatedLink.LAN);
 
-        assertEquals(0, late.client().gaps().size(), late.client().gaps().toString());
-        assertEquals(400, newest(late));
-        assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
-        assertEquals(400, late.client().messages().size() + late.messages(CounterDescriptor.HISTORY_SKIPPED));
+        final List<ReceivedGap> gaps = late.client().gaps();
+        final long lost = gaps.stream().mapToLong((gap) -> gap.last() - gap.first() + 1).sum();
+        assertTrue(oldestAtJoin > 300, "the member entry must not stay behind: " + oldestAtJoin);
+        assertTrue(gaps.stream().allMatch((gap) -> gap.first() >= oldestAtJoin), gaps::toString);
+        assertEquals(1 + 400, newest(late));
+        assertEquals(lost, cluster.sum(CounterDescriptor.GAPS_DECLARED));
+        assertEquals(400, late.client().messages().size() + lost + late.messages(CounterDescriptor.HISTORY_SKIPPED));
     }
 
     /**
-     * Nobody pushes, and the beginning of a burst left the publisher's log before it was asked for: who was told of it
-     * tells a loss, who heard of the rest alone can not know that there was more. It counts that.
+     * Nobody pushes, and the beginning of a burst left the publisher's log before it was asked for: every node knows
+     * the stream from the member entry on, so all of them report the loss.
      */
     @Test
-    void shouldTellOrCountWhatLeftTheLogBeforeAnybodyAskedForIt()
+    void shouldReportWhatLeftTheLogBeforeAnybodyAskedForIt()
     {
         final SimulatedCluster cluster = new SimulatedCluster(6).set(EngineOption.LOG_LENGTH, 65_536)
             .set(EngineOption.EAGER_HOPS, 0).rings(1 << 18, 1 << 18).start(9);
@@ -93,7 +98,7 @@ class LateJoinerScenarioTest
         cluster.settle(20 * SECOND_NS);
 
         assertTrue(cluster.sum(CounterDescriptor.GAPS_DECLARED) > 0, "somebody was told in time");
-        assertTrue(cluster.messages(CounterDescriptor.HISTORY_SKIPPED) > 0, "somebody was not");
+        assertEquals(0, cluster.messages(CounterDescriptor.HISTORY_SKIPPED));
         for (final SimulatedNode node : cluster.nodes().subList(1, 9))
         {
             final SimulatedClient client = node.client();
@@ -112,12 +117,12 @@ class LateJoinerScenarioTest
         final SimulatedNode late = joinBehindFullLogs(cluster, SimulatedLink.LAN.withLoss(0.5));
 
         final SimulatedClient client = late.client();
-        final long oldest = client.messages().stream().mapToLong(ReceivedMessage::sequence).min().orElse(0);
+        final long oldest = late.agent().state().origins.find(cluster.node(0).nodeId()).window.base() + 1;
         final long lost = client.gaps().stream().mapToLong((gap) -> gap.last() - gap.first() + 1).sum();
         assertTrue(lost > 0, "a test of gaps");
-        assertTrue(client.gaps().stream().allMatch((gap) -> gap.first() > oldest), oldest + ": " + client.gaps());
-        assertEquals(400, newest(late));
-        assertEquals(400 - oldest + 1, client.messages().size() + lost);
+        assertTrue(client.gaps().stream().allMatch((gap) -> gap.first() >= oldestAtJoin), client.gaps()::toString);
+        assertEquals(1 + 400, newest(late));
+        assertEquals(401 - oldest + 1, client.messages().size() + lost);
         assertEquals(lost, cluster.sum(CounterDescriptor.GAPS_DECLARED), "who was there before lost nothing");
     }
 
@@ -204,7 +209,7 @@ class LateJoinerScenarioTest
         return late;
     }
 
-    private static SimulatedNode joinBehindFullLogs(final SimulatedCluster cluster, final SimulatedLink linkBefore)
+    private SimulatedNode joinBehindFullLogs(final SimulatedCluster cluster, final SimulatedLink linkBefore)
     {
         cluster.set(EngineOption.LOG_LENGTH, 65_536).start(4);
         cluster.run(300 * MS_NS);
@@ -218,6 +223,10 @@ class LateJoinerScenarioTest
         cluster.runUntil(cluster::isComplete, 5 * SECOND_NS);
 
         cluster.network().defaultLink(SimulatedLink.LAN.withLoss(0.05));
+        // The traffic of joining evicts a few more messages after they were advertised to the new node.
+        oldestAtJoin = cluster.nodes().stream()
+            .mapToLong((node) -> node.agent().state().origins.find(cluster.node(0).nodeId()).lowestRetained())
+            .min().orElseThrow();
         final SimulatedNode late = join(cluster);
         cluster.rest(15 * SECOND_NS);
 

@@ -30,11 +30,11 @@ class MajorityScenarioTest
             !to.equals(firstReceiver(tap, origin)));
         cluster.node(0).client().offer("two of three");
 
-        cluster.runUntil(() -> cluster.node(0).counter(CounterDescriptor.PUSHES_ENDED) == 1, 100 * MS_NS);
+        cluster.runUntil(() -> cluster.node(0).since(CounterDescriptor.PUSHES_ENDED) == 1, 100 * MS_NS);
 
         cluster.network().filter(null);
-        assertEquals(0, cluster.node(0).counter(CounterDescriptor.PUSHES_MISSED));
-        assertEquals(0, cluster.node(0).counter(CounterDescriptor.HOT_SYNCS_SENT));
+        assertEquals(0, cluster.node(0).since(CounterDescriptor.PUSHES_MISSED));
+        assertEquals(0, cluster.node(0).since(CounterDescriptor.HOT_SYNCS_SENT));
         cluster.runUntil(cluster::isComplete, SECOND_NS);
     }
 
@@ -49,7 +49,7 @@ class MajorityScenarioTest
         cluster.runUntil(cluster::isComplete, 100 * MS_NS);
 
         final long id = cluster.node(0).nodeId();
-        assertEquals(1, cluster.node(0).counter(CounterDescriptor.PUSHES_MISSED));
+        assertEquals(1, cluster.node(0).since(CounterDescriptor.PUSHES_MISSED));
         assertEquals(11, cluster.messages(CounterDescriptor.MESSAGES_BY_PULL));
         final long missedNs = tap.pushes().get(0).atNs();
         final long syncedNs = tap.ofType(PacketFlyweight.PULL_SYNC).stream()
@@ -66,10 +66,10 @@ class MajorityScenarioTest
         cluster.runUntil(cluster::isComplete, 100 * MS_NS);
         cluster.run(100 * MS_NS);
 
-        final long hot = cluster.sum(CounterDescriptor.HOT_SYNCS_SENT);
+        final long hot = cluster.since(CounterDescriptor.HOT_SYNCS_SENT);
         cluster.run(SECOND_NS);
 
-        assertEquals(hot, cluster.sum(CounterDescriptor.HOT_SYNCS_SENT));
+        assertEquals(hot, cluster.since(CounterDescriptor.HOT_SYNCS_SENT));
         // everybody: a fresh sync to fanout peers, a miss, and one peer for each round
         assertTrue(hot <= 12 * (2 * 3 + 2 * Formulas.rounds(12)), "hot syncs: " + hot);
     }
@@ -78,7 +78,7 @@ class MajorityScenarioTest
     void shouldWaitForAllAnswersWhereEverybodyIsAsked()
     {
         final SimulatedCluster cluster = new SimulatedCluster(4).start(5);
-        cluster.run(300 * MS_NS);
+        cluster.awaitMembers().mark();
         final String origin = cluster.node(0).address();
         final String deaf = cluster.node(4).address();
         cluster.network().filter((from, to, packet) ->
@@ -86,11 +86,11 @@ class MajorityScenarioTest
         cluster.node(0).client().offer("three of four");
 
         cluster.run(2 * MS_NS);
-        assertEquals(0, cluster.node(0).counter(CounterDescriptor.PUSHES_ENDED));
-        assertEquals(0, cluster.node(0).counter(CounterDescriptor.PUSHES_MISSED));
+        assertEquals(0, cluster.node(0).since(CounterDescriptor.PUSHES_ENDED));
+        assertEquals(0, cluster.node(0).since(CounterDescriptor.PUSHES_MISSED));
 
         cluster.runUntil(cluster::isComplete, 50 * MS_NS);
-        assertEquals(1, cluster.node(0).counter(CounterDescriptor.PUSHES_MISSED));
+        assertEquals(1, cluster.node(0).since(CounterDescriptor.PUSHES_MISSED));
         assertEquals(1, cluster.node(4).messages(CounterDescriptor.MESSAGES_BY_PULL));
     }
 
@@ -98,15 +98,15 @@ class MajorityScenarioTest
     void shouldEndWhenAllAnsweredWhereEverybodyIsAskedThoughAllKnewIt()
     {
         final SimulatedCluster cluster = new SimulatedCluster(5).set(EngineOption.EAGER_HOPS, 255).start(4);
-        cluster.run(300 * MS_NS);
+        cluster.awaitMembers().mark();
         cluster.node(0).client().offer("passed on by each");
 
         cluster.runUntil(cluster::isComplete, 50 * MS_NS);
         cluster.run(20 * MS_NS);
 
-        assertEquals(0, cluster.sum(CounterDescriptor.PUSHES_MISSED));
-        assertEquals(0, cluster.sum(CounterDescriptor.HOT_SYNCS_SENT));
-        assertEquals(4, cluster.sum(CounterDescriptor.PUSHES_ENDED));
+        assertEquals(0, cluster.since(CounterDescriptor.PUSHES_MISSED));
+        assertEquals(0, cluster.since(CounterDescriptor.HOT_SYNCS_SENT));
+        assertEquals(4, cluster.since(CounterDescriptor.PUSHES_ENDED));
     }
 
     @Test
@@ -120,9 +120,9 @@ class MajorityScenarioTest
 
         cluster.run(SECOND_NS);
 
-        assertEquals(0, cluster.sum(CounterDescriptor.PUSHES_MISSED));
-        assertEquals(0, cluster.sum(CounterDescriptor.PUSHES_ENDED));
-        assertEquals(0, cluster.sum(CounterDescriptor.PUSHES_SENT));
+        assertEquals(0, cluster.since(CounterDescriptor.PUSHES_MISSED));
+        assertEquals(0, cluster.since(CounterDescriptor.PUSHES_ENDED));
+        assertEquals(0, cluster.since(CounterDescriptor.PUSHES_SENT));
     }
 
     private static String firstReceiver(final WireTap tap, final String origin)
@@ -134,7 +134,7 @@ class MajorityScenarioTest
     private static SimulatedCluster relayed(final long seed, final int n)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).set(EngineOption.DIRECT_PEERS, 8).start(n);
-        cluster.run(300 * MS_NS);
+        cluster.awaitMembers().mark();
         return cluster;
     }
 }

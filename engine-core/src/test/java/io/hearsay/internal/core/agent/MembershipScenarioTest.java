@@ -249,7 +249,9 @@ class MembershipScenarioTest
 
         cluster.crash(0);
         cluster.rest(15 * SECOND_NS);
-        assertEquals(0, b.counter(CounterDescriptor.PEERS_LIVE), "a stranger that fell silent is forgotten");
+        assertEquals(0, b.counter(CounterDescriptor.PEERS_LIVE));
+        assertEquals(1, b.transport().retainedCount(), "a failed member is probed for an hour");
+        cluster.dutyCycle(100 * MS_NS).run(3_610 * SECOND_NS);
         assertEquals(0, b.transport().retainedCount());
     }
 
@@ -326,6 +328,7 @@ class MembershipScenarioTest
                 contacts.merge(to, 1, Integer::sum);
             }
         });
+        cluster.network().filter((from, to, packet) -> false); // only the initial probes are of interest
         cluster.start(count);
         cluster.run(100 * MS_NS);
 

@@ -64,7 +64,7 @@ class NumberLimitsTest
         fixture.run(NodeFixture.MS);
 
         assertNotEquals(NodeFixture.NODE_ID, fixture.agent.nodeId());
-        assertEquals(0, fixture.agent.state().own.window.highest());
+        assertEquals(1, fixture.agent.state().own.window.highest(), "only the member entry");
     }
 
     private void meet()

@@ -61,6 +61,7 @@ class OrderedClientScenarioTest
         final SimulatedNode node = cluster.node(0);
         final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
         final FakePeer peer = new FakePeer(cluster, "10.9.0.1:1", 77);
+        peer.introduceTo(node);
         peer.push(node, 5, 1, 10);
         peer.push(node, 4, 1, 10);
 

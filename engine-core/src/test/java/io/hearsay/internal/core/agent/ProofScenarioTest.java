@@ -8,10 +8,12 @@ import java.util.List;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.sim.ClearProtection;
+import io.hearsay.internal.core.sim.DatagramFilter;
 import io.hearsay.internal.core.sim.SimulatedClient;
 import io.hearsay.internal.core.sim.SimulatedCluster;
 import io.hearsay.internal.core.sim.SimulatedLink;
 import io.hearsay.internal.core.sim.SimulatedNode;
+import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RunFlyweight;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,27 +100,38 @@ class ProofScenarioTest
     @Test
     void shouldNotTakeForHistoryWhatAnotherNodeCallsThat()
     {
-        final SimulatedCluster cluster = clusterWith(new Forger(Forger.CUT));
+        // The last node receives the publisher's first message, its member entry, only from the forger.
+        final SimulatedCluster cluster = clusterWith(new Forger(Forger.CUT), (from, to, packet) ->
+            !from.equals("10.0.0.0:7400") || !to.equals("10.0.0.2:7400") ||
+                WireTap.type(packet) != PacketFlyweight.PULL_RESPONSE);
         final SimulatedNode last = cluster.node(2);
+        cluster.network().filter(null);
         cluster.network().block(cluster.node(0).address(), last.address());
+        cluster.runUntil(() -> last.counter(CounterDescriptor.HISTORY_SKIPPED) == 1, 2 * SECOND_NS);
         cluster.node(0).client().offer("genuine");
         cluster.run(SECOND_NS);
-        assertEquals(1, last.messages(CounterDescriptor.HISTORY_SKIPPED));
+        assertEquals(List.of(), last.client().messages());
 
         cluster.network().unblock(cluster.node(0).address(), last.address());
         cluster.run(SECOND_NS);
         assertEquals(1, last.client().messages().size());
-        assertEquals(0, last.messages(CounterDescriptor.HISTORY_SKIPPED));
+        assertEquals(0, last.counter(CounterDescriptor.HISTORY_SKIPPED));
         cluster.assertNoErrors();
     }
 
     /** An origin, a forger, and a node that may get from the forger what it does not get from the origin. */
     private static SimulatedCluster clusterWith(final Forger forger)
     {
+        return clusterWith(forger, null);
+    }
+
+    private static SimulatedCluster clusterWith(final Forger forger, final DatagramFilter filter)
+    {
         final SimulatedCluster cluster = new SimulatedCluster(3).proofs(4).start(1);
         cluster.protections((settings) -> forger).add().attach(new SimulatedClient());
         cluster.protections((settings) -> new ClearProtection(Forger.KEY_ID, Long.MAX_VALUE));
         cluster.add().attach(new SimulatedClient());
+        cluster.network().filter(filter);
         cluster.discoverAll();
         cluster.run(SECOND_NS);
         return cluster;
@@ -132,6 +145,7 @@ class ProofScenarioTest
         cluster.run(SECOND_NS);
         offer(cluster, 2_000);
 
+        final WireTap tap = WireTap.on(cluster);
         final SimulatedNode late = cluster.add().attach(new SimulatedClient().ordered(true)).node();
         cluster.discoverAll();
         cluster.run(100 * MS_NS);
@@ -141,7 +155,11 @@ class ProofScenarioTest
         assertEquals(100, late.client().messages().size());
         assertEquals(List.of(), late.client().gaps());
         assertEquals(2_000, late.messages(CounterDescriptor.HISTORY_SKIPPED));
-        assertTrue(late.counter(CounterDescriptor.REQUESTS_SENT) < 20, "it went on asking");
+        final long requests = tap.ofType(PacketFlyweight.PULL_REQUEST).stream()
+            .filter((request) -> request.names(cluster.node(0).nodeId())).count();
+        assertTrue(requests < 20, "it went on asking");
+        cluster.mark().run(3 * SECOND_NS);
+        assertEquals(0, late.since(CounterDescriptor.REQUESTS_SENT));
         cluster.assertNoErrors();
     }
 

@@ -75,7 +75,7 @@ class PublicationTimeScenarioTest
         assertEquals(COUNT, messages.size());
         for (final ReceivedMessage message : messages)
         {
-            final long afterMs = message.publishedMs() - offeredMs[(int)message.sequence() - 1];
+            final long afterMs = message.publishedMs() - offeredMs[(int)message.sequence() - 2]; // 1: member entry
             assertTrue(afterMs == 0 || afterMs == 1, message.sequence() + " was published " + afterMs + " ms later");
         }
     }

@@ -58,18 +58,18 @@ class PullRepairScenarioTest
         final int n = 200;
         final SimulatedCluster cluster = new SimulatedCluster(12).dutyCycle(MS_NS)
             .link(SimulatedLink.LAN.withDelay(5 * MS_NS, 5 * MS_NS + 500_000).withLoss(0.05))
-            .set(EngineOption.LOG_LENGTH, 65_536).set(EngineOption.MAX_ORIGINS, 16)
-            .set(EngineOption.ACK_WINDOWS, 16).set(EngineOption.ORIGIN_TOMBSTONES, 16)
+            .set(EngineOption.LOG_LENGTH, 1 << 18)
             .statusRows(0).start(n);
-        cluster.run(300 * MS_NS);
+        cluster.awaitMembers().mark();
         cluster.node(0).client().offer("one message");
 
         cluster.runUntil(cluster::isComplete, SECOND_NS);
         cluster.run(500 * MS_NS);
 
-        final double copies = (double)cluster.sum(CounterDescriptor.PAYLOAD_COPIES) / (n - 1);
+        final double copies = (double)cluster.since(CounterDescriptor.PAYLOAD_COPIES) / (n - 1);
         assertTrue(copies <= 1.35, "copies per node: " + copies);
-        final long sent = cluster.sum(CounterDescriptor.PUSHES_SENT) + cluster.sum(CounterDescriptor.RESPONSES_SENT);
+        final long sent =
+            cluster.since(CounterDescriptor.PUSHES_SENT) + cluster.since(CounterDescriptor.RESPONSES_SENT);
         assertTrue(sent <= 1.5 * (n - 1), "pushes and responses sent: " + sent);
     }
 
@@ -78,7 +78,7 @@ class PullRepairScenarioTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(13)
             .link(SimulatedLink.LAN.withDelay(50_000, 50_000)).start(6);
-        cluster.run(500 * MS_NS);
+        cluster.awaitMembers().mark();
         final String deaf = cluster.node(5).address();
         cluster.network().filter((from, to, packet) ->
             !to.equals(deaf) || WireTap.type(packet) != PacketFlyweight.PUSH_MESSAGE || WireTap.isProbe(packet));
@@ -89,7 +89,7 @@ class PullRepairScenarioTest
 
         final SimulatedNode node = cluster.node(5);
         assertEquals(1_000, node.messages(CounterDescriptor.MESSAGES_BY_PULL));
-        assertEquals(1_000, node.counter(CounterDescriptor.PAYLOAD_COPIES), "each message came once");
+        assertEquals(1_000, node.since(CounterDescriptor.PAYLOAD_COPIES), "each message came once");
         final long asked = tap.ofType(PacketFlyweight.PULL_REQUEST).stream()
             .filter((request) -> request.from().equals(deaf)).mapToLong(WireTap.Packet::messageCount).sum();
         assertTrue(asked >= 1_000 && asked <= 1_100, "messages asked for: " + asked);
@@ -99,19 +99,19 @@ class PullRepairScenarioTest
     void shouldDropAClaimThatIsNotHonouredThreeTimesUntilItIsMadeAgain()
     {
         final SimulatedCluster cluster = new SimulatedCluster(14).start(2);
-        cluster.run(500 * MS_NS);
+        cluster.awaitMembers().mark();
         final SimulatedNode liar = cluster.node(0);
         final SimulatedNode victim = cluster.node(1);
         final long ghost = 0x6057L;
 
         inject(cluster, liar, victim, 1_000_000, ghost, 1, 5);
         cluster.run(3 * SECOND_NS);
-        assertEquals(3, victim.counter(CounterDescriptor.REQUESTS_SENT));
+        assertEquals(3, victim.since(CounterDescriptor.REQUESTS_SENT));
         assertEquals(1, victim.counter(CounterDescriptor.CLAIMS_DROPPED));
 
         inject(cluster, liar, victim, 1_000_001, ghost, 1, 5);
         cluster.run(3 * SECOND_NS);
-        assertEquals(6, victim.counter(CounterDescriptor.REQUESTS_SENT));
+        assertEquals(6, victim.since(CounterDescriptor.REQUESTS_SENT));
         assertEquals(0, victim.client().gaps().size(), "what nobody ever saw is not missing");
     }
 

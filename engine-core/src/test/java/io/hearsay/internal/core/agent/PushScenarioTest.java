@@ -42,8 +42,8 @@ class PushScenarioTest
         assertEquals(n - 1, tap.pushes().size());
         tap.pushes().forEach((push) -> assertEquals(1, push.parts().get(0).hops()));
         cluster.run(50 * MS_NS);
-        assertEquals(n - 1, cluster.sum(CounterDescriptor.PAYLOAD_COPIES), "nobody passes on what all were sent");
-        assertEquals(0, cluster.sum(CounterDescriptor.HOT_SYNCS_SENT));
+        assertEquals(n - 1, cluster.since(CounterDescriptor.PAYLOAD_COPIES), "nobody passes on what all were sent");
+        assertEquals(0, cluster.since(CounterDescriptor.HOT_SYNCS_SENT));
         cluster.assertNoErrors();
     }
 
@@ -51,12 +51,12 @@ class PushScenarioTest
     void shouldPassNothingOnWhereAllAreSentToThoughTheFanOutIsSmall()
     {
         final SimulatedCluster cluster = new SimulatedCluster(88).set(EngineOption.FANOUT, 2).start(8);
-        cluster.run(300 * MS_NS);
+        cluster.awaitMembers().mark();
         cluster.node(0).client().offer("to all");
 
         cluster.run(100 * MS_NS);
 
-        assertEquals(7, cluster.sum(CounterDescriptor.PAYLOAD_COPIES));
+        assertEquals(7, cluster.since(CounterDescriptor.PAYLOAD_COPIES));
         cluster.assertNoErrors();
     }
 
@@ -66,7 +66,7 @@ class PushScenarioTest
     {
         final SimulatedCluster cluster =
             new SimulatedCluster(200 + n).set(EngineOption.DIRECT_PEERS, 8).start(n);
-        cluster.run(300 * MS_NS);
+        cluster.awaitMembers().mark();
         final WireTap tap = WireTap.on(cluster);
         cluster.node(0).client().offer("to all");
 
@@ -76,7 +76,7 @@ class PushScenarioTest
         assertEquals(Formulas.eagerHops(n, 3), tap.pushes().stream()
             .mapToInt((push) -> push.parts().get(0).hops()).max().orElse(0));
         cluster.run(100 * MS_NS);
-        final double copies = (double)cluster.sum(CounterDescriptor.PAYLOAD_COPIES) / (n - 1);
+        final double copies = (double)cluster.since(CounterDescriptor.PAYLOAD_COPIES) / (n - 1);
         assertTrue(copies <= 1.5, "copies per node: " + copies);
         cluster.assertNoErrors();
     }
@@ -171,7 +171,7 @@ class PushScenarioTest
     void shouldNeverPullWhereAllHopsAreEagerAndNothingIsLost()
     {
         final SimulatedCluster cluster = new SimulatedCluster(6).set(EngineOption.EAGER_HOPS, 255).start(9);
-        cluster.run(300 * MS_NS);
+        cluster.awaitMembers().mark();
         cluster.node(0).client().offer("pushed to all");
 
         cluster.runUntil(cluster::isComplete, 50 * MS_NS);
@@ -179,7 +179,7 @@ class PushScenarioTest
 
         assertEquals(8, cluster.messages(CounterDescriptor.MESSAGES_BY_PUSH));
         assertEquals(0, cluster.messages(CounterDescriptor.MESSAGES_BY_PULL));
-        assertEquals(0, cluster.sum(CounterDescriptor.REQUESTS_SENT));
+        assertEquals(0, cluster.since(CounterDescriptor.REQUESTS_SENT));
     }
 
     @Test
@@ -235,7 +235,7 @@ class PushScenarioTest
     private static SimulatedCluster settled(final long seed, final int n)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).start(n);
-        cluster.run(300 * MS_NS);
+        cluster.awaitMembers().mark();
         return cluster;
     }
 

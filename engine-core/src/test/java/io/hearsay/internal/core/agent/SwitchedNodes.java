@@ -72,7 +72,8 @@ final class SwitchedNodes
             null,
             null,
             journal,
-            members == null ? null : new SimulatedProof(i, members)), TestMembers.entry("node-" + i, lossySwitch.end(i).describe(i)));
+            members == null ? null : new SimulatedProof(i, members)),
+            TestMembers.entry("node-" + i, lossySwitch.end(i).describe(i)));
         final String[] addresses = new String[agents.length];
         for (int j = 0; j < addresses.length; j++)
         {

@@ -71,7 +71,7 @@ class TableScenarioTest
         assertEquals(count + 1, TableClient.values(joiner).size());
         assertTrue(tookNs < 1_500 * MS_NS, "after " + tookNs / MS_NS + " ms");
         // some of it comes as history, too
-        final long sent = cluster.messages(CounterDescriptor.MESSAGES_DIRECTED);
+        final long sent = cluster.sum(CounterDescriptor.MESSAGES_DIRECTED);
         assertTrue(sent < 3 * count / 2, "entries sent: " + sent);
         cluster.assertNoErrors();
     }
@@ -204,15 +204,15 @@ class TableScenarioTest
     @Test
     void shouldCostNoDatagramWhileNothingChanges()
     {
-        final SimulatedCluster cluster = start(7, 3, SimulatedLink.LAN);
+        final SimulatedCluster cluster = start(7, 3, SimulatedLink.LAN).mark();
         new TableClient(cluster, 0).put("a", "1");
-        final SimulatedCluster other = start(7, 3, SimulatedLink.LAN);
+        final SimulatedCluster other = start(7, 3, SimulatedLink.LAN).mark();
         other.node(0).client().offer("a message instead");
 
         final long sent = sentInTenSeconds(cluster);
 
         assertEquals(sentInTenSeconds(other), sent, 3);
-        assertEquals(0, cluster.sum(CounterDescriptor.REQUESTS_SENT));
+        assertEquals(0, cluster.since(CounterDescriptor.REQUESTS_SENT));
     }
 
     private static long sentInTenSeconds(final SimulatedCluster cluster)
@@ -283,7 +283,8 @@ class TableScenarioTest
     private static SimulatedCluster start(final long seed, final int nodes, final SimulatedLink link)
     {
         final SimulatedCluster cluster =
-            new SimulatedCluster(seed).link(link).set(EngineOption.LOG_LENGTH, 64 * 1024).start(nodes);
+            new SimulatedCluster(seed).link(link).set(EngineOption.LOG_LENGTH, 64 * 1024)
+                .set(EngineOption.TABLE_LENGTH, EngineOption.TABLE_LENGTH.defaultValue()).start(nodes);
         cluster.run(300 * MS_NS);
         return cluster;
     }

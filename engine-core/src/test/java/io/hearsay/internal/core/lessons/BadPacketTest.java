@@ -43,7 +43,7 @@ class BadPacketTest
         random = new SplittableRandom(seed);
         cluster = new SimulatedCluster(seed).key(Voice.KEY_ID)
             .link(SimulatedLink.LAN.withDelay(50_000, 50_000)).start(2);
-        cluster.run(300 * MS_NS);
+        cluster.awaitMembers().mark();
         final SimulatedNode victim = cluster.node(0);
         final SimulatedNode speaker = cluster.node(1);
         insider = new Voice(cluster, "10.9.9.9:9", 0xBADL);
@@ -60,8 +60,8 @@ class BadPacketTest
         assertEquals(0, answeredCount, "what is wrong was answered");
         assertEquals(MESSAGES, victim.client().messages().size());
         assertEquals(MESSAGES, victim.messages(CounterDescriptor.MESSAGES_BY_PUSH));
-        assertEquals(MESSAGES, victim.counter(CounterDescriptor.PAYLOAD_COPIES));
-        assertEquals(0, victim.counter(CounterDescriptor.REQUESTS_SENT), "nothing had to be asked for again");
+        assertEquals(MESSAGES, victim.since(CounterDescriptor.PAYLOAD_COPIES));
+        assertEquals(0, victim.since(CounterDescriptor.REQUESTS_SENT), "nothing had to be asked for again");
         assertEquals(MESSAGES, speaker.messages(CounterDescriptor.MESSAGES_CONFIRMED));
         assertEquals(0, speaker.counter(CounterDescriptor.PUSHES_MISSED));
         cluster.network().filter(null);

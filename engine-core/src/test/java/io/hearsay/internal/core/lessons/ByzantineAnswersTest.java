@@ -209,7 +209,7 @@ class ByzantineAnswersTest
     void shouldForgetAClaimThatNobodyEverHonours(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).key(Voice.KEY_ID).start(2);
-        cluster.run(300 * MS_NS);
+        cluster.awaitMembers().mark();
         final SimulatedNode victim = cluster.node(0);
         final Voice liar = new Voice(cluster, "10.9.9.9:9", 0x11A4L);
         Voice.discover(cluster, List.of(liar));
@@ -218,7 +218,7 @@ class ByzantineAnswersTest
         {
             liar.claim(victim, GHOST, 1, 1_000 + seed);
             cluster.rest(8 * SECOND_NS); // three times after the longest back-off
-            assertEquals(3 * (i + 1), victim.counter(CounterDescriptor.REQUESTS_SENT));
+            assertEquals(3 * (i + 1), victim.since(CounterDescriptor.REQUESTS_SENT));
             assertEquals(i + 1, victim.counter(CounterDescriptor.CLAIMS_DROPPED));
         }
 
@@ -226,7 +226,7 @@ class ByzantineAnswersTest
         cluster.runUntil(cluster::isComplete, MS_NS);
         Rest.pass(cluster, 12);
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED), "what was only claimed is not missing");
-        assertEquals(0, cluster.node(1).counter(CounterDescriptor.REQUESTS_SENT), "a rumour is not passed on");
+        assertEquals(0, cluster.node(1).since(CounterDescriptor.REQUESTS_SENT), "a rumour is not passed on");
         Rest.assertAtRest(cluster, 2);
     }
 
@@ -235,7 +235,7 @@ class ByzantineAnswersTest
     void shouldTakeAnUnsolicitedResponseLikeAnyOther(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).key(Voice.KEY_ID).start(3);
-        cluster.run(300 * MS_NS);
+        cluster.awaitMembers().mark();
         final SimulatedNode node = cluster.node((int)(seed % 3));
         Voice.offered(cluster, GHOST, 20);
         final Voice voice = new Voice(cluster, "10.9.9.9:9", 0x11A4L);
@@ -253,7 +253,7 @@ class ByzantineAnswersTest
         assertEquals(15, node.client().messages().size());
         assertEquals(15, node.messages(CounterDescriptor.MESSAGES_BY_PULL));
         assertEquals(15, node.counter(CounterDescriptor.DUPLICATES_DROPPED));
-        assertEquals(30, node.counter(CounterDescriptor.PAYLOAD_COPIES));
+        assertEquals(30, node.since(CounterDescriptor.PAYLOAD_COPIES));
         cluster.run(20 * MS_NS);
         assertEquals(acks, node.counter(CounterDescriptor.ACKS_SENT), "a response is not acknowledged");
         cluster.runUntil(

@@ -111,9 +111,9 @@ class FirstContactTest
         late.attach(new SimulatedClient());
         late.attach(new SimulatedClient().ordered(true));
         cluster.discoverAll();
-        final long joinedAt = cluster.node(0).client().offeredCount();
+        final long joinedAt = cluster.node(0).counter(CounterDescriptor.MESSAGES_PUBLISHED);
         stream(cluster, 900);
-        final long offered = cluster.node(0).client().offeredCount();
+        final long offered = cluster.node(0).counter(CounterDescriptor.MESSAGES_PUBLISHED);
         cluster.runUntil(() -> last(late.clients().get(1)) == offered, 5 * SECOND_NS);
         Rest.pass(cluster, 12);
 
@@ -163,7 +163,7 @@ class FirstContactTest
             assertEquals(2, client.messages().size());
             assertEquals(List.of(), client.gaps());
         }
-        assertEquals(List.of(1L, 2L), ordered.messages().stream().map(ReceivedMessage::sequence).toList());
+        assertEquals(List.of(2L, 3L), ordered.messages().stream().map(ReceivedMessage::sequence).toList());
     }
 
     /** It asks back for nothing, but what is published from then on is not history, however it arrives. */
@@ -212,7 +212,7 @@ class FirstContactTest
 
         assertEquals(1, client.messages().size());
         assertEquals(1, client.gaps().size());
-        assertEquals(1, client.gaps().get(0).last());
+        assertEquals(2, client.gaps().get(0).last());
     }
 
     @ParameterizedTest

@@ -183,10 +183,17 @@ class IncarnationTest
         final Traffic traffic = new Traffic(cluster).lengths(50, 300).fromAll(2 * MESSAGES);
         cluster.runUntil(
             () -> cluster.node(0).client().messages().size() > 20 * seed &&
-                cluster.node(1).client().messages().size() > 0,
+                cluster.node(1).client().messages().size() > 0 && (link != SimulatedLink.LAN || hasNoHoles(cluster)),
             2 * SECOND_NS);
         assertTrue(!traffic.isOffered() || !cluster.isComplete(), "it is over");
         return cluster;
+    }
+
+    /** A node that crashes while datagrams are reordered would keep its holes. */
+    private static boolean hasNoHoles(final SimulatedCluster cluster)
+    {
+        return cluster.nodes().stream().allMatch((node) -> node.client().messages().size() ==
+            last(node.client(), cluster.node(1 - node.index()).nodeId(), Long.MAX_VALUE));
     }
 
     private static void crash(final SimulatedCluster cluster, final boolean a, final boolean b)
@@ -222,7 +229,7 @@ class IncarnationTest
     private static long last(final SimulatedClient client, final long origin, final long atLeast)
     {
         final long last = client.messages().stream().filter((message) -> message.origin() == origin)
-            .mapToLong(ReceivedMessage::sequence).max().orElse(0);
+            .mapToLong(ReceivedMessage::sequence).max().orElse(1) - 1; // sequence 1 is the member entry
         return Math.min(last, atLeast);
     }
 

@@ -213,8 +213,8 @@ class MutualFloodTest
         final SimulatedClient b = cluster.node(1).client();
         assertEquals(MESSAGES, cluster.ledger().receivedCount(a, cluster.node(1).nodeId()));
         assertEquals(MESSAGES, cluster.ledger().receivedCount(b, cluster.node(0).nodeId()));
-        assertEquals(highest(a, victim.nodeId()), accounted(a, victim.nodeId()));
-        assertEquals(highest(b, victim.nodeId()), accounted(b, victim.nodeId()));
+        assertEquals(highest(a, victim.nodeId()), 1 + accounted(a, victim.nodeId())); // and the member entry
+        assertEquals(highest(b, victim.nodeId()), 1 + accounted(b, victim.nodeId())); // and the member entry
         assertEquals(0, cluster.node(0).counter(CounterDescriptor.HOLD_EXPIRED));
         assertEquals(0, cluster.node(1).counter(CounterDescriptor.HOLD_EXPIRED));
         Rest.assertAtRest(cluster, 3);

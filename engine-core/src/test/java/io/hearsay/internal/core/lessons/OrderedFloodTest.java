@@ -62,7 +62,7 @@ class OrderedFloodTest
                 LongStream.rangeClosed(gap.first(), gap.last()).forEach((lost) -> assertTrue(told.add(lost)));
                 skipped += gap.last() - gap.first() + 1;
             }
-            assertEquals(LongStream.rangeClosed(1, MESSAGES).boxed().toList(), List.copyOf(told));
+            assertEquals(LongStream.rangeClosed(2, MESSAGES + 1).boxed().toList(), List.copyOf(told));
             assertEquals(List.of(), node.clients().get(1).gaps(), "whoever wants no order loses nothing");
         }
         assertTrue(loss > 0 || skipped == 0, skipped + " skipped though the network lost nothing");

@@ -57,7 +57,7 @@ class PushOrPullAloneTest
 
         assertEquals(expectedCount(n), cluster.messages(CounterDescriptor.MESSAGES_BY_PUSH));
         assertEquals(0, cluster.messages(CounterDescriptor.MESSAGES_BY_PULL));
-        assertEquals(0, cluster.sum(CounterDescriptor.REQUESTS_SENT));
+        assertEquals(0, cluster.since(CounterDescriptor.REQUESTS_SENT));
         assertEquals(n * MESSAGES, cluster.messages(CounterDescriptor.MESSAGES_CONFIRMED));
         cluster.assertNoErrors();
     }
@@ -88,7 +88,7 @@ class PushOrPullAloneTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed)
             .set(EngineOption.DIRECT_PEERS, 8).set(EngineOption.EAGER_HOPS, eagerHops).start(n);
-        cluster.run(300 * MS_NS);
+        cluster.awaitMembers().mark();
         return cluster.link(SimulatedLink.LAN.withLoss(loss));
     }
 

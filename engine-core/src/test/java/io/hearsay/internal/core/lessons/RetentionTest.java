@@ -2,7 +2,11 @@ package io.hearsay.internal.core.lessons;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.SplittableRandom;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -13,9 +17,6 @@ import io.hearsay.internal.core.sim.SimulatedNode;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import java.util.List;
-import java.util.SplittableRandom;
 
 /**
  * Fabric's pull compared what two peers hold, not what they had: a peer that threw old messages away asked for them
@@ -82,7 +83,7 @@ class RetentionTest
         // the origin is named by the holder all the time, so it is not silent while it is being named
         cluster.network().block(holder.address(), forgetful.address());
         Rest.pass(cluster, 3);
-        assertEquals(1, forgetful.counter(CounterDescriptor.ORIGINS_FORGOTTEN));
+        assertNull(forgetful.agent().state().origins.find(origin.nodeId()));
         assertEquals(0, holder.counter(CounterDescriptor.ORIGINS_FORGOTTEN));
         final long requests = forgetful.counter(CounterDescriptor.REQUESTS_SENT);
         cluster.network().heal();

@@ -44,6 +44,7 @@ class HeldMessagesTest
     {
         init(new Settings()
             .set(EngineOption.DIRECT_PEERS, 0).set(EngineOption.FANOUT, 4));
+        IntStream.range(20, 25).forEach(node.peers::discover); // more candidates than the fanout
     }
 
     @Test
@@ -388,6 +389,7 @@ class HeldMessagesTest
     /** Let as much time pass as a message takes to most nodes. */
     private void spread()
     {
+        node.onCycle(node.nowNs, node.nowUs); // the spread time depends on the current cluster size
         node.onCycle(node.nowNs + node.spreadNs(), node.nowUs);
     }
 

@@ -54,7 +54,7 @@ class PusherTest
         fixture.discover(10, 11); // in so small a cluster, two hops are too many
         for (int i = 1; i <= OWN_COUNT; i++)
         {
-            assertTrue(client.offer(payload(i)));
+            assertTrue(client.offer(payload(i + 1))); // sequence 1 is the member entry
         }
         for (int i = 0; i < 60 && own.size() < OWN_COUNT; i++)
         {
@@ -65,7 +65,9 @@ class PusherTest
 
         assertEquals(RUN_COUNT, relayed.size());
         assertEquals(
-            LongStream.rangeClosed(1, OWN_COUNT).boxed().toList(), List.copyOf(own), "the push limit is not used up");
+            LongStream.rangeClosed(2, OWN_COUNT + 1).boxed().toList(),
+            List.copyOf(own),
+            "the push limit is not used up");
     }
 
     /** Each packet goes to several peers: its copies are one. */

@@ -93,7 +93,7 @@ class SettlementTest
         final AssertionError error = assertThrows(AssertionError.class, () -> cluster.settle(SECOND));
         assertTrue(error.getMessage().contains("seed=31"), error.getMessage());
         assertTrue(error.getMessage().contains(
-            cluster.node(1).address() + " owes client 1 message 1 of 1 of " + cluster.node(0).address()),
+            cluster.node(1).address() + " owes client 1 message 2 of 2 of " + cluster.node(0).address()),
             error.getMessage());
     }
 

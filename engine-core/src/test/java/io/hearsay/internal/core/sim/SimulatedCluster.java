@@ -1,17 +1,13 @@
 package io.hearsay.internal.core.sim;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
-import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
@@ -485,13 +481,17 @@ public final class SimulatedCluster
         return nodes.stream().mapToLong((node) -> node.messages(descriptor)).sum();
     }
 
-    /** Returns a function that gives the growth of a counter's {@link #sum} since this call. */
-    public ToLongFunction<CounterDescriptor> measure()
+    /** Sets the baseline of {@link #since} on every node, typically to exclude the traffic of joining. */
+    public SimulatedCluster mark()
     {
-        final Map<CounterDescriptor, Long> before = Arrays.stream(CounterDescriptor.values())
-            .filter((counter) -> counter.scope() == CounterDescriptor.PACKETS_SENT.scope())
-            .collect(Collectors.toMap(Function.identity(), this::sum));
-        return (counter) -> sum(counter) - before.get(counter);
+        nodes.forEach(SimulatedNode::mark);
+        return this;
+    }
+
+    /** Returns the growth of a counter's {@link #sum} since {@link #mark()}. */
+    public long since(final CounterDescriptor descriptor)
+    {
+        return nodes.stream().mapToLong((node) -> node.since(descriptor)).sum();
     }
 
     /** Runs until all running nodes see each other as members and the exchange of member entries has ended. */

@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 import io.hearsay.internal.core.agent.GossipAgent;
 import io.hearsay.internal.core.config.EngineOption;
@@ -58,6 +61,7 @@ public final class SimulatedNode
     private final BaseEvidence baseEvidence;
     private long[] publishedNs = new long[0];
     private long[] publishedCounts = new long[0];
+    private Map<CounterDescriptor, Long> baseline = Map.of();
     private long publishedCount;
     private String[] discovered;
     private long nextClientId = 1;
@@ -227,6 +231,19 @@ public final class SimulatedNode
             case MESSAGES_CONFIRMED -> tableTraffic.count(CounterDescriptor.MESSAGES_DIRECTED); // once they are settled
             default -> tableTraffic.count(descriptor);
         };
+    }
+
+    /** Returns the growth of a counter since {@link SimulatedCluster#mark()}, or since the start. */
+    public long since(final CounterDescriptor descriptor)
+    {
+        return counter(descriptor) - baseline.getOrDefault(descriptor, 0L);
+    }
+
+    void mark()
+    {
+        baseline = Arrays.stream(CounterDescriptor.values())
+            .filter((counter) -> counter.scope() == CounterDescriptor.PACKETS_SENT.scope())
+            .collect(Collectors.toMap(Function.identity(), this::counter));
     }
 
     /**

@@ -271,7 +271,8 @@ final class Aftermath
 
     private long accepted()
     {
-        return cluster.messages(CounterDescriptor.MESSAGES_BY_PUSH) + cluster.messages(CounterDescriptor.MESSAGES_BY_PULL);
+        return cluster.messages(CounterDescriptor.MESSAGES_BY_PUSH) +
+            cluster.messages(CounterDescriptor.MESSAGES_BY_PULL);
     }
 
     private long asked()

@@ -238,10 +238,10 @@ class IdentityScenarioTest
         assertEquals(List.of(), victim.client().texts());
         assertEquals(0, victim.messages(CounterDescriptor.MESSAGES_BY_PUSH));
         assertEquals(0, victim.messages(CounterDescriptor.MESSAGES_BY_PULL));
-        assertEquals(0, victim.counter(CounterDescriptor.PAYLOAD_COPIES));
-        assertEquals(0, victim.counter(CounterDescriptor.SYNCS_RECEIVED));
-        assertEquals(0, victim.counter(CounterDescriptor.REQUESTS_RECEIVED));
-        assertEquals(0, victim.counter(CounterDescriptor.LOG_USED));
+        assertEquals(0, victim.since(CounterDescriptor.PAYLOAD_COPIES));
+        assertEquals(0, victim.since(CounterDescriptor.SYNCS_RECEIVED));
+        assertEquals(0, victim.since(CounterDescriptor.REQUESTS_RECEIVED));
+        assertEquals(0, victim.since(CounterDescriptor.LOG_USED));
         assertEquals(1, victim.counter(CounterDescriptor.PEERS_LIVE));
         assertTrue(cluster.takeHeard().stream().noneMatch((heard) -> heard.to().equals(ProtectedCluster.STRANGER)));
         assertEquals(List.of(), victim.errors());

@@ -72,6 +72,7 @@ final class ProtectedCluster implements AutoCloseable
     {
         cluster.protections((options) -> Protected.build(algorithm, Protected.KEY, options)).start(count);
         run(200 * MS_NS);
+        cluster.mark();
         return this;
     }
 

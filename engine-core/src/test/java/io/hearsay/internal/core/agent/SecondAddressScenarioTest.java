@@ -1,0 +1,74 @@
+package io.hearsay.internal.core.agent;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.hearsay.internal.core.sim.SecondAddress;
+import io.hearsay.internal.core.sim.SimulatedCluster;
+import io.hearsay.internal.core.sim.SimulatedNode;
+import io.hearsay.internal.core.testing.TestMembers;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A member with several addresses is one peer. */
+class SecondAddressScenarioTest
+{
+    private static final long MS_NS = 1_000_000L;
+    private static final long SECOND_NS = 1_000 * MS_NS;
+
+    private final SimulatedCluster cluster = new SimulatedCluster(1).dutyCycle(MS_NS).start(2);
+    private final SimulatedNode seed = cluster.node(0);
+    private final SimulatedNode node = cluster.node(1);
+
+    @BeforeEach
+    void joinThroughTheSecondAddress()
+    {
+        SecondAddress.assign(seed);
+        seed.discover();
+        node.discover(SecondAddress.ADDRESS);
+        cluster.awaitMembers().run(SECOND_NS); // until the next probe
+    }
+
+    @Test
+    void shouldListOnePeerWhenTheSeedAddressIsNotTheAdvertisedOne()
+    {
+        for (int i = 0; i < 10; i++)
+        {
+            assertEquals(1, SecondAddress.listedPeers(node));
+            assertEquals(1, node.agent().state().peers.candidateCount());
+            cluster.run(SECOND_NS);
+        }
+    }
+
+    @Test
+    void shouldListOnePeerWhenTheAdvertisedAddressIsUnreachable()
+    {
+        seed.agent().describe(TestMembers.entry("node-0", "172.16.0.1:7400"));
+        cluster.run(SECOND_NS);
+
+        assertEquals(1, SecondAddress.listedPeers(node));
+    }
+
+    @Test
+    void shouldStillListASeedThatNeverResponds()
+    {
+        node.discover(SecondAddress.ADDRESS, "10.9.9.9:7400");
+        cluster.run(5 * SECOND_NS);
+
+        assertEquals(2, SecondAddress.listedPeers(node));
+    }
+
+    @Test
+    void shouldConfirmAfterTheSeedLeftAndFindItAgainAfterItsRestart()
+    {
+        cluster.stop(0);
+        cluster.run(20 * SECOND_NS);
+        node.client().offer("alone");
+        cluster.runUntil(node.client()::isConfirmed, 5 * MS_NS);
+
+        cluster.restart(0).discover();
+        node.discover(SecondAddress.ADDRESS);
+
+        cluster.awaitMembers().run(SECOND_NS); // until the next probe
+        assertEquals(1, SecondAddress.listedPeers(node));
+    }
+}

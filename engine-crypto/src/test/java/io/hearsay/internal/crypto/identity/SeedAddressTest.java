@@ -1,0 +1,42 @@
+package io.hearsay.internal.crypto.identity;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.hearsay.internal.core.sim.SecondAddress;
+import io.hearsay.internal.core.sim.SimulatedClient;
+import io.hearsay.internal.core.sim.SimulatedCluster;
+import org.junit.jupiter.api.Test;
+
+/** Nodes with identities recognize which node is behind a seed address. */
+class SeedAddressTest
+{
+    @Test
+    void shouldJoinThroughASecondAddressAndListOnePeer()
+    {
+        try (MemberCluster members = new MemberCluster(1, 2))
+        {
+            final SimulatedCluster cluster = members.nodes.dutyCycle(MemberCluster.MS_NS).start(2);
+            SecondAddress.assign(cluster.node(0));
+            cluster.node(0).discover();
+            cluster.node(1).discover(SecondAddress.ADDRESS);
+
+            cluster.awaitMembers().run(MemberCluster.SECOND_NS); // until the next probe
+
+            assertEquals(1, SecondAddress.listedPeers(cluster.node(1)));
+            cluster.assertNoErrors();
+        }
+    }
+
+    @Test
+    void shouldConfirmWhenTheNodeIsItsOnlySeed()
+    {
+        try (MemberCluster members = new MemberCluster(2, 2))
+        {
+            final SimulatedClient client = members.nodes.start(1).node(0).client();
+
+            client.offer("alone");
+
+            members.nodes.runUntil(client::isConfirmed, 10 * MemberCluster.MS_NS);
+        }
+    }
+}
