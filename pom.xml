@@ -484,9 +484,7 @@
                             <excludes>
                                 <!-- The one place that waits. -->
                                 <exclude>io/hearsay/internal/core/testing/Await.class</exclude>
-                                <!-- Not a test: a program that runs for as long as it is given. -->
-                                <exclude>io/hearsay/internal/core/swarm/Swarm.class</exclude>
-                                <!-- Nor is the demo. -->
+                                <!-- The demo is not a test. -->
                                 <exclude>io/hearsay/internal/demo/**</exclude>
                             </excludes>
                         </configuration>

@@ -77,42 +77,4 @@
             </plugin>
         </plugins>
     </build>
-
-    <profiles>
-        <profile>
-            <!-- mvn -q -Pswarm -pl engine-core -Dswarm.minutes=10: bad days from fresh seeds, in a JVM of its own -->
-            <id>swarm</id>
-            <properties>
-                <swarm.minutes>5</swarm.minutes>
-                <!-- 0 = from the clock -->
-                <swarm.seed>0</swarm.seed>
-                <swarm.main>-classpath %classpath io.hearsay.internal.core.swarm.Swarm</swarm.main>
-            </properties>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.codehaus.mojo</groupId>
-                        <artifactId>exec-maven-plugin</artifactId>
-                        <executions>
-                            <execution>
-                                <id>swarm</id>
-                                <phase>verify</phase>
-                                <goals>
-                                    <goal>exec</goal>
-                                </goals>
-                                <configuration>
-                                    <executable>${java.home}/bin/java</executable>
-                                    <workingDirectory>${hearsay.root}</workingDirectory>
-                                    <classpathScope>test</classpathScope>
-                                    <commandlineArgs>
-                                        ${hearsay.jvm.flags} -ea ${swarm.main} ${swarm.minutes} ${swarm.seed}
-                                    </commandlineArgs>
-                                </configuration>
-                            </execution>
-                        </executions>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-    </profiles>
 </project>

@@ -17,7 +17,6 @@ import io.hearsay.internal.core.spi.SenderKeys;
 import io.hearsay.internal.crypto.ClusterKey;
 import io.hearsay.internal.crypto.ClusterProtection;
 import io.hearsay.internal.crypto.NodeKeys;
-import io.hearsay.internal.crypto.ReadableNodeProtection;
 
 /** A simulated cluster whose nodes have identities, with real handshakes: member 0 is node 0, and so on. */
 final class MemberCluster implements AutoCloseable
@@ -44,26 +43,16 @@ final class MemberCluster implements AutoCloseable
     /** @param memberCount of members in the list, whether they start or not. */
     MemberCluster(final long seed, final int memberCount)
     {
-        this(new SimulatedCluster(seed).set(EngineOption.LOG_LENGTH, 1 << 20), seed, memberCount);
-        nodes.protections(settings -> protection(identities.get(startedCount++), list, settings));
-    }
-
-    /**
-     * A cluster in which each life of a node is another member. Datagrams stay readable, and the list does not spread.
-     */
-    MemberCluster(final SimulatedCluster nodes, final long seed, final int memberCount)
-    {
         random = new Random(seed);
-        this.nodes = nodes;
+        nodes = new SimulatedCluster(seed).set(EngineOption.LOG_LENGTH, 1 << 20);
         for (int i = 0; i < memberCount; i++)
         {
             identities.add(Identity.generate(random));
             list = list.add("node-" + i, identities.get(i).publicKey(), operator);
         }
         firstList = list;
-        nodes.protections(settings -> new ReadableNodeProtection(settings, random, keys ->
-            withoutList(handshakes(keys, identities.get(startedCount++ % memberCount), list))));
         nodes.proofs(MacVector.MAX_MEMBERS, index -> newestProof.get());
+        nodes.protections(settings -> protection(identities.get(startedCount++), list, settings));
     }
 
     private PacketProtection protection(final Identity identity, final TrustList known, final Settings settings)
@@ -93,13 +82,6 @@ final class MemberCluster implements AutoCloseable
             fixedId = 0;
             return method.invoke(real, method.getName().equals("nodeId") && id != 0 ? new Object[]{id} : arguments);
         });
-    }
-
-    /** Nodes publish nothing of their own accord, so that the simulation knows all messages. */
-    private static SenderKeys withoutList(final SenderKeys real)
-    {
-        return intercepted(real, (proxy, method, arguments) ->
-            method.getName().equals("list") ? null : method.invoke(real, arguments));
     }
 
     private static SenderKeys intercepted(final SenderKeys real, final InvocationHandler handler)
