@@ -103,7 +103,8 @@ class ExamplesTest
     {
         final List<String> log = HearsayExample.run("a long secret of many words");
         assertEquals(
-            List.of("1000000", "EURUSD is 1000000", "JOINED pricing-3", "pricing-3: EURUSD=1000000"),
+            List.of("1000000", "EURUSD is 1000000", "JOINED pricing-3", "every node has it",
+                "pricing-3: EURUSD=1000000"),
             log.stream().sorted().toList());
     }
 

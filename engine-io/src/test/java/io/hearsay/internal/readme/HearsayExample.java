@@ -34,7 +34,7 @@ final class HearsayExample
             node.onRequest("limit", request -> limits.get(request.text()));
             node.request("pricing-3", "limit", "EURUSD", Duration.ofSeconds(1)).thenAccept(log::add);
             node.onMember((event, member) -> log.add(event + " " + member.name()));
-            Await.until(() -> log.size() == 4, "what the test expects");
+            Await.until(() -> log.size() == 5, "what the test expects");
         }
         // end
         return log;
