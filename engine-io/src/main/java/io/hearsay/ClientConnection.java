@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.ToLongFunction;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -488,16 +488,16 @@ final class ClientConnection
     /** Returns an engine counter, or 0 if the engine is not connected. */
     synchronized long counter(final CounterDescriptor descriptor)
     {
-        return look((shown) -> shown.get(descriptor), 0L);
+        return look(EngineStatus::get, descriptor, 0L);
     }
 
     /** The member with a node id, or {@link MemberDirectory#ALL}; none if the engine is not connected. */
     synchronized List<Member> members(final long nodeId)
     {
-        return look((shown) -> Member.listOf(shown.members(newTableReader(), nodeId)), List.of());
+        return look((shown, id) -> Member.listOf(shown.members(newTableReader(), id)), nodeId, List.of());
     }
 
-    private <T> T look(final Function<EngineStatus, T> question, final T otherwise)
+    private <A, T> T look(final BiFunction<EngineStatus, A, T> question, final A argument, final T otherwise)
     {
         if (!isConnected() || !enter())
         {
@@ -507,7 +507,7 @@ final class ClientConnection
         try
         {
             status = status == null ? EngineStatus.of(engine) : status;
-            return question.apply(status);
+            return question.apply(status, argument);
         }
         finally
         {
