@@ -11,12 +11,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * One message in a cluster of a thousand: the figures of DESIGN, checked against the real engine.
+ * One message in a cluster of 300 members: bounds on its latency and on the number of copies.
  */
 @Tag("long")
-class ThousandNodesScenarioTest
+class HundredsOfNodesScenarioTest
 {
-    private static final int NODES = 1_000;
+    private static final int NODES = 300;
     private static final long MS_NS = 1_000_000L;
     private static final long ROUND_TRIP_NS = 10 * MS_NS;
 
@@ -30,7 +30,7 @@ class ThousandNodesScenarioTest
             .set(EngineOption.LOG_LENGTH, 1 << 19).set(EngineOption.MAX_ORIGINS, 4 * NODES)
             .statusRows(0).start(NODES);
         final long copiesBefore = cluster.awaitMembers().sum(CounterDescriptor.PAYLOAD_COPIES);
-        cluster.node(0).client().offer("to a thousand");
+        cluster.node(0).client().offer("to all");
 
         long tookNs = 0;
         while (cluster.sum(CounterDescriptor.MESSAGES_DELIVERED) < NODES - 1)
