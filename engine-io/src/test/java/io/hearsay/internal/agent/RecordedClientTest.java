@@ -17,6 +17,7 @@ import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.rings.PartsWriter;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
+import io.hearsay.internal.core.testing.TestMembers;
 import io.hearsay.internal.core.wire.RunFlyweight;
 import io.hearsay.internal.file.ClientFacts;
 import io.hearsay.internal.file.ClientFile;
@@ -145,6 +146,13 @@ class RecordedClientTest
         record.putLong(DeliveryDescriptor.GAP_LAST_OFFSET, 3);
         record.putInt(DeliveryDescriptor.GAP_CAUSE_OFFSET, DeliveryDescriptor.GAP_CAUSE_LOST);
         assertTrue(ring.write(DeliveryDescriptor.GAP_TYPE_ID, record, 0, DeliveryDescriptor.GAP_LENGTH));
+        final byte[] entry = TestMembers.entry("a", "10.0.0.1:7400").value();
+        record.putLong(DeliveryDescriptor.MEMBER_ID_OFFSET, 42);
+        record.putLong(DeliveryDescriptor.MEMBER_LAST_HEARD_OFFSET, 1_700_000_000_000L);
+        record.putInt(DeliveryDescriptor.MEMBER_EVENT_OFFSET, DeliveryDescriptor.MEMBER_LEFT);
+        record.putBytes(DeliveryDescriptor.MEMBER_ENTRY_OFFSET, entry);
+        assertTrue(ring.write(
+            DeliveryDescriptor.MEMBER_TYPE_ID, record, 0, DeliveryDescriptor.MEMBER_ENTRY_OFFSET + entry.length));
     }
 
     private static byte[] bytes(final DirectBuffer buffer)

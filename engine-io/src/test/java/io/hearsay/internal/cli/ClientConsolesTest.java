@@ -23,6 +23,7 @@ import io.hearsay.GossipClient;
 import io.hearsay.GossipEngine;
 import io.hearsay.Member;
 import io.hearsay.TestEngines;
+import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.testing.Await;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -180,6 +181,19 @@ class ClientConsolesTest
 
             a.close();
             final LinePublisher alone = publisher(client, "nobody is left", false);
+            alone.run();
+            assertEquals(0, new ClientConsole(new PrintStream(out), err).awaitConfirmed(client, alone.position));
+        }
+    }
+
+    @Test
+    void shouldNotConfirmWhenNoSeedResponds()
+    {
+        try (GossipEngine engine = GossipEngine.launch(context("a", "127.0.0.1:9")
+            .option(EngineOption.HOLD_TIMEOUT.key(), EngineOption.HOLD_TIMEOUT.min()).errorHandler(error -> {}));
+            GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().publishOnly()))
+        {
+            final LinePublisher alone = publisher(client, "lost", false);
             alone.run();
             assertEquals(1, new ClientConsole(new PrintStream(out), err).awaitConfirmed(client, alone.position));
             assertEquals("hearsay: not confirmed: no other node is there, or one that is did not confirm all lines " +

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import io.hearsay.GossipClient;
 import io.hearsay.GossipEngine;
 import io.hearsay.TestEngines;
+import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.testing.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -84,7 +85,8 @@ class ToolProcessTest
     @Test
     void shouldConfirmThatEveryNodeHasWhatItPublished() throws IOException, InterruptedException
     {
-        try (GossipEngine engine = launch())
+        try (GossipEngine engine = GossipEngine.launch(TestEngines.context(Path.of(node())).discovery("127.0.0.1:9")
+            .option(EngineOption.HOLD_TIMEOUT.key(), TimeUnit.SECONDS.toNanos(3)).errorHandler(error -> {})))
         {
             final Process alone = processes.start("publish", "--dir", node(), "--confirm");
             alone.getOutputStream().write("nobody hears".getBytes(UTF_8));

@@ -15,6 +15,7 @@ import io.hearsay.internal.core.sim.SimulatedClient;
 import io.hearsay.internal.core.sim.SimulatedCluster;
 import io.hearsay.internal.core.sim.SimulatedLink;
 import io.hearsay.internal.core.sim.SimulatedNode;
+import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +63,21 @@ class JoinOrderScenarioTest
         cluster.run(20 * MS_NS);
         cluster.network().filter(null);
 
+        assertJoinedFirst(publisher.nodeId(), "node-2");
+    }
+
+    @Test
+    void shouldFetchTheEntryFromTheSendersTableWhenItsMessageIsUnavailable()
+    {
+        cluster.network().filter((from, to, packet) ->
+            WireTap.type(packet) != PacketFlyweight.PULL_SYNC && WireTap.type(packet) != PacketFlyweight.PULL_RESPONSE);
+        final SimulatedNode publisher = startPublisher();
+        cluster.run(20 * MS_NS);
+        assertEquals(0, events(publisher.nodeId()).count());
+
+        publisher.client().offerTo(cluster.node(0), "first");
+
+        cluster.runUntil(() -> client.receivedCount() > 0, 5 * MS_NS);
         assertJoinedFirst(publisher.nodeId(), "node-2");
     }
 
