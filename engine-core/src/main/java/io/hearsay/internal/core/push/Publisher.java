@@ -159,8 +159,11 @@ public final class Publisher
     public void markPart(final int length, final int distance, final int offsetInMessage, final int messageLength)
     {
         run.markPart(length, distance, offsetInMessage, messageLength);
-        queuedPartsLength += length;
-        lengthUntilLastPart = unsentLength + run.unpublishedLength();
+        if (!run.stream().isDirected() || run.stream().isOutbound()) // Messages to this node are never pushed.
+        {
+            queuedPartsLength += length;
+            lengthUntilLastPart = unsentLength + run.unpublishedLength();
+        }
     }
 
     /**
