@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import io.hearsay.internal.core.config.EngineProperty;
 
+import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.crypto.Algorithm;
 import io.hearsay.internal.crypto.ClusterKey;
@@ -35,13 +35,13 @@ final class ClusterSecret
     Membership membership;
     private final Map<KeySource, Integer> sources = new LinkedHashMap<>();
 
-    /** Use clear text instead. */
-    void forget()
+    /** Makes a key file the only source. */
+    void replaceWith(final Path keyFile)
     {
-        keyFiles = List.of();
+        keyFiles = List.of(keyFile);
         passphraseFile = null;
         passphrase = null;
-        isInsecure = true;
+        isInsecure = false;
     }
 
     /** Number of sources that were set; it must be 1. */

@@ -36,7 +36,6 @@ import org.agrona.concurrent.BusySpinIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SleepingIdleStrategy;
-import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
 /** Options and parts of an engine. Each has the value of its system property until a setter replaces it. */
@@ -60,7 +59,7 @@ final class EngineInputs
     Path directory;
     /** Null if there is none. */
     JournalContext journal;
-    NanoClock journalClock = SystemNanoClock.INSTANCE;
+    NanoClock journalClock = host;
     /** The application's own discovery, or null. */
     Discovery registry;
     List<AddressSource> discovery;
@@ -127,6 +126,7 @@ final class EngineInputs
             return;
         }
 
+        applyHostOverrides();
         settings.conclude();
         algorithm = parse(EngineProperty.ALGORITHM, get(EngineProperty.ALGORITHM), Algorithm::named);
         concludeAccepted();
@@ -222,11 +222,19 @@ final class EngineInputs
             algorithm = Algorithm.NONE;
         }
         secret.validate(algorithm, accepted);
-        if (host != Host.REAL) // where nobody listens, and there may be no key file
+    }
+
+    private void applyHostOverrides()
+    {
+        final Map<EngineProperty, String> overrides = host.overrides();
+        texts.putAll(overrides);
+        if (overrides.containsKey(EngineProperty.KEY_FILE))
         {
-            secret.forget();
-            algorithm = Algorithm.NONE;
-            accepted.clear();
+            secret.replaceWith(Path.of(get(EngineProperty.KEY_FILE)));
+        }
+        if (overrides.containsKey(EngineProperty.DISCOVERY))
+        {
+            registry = null;
         }
     }
 
@@ -240,14 +248,14 @@ final class EngineInputs
             throw new IllegalArgumentException(EngineProperty.IDENTITY.key() + " and " + EngineProperty.TRUST.key() +
                 " go together: give both or none");
         }
-        if (identity.isEmpty() || host != Host.REAL)
+        if (identity.isEmpty())
         {
             return null;
         }
 
         try
         {
-            return Membership.open(Path.of(identity), Path.of(trustList));
+            return Membership.open(Path.of(identity), Path.of(trustList), host);
         }
         catch (final IOException ex)
         {
@@ -305,6 +313,8 @@ final class EngineInputs
             .retainedLength(settings.get(EngineOption.JOURNAL_LENGTH))
             .retainedMs(ageNs == 0 ? Long.MAX_VALUE : Math.max(1, TimeUnit.NANOSECONDS.toMillis(ageNs)))
             .maxOrigins(Math.min(MAX_JOURNAL_ORIGINS, settings.getInt(EngineOption.ORIGIN_TOMBSTONES)))
+            .host(host)
+            .epochClock(host)
             .nanoClock(journalClock);
     }
 

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -157,7 +156,7 @@ final class EngineLauncher
         undo.push(agent::onClose);
 
         final LocalMember member = new LocalMember(self, port, gossip::describe, gossip::discovered);
-        final DiscoveryRefresh discovery = startDiscovery(port, member, resources, agent);
+        final DiscoveryRefresh discovery = startDiscovery(member, resources, agent);
         beforeFirstCycle.accept(resources);
         return new GossipEngine(
             inputs.host,
@@ -186,8 +185,7 @@ final class EngineLauncher
         return new Host.Port(
             inputs.transportDecorator.apply(lossy(udp, seed, resources.counters())),
             udp.localAddress(),
-            new AdvertisedAddress(udp.localAddress())::select,
-            null);
+            new AdvertisedAddress(udp.localAddress())::select);
     }
 
     /** Creates the member entry of this node. {@link LocalMember} adds the address. */
@@ -213,11 +211,11 @@ final class EngineLauncher
     }
 
     private DiscoveryRefresh startDiscovery(
-        final Host.Port port, final LocalMember member, final EngineResources resources, final EngineAgent agent)
+        final LocalMember member, final EngineResources resources, final EngineAgent agent)
     {
         final CounterReader counters = resources.counterReader();
         final DiscoveryRefresh discovery = undoable(new DiscoveryRefresh(
-            port.others() == null ? inputs.discovery : List.of(port.others()),
+            inputs.discovery,
             inputs.advertised,
             member::onDiscovery,
             () -> counters.increment(CounterDescriptor.DISCOVERY_FAILURES),

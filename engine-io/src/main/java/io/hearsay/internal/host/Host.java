@@ -2,13 +2,16 @@ package io.hearsay.internal.host;
 
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 
+import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.core.spi.PacketTransport;
-import io.hearsay.internal.discovery.AddressSource;
 import io.hearsay.internal.thread.ErrorLogger;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.EpochClock;
@@ -34,13 +37,8 @@ public interface Host extends NanoClock, EpochClock
      *
      * @param address          that it is bound to.
      * @param addressForOthers selects the address to advertise, given the seed addresses.
-     * @param others           the source of seed addresses, or null to use the configured discovery.
      */
-    record Port(
-        PacketTransport transport,
-        String address,
-        Function<List<String>, String> addressForOthers,
-        AddressSource others)
+    record Port(PacketTransport transport, String address, Function<List<String>, String> addressForOthers)
     {
     }
 
@@ -69,6 +67,12 @@ public interface Host extends NanoClock, EpochClock
         return System.getProperty(key);
     }
 
+    /** Returns the options that replace the application's, because its keys and addresses do not exist here. */
+    default Map<EngineProperty, String> overrides()
+    {
+        return Map.of();
+    }
+
     /** Let the calling thread wait, at most about so long; 0 is a spin. */
     default void pause(final long durationNs)
     {
@@ -92,6 +96,17 @@ public interface Host extends NanoClock, EpochClock
     default boolean runs(final IntSupplier cycle, final Runnable abort)
     {
         return false;
+    }
+
+    /** Creates a scheduler with one daemon thread of the given name. The caller shuts it down. */
+    default ScheduledExecutorService newScheduler(final String threadName)
+    {
+        return new ScheduledThreadPoolExecutor(1, task ->
+        {
+            final Thread thread = new Thread(task, threadName);
+            thread.setDaemon(true);
+            return thread;
+        });
     }
 
     /** Handler of what callbacks throw if the application has none. */

@@ -7,6 +7,7 @@ import java.util.concurrent.TimeoutException;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.wire.RunFlyweight;
 import io.hearsay.internal.file.DirectoryLock;
+import io.hearsay.internal.host.Host;
 import io.hearsay.internal.thread.ServiceTask;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -42,7 +43,7 @@ public final class Journal implements MessageJournal, AutoCloseable
     private final JournalKeeper keeper;
     private final UnsafeBuffer gap = new UnsafeBuffer(new byte[RecordDescriptor.GAP_LENGTH]);
     private final ErrorHandler errorHandler;
-    /** Null with an external keeper. */
+    /** Null if the caller or a simulated host runs the maintenance cycles. */
     private Thread thread;
     private volatile boolean isFailed;
     private volatile boolean isClosed;
@@ -88,7 +89,7 @@ public final class Journal implements MessageJournal, AutoCloseable
             if (!context.isExternalKeeper)
             {
                 journal.prepare();
-                journal.start();
+                journal.start(context.host);
             }
             return journal;
         }
@@ -108,8 +109,13 @@ public final class Journal implements MessageJournal, AutoCloseable
         }
     }
 
-    private void start()
+    private void start(final Host host)
     {
+        if (host.runs(() -> isClosed ? Host.ENDED : keeper.doWork(), this::close))
+        {
+            return;
+        }
+
         thread = new ServiceTask(
             this::keep,
             () -> isFailed = true,

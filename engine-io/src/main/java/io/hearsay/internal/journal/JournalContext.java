@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.host.Host;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
@@ -33,6 +34,7 @@ public final class JournalContext
     NanoClock nanoClock = SystemNanoClock.INSTANCE;
     ErrorHandler errorHandler = Throwable::printStackTrace;
     BlockWriter blockWriter = BlockWriter::writeFully;
+    Host host = Host.REAL;
     boolean isExternalKeeper;
 
     /** The directory is for the journal only, and is created if there is none. */
@@ -136,6 +138,13 @@ public final class JournalContext
     public JournalContext retryIntervalNs(final long intervalNs)
     {
         retryIntervalNs = intervalNs;
+        return this;
+    }
+
+    /** Sets the host that runs the maintenance thread. */
+    public JournalContext host(final Host value)
+    {
+        host = Objects.requireNonNull(value);
         return this;
     }
 

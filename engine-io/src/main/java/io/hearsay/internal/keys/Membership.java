@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.spi.OriginProof;
@@ -16,6 +16,7 @@ import io.hearsay.internal.crypto.identity.Identity;
 import io.hearsay.internal.crypto.identity.MacVector;
 import io.hearsay.internal.crypto.identity.TrustFile;
 import io.hearsay.internal.crypto.identity.TrustList;
+import io.hearsay.internal.host.Host;
 import io.hearsay.internal.thread.ErrorLogger;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
@@ -30,7 +31,7 @@ public final class Membership implements Handshakes.Worker
 
     private final Identity identity;
     private final Path file;
-    private final ScheduledThreadPoolExecutor thread;
+    private final ScheduledExecutorService thread;
     private volatile ErrorHandler errorHandler = ErrorLogger.INSTANCE;
     private Handshakes handshakes;
     /** Null if members trust each other. */
@@ -42,29 +43,24 @@ public final class Membership implements Handshakes.Worker
     private long readMs;
     private long seenMs;
 
-    private Membership(final Identity identity, final Path file, final TrustList list, final long readMs)
+    private Membership(
+        final Identity identity, final Path file, final TrustList list, final long readMs, final Host host)
     {
         this.identity = identity;
         this.file = file;
         this.list = list;
         this.inFile = list;
         this.readMs = readMs;
-        thread = new ScheduledThreadPoolExecutor(1, task ->
-        {
-            final Thread daemon = new Thread(task, "hearsay-handshakes");
-            daemon.setDaemon(true);
-            return daemon;
-        });
-        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        thread = host.newScheduler("hearsay-handshakes");
     }
 
-    public static Membership open(final Path identityFile, final Path trustFile) throws IOException
+    public static Membership open(final Path identityFile, final Path trustFile, final Host host) throws IOException
     {
         final long readMs = trustFile.toFile().lastModified();
         try
         {
             final Identity identity = Identity.read(identityFile);
-            return new Membership(identity, trustFile, TrustFile.read(trustFile), readMs);
+            return new Membership(identity, trustFile, TrustFile.read(trustFile), readMs, host);
         }
         catch (final NoClassDefFoundError ex)
         {

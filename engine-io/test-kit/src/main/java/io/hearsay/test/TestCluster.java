@@ -1,8 +1,5 @@
 package io.hearsay.test;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,17 +9,16 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import io.hearsay.GossipEngine;
 import io.hearsay.Hearsay;
-import io.hearsay.internal.core.sim.SimulatedLink;
+import io.hearsay.internal.core.sim.SimulatedClock;
 import io.hearsay.internal.core.sim.SimulatedNetwork;
-import org.agrona.CloseHelper;
-import org.agrona.IoUtil;
+import io.hearsay.internal.sim.SimulatedHost;
+import io.hearsay.internal.sim.Simulation;
 
 /**
  * A cluster in the test's own thread, on a simulated network and in virtual time. Its nodes are real: services get the
@@ -48,16 +44,10 @@ public final class TestCluster
     /** System property with the one seed to test with. */
     public static final String SEED = "hearsay.test.seed";
 
-    private static final Path MEMORY = Path.of("/dev/shm");
-    private static final SimulatedLink LINK = SimulatedLink.LAN.withDelay(50_000, 1_000_000);
-
     final SimulatedNetwork network;
-    private final SplittableRandom random;
-    private final Thread thread = Thread.currentThread();
-    private final Path directory;
+    private final Simulation simulation;
     private final Map<String, SimulatedHost> hosts = new LinkedHashMap<>();
     private final List<String> islands = new ArrayList<>(List.of(SimulatedNetwork.OTHERS));
-    private Throwable failure;
 
     /** What happens in a test. */
     @FunctionalInterface
@@ -67,12 +57,10 @@ public final class TestCluster
         void run(TestCluster cluster) throws Exception;
     }
 
-    private TestCluster(final long seed) throws IOException
+    private TestCluster(final Simulation simulation)
     {
-        network = new SimulatedNetwork(seed).defaultLink(LINK);
-        random = new SplittableRandom(seed);
-        directory = Files.isWritable(MEMORY) ?
-            Files.createTempDirectory(MEMORY, "hearsay-test-") : Files.createTempDirectory("hearsay-test-");
+        this.simulation = simulation;
+        network = simulation.network();
     }
 
     /**
@@ -92,21 +80,10 @@ public final class TestCluster
 
     static void testSeed(final long seed, final Scenario scenario)
     {
-        try
+        try (Simulation simulation = Simulation.inline(seed))
         {
-            final TestCluster cluster = new TestCluster(seed);
-            try
-            {
-                scenario.run(cluster);
-                if (cluster.failure != null)
-                {
-                    throw cluster.failure;
-                }
-            }
-            finally
-            {
-                cluster.close();
-            }
+            scenario.run(new TestCluster(simulation));
+            simulation.rethrowFailure();
         }
         catch (final Throwable ex)
         {
@@ -122,8 +99,8 @@ public final class TestCluster
     }
 
     /**
-     * Start an application that joins by itself. Its node finds the others whatever discovery it has, and needs neither
-     * a key nor a name.
+     * Starts an application that joins by itself. Its address, key and discovery are replaced: the node gets one seed,
+     * the oldest running node, and learns the other members from that seed as it would in production.
      */
     public <T> T start(final String name, final Supplier<T> application)
     {
@@ -132,7 +109,11 @@ public final class TestCluster
             throw new IllegalArgumentException(name + " is running: kill it first, or take another name");
         }
 
-        final SimulatedHost host = new SimulatedHost(this, name, directory.resolve(name), random.split());
+        final SimulatedHost previous = hosts.remove(name);
+        final String address = previous == null ? simulation.newAddress() : previous.address();
+        final String seed = hosts.values().stream()
+            .filter(SimulatedHost::isBound).map(SimulatedHost::address).findFirst().orElse("");
+        final SimulatedHost host = simulation.newHost(name, address, seed, Map.of());
         hosts.put(name, host);
         return host.call(application);
     }
@@ -143,10 +124,22 @@ public final class TestCluster
         host(name).kill();
     }
 
+    /**
+     * Stops all threads of a node, as a long garbage collection does. Returns immediately.
+     *
+     * @param name     of the node.
+     * @param duration virtual time until the node resumes.
+     * @throws IllegalArgumentException if there is no such node.
+     */
+    public void pause(final String name, final Duration duration)
+    {
+        host(name).suspend(duration);
+    }
+
     /** From now on, lose this share of all datagrams: 0 … 1. */
     public void loss(final double probability)
     {
-        network.defaultLink(LINK.withLoss(probability));
+        network.defaultLink(Simulation.DEFAULT_LINK.withLoss(probability));
     }
 
     /** Separate some nodes from all others. They still reach each other. */
@@ -170,44 +163,21 @@ public final class TestCluster
      */
     public void run(final Duration duration)
     {
-        hosts.values().forEach(SimulatedHost::wake); // for what the test did
-        pass(duration.toNanos());
+        simulation.run(duration);
     }
 
     /** The time in this cluster, for services that ask for it. */
     public Clock clock()
     {
         final InstantSource source = () ->
-            Instant.ofEpochMilli(SimulatedHost.START_MS + TimeUnit.NANOSECONDS.toMillis(network.nowNs()));
+            Instant.ofEpochMilli(SimulatedClock.START_US / 1_000 + TimeUnit.NANOSECONDS.toMillis(network.nowNs()));
         return source.withZone(ZoneOffset.UTC);
     }
 
     /** Runs the tasks of a node's service in this cluster's time, until the node is killed. */
     public ScheduledExecutorService executor(final String name)
     {
-        return new SimulatedExecutor(host(name));
-    }
-
-    void pass(final long durationNs)
-    {
-        if (Thread.currentThread() != thread)
-        {
-            throw new IllegalStateException("a thread of its own (" + Thread.currentThread().getName() +
-                ") cannot wait in a simulated cluster: give the service TestCluster.executor(...)");
-        }
-
-        network.advance(durationNs);
-    }
-
-    /** A callback failed. The service that let time pass may not tell. */
-    void onFailure(final Throwable ex)
-    {
-        failure = failure == null ? ex : failure;
-    }
-
-    String[] addresses()
-    {
-        return hosts.values().stream().map(SimulatedHost::address).toArray(String[]::new);
+        return host(name).newScheduler(name);
     }
 
     private SimulatedHost host(final String name)
@@ -219,17 +189,5 @@ public final class TestCluster
         }
 
         return host;
-    }
-
-    private void close()
-    {
-        try
-        {
-            CloseHelper.closeAll(hosts.values().stream().map(host -> (AutoCloseable)host::kill).toList());
-        }
-        finally
-        {
-            IoUtil.delete(directory.toFile(), true);
-        }
     }
 }

@@ -1,11 +1,5 @@
 package io.hearsay.test;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +17,12 @@ import io.hearsay.Hearsay;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Timeout(60)
 class TestClusterTest
@@ -182,7 +182,7 @@ class TestClusterTest
             cluster.join("b");
 
             assertTrue(a.awaitMembers(2, SECOND));
-            assertEquals("pricing-3", a.members().stream().filter(member -> member.address().startsWith("a:"))
+            assertEquals("pricing-3", a.members().stream().filter(member -> member.address().startsWith("10.0.0.1:"))
                 .findFirst().orElseThrow().name());
         });
     }
@@ -256,7 +256,7 @@ class TestClusterTest
             cluster.run(SECOND);
         }));
 
-        assertTrue(failure.getMessage().contains("does a callback wait"), failure.getMessage());
+        assertTrue(failure.getMessage().contains("ten minutes of virtual time"), failure.getMessage());
     }
 
     @Test

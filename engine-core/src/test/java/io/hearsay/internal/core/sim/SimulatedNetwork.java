@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.SplittableRandom;
 
 import org.agrona.BufferUtil;
+import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -42,6 +43,8 @@ public final class SimulatedNetwork
     private final SplittableRandom random;
     private final SimulatedAddresses addresses = new SimulatedAddresses();
     private final EventQueue events = new EventQueue();
+    private final Int2ObjectHashMap<InterfaceQueue> egress = new Int2ObjectHashMap<>();
+    private final Int2ObjectHashMap<InterfaceQueue> ingress = new Int2ObjectHashMap<>();
     private final Ways ways = new Ways();
     private final long[] counts = new long[NetworkEvent.values().length];
     private SimulatedTransport[] transports = new SimulatedTransport[16];
@@ -107,6 +110,19 @@ public final class SimulatedNetwork
     {
         ways.link(addresses.numberOf(from), addresses.numberOf(to), link);
         return this;
+    }
+
+    /**
+     * Limits the network interface of one host. All its outgoing datagrams share one queue, and all incoming datagrams
+     * share another, whatever the peer.
+     *
+     * @param address of the host.
+     * @param rate    bandwidth and queue length in each direction.
+     */
+    public void limitHost(final String address, final LinkRate rate)
+    {
+        egress.put(addresses.numberOf(address), new InterfaceQueue(rate));
+        ingress.put(addresses.numberOf(address), new InterfaceQueue(rate));
     }
 
     /**
@@ -354,18 +370,34 @@ public final class SimulatedNetwork
 
     void transmitToGroup(final int from, final byte[] packet)
     {
+        final long sentNs = passInterface(egress.get(from), packet.length);
         for (int to = 0; to < transports.length; to++)
         {
             if (to != from && transports[to] != null && transports[to].hearsGroup(packet.length))
             {
-                transmit(from, to, packet.clone());
+                route(from, to, packet.clone(), sentNs);
             }
         }
     }
 
     void transmit(final int from, final int to, final byte[] packet)
     {
+        route(from, to, packet, passInterface(egress.get(from), packet.length));
+    }
+
+    private long passInterface(final InterfaceQueue queue, final int length)
+    {
+        return queue == null ? nowNs : queue.offer(nowNs, length);
+    }
+
+    private void route(final int from, final int to, final byte[] packet, final long sentNs)
+    {
         record(NetworkEvent.SENT, from, to, packet);
+        if (sentNs == InterfaceQueue.DROPPED)
+        {
+            record(NetworkEvent.QUEUE_FULL, from, to, packet);
+            return;
+        }
         if (ways.isBlocked(from, to) ||
             filter != null && !filter.passes(addresses.name(from), addresses.name(to), packet))
         {
@@ -395,9 +427,9 @@ public final class SimulatedNetwork
         if (happens(link.duplication()))
         {
             record(NetworkEvent.DUPLICATED, from, to, packet);
-            dispatch(link, departureNs, from, to, packet.clone());
+            dispatch(link, Math.max(sentNs, departureNs), from, to, packet.clone());
         }
-        dispatch(link, departureNs, from, to, packet);
+        dispatch(link, Math.max(sentNs, departureNs), from, to, packet);
     }
 
     /** When it has left the queue of its way. */
@@ -458,6 +490,23 @@ public final class SimulatedNetwork
     }
 
     private void arrive(final Datagram datagram)
+    {
+        final long receivedNs = passInterface(ingress.get(datagram.to()), datagram.packet().length);
+        if (receivedNs == InterfaceQueue.DROPPED)
+        {
+            record(NetworkEvent.QUEUE_FULL, datagram.from(), datagram.to(), datagram.packet());
+        }
+        else if (receivedNs == nowNs)
+        {
+            receive(datagram);
+        }
+        else
+        {
+            schedule(receivedNs - nowNs, () -> receive(datagram));
+        }
+    }
+
+    private void receive(final Datagram datagram)
     {
         final int to = datagram.to();
         final SimulatedTransport transport = to < transports.length ? transports[to] : null;

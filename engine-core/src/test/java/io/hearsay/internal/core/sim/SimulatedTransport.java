@@ -260,6 +260,12 @@ public final class SimulatedTransport implements PacketTransport
         }
     }
 
+    /** Returns true once the address has been released. */
+    public boolean isClosed()
+    {
+        return isClosed;
+    }
+
     boolean enqueue(final Datagram datagram)
     {
         if (inbox.size() >= receiveCapacity)

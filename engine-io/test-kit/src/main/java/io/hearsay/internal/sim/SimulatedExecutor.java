@@ -1,4 +1,4 @@
-package io.hearsay.test;
+package io.hearsay.internal.sim;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.hearsay.test;
+package io.hearsay.internal.sim;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

@@ -1,0 +1,124 @@
+package io.hearsay.internal.sim;
+
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+
+import io.hearsay.internal.core.sim.SimulatedNetwork;
+import org.agrona.LangUtil;
+
+/**
+ * Lets any number of simulated threads block independently. The event loop runs in a coroutine. When an event blocks,
+ * its coroutine is suspended and a new one continues the loop. Coroutines are Java threads that pass control
+ * explicitly, so exactly one runs at a time and the run stays deterministic. Code must not block while it holds a
+ * monitor that another simulated thread needs.
+ */
+final class CoroutineScheduler implements Scheduler
+{
+    private final SimulatedNetwork network;
+    private final ExecutorService carriers = Executors.newCachedThreadPool(task ->
+    {
+        final Thread thread = new Thread(task, "simulation-carrier");
+        thread.setDaemon(true);
+        return thread;
+    });
+    private final Set<Coroutine> suspended = new LinkedHashSet<>();
+    /** Null while the test's thread runs. */
+    private Coroutine current;
+
+    CoroutineScheduler(final SimulatedNetwork network)
+    {
+        this.network = network;
+    }
+
+    @Override
+    public void sleep(final long durationNs)
+    {
+        if (current != null)
+        {
+            current.suspend(durationNs);
+            return;
+        }
+
+        final long limitNs = network.nowNs() + durationNs;
+        Coroutine loop;
+        do
+        {
+            loop = new Coroutine(limitNs);
+            carriers.execute(loop);
+            loop.resume();
+        }
+        while (loop.hasBlocked);
+    }
+
+    @Override
+    public void close()
+    {
+        while (!suspended.isEmpty())
+        {
+            suspended.iterator().next().resume();
+        }
+        carriers.shutdown();
+    }
+
+    private final class Coroutine implements Runnable
+    {
+        private final Semaphore resumed = new Semaphore(0);
+        private final Semaphore yielded = new Semaphore(0);
+        private final long limitNs;
+        private boolean hasBlocked;
+        private Throwable failure;
+
+        Coroutine(final long limitNs)
+        {
+            this.limitNs = limitNs;
+        }
+
+        @Override
+        public void run()
+        {
+            resumed.acquireUninterruptibly();
+            try
+            {
+                while (!hasBlocked && network.step(limitNs))
+                {
+                    // After an event has blocked, another coroutine owns the loop.
+                }
+            }
+            catch (final Throwable ex)
+            {
+                failure = ex;
+            }
+            finally
+            {
+                yielded.release();
+            }
+        }
+
+        void suspend(final long durationNs)
+        {
+            hasBlocked = true;
+            suspended.add(this);
+            network.schedule(durationNs, this::resume);
+            yielded.release();
+            resumed.acquireUninterruptibly();
+        }
+
+        /** Runs this coroutine until it blocks again or ends. */
+        void resume()
+        {
+            final Coroutine caller = current;
+            current = this;
+            suspended.remove(this);
+            resumed.release();
+            yielded.acquireUninterruptibly();
+            current = caller;
+            if (failure != null)
+            {
+                LangUtil.rethrowUnchecked(failure);
+            }
+        }
+    }
+}

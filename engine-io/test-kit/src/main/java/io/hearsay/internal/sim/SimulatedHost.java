@@ -1,0 +1,351 @@
+package io.hearsay.internal.sim;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+
+import io.hearsay.internal.core.config.EngineProperty;
+import io.hearsay.internal.core.sim.SimulatedClock;
+import io.hearsay.internal.core.sim.SimulatedNetwork;
+import io.hearsay.internal.core.sim.SimulatedTransport;
+import io.hearsay.internal.host.Host;
+import org.agrona.CloseHelper;
+import org.agrona.ErrorHandler;
+
+/**
+ * One process on one simulated machine. Each of its threads is a duty cycle that backs off while it is idle, and that
+ * runs promptly when a datagram arrives or another thread of the process has done work. The intervals are random, so
+ * each seed interleaves the threads differently.
+ */
+public final class SimulatedHost implements Host
+{
+    private static final long MIN_IDLE_NS = 10_000;
+    private static final int BACKOFF_FACTOR = 4;
+    private static final int POLLS_PER_WAIT = 8;
+    /** Far longer than any of Hearsay's default timeouts. */
+    private static final long MAX_WAIT_NS = TimeUnit.MINUTES.toNanos(10);
+    /** About what the default socket buffer holds. */
+    private static final int SOCKET_DATAGRAMS = 1_024;
+    private static final List<EngineProperty> OVERRIDDEN = List.of(
+        EngineProperty.DISCOVERY, EngineProperty.ADVERTISE, EngineProperty.KEY_FILE, EngineProperty.ALGORITHM,
+        EngineProperty.ACCEPT, EngineProperty.IDENTITY, EngineProperty.TRUST);
+
+    private final Simulation simulation;
+    private final SimulatedNetwork network;
+    private final Map<String, String> properties;
+    private final SplittableRandom random;
+    private final SimulatedClock clock;
+    private final List<DutyCycle> threads = new ArrayList<>();
+    private final String address;
+    private SimulatedTransport transport;
+    private long resumeNs;
+    private boolean isDead;
+
+    SimulatedHost(
+        final Simulation simulation,
+        final String address,
+        final Map<String, String> properties,
+        final SplittableRandom random)
+    {
+        this.simulation = simulation;
+        this.address = address;
+        this.properties = properties;
+        this.random = random;
+        network = simulation.network();
+        clock = new SimulatedClock(network, random.nextLong());
+    }
+
+    /** Calls code whose engines and clients run on this host. */
+    public <T> T call(final Supplier<T> action)
+    {
+        final Host previous = CURRENT.get();
+        CURRENT.set(this);
+        try
+        {
+            return action.get();
+        }
+        finally
+        {
+            CURRENT.set(previous);
+        }
+    }
+
+    /** Returns the address that this host's node binds. */
+    public String address()
+    {
+        return address;
+    }
+
+    /** Returns this host's clocks. */
+    public SimulatedClock clock()
+    {
+        return clock;
+    }
+
+    /** Returns the node's socket, or null before the node is launched. */
+    public SimulatedTransport transport()
+    {
+        return transport;
+    }
+
+    /** Returns true from the launch of the node until it is closed or killed. */
+    public boolean isBound()
+    {
+        return transport != null && !transport.isClosed();
+    }
+
+    /** Stops all threads for a time, like SIGSTOP. The clocks advance, and datagrams wait in the socket buffer. */
+    public void suspend(final Duration duration)
+    {
+        resumeNs = Math.max(resumeNs, network.nowNs() + duration.toNanos());
+    }
+
+    /** Returns true while the threads are stopped by {@link #suspend}. */
+    public boolean isSuspended()
+    {
+        return network.nowNs() < resumeNs;
+    }
+
+    /** Ends the process without notifying its peers, like SIGKILL. Idempotent. */
+    public void kill()
+    {
+        if (!isDead)
+        {
+            isDead = true;
+            CloseHelper.close(transport);
+            final List<AutoCloseable> aborts = new ArrayList<>();
+            threads.forEach(thread -> aborts.add(0, thread.abort::run)); // Later threads depend on earlier ones.
+            threads.clear();
+            CloseHelper.closeAll(aborts);
+        }
+    }
+
+    /** Returns true after {@link #kill()}. */
+    public boolean isDead()
+    {
+        return isDead;
+    }
+
+    /** Returns the number of threads that have not ended. */
+    public int threadCount()
+    {
+        return threads.size();
+    }
+
+    /** Runs every thread promptly, because there may be work for it. */
+    public void wake()
+    {
+        for (int i = 0; i < threads.size(); i++)
+        {
+            threads.get(i).scheduleWithin(MIN_IDLE_NS);
+        }
+    }
+
+    void wakeAfter(final long delayNs)
+    {
+        network.schedule(Math.max(0, delayNs), this::wake);
+    }
+
+    void await(final BooleanSupplier condition)
+    {
+        if (!await(condition, MAX_WAIT_NS))
+        {
+            throw new IllegalStateException("The wait did not end within ten minutes of virtual time. " +
+                "Check whether a task waits for another task on the same executor.");
+        }
+    }
+
+    boolean await(final BooleanSupplier condition, final long timeoutNs)
+    {
+        final long startNs = nanoTime();
+        long elapsedNs = 0;
+        while (!condition.getAsBoolean() && elapsedNs < timeoutNs)
+        {
+            pause(Math.min(simulation.maxIdleNs(), elapsedNs / POLLS_PER_WAIT));
+            elapsedNs = nanoTime() - startNs;
+        }
+
+        return condition.getAsBoolean();
+    }
+
+    @Override
+    public long nanoTime()
+    {
+        return clock.nanoTime();
+    }
+
+    @Override
+    public long time()
+    {
+        return clock.microTime() / 1_000;
+    }
+
+    @Override
+    public long random()
+    {
+        return random.nextLong() | 1;
+    }
+
+    @Override
+    public String property(final String key)
+    {
+        return properties.get(key);
+    }
+
+    @Override
+    public Map<EngineProperty, String> overrides()
+    {
+        final Map<EngineProperty, String> values = new EnumMap<>(EngineProperty.class);
+        OVERRIDDEN.forEach(option -> values.put(option, properties.getOrDefault(option.key(), option.defaultValue())));
+        return values;
+    }
+
+    @Override
+    public void pause(final long durationNs)
+    {
+        if (durationNs == 0) // A wait begins, so the caller may just have submitted work.
+        {
+            wake();
+        }
+
+        long remainingNs = Math.max(MIN_IDLE_NS, durationNs);
+        while (remainingNs > 0 && !isDead)
+        {
+            simulation.sleep(remainingNs);
+            remainingNs = resumeNs - network.nowNs();
+        }
+        if (isDead)
+        {
+            throw new IllegalStateException("Cannot wait on the node at " + address + ": it was killed.");
+        }
+    }
+
+    @Override
+    public boolean runs(final IntSupplier cycle, final Runnable abort)
+    {
+        final DutyCycle thread = new DutyCycle(cycle, abort);
+        threads.add(thread);
+        thread.scheduleWithin(MIN_IDLE_NS);
+        return true;
+    }
+
+    @Override
+    public ScheduledExecutorService newScheduler(final String threadName)
+    {
+        return new SimulatedExecutor(this);
+    }
+
+    @Override
+    public ErrorHandler errorHandler()
+    {
+        return this::onFailure;
+    }
+
+    @Override
+    public <T> CompletableFuture<T> newFuture()
+    {
+        return new SimulatedFuture<>(this);
+    }
+
+    @Override
+    public Port open(final String bind)
+    {
+        transport = network.open(address).receiveCapacity(SOCKET_DATAGRAMS);
+        transport.onArrival(this::wake);
+        if (properties.containsKey(EngineProperty.MULTICAST.key()))
+        {
+            transport.group(SimulatedNetwork.MAX_DATAGRAM_LENGTH);
+        }
+        return new Port(transport, address, other -> address);
+    }
+
+    private void onFailure(final Throwable ex)
+    {
+        if (!isDead) // The blocked threads of a killed process end with an exception.
+        {
+            simulation.onFailure(ex);
+        }
+    }
+
+    private final class DutyCycle implements Runnable
+    {
+        private static final long NOT_SCHEDULED = Long.MAX_VALUE;
+
+        private final Supplier<Integer> cycle;
+        private final Runnable abort;
+        private long idleNs = MIN_IDLE_NS;
+        private long dueNs = NOT_SCHEDULED;
+        private boolean isRunning;
+
+        DutyCycle(final IntSupplier cycle, final Runnable abort)
+        {
+            this.cycle = cycle::getAsInt;
+            this.abort = abort;
+        }
+
+        void scheduleWithin(final long intervalNs)
+        {
+            final long startNs = Math.max(network.nowNs(), resumeNs);
+            if (!isRunning && dueNs > startNs + intervalNs)
+            {
+                dueNs = startNs + random.nextLong(intervalNs / 2, intervalNs);
+                network.schedule(dueNs - network.nowNs(), this);
+            }
+        }
+
+        @Override
+        public void run()
+        {
+            if (isDead || network.nowNs() != dueNs) // The event was superseded by an earlier one.
+            {
+                return;
+            }
+
+            dueNs = NOT_SCHEDULED;
+            final int work = isSuspended() ? 0 : doWork();
+            if (work == ENDED)
+            {
+                threads.remove(this);
+            }
+            else
+            {
+                // A coarse resolution is for long idle periods, in which the backoff would be most of the cycles.
+                final long maxIdleNs = simulation.maxIdleNs();
+                idleNs = work > 0 ? MIN_IDLE_NS : maxIdleNs > Simulation.DEFAULT_MAX_IDLE_NS ?
+                    maxIdleNs : Math.min(maxIdleNs, BACKOFF_FACTOR * idleNs);
+                scheduleWithin(idleNs);
+            }
+            if (work != 0)
+            {
+                wake();
+            }
+        }
+
+        private int doWork()
+        {
+            isRunning = true;
+            try
+            {
+                return call(cycle);
+            }
+            catch (final Throwable ex)
+            {
+                onFailure(ex);
+                return 0;
+            }
+            finally
+            {
+                isRunning = false;
+            }
+        }
+    }
+}

@@ -1,0 +1,186 @@
+package io.hearsay.internal.sim;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+import io.hearsay.internal.core.config.EngineProperty;
+import io.hearsay.internal.core.sim.SimulatedLink;
+import io.hearsay.internal.core.sim.SimulatedNetwork;
+import io.hearsay.internal.file.MappedFiles;
+import org.agrona.CloseHelper;
+import org.agrona.IoUtil;
+import org.agrona.LangUtil;
+
+/** A simulated network with its hosts, their files and the cluster key. Not thread-safe. */
+public final class Simulation implements AutoCloseable
+{
+    /** A local network with up to a millisecond of jitter, which reorders datagrams. */
+    public static final SimulatedLink DEFAULT_LINK = SimulatedLink.LAN.withDelay(50_000, 1_000_000);
+
+    /** The default for {@link #maxIdleNs(long)}. */
+    public static final long DEFAULT_MAX_IDLE_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private static final Path SHARED_MEMORY = Path.of("/dev/shm");
+    /** A node maps about 30 MB, and containers often have only 64 MB of shared memory. */
+    private static final long MIN_SHARED_MEMORY = 6L << 30;
+    private static final int KEY_LENGTH = 32;
+
+    private final SimulatedNetwork network;
+    private final Scheduler scheduler;
+    private final SplittableRandom random;
+    private final Path directory;
+    private final Path clusterKey;
+    private final List<SimulatedHost> hosts = new ArrayList<>();
+    private long maxIdleNs = DEFAULT_MAX_IDLE_NS;
+    private int addressCount;
+    private Throwable failure;
+
+    private Simulation(final long seed, final Function<SimulatedNetwork, Scheduler> schedulerFactory)
+    {
+        network = new SimulatedNetwork(seed).defaultLink(DEFAULT_LINK);
+        scheduler = schedulerFactory.apply(network);
+        random = new SplittableRandom(seed).split();
+        try
+        {
+            directory = Files.isWritable(SHARED_MEMORY) && SHARED_MEMORY.toFile().getUsableSpace() > MIN_SHARED_MEMORY ?
+                Files.createTempDirectory(SHARED_MEMORY, "hearsay-test-") : Files.createTempDirectory("hearsay-test-");
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+        clusterKey = newKeyFile("cluster.key");
+    }
+
+    /** Creates a simulation that runs entirely on the calling thread. */
+    public static Simulation inline(final long seed)
+    {
+        return new Simulation(seed, InlineScheduler::new);
+    }
+
+    /** Creates a simulation in which any number of callbacks can block independently. */
+    public static Simulation withCoroutines(final long seed)
+    {
+        return new Simulation(seed, CoroutineScheduler::new);
+    }
+
+    /** Returns the network, which also keeps the virtual time. */
+    public SimulatedNetwork network()
+    {
+        return network;
+    }
+
+    /** Returns a temporary directory that is deleted on close. */
+    public Path directory()
+    {
+        return directory;
+    }
+
+    /** Writes a key that follows from the seed to a new file in {@link #directory()}. */
+    public Path newKeyFile(final String name)
+    {
+        final byte[] key = new byte[KEY_LENGTH];
+        random.nextBytes(key);
+        try
+        {
+            final Path file = Files.createFile(directory.resolve(name), MappedFiles.ownerOnly(directory, "rw-------"));
+            return Files.writeString(file, HexFormat.of().formatHex(key));
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    /** Returns an address that no host has used. */
+    public String newAddress()
+    {
+        final int number = addressCount++;
+        return "10.0." + number / 250 + "." + (number % 250 + 1) + ":7400";
+    }
+
+    /**
+     * Starts a host.
+     *
+     * @param name    default name of its node.
+     * @param address that its node binds, whatever the application configures.
+     * @param seed    the only address that its discovery returns; empty for none.
+     * @param options its system properties.
+     */
+    public SimulatedHost newHost(
+        final String name, final String address, final String seed, final Map<String, String> options)
+    {
+        final Map<String, String> properties = new HashMap<>(options);
+        properties.put(EngineProperty.NODE_NAME.key(), name);
+        properties.put(EngineProperty.DIRECTORY.key(), directory.resolve("node-" + name).toString());
+        properties.put(EngineProperty.KEY_FILE.key(), clusterKey.toString());
+        properties.put(EngineProperty.DISCOVERY.key(), seed);
+        final SimulatedHost host = new SimulatedHost(this, address, properties, random.split());
+        hosts.removeIf(SimulatedHost::isDead);
+        hosts.add(host);
+        return host;
+    }
+
+    /** Sets the longest interval between the duty cycles of an idle thread, which is the resolution of its timers. */
+    public void maxIdleNs(final long intervalNs)
+    {
+        maxIdleNs = intervalNs;
+    }
+
+    long maxIdleNs()
+    {
+        return maxIdleNs;
+    }
+
+    /** Advances virtual time, then rethrows the first failure of a simulated thread. */
+    public void run(final Duration duration)
+    {
+        hosts.forEach(SimulatedHost::wake);
+        sleep(duration.toNanos());
+        rethrowFailure();
+    }
+
+    /** Throws the first exception that a simulated thread or callback did not handle, if there is one. */
+    public void rethrowFailure()
+    {
+        if (failure != null)
+        {
+            LangUtil.rethrowUnchecked(failure);
+        }
+    }
+
+    void sleep(final long durationNs)
+    {
+        scheduler.sleep(durationNs);
+    }
+
+    void onFailure(final Throwable ex)
+    {
+        failure = failure == null ? ex : failure;
+    }
+
+    /** Kills all hosts and deletes their files. */
+    @Override
+    public void close()
+    {
+        try (scheduler)
+        {
+            CloseHelper.closeAll(hosts.stream().map(host -> (AutoCloseable)host::kill).toList());
+        }
+        finally
+        {
+            IoUtil.delete(directory.toFile(), true);
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package io.hearsay.internal.sim;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+import io.hearsay.internal.core.sim.LinkRate;
+import io.hearsay.internal.core.sim.NetworkEvent;
+import io.hearsay.internal.core.sim.SimulatedNetwork;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+class SimulationTest
+{
+    private final List<String> events = new ArrayList<>();
+
+    @Test
+    void shouldResumeBlockedThreadsIndependently()
+    {
+        try (Simulation simulation = Simulation.withCoroutines(1))
+        {
+            final SimulatedHost host = simulation.newHost("a", simulation.newAddress(), "", Map.of());
+            block(host, "first", ofSeconds(2));
+            simulation.run(ofSeconds(1));
+            block(host, "second", ofSeconds(10));
+
+            simulation.run(ofSeconds(2));
+            assertEquals(List.of("first"), events);
+            simulation.run(ofSeconds(10));
+            assertEquals(List.of("first", "second"), events);
+        }
+    }
+
+    @Test
+    void shouldStopRunningAndBlockedThreadsOfSuspendedHost()
+    {
+        try (Simulation simulation = Simulation.withCoroutines(1))
+        {
+            final SimulatedHost host = simulation.newHost("a", simulation.newAddress(), "", Map.of());
+            block(host, "blocked", ofSeconds(2));
+            simulation.run(ofSeconds(1));
+            host.newScheduler("tasks").execute(() -> events.add("running"));
+            host.suspend(ofSeconds(5));
+
+            simulation.run(ofSeconds(4));
+            assertEquals(List.of(), events);
+            simulation.run(ofSeconds(2));
+            assertEquals(List.of("blocked", "running"), events);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldShareHostQueueAmongPeers(final boolean isOutgoing)
+    {
+        final SimulatedNetwork network = new SimulatedNetwork(1);
+        final String limited = network.open("10.0.1.1:7400").address();
+        network.limitHost(limited, new LinkRate(8_000, 3_000));
+        for (int i = 1; i <= 10; i++)
+        {
+            final String peer = network.open("10.0.0." + i + ":7400").address();
+            network.inject(isOutgoing ? limited : peer, isOutgoing ? peer : limited, new byte[1_000]);
+        }
+
+        network.advance(ofMillis(2_500).toNanos());
+
+        assertEquals(2, network.count(NetworkEvent.ARRIVED));
+        assertEquals(7, network.count(NetworkEvent.QUEUE_FULL));
+    }
+
+    private void block(final SimulatedHost host, final String name, final Duration duration)
+    {
+        host.newScheduler(name).execute(() ->
+        {
+            host.pause(duration.toNanos());
+            events.add(name);
+        });
+    }
+}
