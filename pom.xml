@@ -484,7 +484,9 @@
                             <excludes>
                                 <!-- The one place that waits. -->
                                 <exclude>io/hearsay/internal/core/testing/Await.class</exclude>
-                                <!-- The demo is not a test. -->
+                                <!-- Not a test: a program that runs for as long as it is given. -->
+                                <exclude>io/hearsay/internal/sim/swarm/Swarm.class</exclude>
+                                <!-- Nor is the demo. -->
                                 <exclude>io/hearsay/internal/demo/**</exclude>
                             </excludes>
                         </configuration>
@@ -550,7 +552,7 @@
                 <defaultGoal>verify</defaultGoal>
             </build>
         </profile>
-        <!-- The same for engine-core, whose profile of this name then runs scenarios that nobody has seen. -->
+        <!-- The same for the test kit, whose profile of this name then runs random fault scenarios. -->
         <profile>
             <id>swarm</id>
             <properties>

@@ -14,6 +14,8 @@
 
     <properties>
         <hearsay.module>io.hearsay.test</hearsay.module>
+        <!-- Simulations run long enough to need the optimizing compiler. -->
+        <hearsay.test.flags>-XX:+UseSerialGC</hearsay.test.flags>
     </properties>
 
     <dependencies>
@@ -32,6 +34,21 @@
         <dependency>
             <groupId>org.junit.jupiter</groupId>
             <artifactId>junit-jupiter</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>net.openhft</groupId>
+            <artifactId>chronicle-bytes</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.bouncycastle</groupId>
+            <artifactId>bcprov-jdk18on</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.slf4j</groupId>
+            <artifactId>slf4j-nop</artifactId>
+            <scope>test</scope>
         </dependency>
     </dependencies>
 
@@ -93,4 +110,43 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <profile>
+            <!-- mvn -q -Pswarm -Dswarm.minutes=10: random fault scenarios from new seeds -->
+            <id>swarm</id>
+            <properties>
+                <swarm.minutes>5</swarm.minutes>
+                <!-- 0 = from the clock -->
+                <swarm.seed>0</swarm.seed>
+                <swarm.main>-classpath %classpath io.hearsay.internal.sim.swarm.Swarm</swarm.main>
+            </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>exec-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>swarm</id>
+                                <phase>verify</phase>
+                                <goals>
+                                    <goal>exec</goal>
+                                </goals>
+                                <configuration>
+                                    <executable>${java.home}/bin/java</executable>
+                                    <workingDirectory>${hearsay.root}</workingDirectory>
+                                    <classpathScope>test</classpathScope>
+                                    <commandlineArgs>
+                                        ${hearsay.jvm.flags} ${hearsay.journal.flags} -XX:+UseSerialGC -ea
+                                        ${swarm.main} ${swarm.minutes} ${swarm.seed}
+                                    </commandlineArgs>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+    </profiles>
 </project>

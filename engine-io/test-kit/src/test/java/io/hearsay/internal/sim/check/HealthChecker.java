@@ -1,0 +1,86 @@
+package io.hearsay.internal.sim.check;
+
+import java.util.Arrays;
+import java.util.ConcurrentModificationException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** A node that cannot deliver or store data reports that in its health and its log, and only for that long. */
+record HealthChecker(History history, Consumer<Violation> report)
+{
+    private static final long DETECTION_NS = TimeUnit.SECONDS.toNanos(3);
+
+    /** Hearsay never reports these exceptions deliberately. */
+    private static final List<Class<? extends Throwable>> BUGS = List.of(
+        NullPointerException.class, IndexOutOfBoundsException.class, ArithmeticException.class,
+        ClassCastException.class, ConcurrentModificationException.class, Error.class);
+
+    void check()
+    {
+        for (final NodeHistory node : history.nodes)
+        {
+            node.blockedListeners.forEach(blocked -> checkStall(node, blocked));
+            node.errors.stream().map(NodeHistory.ErrorReport::error).filter(HealthChecker::isBug).findFirst()
+                .ifPresent(bug -> report(Rule.INTERNAL_ERROR, node, bug + " " + Arrays.toString(bug.getStackTrace())));
+        }
+        history.survivors().forEach(this::checkFinalState);
+    }
+
+    private static boolean isBug(final Throwable error)
+    {
+        return error != null && !Responder.THROWING.reason().equals(error.getMessage()) &&
+            (BUGS.stream().anyMatch(type -> type.isInstance(error)) || isBug(error.getCause()));
+    }
+
+    private void checkStall(final NodeHistory node, final Interval blocked)
+    {
+        final Interval due = new Interval(node.afterRunning(blocked.startNs(), DETECTION_NS), blocked.endNs());
+        final List<NodeHistory.HealthSample> samples =
+            node.health.stream().filter(sample -> due.covers(sample.timeNs(), sample.timeNs())).toList();
+        if (samples.stream().anyMatch(sample -> sample.problems().isEmpty()))
+        {
+            report(Rule.FAILURE_NOT_REPORTED, node, "was healthy while a listener was blocked " + blocked);
+        }
+        else if (!samples.isEmpty() && node.isRunning() &&
+            node.errors.stream().noneMatch(error -> error.timeNs() >= blocked.startNs()))
+        {
+            report(Rule.FAILURE_NOT_REPORTED, node, "logged nothing about a listener that was blocked " + blocked);
+        }
+    }
+
+    private void checkFinalState(final NodeHistory node)
+    {
+        final boolean isDelivering = history.operations.stream()
+            .filter(operation -> operation.type() == Operation.Type.PUBLISH).reduce((first, second) -> second)
+            .filter(Operation::isConfirmed).map(node.listener()::hasReceived).orElse(true);
+        final boolean isBlocked = node.blockedListeners.stream().anyMatch(period -> period.endNs() > history.endNs());
+        final List<NodeHistory> differing = history.survivors().stream()
+            .filter(other -> !other.snapshot().table().equals(node.snapshot().table())).toList();
+        if (!isHealthy(node))
+        {
+            if (isDelivering && !isBlocked && differing.isEmpty())
+            {
+                report(Rule.HEALTH_NOT_RECOVERED, node, node.snapshot().problems().toString());
+            }
+        }
+        else if (!isDelivering)
+        {
+            report(Rule.FAILURE_NOT_REPORTED, node, "is healthy but did not deliver the last message");
+        }
+        else if (differing.stream().anyMatch(HealthChecker::isHealthy))
+        {
+            report(Rule.FAILURE_NOT_REPORTED, node, "and another node are healthy but store different tables");
+        }
+    }
+
+    private static boolean isHealthy(final NodeHistory node)
+    {
+        return node.snapshot().problems().isEmpty();
+    }
+
+    private void report(final Rule rule, final NodeHistory node, final String detail)
+    {
+        report.accept(new Violation(rule, node, null, detail));
+    }
+}

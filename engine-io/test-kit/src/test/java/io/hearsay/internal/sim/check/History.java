@@ -1,0 +1,122 @@
+package io.hearsay.internal.sim.check;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+import static java.time.Duration.ofSeconds;
+
+/** The record of one cluster run. */
+public final class History
+{
+    public static final long NEVER = Long.MAX_VALUE;
+    public static final Duration REQUEST_TIMEOUT = ofSeconds(3);
+
+    /** No datagram passed between the island and the other nodes in at least one direction. */
+    public record Partition(Set<NodeHistory> island, Interval interval)
+    {
+    }
+
+    /** The time until a fixed burst was confirmed and delivered everywhere, and the traffic of an idle node. */
+    public record Performance(long burstNs, long idleBytesPerSecond)
+    {
+    }
+
+    public final List<NodeHistory> nodes = new ArrayList<>();
+    public final List<Operation> operations = new ArrayList<>();
+    public final List<Partition> partitions = new ArrayList<>();
+    /** Measured on a fault-free network, first before the faults and then after them. */
+    public final List<Performance> performance = new ArrayList<>();
+
+    private long disruptedNs = NEVER;
+    private long recoveredNs = NEVER;
+    private long endNs;
+
+    public NodeHistory addNode(final String name, final long nowNs, final NodeHistory journalPredecessor)
+    {
+        final NodeHistory node = new NodeHistory(name, nowNs, journalPredecessor);
+        nodes.add(node);
+        return node;
+    }
+
+    public Operation begin(
+        final NodeHistory node, final Operation.Type type, final String key, final int length, final long nowNs)
+    {
+        final Operation operation = new Operation(operations.size(), node, type, key, length, nowNs);
+        operations.add(operation);
+        if (type == Operation.Type.PUBLISH)
+        {
+            node.publications.add(operation);
+        }
+        return operation;
+    }
+
+    /** Returns the operation with exactly this payload, or null. */
+    public Operation find(final String payload)
+    {
+        try
+        {
+            final Operation operation = operations.get(Integer.parseInt(payload, 0, payload.indexOf(':'), 10));
+            return operation.payload().equals(payload) ? operation : null;
+        }
+        catch (final NumberFormatException | IndexOutOfBoundsException ex)
+        {
+            return null;
+        }
+    }
+
+    /** Records a fault after which gaps and failed futures are legitimate, until {@link #onRecovered}. */
+    public void onDisruption(final long nowNs)
+    {
+        disruptedNs = Math.min(disruptedNs, nowNs);
+    }
+
+    /** Records that all faults have ended and the cluster has had time to recover. */
+    public void onRecovered(final long nowNs)
+    {
+        recoveredNs = nowNs;
+    }
+
+    /** Ends the history and runs every checker. */
+    public List<Violation> check(final long nowNs)
+    {
+        endNs = nowNs;
+        final List<Violation> violations = new ArrayList<>();
+        new DeliveryChecker(this, violations::add).check();
+        new StartPositionChecker(this, violations::add).check();
+        new ReceiptChecker(this, violations::add).check();
+        new CompletionChecker(this, violations::add).check();
+        new TableChecker(this, violations::add).check();
+        new MembershipChecker(this, violations::add).check();
+        new RecoveryChecker(this, violations::add).check();
+        new HealthChecker(this, violations::add).check();
+        return violations;
+    }
+
+    public static String format(final long timeNs)
+    {
+        return timeNs == NEVER ? "never" : String.format(Locale.ROOT, "%.4f s", timeNs / 1e9);
+    }
+
+    List<NodeHistory> survivors()
+    {
+        return nodes.stream().filter(NodeHistory::isRunning).toList();
+    }
+
+    List<Subscriber> subscribers()
+    {
+        return nodes.stream().flatMap(node -> node.subscribers.stream()).toList();
+    }
+
+    boolean isDisrupted(final long fromNs, final long toNs)
+    {
+        return disruptedNs <= toNs && fromNs < recoveredNs;
+    }
+
+    long endNs()
+    {
+        return endNs;
+    }
+}

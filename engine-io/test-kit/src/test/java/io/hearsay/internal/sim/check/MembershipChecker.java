@@ -1,0 +1,65 @@
+package io.hearsay.internal.sim.check;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+import io.hearsay.Member;
+
+/** Views converge to the running nodes, and a member's join event precedes its first message. */
+record MembershipChecker(History history, Consumer<Violation> report)
+{
+    void check()
+    {
+        for (final Subscriber subscriber : history.subscribers())
+        {
+            final Set<Long> present = replayEvents(subscriber);
+            if (subscriber.node().isRunning())
+            {
+                checkView(subscriber.node(), "the view of " + subscriber, present);
+            }
+        }
+        history.survivors().forEach(node -> checkView(node, "members()", node.snapshot().members()));
+    }
+
+    private Set<Long> replayEvents(final Subscriber subscriber)
+    {
+        final Set<Long> joined = new HashSet<>();
+        final Set<Long> present = new HashSet<>();
+        for (final Subscriber.Event event : subscriber.events(Subscriber.Event.class))
+        {
+            if (event instanceof Subscriber.MemberChange change)
+            {
+                final boolean wasPresent =
+                    change.isPresent() ? !present.add(change.nodeId()) : present.remove(change.nodeId());
+                joined.add(change.nodeId());
+                if (wasPresent == (change.event() == Member.Event.JOINED))
+                {
+                    report.accept(new Violation(
+                        Rule.INCONSISTENT_MEMBER_EVENT, subscriber.node(), null, subscriber + " got " + change));
+                }
+            }
+            else if (event instanceof Subscriber.Delivery delivery &&
+                (joined.add(delivery.nodeId()) || !delivery.hasSender()))
+            {
+                report.accept(new Violation(Rule.MESSAGE_BEFORE_JOIN, subscriber.node(), delivery.message(),
+                    "reached " + subscriber + " at " + History.format(delivery.timeNs()) +
+                    (delivery.hasSender() ? "" : " without a sender")));
+            }
+        }
+        return present;
+    }
+
+    private void checkView(final NodeHistory node, final String source, final Set<Long> view)
+    {
+        final List<NodeHistory> running = history.survivors();
+        final List<NodeHistory> missing =
+            running.stream().filter(member -> view.stream().noneMatch(member::hasNodeId)).toList();
+        if (!missing.isEmpty() || view.size() != running.size())
+        {
+            report.accept(new Violation(Rule.VIEW_DIVERGED, node, null,
+                source + " has " + view.size() + " of " + running.size() + " members and is missing " + missing));
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.hearsay.internal.sim.check;
+
+/** One call that returned a future, and the outcome of that future. */
+public final class Operation
+{
+    public enum Type
+    {
+        PUBLISH, PUT, REMOVE, REQUEST
+    }
+
+    private final int id;
+    private final NodeHistory node;
+    private final Type type;
+    private final String key;
+    private final int length;
+    private final long startNs;
+    private long endNs = History.NEVER;
+    private long nodeId;
+    private String failure;
+    private String response;
+
+    Operation(
+        final int id, final NodeHistory node, final Type type, final String key, final int length, final long startNs)
+    {
+        this.id = id;
+        this.node = node;
+        this.type = type;
+        this.key = key;
+        this.length = length;
+        this.startNs = startNs;
+    }
+
+    public void succeed(final long nowNs, final String result)
+    {
+        endNs = nowNs;
+        response = result;
+    }
+
+    public void fail(final long nowNs, final String reason)
+    {
+        endNs = nowNs;
+        failure = reason;
+    }
+
+    /** Returns the message, value or request. It starts with the ID, and no two fragments of it are equal. */
+    public String payload()
+    {
+        final StringBuilder text = new StringBuilder(length + 32).append(id).append(':');
+        while (text.length() < length)
+        {
+            text.append(Long.toHexString((id * 1_000_003L + text.length()) * 0x9E37_79B9_7F4A_7C15L));
+        }
+        return text.toString();
+    }
+
+    /** Returns a number that increases with each operation in the cluster. */
+    public int id()
+    {
+        return id;
+    }
+
+    public NodeHistory node()
+    {
+        return node;
+    }
+
+    /** Returns the node ID under which the message was delivered, or 0. Each ID of a process is a separate stream. */
+    public long nodeId()
+    {
+        return nodeId;
+    }
+
+    void onDelivered(final long senderId)
+    {
+        nodeId = senderId;
+        node.addNodeId(senderId);
+    }
+
+    public Type type()
+    {
+        return type;
+    }
+
+    /** Returns the table key, or the topic. */
+    public String key()
+    {
+        return key;
+    }
+
+    public long startNs()
+    {
+        return startNs;
+    }
+
+    public long endNs()
+    {
+        return endNs;
+    }
+
+    public boolean isDone()
+    {
+        return endNs != History.NEVER;
+    }
+
+    public boolean isConfirmed()
+    {
+        return isDone() && failure == null;
+    }
+
+    boolean isWrite()
+    {
+        return type == Type.PUT || type == Type.REMOVE;
+    }
+
+    String failure()
+    {
+        return failure;
+    }
+
+    String response()
+    {
+        return response;
+    }
+
+    @Override
+    public String toString()
+    {
+        return "[" + type + " " + id + " " + key + ", " + length + " bytes, by " + node + " at " +
+            History.format(startNs) + ", " + (!isDone() ? "pending" :
+            (failure == null ? "confirmed" : failure) + " at " + History.format(endNs)) + "]";
+    }
+}

@@ -1,0 +1,64 @@
+package io.hearsay.internal.sim.check;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+import io.hearsay.GapCause;
+
+/**
+ * A successful receipt means that every member that the publisher considered live has the message or write. A receipt
+ * is false if such a member was unreachable from the call until the confirmation, or if it never obtains the message.
+ */
+record ReceiptChecker(History history, Consumer<Violation> report)
+{
+    /** Futures and member events use different threads, and a blocked callback delays other callbacks briefly. */
+    static final long EVENT_DELAY_NS = TimeUnit.SECONDS.toNanos(2);
+
+    void check()
+    {
+        history.operations.stream()
+            .filter(operation -> operation.isConfirmed() && operation.type() != Operation.Type.REQUEST)
+            .collect(Collectors.groupingBy(Operation::node, LinkedHashMap::new, Collectors.toList()))
+            .forEach((publisher, confirmed) -> history.nodes.stream()
+                .filter(member -> member != publisher)
+                .forEach(member -> check(publisher, confirmed, member)));
+    }
+
+    private void check(final NodeHistory publisher, final List<Operation> confirmed, final NodeHistory member)
+    {
+        final List<Interval> presence = publisher.presenceOf(member);
+        final long lastLocalGapNs = member.listener().events(Subscriber.GapNotice.class).stream()
+            .filter(gap -> gap.cause() != GapCause.LOST).mapToLong(Subscriber.GapNotice::timeNs).max().orElse(-1);
+        for (final Operation operation : confirmed)
+        {
+            final long untilNs = publisher.afterRunning(operation.endNs(), EVENT_DELAY_NS);
+            if (presence.stream().noneMatch(period -> period.covers(operation.startNs(), untilNs)))
+            {
+                continue;
+            }
+
+            // A member that has the message can still drop it locally, for example for a slow listener.
+            final boolean isMissing = operation.type() == Operation.Type.PUBLISH && member.isRunning() &&
+                operation.startNs() > Math.max(lastLocalGapNs, member.listener().subscribedNs()) &&
+                !member.listener().hasReceived(operation);
+            if (isMissing || wasUnreachable(member, operation))
+            {
+                report.accept(new Violation(Rule.FALSE_RECEIPT, member, operation,
+                    (isMissing ? "never arrived" : "was unreachable") + "; listed as live " + presence));
+                return;
+            }
+        }
+    }
+
+    private boolean wasUnreachable(final NodeHistory member, final Operation operation)
+    {
+        return member.killedNs() <= operation.startNs() ||
+            member.pauses.stream().anyMatch(pause -> pause.covers(operation.startNs(), operation.endNs())) ||
+            history.partitions.stream().anyMatch(partition ->
+            partition.interval().covers(operation.startNs(), operation.endNs()) &&
+            partition.island().contains(member) != partition.island().contains(operation.node()));
+    }
+}

@@ -1,0 +1,29 @@
+package io.hearsay.internal.sim.check;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** When the faults end, throughput and idle traffic return to their previous levels. Times are virtual. */
+record RecoveryChecker(History history, Consumer<Violation> report)
+{
+    /** Both measurements are short and depend on random peer selection. */
+    private static final int FACTOR = 3;
+    private static final long BURST_TOLERANCE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** Each of the five periodic syncs per second grows up to one datagram as more nodes publish. */
+    private static final long IDLE_TOLERANCE_BYTES = 5 * 1_500;
+
+    void check()
+    {
+        final History.Performance before = history.performance.get(0);
+        final History.Performance after = history.performance.get(1);
+        final NodeHistory node = history.survivors().get(0);
+        if (after.burstNs() == History.NEVER || (after.burstNs() - BURST_TOLERANCE_NS) / FACTOR > before.burstNs())
+        {
+            report.accept(new Violation(Rule.THROUGHPUT_NOT_RECOVERED, node, null, before + " became " + after));
+        }
+        if ((after.idleBytesPerSecond() - IDLE_TOLERANCE_BYTES) / FACTOR > before.idleBytesPerSecond())
+        {
+            report.accept(new Violation(Rule.IDLE_TRAFFIC_NOT_RECOVERED, node, null, before + " became " + after));
+        }
+    }
+}

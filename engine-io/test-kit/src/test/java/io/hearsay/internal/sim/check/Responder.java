@@ -1,0 +1,23 @@
+package io.hearsay.internal.sim.check;
+
+/** The request topics, and the text that a failed request on each topic must report. */
+public enum Responder
+{
+    ECHO(null),
+    THROWING("injected failure"),
+    RETURNING_NOTHING("null"),
+    UNREGISTERED("no responder");
+
+    private final String reason;
+
+    Responder(final String reason)
+    {
+        this.reason = reason;
+    }
+
+    /** Returns the reason in lower case, or null if requests succeed. */
+    public String reason()
+    {
+        return reason;
+    }
+}

@@ -1,0 +1,59 @@
+package io.hearsay.internal.sim.check;
+
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * A new node starts each stream at the publisher's oldest unconfirmed message, a node with a journal resumes where it
+ * stopped, and an existing member receives a new publisher's stream from its beginning.
+ */
+record StartPositionChecker(History history, Consumer<Violation> report)
+{
+    void check()
+    {
+        for (final Subscriber subscriber : history.subscribers())
+        {
+            checkOldMessages(subscriber);
+            for (final StreamView stream : StreamView.of(history, subscriber))
+            {
+                final long latestNs = latestStartNs(subscriber, stream.publisher());
+                stream.firstSilentLoss(message -> message.startNs() > latestNs && !stream.hasStartedBefore(message))
+                    .ifPresent(message -> report.accept(new Violation(
+                        Rule.STARTED_TOO_LATE, subscriber.node(), message,
+                        subscriber + " had to start by " + History.format(latestNs))));
+            }
+        }
+    }
+
+    private void checkOldMessages(final Subscriber subscriber)
+    {
+        final NodeHistory node = subscriber.node();
+        final NodeHistory predecessor = node.journalPredecessor();
+        final Predicate<Operation> isOld = predecessor != null ? predecessor.listener()::hasReceived :
+            message -> message.isConfirmed() && message.endNs() < node.startNs();
+        subscriber.events(Subscriber.Delivery.class).stream()
+            .map(Subscriber.Delivery::message).filter(Objects::nonNull).filter(isOld).findFirst()
+            .ifPresent(message -> report.accept(new Violation(
+                predecessor != null ? Rule.JOURNAL_REDELIVERY : Rule.STARTED_TOO_EARLY, node, message,
+                "reached a process that started at " + History.format(node.startNs()))));
+    }
+
+    /** Returns the time after which every message of the publisher is due to the subscriber. */
+    private long latestStartNs(final Subscriber subscriber, final NodeHistory publisher)
+    {
+        final NodeHistory node = subscriber.node();
+        final NodeHistory predecessor = node.journalPredecessor();
+        if (predecessor != null && subscriber == node.listener() &&
+            publisher.publications.stream().anyMatch(predecessor.listener()::hasReceived))
+        {
+            return Math.min(predecessor.closedNs(), predecessor.killedNs());
+        }
+
+        final boolean wasMember = node == publisher || node.listener().memberChanges().stream()
+            .anyMatch(change -> !node.hasNodeId(change.nodeId()) && change.timeNs() < publisher.startNs());
+        final long knownNs = wasMember ? publisher.startNs() :
+            publisher.presenceOf(node).stream().mapToLong(Interval::startNs).min().orElse(History.NEVER);
+        return Math.max(knownNs, subscriber.subscribedNs());
+    }
+}

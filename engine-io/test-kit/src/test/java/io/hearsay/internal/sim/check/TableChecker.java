@@ -1,0 +1,104 @@
+package io.hearsay.internal.sim.check;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A confirmed write is stored on every member unless a later write replaced it, replicas converge, removed keys stay
+ * removed, and a node reads its own writes.
+ */
+record TableChecker(History history, Consumer<Violation> report)
+{
+    /** Engines calibrate their microsecond clocks against a millisecond clock. */
+    private static final long CLOCK_RESOLUTION_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long CLOCK_CALIBRATION_NS = TimeUnit.SECONDS.toNanos(4);
+
+    void check()
+    {
+        final Map<String, List<Operation>> writesByKey = history.operations.stream().filter(Operation::isWrite)
+            .collect(Collectors.groupingBy(Operation::key, TreeMap::new, Collectors.toList()));
+        final List<NodeHistory> survivors = history.survivors();
+        for (final NodeHistory node : survivors)
+        {
+            final Map<String, String> table = node.snapshot().table();
+            compare(Rule.REPLICAS_DIVERGED, node, table, survivors.get(0).snapshot().table());
+            compare(Rule.WATCHER_DIVERGED, node, table, node.snapshot().watchedTable());
+            writesByKey.forEach((key, writes) -> checkValue(node, writes, table.get(key)));
+        }
+        for (final NodeHistory node : history.nodes)
+        {
+            node.ownReads.stream()
+                .filter(read -> read.write().isConfirmed() && Objects.equals(read.before(), read.after()))
+                .findFirst()
+                .ifPresent(read -> report.accept(
+                new Violation(Rule.STALE_OWN_READ, node, read.write(), "was not visible to the next get")));
+        }
+    }
+
+    private void compare(
+        final Rule rule, final NodeHistory node, final Map<String, String> left, final Map<String, String> right)
+    {
+        Stream.concat(left.keySet().stream(), right.keySet().stream())
+            .filter(key -> !Objects.equals(left.get(key), right.get(key))).findFirst()
+            .ifPresent(key -> report.accept(new Violation(
+                rule, node, null, key + " is " + writeOf(left.get(key)) + " and " + writeOf(right.get(key)))));
+    }
+
+    private Operation writeOf(final String value)
+    {
+        return value == null ? null : history.find(value);
+    }
+
+    private void checkValue(final NodeHistory node, final List<Operation> writes, final String value)
+    {
+        final Operation source = writeOf(value);
+        if (value != null && !writes.contains(source))
+        {
+            report.accept(new Violation(Rule.WRITE_LOST, node, writes.get(0), "has a value that was not written"));
+            return;
+        }
+
+        final List<Operation> candidates = value != null ? List.of(source) :
+            writes.stream().filter(write -> write.type() == Operation.Type.REMOVE).toList();
+        final long uncertaintyNs =
+            CLOCK_RESOLUTION_NS + 2 * writes.stream().mapToLong(TableChecker::clockErrorNs).max().orElse(0);
+        writes.stream()
+            .filter(Operation::isConfirmed)
+            .filter(write -> candidates.stream().allMatch(other -> precedes(other, write, uncertaintyNs)))
+            .filter(this::hasSurvivingReplica).findFirst()
+            .ifPresent(write -> report.accept(new Violation(
+                write.type() == Operation.Type.REMOVE ? Rule.KEY_RESURRECTED : Rule.WRITE_LOST, node, write,
+                "is newer than the stored value, " + source)));
+    }
+
+    /** The last writer wins by the writers' clocks. A write whose future failed may still take effect later. */
+    private static boolean precedes(final Operation first, final Operation second, final long uncertaintyNs)
+    {
+        return first.node() == second.node() ? first.id() < second.id() :
+            first.isConfirmed() && first.endNs() + uncertaintyNs < second.startNs();
+    }
+
+    /** A wrong clock may affect the keys that were written with it, but no other key. */
+    private static long clockErrorNs(final Operation write)
+    {
+        return write.node().clockErrors.stream()
+            .filter(error -> error.interval().startNs() <= write.endNs() &&
+            write.startNs() <= write.node().afterRunning(error.interval().endNs(), CLOCK_CALIBRATION_NS))
+            .mapToLong(error -> Math.abs(error.errorNs())).max().orElse(0);
+    }
+
+    private boolean hasSurvivingReplica(final Operation write)
+    {
+        final NodeHistory writer = write.node();
+        final long untilNs = writer.afterRunning(write.endNs(), ReceiptChecker.EVENT_DELAY_NS);
+        return writer.isRunning() || history.survivors().stream()
+            .flatMap(node -> writer.presenceOf(node).stream())
+            .anyMatch(period -> period.covers(write.startNs(), untilNs));
+    }
+}

@@ -1,0 +1,348 @@
+package io.hearsay.internal.sim.swarm;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.EnumMap;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+import io.hearsay.GossipEngine;
+import io.hearsay.Hearsay;
+import io.hearsay.Member;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.sim.SimulatedHost;
+import io.hearsay.internal.sim.check.History;
+import io.hearsay.internal.sim.check.Interval;
+import io.hearsay.internal.sim.check.NodeHistory;
+import io.hearsay.internal.sim.check.Operation;
+import io.hearsay.internal.sim.check.Responder;
+import io.hearsay.internal.sim.check.Subscriber;
+import org.agrona.LangUtil;
+
+/** The service on each simulated node. It uses only the public API and records everything that it observes. */
+final class Application
+{
+    static final String TOPIC = "events";
+
+    /** The places where Hearsay calls application code. */
+    enum Callback
+    {
+        LISTENER, SECOND_LISTENER, RESPONDER, WATCHER, MEMBER_LISTENER, DEPENDENT_STAGE, ERROR_HANDLER
+    }
+
+    private static final int TASKS_PER_CYCLE = 256;
+    private static final long SAMPLE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final History history;
+    private final NodeHistory node;
+    private final SimulatedHost host;
+    private final LongSupplier clock;
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private final Map<Callback, Runnable> injected = new EnumMap<>(Callback.class);
+    private final Map<String, String> watchedTable = new TreeMap<>();
+    private final Hearsay hearsay;
+    private final Hearsay.Table table;
+    private long sampleNs;
+    private long blockedUntilNs;
+    private boolean isClosed;
+
+    Application(final History history, final NodeHistory node, final SimulatedHost host, final LongSupplier clock)
+    {
+        this.history = history;
+        this.node = node;
+        this.host = host;
+        this.clock = clock;
+        hearsay = Hearsay.join(new GossipEngine.Context().errorHandler(this::onError));
+        table = hearsay.table("values");
+        node.addNodeId(hearsay.engine().nodeId());
+        registerListeners(node.subscribe("the listener", true, nowNs()));
+        registerResponders();
+        host.runs(this::doWork, tasks::clear);
+    }
+
+    private void registerListeners(final Subscriber subscriber)
+    {
+        hearsay.onMember((event, member) ->
+            subscriber.add(new Subscriber.MemberChange(nowNs(), event, member.nodeId())));
+        hearsay.onGap(gap -> subscriber.add(new Subscriber.GapNotice(nowNs(), gap.nodeId(), gap.count(), gap.cause())));
+        hearsay.subscribe(TOPIC, message ->
+        {
+            if (!host.isDead())
+            {
+                subscriber.add(new Subscriber.Delivery(
+                    nowNs(), history.find(message.text()), message.nodeId(), message.sender() != null));
+                enter(Callback.LISTENER);
+            }
+        });
+        table.onChange((key, value) ->
+        {
+            watchedTable.compute(key, (ignore, previous) -> value);
+            enter(Callback.WATCHER);
+        });
+        hearsay.subscribe(TOPIC, message -> enter(Callback.SECOND_LISTENER));
+        hearsay.onMember((event, member) -> enter(Callback.MEMBER_LISTENER));
+    }
+
+    private void registerResponders()
+    {
+        hearsay.onRequest(Responder.ECHO.name(), request ->
+        {
+            enter(Callback.RESPONDER);
+            return request.text();
+        });
+        hearsay.onRequest(Responder.RETURNING_NOTHING.name(), request -> null);
+        hearsay.onRequest(Responder.THROWING.name(), request ->
+        {
+            throw new IllegalStateException(Responder.THROWING.reason());
+        });
+    }
+
+    NodeHistory node()
+    {
+        return node;
+    }
+
+    SimulatedHost host()
+    {
+        return host;
+    }
+
+    Hearsay hearsay()
+    {
+        return hearsay;
+    }
+
+    long blockedUntilNs()
+    {
+        return blockedUntilNs;
+    }
+
+    boolean hasMoved()
+    {
+        return !host.address().equals(host.transport().address());
+    }
+
+    boolean isIdle()
+    {
+        return tasks.isEmpty();
+    }
+
+    void publish(final int count, final int length)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            submit(() ->
+            {
+                final Operation operation = begin(Operation.Type.PUBLISH, TOPIC, length);
+                track(operation, hearsay.publish(TOPIC, operation.payload()));
+            });
+        }
+    }
+
+    void put(final String key, final int length)
+    {
+        submit(() ->
+        {
+            final Operation operation = begin(Operation.Type.PUT, key, length);
+            final String before = table.get(key);
+            track(operation, table.put(key, operation.payload()));
+            node.ownReads.add(new NodeHistory.OwnRead(operation, before, table.get(key)));
+        });
+    }
+
+    void remove(final String key)
+    {
+        submit(() -> track(begin(Operation.Type.REMOVE, key, 0), table.remove(key)));
+    }
+
+    void request(final Application target, final Responder responder, final int length)
+    {
+        submit(() -> sendRequest(target, responder, length));
+    }
+
+    /** Makes the next call of a callback block. */
+    void block(final Callback callback, final Duration duration)
+    {
+        history.onDisruption(nowNs());
+        injected.put(callback, () ->
+        {
+            final Interval period = new Interval(nowNs(), nowNs() + duration.toNanos());
+            blockedUntilNs = Math.max(blockedUntilNs, period.endNs());
+            if (callback != Callback.DEPENDENT_STAGE && callback != Callback.ERROR_HANDLER)
+            {
+                node.blockedListeners.add(period);
+            }
+            host.pause(duration.toNanos());
+        });
+    }
+
+    /** Makes the next call of a callback throw, even a checked exception or an error. */
+    void fail(final Callback callback, final Function<String, Throwable> factory)
+    {
+        if (callback == Callback.RESPONDER)
+        {
+            history.onDisruption(nowNs());
+        }
+        injected.put(callback, () -> LangUtil.rethrowUnchecked(factory.apply(Responder.THROWING.reason())));
+    }
+
+    /** Makes the next call of a callback send a request and wait for its outcome. */
+    void joinIn(final Callback callback, final Application target)
+    {
+        injected.put(callback, () -> sendRequest(target, Responder.ECHO, 16).handle((result, error) -> result).join());
+    }
+
+    /** Discards the injected faults and the operations that have not begun. */
+    void cancelPending()
+    {
+        injected.clear();
+        tasks.clear();
+    }
+
+    void close()
+    {
+        node.onClosing(nowNs());
+        cancelPending();
+        submit(() ->
+        {
+            hearsay.close();
+            isClosed = true;
+            node.onClosed(nowNs());
+        });
+    }
+
+    void kill()
+    {
+        node.addNodeId(hearsay.engine().nodeId());
+        node.onKilled(nowNs());
+        cancelPending();
+        host.kill();
+    }
+
+    /** Returns true once the process has released its address and files. */
+    boolean hasEnded()
+    {
+        return isClosed || host.isDead();
+    }
+
+    void recordFinalState(final Set<String> keys)
+    {
+        if (node.isRunning())
+        {
+            final Map<String, String> values = new TreeMap<>();
+            keys.forEach(key -> values.compute(key, (ignore, none) -> table.get(key)));
+            node.onFinished(new NodeHistory.Snapshot(
+                hearsay.members().stream().filter(Member::isPresent).map(Member::nodeId).collect(Collectors.toSet()),
+                values,
+                watchedTable,
+                hearsay.health().problems()));
+        }
+        else if (isClosed && blockedUntilNs < nowNs())
+        {
+            node.onThreadsAfterClose(host.threadCount());
+        }
+    }
+
+    private CompletableFuture<String> sendRequest(final Application target, final Responder responder, final int length)
+    {
+        final Operation operation = begin(Operation.Type.REQUEST, responder.name(), length);
+        final String id = HexFormat.of().toHexDigits(target.hearsay.engine().nodeId());
+        CompletionStage<String> response;
+        try
+        {
+            response = hearsay.request(id, responder.name(), operation.payload(), History.REQUEST_TIMEOUT);
+        }
+        catch (final IllegalArgumentException unknownMember)
+        {
+            response = CompletableFuture.failedFuture(unknownMember);
+        }
+        track(operation, response);
+        return response.toCompletableFuture();
+    }
+
+    private Operation begin(final Operation.Type type, final String key, final int length)
+    {
+        return history.begin(node, type, key, length, nowNs());
+    }
+
+    private void track(final Operation operation, final CompletionStage<?> future)
+    {
+        future.whenComplete((result, error) ->
+        {
+            if (error == null)
+            {
+                operation.succeed(nowNs(), (String)result);
+            }
+            else
+            {
+                operation.fail(nowNs(), error.toString());
+            }
+            enter(Callback.DEPENDENT_STAGE);
+        });
+    }
+
+    private void submit(final Runnable task)
+    {
+        tasks.add(task);
+        host.wake();
+    }
+
+    private int doWork()
+    {
+        if (nowNs() >= sampleNs && node.isRunning())
+        {
+            sampleNs = nowNs() + SAMPLE_INTERVAL_NS;
+            node.addNodeId(hearsay.engine().nodeId());
+            if (nowNs() < blockedUntilNs)
+            {
+                node.health.add(new NodeHistory.HealthSample(nowNs(), hearsay.health().problems()));
+            }
+        }
+
+        int work = 0;
+        while (work < TASKS_PER_CYCLE && !tasks.isEmpty())
+        {
+            tasks.remove().run();
+            work++;
+        }
+        return isClosed ? Host.ENDED : work;
+    }
+
+    private void onError(final Throwable error)
+    {
+        if (!host.isDead())
+        {
+            node.errors.add(new NodeHistory.ErrorReport(nowNs(), error));
+            enter(Callback.ERROR_HANDLER);
+        }
+    }
+
+    private void enter(final Callback callback)
+    {
+        final Runnable fault = injected.remove(callback);
+        if (fault != null)
+        {
+            fault.run();
+        }
+    }
+
+    private long nowNs()
+    {
+        return clock.getAsLong();
+    }
+
+    @Override
+    public String toString()
+    {
+        return node.toString();
+    }
+}

@@ -1,0 +1,84 @@
+package io.hearsay.internal.sim.swarm;
+
+import java.io.IOException;
+import java.util.EnumSet;
+
+import io.hearsay.internal.sim.check.Responder;
+import io.hearsay.internal.sim.swarm.Application.Callback;
+
+import static java.time.Duration.ofDays;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+
+/** Scripts in which application code blocks or throws. */
+final class CallbackScripts
+{
+    private CallbackScripts()
+    {
+    }
+
+    static void slowListener(final Cluster cluster)
+    {
+        cluster.start(2).node(1).block(Callback.LISTENER, ofSeconds(18));
+        DeliveryScripts.overflowLog(cluster.node(0));
+        cluster.run(ofSeconds(2));
+        triggerCallbacks(cluster);
+    }
+
+    static void callbacksNeverReturn(final Cluster cluster)
+    {
+        cluster.start(2);
+        // The checkers observe the node through its listener and its watcher.
+        EnumSet.complementOf(EnumSet.of(Callback.LISTENER, Callback.WATCHER))
+            .forEach(callback -> cluster.node(1).block(callback, ofDays(1_000)));
+        triggerCallbacks(cluster);
+        triggerCallbacks(cluster);
+    }
+
+    static void callbacksWaitForFutures(final Cluster cluster)
+    {
+        cluster.start(2);
+        EnumSet.allOf(Callback.class).forEach(callback -> cluster.node(1).joinIn(callback, cluster.node(0)));
+        triggerCallbacks(cluster);
+    }
+
+    static void callbacksThrow(final Cluster cluster)
+    {
+        cluster.start(2);
+        EnumSet.allOf(Callback.class).forEach(callback -> cluster.node(1).fail(callback, IOException::new));
+        triggerCallbacks(cluster);
+        EnumSet.allOf(Callback.class).forEach(callback -> cluster.node(1).fail(callback, StackOverflowError::new));
+        triggerCallbacks(cluster);
+    }
+
+    static void respondersFail(final Cluster cluster)
+    {
+        cluster.start(2);
+        EnumSet.allOf(Responder.class).forEach(responder -> cluster.node(0).request(cluster.node(1), responder, 100));
+    }
+
+    static void closeWithPendingFutures(final Cluster cluster)
+    {
+        cluster.start(2).node(0).block(Callback.RESPONDER, ofSeconds(20));
+        cluster.node(1).block(Callback.LISTENER, ofSeconds(20));
+        cluster.node(1).publish(10, 100);
+        cluster.node(1).request(cluster.node(0), Responder.ECHO, 100);
+        cluster.run(ofMillis(100));
+        cluster.stop(1);
+    }
+
+    /** Causes a call of every type of callback on node 1. */
+    private static void triggerCallbacks(final Cluster cluster)
+    {
+        final Application other = cluster.node(0);
+        final Application node = cluster.node(1);
+        other.publish(2, 100);
+        other.put("key", 100);
+        other.request(node, Responder.ECHO, 100);
+        other.request(node, Responder.THROWING, 100);
+        other.hearsay().engine().metadata(Long.toString(cluster.nowNs()));
+        node.publish(2, 100);
+        node.request(other, Responder.ECHO, 100);
+        cluster.run(ofSeconds(10));
+    }
+}

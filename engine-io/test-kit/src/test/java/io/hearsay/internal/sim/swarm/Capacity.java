@@ -1,0 +1,40 @@
+package io.hearsay.internal.sim.swarm;
+
+import java.util.function.IntUnaryOperator;
+
+/** The configurable bounded structures, each with a size that just suffices for a fault-free cluster of n nodes. */
+enum Capacity
+{
+    LOG("logLength", n -> 256 << 10),
+    TABLE("tableLength", n -> n <= 16 ? 128 << 10 : 512 << 10),
+    PUBLICATION_RING("publicationRingLength", n -> 64 << 10),
+    DELIVERY_RING("deliveryRingLength", n -> 64 << 10),
+    ACK_WINDOWS("ackWindows", n -> 16),
+    RECEIVE_WINDOW("windowWidth", n -> 1_024),
+    REPLAY_WINDOW("replayWindow", n -> 64),
+    ORIGINS("maxOrigins", n -> 3 * n + 4),
+    ORIGIN_TOMBSTONES("originTombstones", n -> 16 + 3 * n),
+    PEERS("maxPeers", n -> n + 8),
+    SENDERS("maxSenders", n -> n + 16),
+    STATUS_ROWS("statusRows", n -> n + 2),
+    CLIENTS("maxClients", n -> 4);
+
+    private final String option;
+    private final IntUnaryOperator limit;
+
+    Capacity(final String option, final IntUnaryOperator limit)
+    {
+        this.option = option;
+        this.limit = limit;
+    }
+
+    void shrink(final Cluster cluster, final int size)
+    {
+        cluster.option(option, limit.applyAsInt(size));
+    }
+
+    boolean isShrunk(final Cluster cluster)
+    {
+        return cluster.hasOption(option);
+    }
+}

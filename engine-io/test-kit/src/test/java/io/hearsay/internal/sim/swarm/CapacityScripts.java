@@ -1,0 +1,118 @@
+package io.hearsay.internal.sim.swarm;
+
+import java.util.Arrays;
+import java.util.stream.IntStream;
+
+import io.hearsay.internal.core.sim.NetworkEvent;
+import io.hearsay.internal.core.sim.SimulatedLink;
+
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Scripts that fill the bounded structures. Each one verifies that it reached the limit. */
+final class CapacityScripts
+{
+    private static final int SIZE = 3;
+
+    private CapacityScripts()
+    {
+    }
+
+    static void logAndRings(final Cluster cluster)
+    {
+        start(cluster, Capacity.LOG, Capacity.PUBLICATION_RING, Capacity.DELIVERY_RING);
+        new PollingSubscriber(cluster, cluster.node(1), PollingSubscriber.Mode.ORDERED).stall(ofSeconds(20));
+        new PollingSubscriber(cluster, cluster.node(2), PollingSubscriber.Mode.OBSERVER).stall(ofSeconds(20));
+        cluster.running().forEach(node -> node.publish(1_000, 1_000));
+        awaitCounters(
+            cluster, "refused-no-room", "publish-back-pressured", "delivery-back-pressured", "clients-cut-off",
+            "observers-missed");
+    }
+
+    static void windows(final Cluster cluster)
+    {
+        start(cluster, Capacity.ACK_WINDOWS, Capacity.RECEIVE_WINDOW, Capacity.REPLAY_WINDOW);
+        cluster.network().link(SimulatedLink.LAN.withReordering(0.05, 50_000_000));
+        cluster.node(0).publish(20_000, 10);
+        awaitCounters(cluster, "pushes-delayed", "refused-too-far", "rejected-too-old");
+    }
+
+    /** Node 1 cannot request retransmissions, so each lost datagram leaves a hole. */
+    static void holePool(final Cluster cluster)
+    {
+        start(cluster, Capacity.ORIGINS);
+        cluster.network().link(SimulatedLink.LAN.withLoss(0.2));
+        cluster.network().partitionOutbound(ofSeconds(4), 1);
+        cluster.node(0).publish(5_000, 1_000);
+        cluster.node(2).publish(5_000, 1_000);
+        awaitCounters(cluster, "refused-holes-full");
+    }
+
+    static void socketBuffer(final Cluster cluster)
+    {
+        start(cluster);
+        cluster.pause(1, ofSeconds(2));
+        cluster.node(0).publish(5_000, 1_000);
+        assertTrue(cluster.runUntil(() -> cluster.network().count(NetworkEvent.OVERFLOWED) > 0));
+    }
+
+    static void originTable(final Cluster cluster)
+    {
+        start(cluster, Capacity.ORIGINS, Capacity.ORIGIN_TOMBSTONES);
+        churn(cluster);
+        awaitCounters(cluster, "origins-forgotten", "tombstones-evicted");
+    }
+
+    static void peerTable(final Cluster cluster)
+    {
+        start(cluster, Capacity.PEERS);
+        churn(cluster);
+        awaitCounters(cluster, "rejected-peers-full");
+    }
+
+    static void senderTable(final Cluster cluster)
+    {
+        start(cluster, Capacity.SENDERS);
+        churn(cluster);
+        awaitCounters(cluster, "rejected-senders-full");
+    }
+
+    static void statusRows(final Cluster cluster)
+    {
+        start(cluster, Capacity.STATUS_ROWS);
+        churn(cluster);
+    }
+
+    static void clientTable(final Cluster cluster)
+    {
+        start(cluster, Capacity.CLIENTS);
+        assertThrows(IllegalStateException.class, () -> IntStream.range(0, 4)
+            .forEach(i -> new PollingSubscriber(cluster, cluster.node(1), PollingSubscriber.Mode.ORDERED)));
+        awaitCounters(cluster, "clients-refused");
+    }
+
+    private static void start(final Cluster cluster, final Capacity... capacities)
+    {
+        Arrays.stream(capacities).forEach(capacity -> capacity.shrink(cluster, SIZE));
+        cluster.start(SIZE);
+    }
+
+    private static void churn(final Cluster cluster)
+    {
+        for (int i = 0; i < 40; i++)
+        {
+            cluster.kill(2);
+            cluster.replace(2).publish(1, 100);
+            cluster.run(ofSeconds(1));
+        }
+    }
+
+    private static void awaitCounters(final Cluster cluster, final String... names)
+    {
+        for (final String name : names)
+        {
+            assertTrue(cluster.runUntil(() -> cluster.counter(name) > 0), name + " is still 0");
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package io.hearsay.internal.sim.swarm;
+
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
+
+import io.hearsay.internal.sim.check.History;
+import io.hearsay.internal.sim.check.Operation;
+import io.hearsay.internal.sim.check.Rule;
+import io.hearsay.internal.sim.check.Subscriber;
+import io.hearsay.internal.sim.check.Violation;
+
+import static io.hearsay.internal.sim.check.Rule.FAILURE_NOT_REPORTED;
+import static io.hearsay.internal.sim.check.Rule.FALSE_RECEIPT;
+import static io.hearsay.internal.sim.check.Rule.HEALTH_NOT_RECOVERED;
+import static io.hearsay.internal.sim.check.Rule.IDLE_TRAFFIC_NOT_RECOVERED;
+import static io.hearsay.internal.sim.check.Rule.KEY_RESURRECTED;
+import static io.hearsay.internal.sim.check.Rule.NEEDLESS_FAILURE;
+import static io.hearsay.internal.sim.check.Rule.REPLICAS_DIVERGED;
+import static io.hearsay.internal.sim.check.Rule.SILENT_LOSS;
+import static io.hearsay.internal.sim.check.Rule.STALE_OWN_READ;
+import static io.hearsay.internal.sim.check.Rule.STARTED_TOO_EARLY;
+import static io.hearsay.internal.sim.check.Rule.STARTED_TOO_LATE;
+import static io.hearsay.internal.sim.check.Rule.THROUGHPUT_NOT_RECOVERED;
+import static io.hearsay.internal.sim.check.Rule.VIEW_DIVERGED;
+import static io.hearsay.internal.sim.check.Rule.WRITE_LOST;
+import static java.time.Duration.ofDays;
+import static java.time.Duration.ofHours;
+
+/**
+ * The only list of known defects. Each entry has the rules that the defect breaks, the condition that triggers it, and
+ * the scenarios that reproduce it. The build fails if one of those scenarios stops showing the defect. In any scenario,
+ * a violation is tolerated only if both the rule and the condition of an entry match.
+ */
+enum ExpectedFailure
+{
+    // To be fixed by cumulative acknowledgements, one failure detector and a defined start position (issue 35).
+
+    /** Above 64 nodes, a majority of the push targets confirms a message. */
+    MAJORITY_RECEIPT(
+        Set.of(FALSE_RECEIPT),
+        (violation, cluster) -> cluster.size() > 64,
+        Scenario.UNREACHABLE_MEMBER_OF_65, Scenario.UNREACHABLE_MEMBER_OF_130),
+
+    /** Receipts wait only for members in direct contact, but member events also count relayed messages. */
+    RECEIPT_IGNORES_INDIRECT_MEMBER(
+        Set.of(FALSE_RECEIPT),
+        (violation, cluster) -> !cluster.network().contacts().hadContact(violation.operation(), violation.node()),
+        Scenario.INDIRECT_MEMBER_PAUSES),
+
+    /** Crashed peers keep one of 64 acknowledgement bits, so two live peers can share a bit. */
+    SHARED_PEER_BIT(
+        Set.of(FALSE_RECEIPT),
+        (violation, cluster) -> cluster.history().nodes.size() > 64,
+        Scenario.HUNDREDS_OF_REPLACEMENTS),
+
+    /** A new node receives the old messages that its peers happen to retain. */
+    JOIN_HISTORY(Set.of(STARTED_TOO_EARLY), (violation, cluster) -> true, Scenario.LATE_JOINER),
+
+    /** During its first minute, a member treats the lost beginning of a new stream as history and reports no gap. */
+    LOSS_TAKEN_FOR_HISTORY(
+        Set.of(STARTED_TOO_LATE),
+        (violation, cluster) -> cluster.counter(violation.node(), "history-skipped") > 0,
+        Scenario.PUBLISHER_STARTS_DURING_PARTITION),
+
+    /** Only the publisher can reveal that the end of its stream is missing, so no gap follows once it is gone. */
+    END_OF_STREAM_LOST_SILENTLY(
+        Set.of(SILENT_LOSS, STARTED_TOO_LATE),
+        ExpectedFailure::isEndOfEndedStream,
+        Scenario.PUBLISHER_CLOSES_DURING_PARTITION),
+
+    // To be fixed by version vectors, table capacity and independent membership (issue 36).
+
+    /** A write becomes visible only after the engine's next duty cycle. */
+    OWN_WRITE_NOT_VISIBLE(Set.of(STALE_OWN_READ), (violation, cluster) -> true, Scenario.READ_AFTER_WRITE),
+
+    /** A full replica drops writes and member entries, and anti-entropy then never ends. */
+    FULL_REPLICA(
+        Set.of(REPLICAS_DIVERGED, WRITE_LOST, KEY_RESURRECTED, VIEW_DIVERGED, IDLE_TRAFFIC_NOT_RECOVERED,
+            HEALTH_NOT_RECOVERED),
+        (violation, cluster) -> cluster.counter("table-refused") > 0,
+        Scenario.TABLE_OVERFLOWS_ON_HEALING),
+
+    /** Tombstones expire after a day, even if a partitioned replica still has the old value. */
+    TOMBSTONE_EXPIRES(
+        Set.of(KEY_RESURRECTED),
+        (violation, cluster) -> hasPartitionLongerThan(cluster, ofDays(1)),
+        Scenario.PARTITION_FOR_DAYS),
+
+    /** The address of a member is dropped after an hour, so only a seed can heal a longer partition. */
+    MEMBER_ADDRESS_EXPIRES(
+        splitCluster(),
+        (violation, cluster) -> hasPartitionLongerThan(cluster, ofHours(1)) && !cluster.isConnectedBySeeds(),
+        Scenario.PARTITION_FOR_HOURS_WITHOUT_SEED),
+
+    /** Crashed members occupy the peer table for an hour and keep new nodes out. */
+    FORMER_MEMBERS_FILL_PEER_TABLE(
+        splitCluster(),
+        (violation, cluster) -> cluster.counter("rejected-peers-full") > 0,
+        Scenario.FULL_PEER_TABLE),
+
+    /** Crashed members occupy the status rows for an hour, so {@code members()} omits new nodes. */
+    FORMER_MEMBERS_FILL_STATUS_ROWS(
+        Set.of(VIEW_DIVERGED),
+        (violation, cluster) -> Capacity.STATUS_ROWS.isShrunk(cluster) && violation.detail().startsWith("members()"),
+        Scenario.FULL_STATUS_ROWS);
+
+    private final Set<Rule> rules;
+    private final BiPredicate<Violation, Cluster> condition;
+    private final Set<Scenario> scenarios;
+
+    ExpectedFailure(
+        final Set<Rule> rules,
+        final BiPredicate<Violation, Cluster> condition,
+        final Scenario scenario,
+        final Scenario... moreScenarios)
+    {
+        this.rules = rules;
+        this.condition = condition;
+        scenarios = EnumSet.of(scenario, moreScenarios);
+    }
+
+    /** Returns the defects that a scenario must reproduce. */
+    static List<ExpectedFailure> of(final Scenario scenario)
+    {
+        return Stream.of(values()).filter(failure -> failure.scenarios.contains(scenario)).toList();
+    }
+
+    /** Returns the first known defect that explains a violation. */
+    static Optional<ExpectedFailure> explaining(final Violation violation, final Cluster cluster)
+    {
+        return Stream.of(values())
+            .filter(failure -> failure.rules.contains(violation.rule()) && failure.condition.test(violation, cluster))
+            .findFirst();
+    }
+
+    /** Returns the rules that cannot hold while running nodes remain out of contact. */
+    private static Set<Rule> splitCluster()
+    {
+        return Set.of(
+            VIEW_DIVERGED, SILENT_LOSS, STARTED_TOO_LATE, NEEDLESS_FAILURE, REPLICAS_DIVERGED, WRITE_LOST,
+            KEY_RESURRECTED, THROUGHPUT_NOT_RECOVERED, FAILURE_NOT_REPORTED);
+    }
+
+    private static boolean hasPartitionLongerThan(final Cluster cluster, final Duration duration)
+    {
+        return cluster.history().partitions.stream().map(History.Partition::interval)
+            .mapToLong(period -> period.endNs() - period.startNs()).sum() >= duration.toNanos();
+    }
+
+    private static boolean isEndOfEndedStream(final Violation violation, final Cluster cluster)
+    {
+        final Operation lost = violation.operation();
+        return cluster.running().stream().noneMatch(process -> process.hearsay().engine().nodeId() == lost.nodeId()) &&
+            violation.node().listener().events(Subscriber.Delivery.class).stream()
+            .noneMatch(later -> later.nodeId() == lost.nodeId() && later.message().id() >= lost.id());
+    }
+}

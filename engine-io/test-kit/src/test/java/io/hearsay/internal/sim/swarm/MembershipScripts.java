@@ -1,0 +1,90 @@
+package io.hearsay.internal.sim.swarm;
+
+import java.util.Arrays;
+import java.util.stream.IntStream;
+
+import io.hearsay.internal.sim.Simulation;
+import io.hearsay.internal.sim.check.Responder;
+
+import static java.time.Duration.ofDays;
+import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+
+/** Scripts in which nodes join, stop and lose contact. */
+final class MembershipScripts
+{
+    private MembershipScripts()
+    {
+    }
+
+    static void singleNode(final Cluster cluster)
+    {
+        final Application node = cluster.start(1).node(0);
+        node.publish(1, 100);
+        node.put("key", 100);
+        node.remove("key");
+        Arrays.stream(Responder.values()).forEach(responder -> node.request(node, responder, 50_000));
+    }
+
+    static void seedStops(final Cluster cluster)
+    {
+        cluster.start(4).stop(0);
+        cluster.run(ofSeconds(1));
+        cluster.running().forEach(node -> node.publish(5, 100));
+    }
+
+    static void seedIsDownAtStart(final Cluster cluster)
+    {
+        cluster.start(3).kill(2);
+        cluster.pause(0, ofSeconds(20));
+        cluster.replace(2).publish(5, 100);
+    }
+
+    static void publishWhileJoining(final Cluster cluster)
+    {
+        cluster.start(5).network().link(Simulation.DEFAULT_LINK.withLoss(0.2));
+        new PollingSubscriber(cluster, cluster.node(1), PollingSubscriber.Mode.UNORDERED);
+        for (int i = 0; i < 10; i++)
+        {
+            cluster.kill(4);
+            cluster.replace(4).publish(3, 1_000);
+            cluster.run(ofSeconds(2));
+        }
+    }
+
+    static void hundredsOfReplacements(final Cluster cluster)
+    {
+        cluster.start(5);
+        for (int i = 0; i < 200; i++)
+        {
+            final int slot = 3 + i % 2;
+            cluster.kill(slot);
+            cluster.node(0).publish(1, 100);
+            cluster.replace(slot).put("slot-" + slot, 100);
+            cluster.run(ofSeconds(2));
+        }
+    }
+
+    static void partitionForDays(final Cluster cluster)
+    {
+        cluster.start(3).node(0).put("key", 100);
+        cluster.run(ofSeconds(1));
+        cluster.network().partition(ofDays(2), 1);
+        cluster.run(ofSeconds(10));
+        cluster.node(0).remove("key");
+        DeliveryScripts.overflowLog(cluster.node(0));
+        cluster.run(ofHours(47));
+        IntStream.range(0, 5_000).forEach(i -> cluster.node(0).put("compacts the table", 1_000));
+        cluster.running().forEach(node -> node.publish(5, 100));
+    }
+
+    static void partitionForHoursWithoutSeed(final Cluster cluster)
+    {
+        cluster.start(5).kill(0);
+        cluster.network().partition(ofMinutes(70), 1, 2);
+        cluster.run(ofMinutes(65));
+        cluster.stop(2);
+        cluster.stop(4);
+    }
+}

@@ -1,0 +1,198 @@
+package io.hearsay.internal.sim.swarm;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import io.hearsay.internal.core.sim.LinkRate;
+import io.hearsay.internal.core.sim.NetworkEvent;
+import io.hearsay.internal.core.sim.SimulatedLink;
+import io.hearsay.internal.core.sim.SimulatedNetwork;
+import io.hearsay.internal.core.sim.SimulatedTransport;
+import io.hearsay.internal.sim.check.History;
+import io.hearsay.internal.sim.check.Interval;
+import io.hearsay.internal.sim.check.NodeHistory;
+
+/** The network of a {@link Cluster}. Faults can overlap, and each one ends by itself. */
+final class NetworkFaults
+{
+    private static final LinkRate HOST_RATE = new LinkRate(1_000_000_000, 2 << 20);
+
+    private final Cluster cluster;
+    private final SimulatedNetwork network;
+    private final Map<String, NodeHistory> nodeByAddress = new HashMap<>();
+    private final List<DropRule> dropRules = new ArrayList<>();
+    private final ContactLog contacts = new ContactLog();
+    private long receivedBytes;
+
+    @FunctionalInterface
+    private interface DropRule
+    {
+        boolean drops(NodeHistory from, NodeHistory to, int length);
+    }
+
+    NetworkFaults(final Cluster cluster, final SimulatedNetwork network)
+    {
+        this.cluster = cluster;
+        this.network = network;
+        network.filter(this::passes);
+        network.observer(this::onEvent);
+        restore();
+    }
+
+    /** Connects a process through a 1 Gbit/s interface. */
+    void attach(final String address, final NodeHistory node)
+    {
+        nodeByAddress.put(address, node);
+        network.limitHost(address, HOST_RATE);
+    }
+
+    /** Sets the delay, loss and reordering between all hosts, until {@link #restore()}. */
+    void link(final SimulatedLink link)
+    {
+        cluster.log("all links become " + link);
+        network.defaultLink(link);
+    }
+
+    void restore()
+    {
+        network.defaultLink(SimulatedLink.LAN);
+    }
+
+    /** Separates some nodes from all others, including those that start later. */
+    void partition(final Duration duration, final int... slots)
+    {
+        final Set<NodeHistory> island = island("is partitioned", duration, slots);
+        drop(duration, (from, to, length) -> island.contains(from) != island.contains(to));
+    }
+
+    /** Delays the first contact of a node that is about to start. */
+    void partitionAtStart(final NodeHistory node, final Duration duration)
+    {
+        drop(duration, (from, to, length) -> to == node);
+    }
+
+    /** Drops what some nodes send to all others, but not what they receive. */
+    void partitionOutbound(final Duration duration, final int... slots)
+    {
+        final Set<NodeHistory> island = island("cannot send to the other nodes", duration, slots);
+        drop(duration, (from, to, length) -> island.contains(from) && !island.contains(to));
+    }
+
+    /** Breaks one direction of the path between two nodes, which can still communicate through a third. */
+    void breakPath(final int fromSlot, final int toSlot, final Duration duration)
+    {
+        final NodeHistory source = cluster.node(fromSlot).node();
+        final NodeHistory target = cluster.node(toSlot).node();
+        cluster.disrupt(source + " cannot reach " + target, duration);
+        drop(duration, (from, to, length) -> from == source && to == target);
+    }
+
+    /** Silently drops the datagrams to a node that exceed a length. */
+    void limitMtu(final int slot, final int maxLength, final Duration duration)
+    {
+        final NodeHistory target = cluster.node(slot).node();
+        cluster.disrupt("the path MTU to " + target + " is " + maxLength, duration);
+        drop(duration, (from, to, length) -> to == target && length > maxLength);
+    }
+
+    void limitBandwidth(final int slot, final LinkRate rate, final Duration duration)
+    {
+        final String address = transport(slot).address();
+        cluster.disrupt(cluster.node(slot) + " is limited to " + rate, duration);
+        network.limitHost(address, rate);
+        network.schedule(duration.toNanos(), () -> network.limitHost(address, HOST_RATE));
+    }
+
+    void fillSendBuffer(final int slot, final Duration duration)
+    {
+        final SimulatedTransport transport = transport(slot);
+        cluster.disrupt("the send buffer of " + cluster.node(slot) + " is full", duration);
+        transport.backPressured(true);
+        network.schedule(duration.toNanos(), () -> transport.backPressured(false));
+    }
+
+    void dropMulticast(final int slot, final Duration duration)
+    {
+        final SimulatedTransport transport = transport(slot);
+        if (transport.hasGroup())
+        {
+            cluster.fault(cluster.node(slot) + " receives no multicast", duration);
+            transport.group(0);
+            network.schedule(duration.toNanos(), () -> transport.group(SimulatedNetwork.MAX_DATAGRAM_LENGTH));
+        }
+    }
+
+    void inject(final int fromSlot, final int toSlot, final byte[] datagram)
+    {
+        network.inject(transport(fromSlot).address(), transport(toSlot).address(), datagram);
+    }
+
+    /** Returns the bytes that have reached running nodes. */
+    long receivedBytes()
+    {
+        return receivedBytes;
+    }
+
+    ContactLog contacts()
+    {
+        return contacts;
+    }
+
+    long count(final NetworkEvent event)
+    {
+        return network.count(event);
+    }
+
+    long traceHash()
+    {
+        return network.traceHash();
+    }
+
+    private SimulatedTransport transport(final int slot)
+    {
+        return cluster.node(slot).host().transport();
+    }
+
+    private Set<NodeHistory> island(final String description, final Duration duration, final int[] slots)
+    {
+        final Set<NodeHistory> island = new LinkedHashSet<>();
+        Arrays.stream(slots).forEach(slot -> island.add(cluster.node(slot).node()));
+        final Interval period = cluster.disrupt(island + " " + description, duration);
+        cluster.history().partitions.add(new History.Partition(island, period));
+        return island;
+    }
+
+    private void drop(final Duration duration, final DropRule rule)
+    {
+        dropRules.add(rule);
+        network.schedule(duration.toNanos(), () -> dropRules.remove(rule));
+    }
+
+    private void onEvent(
+        final long nowNs, final NetworkEvent event, final String from, final String to, final byte[] packet)
+    {
+        if (event == NetworkEvent.ARRIVED)
+        {
+            receivedBytes += packet.length;
+            contacts.onDatagram(nodeByAddress.get(from), nodeByAddress.get(to), nowNs);
+        }
+    }
+
+    private boolean passes(final String from, final String to, final byte[] packet)
+    {
+        for (final DropRule rule : dropRules)
+        {
+            if (rule.drops(nodeByAddress.get(from), nodeByAddress.get(to), packet.length))
+            {
+                return false;
+            }
+        }
+        return true;
+    }
+}

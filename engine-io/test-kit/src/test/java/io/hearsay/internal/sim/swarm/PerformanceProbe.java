@@ -1,0 +1,57 @@
+package io.hearsay.internal.sim.swarm;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import io.hearsay.internal.sim.check.History;
+import io.hearsay.internal.sim.check.Operation;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+
+/** Measures idle traffic and throughput in virtual time, for the recovery checker. */
+final class PerformanceProbe
+{
+    private static final Duration IDLE_PERIOD = ofSeconds(3);
+    private static final long RAMP_UP_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final int MAX_PUBLISHERS = 4;
+    /** Deliveries in the whole cluster, so that the cost of a burst does not grow with its size. */
+    private static final int DELIVERIES = 1_200;
+    private static final int MESSAGE_LENGTH = 500;
+
+    private PerformanceProbe()
+    {
+    }
+
+    static History.Performance measure(final Cluster cluster)
+    {
+        final List<Application> nodes = cluster.running();
+        final long bytesBefore = cluster.network().receivedBytes();
+        cluster.run(IDLE_PERIOD);
+        final long idleBytes = cluster.network().receivedBytes() - bytesBefore;
+
+        // The first burst after an idle period still uses the estimates from the time of the faults.
+        final long burstNs = measureBurst(cluster, nodes) > RAMP_UP_NS ? History.NEVER : measureBurst(cluster, nodes);
+        return new History.Performance(burstNs, idleBytes / nodes.size() / IDLE_PERIOD.toSeconds());
+    }
+
+    private static long measureBurst(final Cluster cluster, final List<Application> nodes)
+    {
+        final List<Operation> operations = cluster.history().operations;
+        final int first = operations.size();
+        final long startNs = cluster.nowNs();
+        final List<Application> publishers = nodes.subList(0, Math.min(MAX_PUBLISHERS, nodes.size()));
+        publishers.forEach(node -> node.publish(DELIVERIES / nodes.size() / publishers.size(), MESSAGE_LENGTH));
+        final boolean isComplete = cluster.runUntil(() -> publishers.stream().allMatch(Application::isIdle) &&
+            operations.stream().skip(first).allMatch(message -> isEverywhere(message, nodes)));
+        final long burstNs = isComplete ? cluster.nowNs() - startNs : History.NEVER;
+        cluster.run(ofMillis(100)); // Polling subscribers may be slightly slower than the listeners.
+        return burstNs;
+    }
+
+    private static boolean isEverywhere(final Operation message, final List<Application> nodes)
+    {
+        return message.isConfirmed() && nodes.stream().allMatch(node -> node.node().listener().hasReceived(message));
+    }
+}

@@ -1,0 +1,82 @@
+package io.hearsay.internal.sim.swarm;
+
+import java.time.Duration;
+
+import io.hearsay.ClientContext;
+import io.hearsay.GapCause;
+import io.hearsay.GossipClient;
+import io.hearsay.Member;
+import io.hearsay.MessageHeader;
+import io.hearsay.internal.core.ids.TopicNumber;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.sim.check.NodeHistory;
+import io.hearsay.internal.sim.check.Operation;
+import io.hearsay.internal.sim.check.Subscriber;
+import org.agrona.DirectBuffer;
+
+/** An additional subscriber on a node that uses the polling API. The same checkers apply to it. */
+final class PollingSubscriber
+{
+    enum Mode
+    {
+        ORDERED, UNORDERED, OBSERVER
+    }
+
+    private static final int POLL_LIMIT = 64;
+
+    private final Cluster cluster;
+    private final NodeHistory node;
+    private final GossipClient client;
+    private final Subscriber subscriber;
+    private long resumeNs;
+
+    PollingSubscriber(final Cluster cluster, final Application application, final Mode mode)
+    {
+        this.cluster = cluster;
+        node = application.node();
+        final ClientContext context = new ClientContext()
+            .topics(TopicNumber.of(Application.TOPIC))
+            .deliverOwn(true)
+            .reattach(true)
+            .observer(mode == Mode.OBSERVER)
+            .errorHandler(error -> node.errors.add(new NodeHistory.ErrorReport(cluster.nowNs(), error)))
+            .gapHandler(this::onGap)
+            .memberHandler(this::onMember);
+        client = application.hearsay().engine().newClient(mode == Mode.UNORDERED ? context.unordered() : context);
+        subscriber = node.subscribe("the " + mode + " client", mode != Mode.UNORDERED, cluster.nowNs());
+        application.host().runs(this::doWork, client::close);
+    }
+
+    /** Stops polling for a time. */
+    void stall(final Duration duration)
+    {
+        resumeNs = cluster.disrupt("a client of " + node + " stops polling", duration).endNs();
+    }
+
+    private int doWork()
+    {
+        if (!node.isRunning())
+        {
+            client.close();
+            return Host.ENDED;
+        }
+
+        return cluster.nowNs() < resumeNs ? 0 : client.poll(this::onMessage, POLL_LIMIT);
+    }
+
+    private void onMessage(final DirectBuffer buffer, final int offset, final int length, final MessageHeader header)
+    {
+        final Operation message = cluster.history().find(buffer.getStringWithoutLengthUtf8(offset, length));
+        subscriber.add(new Subscriber.Delivery(cluster.nowNs(), message, header.origin(), header.member() != null));
+    }
+
+    private void onGap(final long origin, final long first, final long last, final GapCause cause)
+    {
+        subscriber.add(new Subscriber.GapNotice(cluster.nowNs(), origin, origin == 0 ? last : last - first + 1, cause));
+    }
+
+    private void onMember(final Member.Event event, final Member member)
+    {
+        subscriber.add(new Subscriber.MemberChange(cluster.nowNs(), event, member.nodeId()));
+    }
+}

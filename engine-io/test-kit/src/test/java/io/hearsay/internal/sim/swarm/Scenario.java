@@ -1,0 +1,76 @@
+package io.hearsay.internal.sim.swarm;
+
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** The scripted scenarios. A script injects faults and traffic; the checkers provide the assertions. */
+enum Scenario
+{
+    SINGLE_NODE(MembershipScripts::singleNode),
+    SEED_STOPS(MembershipScripts::seedStops),
+    SEED_IS_DOWN_AT_START(MembershipScripts::seedIsDownAtStart),
+    PUBLISH_WHILE_JOINING(MembershipScripts::publishWhileJoining),
+    HUNDREDS_OF_REPLACEMENTS(MembershipScripts::hundredsOfReplacements),
+    PARTITION_FOR_DAYS(MembershipScripts::partitionForDays),
+    PARTITION_FOR_HOURS_WITHOUT_SEED(MembershipScripts::partitionForHoursWithoutSeed),
+
+    OUTAGE_OUTLASTS_LOG(DeliveryScripts::outageOutlastsLog),
+    PAUSE_OUTLASTS_CLIENT_TIMEOUT(DeliveryScripts::pauseOutlastsClientTimeout),
+    RESTART_WITH_JOURNAL(DeliveryScripts::restartWithJournal),
+    CLOCK_STEP_AFTER_ORIGIN_EXPIRES(DeliveryScripts::clockStepAfterOriginExpires),
+    SLOW_HOST(DeliveryScripts::slowHost),
+    IDENTITIES_WITH_TABLES(DeliveryScripts::identitiesWithTables),
+    LATE_JOINER(DeliveryScripts::lateJoiner),
+    PUBLISHER_STARTS_DURING_PARTITION(DeliveryScripts::publisherStartsDuringPartition),
+    PUBLISHER_CLOSES_DURING_PARTITION(DeliveryScripts::publisherClosesDuringPartition),
+    INDIRECT_MEMBER_PAUSES(DeliveryScripts::indirectMemberPauses),
+    UNREACHABLE_MEMBER_OF_2(cluster -> DeliveryScripts.unreachableMember(cluster, 2)),
+    UNREACHABLE_MEMBER_OF_64(cluster -> DeliveryScripts.unreachableMember(cluster, 64)),
+    UNREACHABLE_MEMBER_OF_65(cluster -> DeliveryScripts.unreachableMember(cluster, 65)),
+    UNREACHABLE_MEMBER_OF_130(cluster -> DeliveryScripts.unreachableMember(cluster, 130)),
+
+    SLOW_LISTENER(CallbackScripts::slowListener),
+    CALLBACKS_NEVER_RETURN(CallbackScripts::callbacksNeverReturn),
+    CALLBACKS_WAIT_FOR_FUTURES(CallbackScripts::callbacksWaitForFutures),
+    CALLBACKS_THROW(CallbackScripts::callbacksThrow),
+    RESPONDERS_FAIL(CallbackScripts::respondersFail),
+    CLOSE_WITH_PENDING_FUTURES(CallbackScripts::closeWithPendingFutures),
+
+    FUTURE_DATED_WRITE(TableScripts::futureDatedWrite),
+    BULK_LOAD_BEYOND_CAPACITY(TableScripts::bulkLoadBeyondCapacity),
+    READ_AFTER_WRITE(TableScripts::readAfterWrite),
+    TABLE_OVERFLOWS_ON_HEALING(TableScripts::tableOverflowsOnHealing),
+
+    FULL_LOG_AND_RINGS(CapacityScripts::logAndRings),
+    FULL_WINDOWS(CapacityScripts::windows),
+    FULL_HOLE_POOL(CapacityScripts::holePool),
+    FULL_SOCKET_BUFFER(CapacityScripts::socketBuffer),
+    FULL_ORIGIN_TABLE(CapacityScripts::originTable),
+    FULL_PEER_TABLE(CapacityScripts::peerTable),
+    FULL_SENDER_TABLE(CapacityScripts::senderTable),
+    FULL_STATUS_ROWS(CapacityScripts::statusRows),
+    FULL_CLIENT_TABLE(CapacityScripts::clientTable);
+
+    private static final Set<Scenario> LONG = EnumSet.of(
+        HUNDREDS_OF_REPLACEMENTS, PARTITION_FOR_DAYS,
+        UNREACHABLE_MEMBER_OF_64, UNREACHABLE_MEMBER_OF_65, UNREACHABLE_MEMBER_OF_130);
+
+    private final Consumer<Cluster> script;
+
+    Scenario(final Consumer<Cluster> script)
+    {
+        this.script = script;
+    }
+
+    /** Returns true if the scenario needs many seconds or gigabytes. */
+    boolean isLong()
+    {
+        return LONG.contains(this);
+    }
+
+    Outcome run()
+    {
+        return Outcome.of(name(), 1, script);
+    }
+}

@@ -1,0 +1,52 @@
+package io.hearsay.internal.sim.swarm;
+
+import java.util.stream.LongStream;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+/** Runs a fixed set of random scenarios. {@link Swarm} runs new ones. */
+class SwarmTest
+{
+    private static final int SHORT_SEEDS = 40;
+    private static final int LONG_SEEDS = 99;
+
+    static LongStream shortSeeds()
+    {
+        return LongStream.rangeClosed(1, SHORT_SEEDS);
+    }
+
+    static LongStream longSeeds()
+    {
+        return LongStream.rangeClosed(SHORT_SEEDS + 1, LONG_SEEDS);
+    }
+
+    @ParameterizedTest
+    @MethodSource("shortSeeds")
+    void shouldKeepGuarantees(final long seed)
+    {
+        Outcome.ofSeed(seed).assertNothingUnexpected();
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @MethodSource("longSeeds")
+    void shouldKeepGuaranteesWithMoreSeeds(final long seed)
+    {
+        Outcome.ofSeed(seed).assertNothingUnexpected();
+    }
+
+    @Test
+    void shouldRepeatRunWithBlockedCallbacksExactly()
+    {
+        final long first = Outcome.of("first", 1, CallbackScripts::closeWithPendingFutures).traceHash();
+
+        assertEquals(first, Outcome.of("same seed", 1, CallbackScripts::closeWithPendingFutures).traceHash());
+        assertNotEquals(first, Outcome.of("other seed", 2, CallbackScripts::closeWithPendingFutures).traceHash());
+    }
+}
