@@ -115,8 +115,8 @@ public final class GossipAgent implements Agent
         final Publisher publisher = new Publisher(node, heldMessages, lifecycle, reserve, pushLimit);
         final SyncWriter syncWriter = new SyncWriter(node);
         final HotOrigins hotOrigins = new HotOrigins(node, syncWriter);
-        idRenewal = new IdRenewal(
-            node, heldMessages, hotOrigins, keyExchange, transport, epochClock.microTime() - nowNs() / 1_000);
+        final long clockOffsetUs = epochClock.microTime() - nowNs() / 1_000;
+        idRenewal = new IdRenewal(node, heldMessages, lifecycle, hotOrigins, keyExchange, transport, clockOffsetUs);
         ackWindows = new AckWindows(
             node.settings.getInt(EngineOption.ACK_WINDOWS),
             node.maxFanout(),

@@ -69,6 +69,12 @@ public final class OriginLifecycle
         originHandler = handler;
     }
 
+    /** Resets the delivery positions of the origin slot that this node's new ID has taken. */
+    public void onRenewal()
+    {
+        originHandler.onForgotten(node.own.index());
+    }
+
     /** A restarted node does not join: unknown origins may have published since, so it takes all of their messages. */
     public void onRestored()
     {

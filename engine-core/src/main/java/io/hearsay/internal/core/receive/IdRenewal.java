@@ -4,6 +4,7 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.pull.HotOrigins;
+import io.hearsay.internal.core.pull.OriginLifecycle;
 import io.hearsay.internal.core.push.HeldMessages;
 import io.hearsay.internal.core.push.KeyExchange;
 import io.hearsay.internal.core.spi.PacketTransport;
@@ -26,6 +27,7 @@ public final class IdRenewal
 
     private final NodeState node;
     private final HeldMessages heldMessages;
+    private final OriginLifecycle lifecycle;
     private final HotOrigins hotOrigins;
     /** Null if the cluster's key serves all nodes. */
     private final KeyExchange keyExchange;
@@ -37,6 +39,7 @@ public final class IdRenewal
     public IdRenewal(
         final NodeState node,
         final HeldMessages heldMessages,
+        final OriginLifecycle lifecycle,
         final HotOrigins hotOrigins,
         final KeyExchange keyExchange,
         final PacketTransport transport,
@@ -44,6 +47,7 @@ public final class IdRenewal
     {
         this.node = node;
         this.heldMessages = heldMessages;
+        this.lifecycle = lifecycle;
         this.hotOrigins = hotOrigins;
         this.keyExchange = keyExchange;
         this.transport = transport;
@@ -118,6 +122,7 @@ public final class IdRenewal
     {
         final Origin before = node.own;
         node.renewId();
+        lifecycle.onRenewal();
         heldMessages.onRenewal();
         hotOrigins.onNews(before.index(), PacketTransport.NULL_ADDRESS);
         if (keyExchange != null)

@@ -155,7 +155,8 @@ enum ExpectedFailure
     private static boolean isEndOfEndedStream(final Violation violation, final Cluster cluster)
     {
         final Operation lost = violation.operation();
-        return cluster.running().stream().noneMatch(process -> process.hearsay().engine().nodeId() == lost.nodeId()) &&
+        return violation.node() != lost.node() &&
+            cluster.running().stream().noneMatch(process -> process.hearsay().engine().nodeId() == lost.nodeId()) &&
             violation.node().listener().events(Subscriber.Delivery.class).stream()
             .noneMatch(later -> later.nodeId() == lost.nodeId() && later.message().id() >= lost.id());
     }
