@@ -172,7 +172,7 @@ class DiscoveryResultsTest
         };
         member = new LocalMember(
             new MemberEntry(Map.of(), new byte[0]),
-            new Host.Port(null, "0.0.0.0:7400", seeds -> routedAddress, null),
+            new Host.Port(null, "0.0.0.0:7400", seeds -> routedAddress),
             updated -> entry = updated,
             seeds -> seedLists.add(List.of(seeds)));
         refresh = new DiscoveryRefresh(
