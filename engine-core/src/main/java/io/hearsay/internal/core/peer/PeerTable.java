@@ -1,8 +1,5 @@
 package io.hearsay.internal.core.peer;
 
-import static io.hearsay.internal.core.config.EngineOption.MAX_PEERS;
-import static io.hearsay.internal.core.config.EngineOption.PEER_TIMEOUT;
-
 import java.util.BitSet;
 import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
@@ -16,6 +13,9 @@ import io.hearsay.internal.core.spi.PacketTransport;
 import org.agrona.collections.Int2IntCounterMap;
 import org.agrona.collections.IntArrayQueue;
 import org.agrona.collections.Long2ObjectHashMap;
+
+import static io.hearsay.internal.core.config.EngineOption.MAX_PEERS;
+import static io.hearsay.internal.core.config.EngineOption.PEER_TIMEOUT;
 
 /**
  * Addresses that this node may send to, and the peers behind them. Keeps what discovery names and every peer, created
@@ -503,6 +503,12 @@ public final class PeerTable
             addresses.removeCandidate(address);
             own.add(address, nowNs);
         }
+    }
+
+    /** Marks the target of a reflected probe as local. On a multi-homed host it differs from the probe's source. */
+    public void onProbeReflected(final long packetNumber, final long nowNs)
+    {
+        onReflected(openProbes.addressOf(packetNumber), nowNs);
     }
 
     /** Next address to probe, or {@link PacketTransport#NULL_ADDRESS} if none is due. */

@@ -64,6 +64,7 @@ public final class IdRenewal
         {
             node.counters.increment(CounterDescriptor.REFLECTED);
             node.peers.onReflected(address, node.nowNs);
+            node.peers.onProbeReflected(packetNumber, node.nowNs);
             return;
         }
 

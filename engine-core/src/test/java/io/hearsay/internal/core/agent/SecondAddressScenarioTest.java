@@ -1,13 +1,14 @@
 package io.hearsay.internal.core.agent;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import io.hearsay.internal.core.sim.SecondAddress;
 import io.hearsay.internal.core.sim.SimulatedCluster;
 import io.hearsay.internal.core.sim.SimulatedNode;
 import io.hearsay.internal.core.testing.TestMembers;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A member with several addresses is one peer. */
 class SecondAddressScenarioTest
@@ -26,6 +27,19 @@ class SecondAddressScenarioTest
         seed.discover();
         node.discover(SecondAddress.ADDRESS);
         cluster.awaitMembers().run(SECOND_NS); // until the next probe
+    }
+
+    @Test
+    void shouldConfirmWhenTheOnlySeedIsTheSecondAddressOfThisNode()
+    {
+        final SimulatedCluster alone = new SimulatedCluster(1).dutyCycle(MS_NS).start(1);
+        SecondAddress.assign(alone.node(0));
+        alone.node(0).discover(SecondAddress.ADDRESS);
+
+        alone.node(0).client().offer("alone");
+        alone.run(SECOND_NS);
+
+        assertTrue(alone.node(0).client().isConfirmed());
     }
 
     @Test
