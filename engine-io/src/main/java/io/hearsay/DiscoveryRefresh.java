@@ -30,6 +30,7 @@ final class DiscoveryRefresh implements AutoCloseable
     private final Host host;
     private Result last;
     private long lastNs;
+    private volatile boolean isClosed;
 
     /**
      * @param seeds      distinct addresses from all seed sources, in configuration order.
@@ -119,10 +120,16 @@ final class DiscoveryRefresh implements AutoCloseable
         }
     }
 
+    boolean isClosed()
+    {
+        return isClosed;
+    }
+
     /** Stops polling without waiting for blocked lookups. Idempotent. */
     @Override
     public void close()
     {
+        isClosed = true;
         pollers.forEach(SourcePoller::close);
     }
 }

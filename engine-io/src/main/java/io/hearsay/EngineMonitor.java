@@ -26,7 +26,7 @@ final class EngineMonitor
         this.member = member;
     }
 
-    /** Starts a daemon thread that ends as soon as <code>released</code> opens. */
+    /** Starts a daemon thread that ends when <code>released</code> opens, or within a second of a close request. */
     void start(final CountDownLatch released)
     {
         new ServiceTask(
@@ -38,7 +38,7 @@ final class EngineMonitor
 
     private void run(final CountDownLatch released)
     {
-        while (released.getCount() > 0)
+        while (released.getCount() > 0 && !discovery.isClosed())
         {
             try
             {

@@ -1,9 +1,5 @@
 package io.hearsay;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.SocketException;
@@ -23,6 +19,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Engines that hear a multicast group, over real sockets.
@@ -46,6 +46,7 @@ class MulticastTest
     {
         CloseHelper.closeAll(clients);
         CloseHelper.closeAll(engines);
+        CloseHelper.closeAll(invokers);
         assertEquals(List.of(), errors);
     }
 
