@@ -1,9 +1,5 @@
 package io.hearsay.test;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +9,10 @@ import io.hearsay.Hearsay;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The example of TESTING.md: its test finds the bug, and passes without it. */
 class LimitServiceTest
@@ -27,7 +27,7 @@ class LimitServiceTest
             cluster.loss(0.1);
             final LimitService a = new LimitService(cluster.join("a"));
             final LimitService b = new LimitService(cluster.join("b"));
-            cluster.run(Duration.ofSeconds(1));
+            cluster.run(Duration.ofSeconds(10)); // a lost probe of the seed is repeated after a second
 
             a.set("EURUSD", "1");
             cluster.run(Duration.ofMillis(5));
@@ -52,12 +52,12 @@ class LimitServiceTest
     @Test
     void shouldPassWithoutTheBug()
     {
-        TestCluster.test(10, cluster ->
+        TestCluster.test(100, cluster ->
         {
             cluster.loss(0.1);
             final Hearsay.Table a = cluster.join("a").table("limits");
             final Hearsay.Table b = cluster.join("b").table("limits");
-            cluster.run(Duration.ofSeconds(1));
+            cluster.run(Duration.ofSeconds(10)); // a lost probe of the seed is repeated after a second
 
             a.put("EURUSD", "1");
             cluster.run(Duration.ofMillis(5));

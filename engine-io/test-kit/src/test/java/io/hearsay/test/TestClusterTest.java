@@ -120,6 +120,25 @@ class TestClusterTest
     }
 
     @Test
+    void shouldPauseNode()
+    {
+        TestCluster.testSeed(SEED, cluster ->
+        {
+            final Hearsay a = cluster.join("a");
+            hear(cluster.join("b"), "b");
+            assertTrue(a.awaitMembers(2, SECOND));
+
+            cluster.pause("b", Duration.ofMillis(1_500));
+            a.publish("x", "1");
+            cluster.run(SECOND);
+            assertEquals(List.of(), heard);
+
+            cluster.run(SECOND);
+            assertEquals(List.of("b 1"), heard);
+        });
+    }
+
+    @Test
     void shouldKillAndStartAgain()
     {
         TestCluster.testSeed(SEED, cluster ->
