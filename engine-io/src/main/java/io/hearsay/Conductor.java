@@ -90,7 +90,7 @@ final class Conductor
 
         client = attached[0];
         operations = new Operations(host, client, completer, inputs.settings);
-        responders = new Responders(client, operations, dispatcher);
+        responders = new Responders(host, client, operations, dispatcher);
         monitor = new HealthMonitor(engine.counters, client, dispatcher, errors, host.nanoTime());
     }
 
@@ -266,6 +266,11 @@ final class Conductor
         try
         {
             operations.stopAccepting();
+            if (!isCloseRequested && !engine.isCloseRequested())
+            {
+                errors.onError(new IllegalStateException(
+                    "The engine stopped because its thread failed or was interrupted. Start a new node"));
+            }
             engine.requestClose();
             pollUntil(engine::isClosed, closeTimeoutNs);
             pollUntil(client.attachment.polled()::isDrained, CALLBACK_GRACE_NS);

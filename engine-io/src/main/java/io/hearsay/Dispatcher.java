@@ -23,6 +23,12 @@ final class Dispatcher
 {
     static final long STALL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
 
+    /** Consecutive progress checks for which a call must be queued before delivery counts as lagging. */
+    private static final int LAG_CHECKS = 100;
+
+    /** Stalled listeners share the backlog capacity, but each can always use this fraction of it. */
+    private static final int GUARANTEED_BACKLOG_DIVISOR = 64;
+
     /** Estimated heap usage of a call in bytes, without its payload. */
     private static final int CALL_OVERHEAD = 128;
 
@@ -37,9 +43,11 @@ final class Dispatcher
     private CallWorker active;
     private long callCount;
     private volatile long queuedLength;
+    private volatile long totalBacklogLength;
+    private int checkCount;
     private boolean isClosed;
 
-    private record Call(Listener listener, int length, Runnable callback)
+    private record Call(Listener listener, int length, int queuedAtCheck, Runnable callback)
     {
     }
 
@@ -59,7 +67,7 @@ final class Dispatcher
         /** Queues a callback that retains the given number of bytes. It may not run before the next flush. */
         void submit(final int length, final Runnable callback)
         {
-            add(new Call(this, CALL_OVERHEAD + length, callback));
+            add(this, CALL_OVERHEAD + length, callback);
         }
 
         boolean isStalled()
@@ -69,7 +77,8 @@ final class Dispatcher
 
         boolean isBacklogFull()
         {
-            return backlogLength >= backlogCapacity;
+            return totalBacklogLength >= backlogCapacity &&
+                backlogLength > backlogCapacity / GUARANTEED_BACKLOG_DIVISOR;
         }
     }
 
@@ -117,6 +126,12 @@ final class Dispatcher
         return stalled.isEmpty() ? List.of() : stalled.stream().map(listener -> listener.description).toList();
     }
 
+    /** Returns true if the oldest call has waited too long. Counting checks excludes a pause of the whole process. */
+    synchronized boolean isLagging()
+    {
+        return !queue.isEmpty() && checkCount - queue.element().queuedAtCheck >= LAG_CHECKS;
+    }
+
     /** Returns true if only stalled listeners have unfinished calls. */
     synchronized boolean isIdle()
     {
@@ -126,6 +141,7 @@ final class Dispatcher
     /** Replaces the thread if its callback has exceeded the timeout. A pause of the whole process does not count. */
     synchronized void checkProgress(final long nowNs)
     {
+        checkCount++;
         if (!progress.isAlive(callCount, nowNs) && active != null && active.running != null)
         {
             active.running.isStalled = true;
@@ -162,12 +178,12 @@ final class Dispatcher
         }
     }
 
-    private synchronized void add(final Call call)
+    private synchronized void add(final Listener listener, final int length, final Runnable callback)
     {
         if (!isClosed)
         {
-            queue.add(call);
-            queuedLength += call.length;
+            queue.add(new Call(listener, length, checkCount, callback));
+            queuedLength += length;
         }
     }
 
@@ -204,6 +220,7 @@ final class Dispatcher
             }
             call.listener.backlog.add(call);
             call.listener.backlogLength += call.length;
+            totalBacklogLength += call.length;
         }
 
         return null;
@@ -216,6 +233,7 @@ final class Dispatcher
             queue.addFirst(listener.backlog.removeLast());
         }
         queuedLength += listener.backlogLength;
+        totalBacklogLength -= listener.backlogLength;
         listener.backlogLength = 0;
         listener.isStalled = false;
         stalled.remove(listener);

@@ -268,7 +268,7 @@ public final class GossipClient implements AutoCloseable
     /**
      * Ask a client of another node. {@link #poll} hands the answer to the handler, or tells it why none comes.
      *
-     * @param length    in bytes, 12 less than {@link #maxMessageLength()} at most.
+     * @param length    in bytes, 16 less than {@link #maxMessageLength()} at most.
      * @param timeoutNs time for the answer.
      * @param handler   called once if this call returns more than 0, else never.
      * @return more than 0 if it is accepted, else a negative code of this class. Receipts do not cover it.
@@ -287,7 +287,7 @@ public final class GossipClient implements AutoCloseable
         try
         {
             result = attachment.offerTo(
-                nodeId, Requests.requestHeader(id, topic), buffer, offset, length, Requests.REQUEST_TOPIC);
+                nodeId, Requests.requestHeader(id, topic, timeoutNs), buffer, offset, length, Requests.REQUEST_TOPIC);
             return result;
         }
         finally

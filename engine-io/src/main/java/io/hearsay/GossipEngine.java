@@ -224,6 +224,11 @@ public final class GossipEngine implements AutoCloseable
         discovery.ask();
     }
 
+    boolean isCloseRequested()
+    {
+        return isClosing;
+    }
+
     /** Whether the engine has ended, by {@link #close()} or by itself, and released all its memory and files. */
     public boolean isClosed()
     {

@@ -96,6 +96,10 @@ final class HealthMonitor
         {
             problems.add(listener + " has been blocked for more than a second");
         }
+        if (dispatcher.isLagging())
+        {
+            problems.add("slow callbacks are delaying delivery by more than five seconds");
+        }
         if (isEngineStuck)
         {
             problems.add("the engine's duty cycle is stuck");

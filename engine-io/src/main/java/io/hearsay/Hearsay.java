@@ -201,9 +201,10 @@ public final class Hearsay implements AutoCloseable
     }
 
     /**
-     * Checks whether this node can deliver and store data. The node is unhealthy while a callback is blocked, its
-     * client is detached, the engine has stopped or is stuck, the journal cannot be written, the table is rejecting
-     * replicated entries, or the engine directory is missing. The reachability of other members is not considered.
+     * Checks whether this node can deliver and store data. The node is unhealthy while a callback is blocked, callbacks
+     * lag by more than five seconds, its client is detached, the engine has stopped or is stuck, the journal cannot be
+     * written, the table is rejecting replicated entries, or the engine directory is missing. The reachability of other
+     * members is not considered.
      *
      * @return the current state.
      */

@@ -19,6 +19,8 @@ public final class MessageHeader
     boolean isOwn;
     /** Number of a request, unique for the client that asks; {@link #NO_REQUEST} for other messages. */
     long requestId;
+    /** The time for which the requester was still going to wait when it sent the request. */
+    long requestTimeoutMs;
     /** Null if nobody knows members here. */
     MemberDirectory members;
     /** Of a copy. */
@@ -115,6 +117,7 @@ public final class MessageHeader
         copy.isHistory = isHistory;
         copy.isOwn = isOwn;
         copy.requestId = requestId;
+        copy.requestTimeoutMs = requestTimeoutMs;
         copy.member = member();
         return copy;
     }

@@ -1,10 +1,9 @@
 package io.hearsay;
 
-import static java.nio.ByteOrder.BIG_ENDIAN;
-
 import java.util.Iterator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -14,12 +13,15 @@ import io.hearsay.internal.host.Host;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import static java.nio.ByteOrder.BIG_ENDIAN;
+
 /**
  * Requests of one client and their answers: messages to one node on two reserved topics, which begin with the number of
  * the request. The engine knows nothing of them. Any thread asks and answers; handlers are called within
  * <code>poll</code>.
  * <pre>
- *  request:  id (8)  topic (4)  payload      answer:  id (8)  status (1)  payload      big-endian
+ *  request:   id (8)  topic (4)  timeout in ms (4, unsigned)  payload      big-endian
+ *  response:  id (8)  status (1)  payload
  * </pre>
  * Every client of the receiving engine gets a request. A client that declines it therefore includes the number of
  * request handlers on its engine, and the request fails only after that many clients have declined.
@@ -30,7 +32,9 @@ final class Requests
     static final int ANSWER_TOPIC = Integer.MIN_VALUE + 1;
 
     private static final int ID_LENGTH = Long.BYTES;
-    static final int REQUEST_HEADER_LENGTH = ID_LENGTH + Integer.BYTES;
+    private static final int TIMEOUT_OFFSET = ID_LENGTH + Integer.BYTES;
+    private static final long MAX_TIMEOUT_MS = 0xFFFF_FFFFL;
+    static final int REQUEST_HEADER_LENGTH = TIMEOUT_OFFSET + Integer.BYTES;
 
     private static final int ANSWER_HEADER_LENGTH = ID_LENGTH + 1;
 
@@ -84,11 +88,13 @@ final class Requests
         return id;
     }
 
-    static DirectBuffer requestHeader(final long id, final int topic)
+    static DirectBuffer requestHeader(final long id, final int topic, final long timeoutNs)
     {
         final UnsafeBuffer header = new UnsafeBuffer(new byte[REQUEST_HEADER_LENGTH]);
         header.putLong(0, id, BIG_ENDIAN);
         header.putInt(ID_LENGTH, topic, BIG_ENDIAN);
+        final long timeoutMs = TimeUnit.NANOSECONDS.toMillis(Math.max(0, timeoutNs)) + 1;
+        header.putInt(TIMEOUT_OFFSET, (int)Math.min(MAX_TIMEOUT_MS, timeoutMs), BIG_ENDIAN);
         return header;
     }
 
@@ -192,6 +198,7 @@ final class Requests
     {
         header.requestId = payload.getLong(offset, BIG_ENDIAN);
         header.topic = payload.getInt(offset + ID_LENGTH, BIG_ENDIAN);
+        header.requestTimeoutMs = Integer.toUnsignedLong(payload.getInt(offset + TIMEOUT_OFFSET, BIG_ENDIAN));
         try
         {
             if (handler != null)

@@ -4,9 +4,11 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
+import io.hearsay.internal.host.Host;
 import org.agrona.DirectBuffer;
 
 /**
@@ -18,6 +20,7 @@ final class Responders implements MessageHandler
     /** If more failure responses are waiting for the publication ring, the additional requests time out. */
     private static final int MAX_UNSENT_FAILURES = 4096;
 
+    private final Host host;
     private final GossipClient client;
     private final Operations operations;
     private final Dispatcher dispatcher;
@@ -28,8 +31,9 @@ final class Responders implements MessageHandler
     {
     }
 
-    Responders(final GossipClient client, final Operations operations, final Dispatcher dispatcher)
+    Responders(final Host host, final GossipClient client, final Operations operations, final Dispatcher dispatcher)
     {
+        this.host = host;
         this.client = client;
         this.operations = operations;
         this.dispatcher = dispatcher;
@@ -57,7 +61,8 @@ final class Responders implements MessageHandler
         else
         {
             final Message message = Message.decode(responder.topic, buffer, offset, length, header);
-            responder.listener.submit(length, () -> respond(responder, request, message));
+            final long deadlineNs = host.nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.requestTimeoutMs);
+            responder.listener.submit(length, () -> respond(responder, request, message, deadlineNs));
         }
     }
 
@@ -78,8 +83,15 @@ final class Responders implements MessageHandler
         responders.clear();
     }
 
-    private void respond(final Responder responder, final MessageHeader request, final Message message)
+    private void respond(
+        final Responder responder, final MessageHeader request, final Message message, final long deadlineNs)
     {
+        if (host.nanoTime() - deadlineNs > 0)
+        {
+            fail(request, "the request expired before its responder was called");
+            return;
+        }
+
         final String response;
         try
         {

@@ -1,9 +1,5 @@
 package io.hearsay;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.File;
 import java.lang.ref.WeakReference;
 import java.net.URL;
@@ -25,9 +21,29 @@ import io.hearsay.internal.host.Host;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.Test;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /** Startup, gaps, reattachment, health and shutdown of a {@link Hearsay} node. */
 class HearsayLifecycleTest extends HearsayFixture
 {
+    @Test
+    void shouldReportEngineThatStopsWithoutClose()
+    {
+        final List<Thread> threads = new ArrayList<>();
+        final Hearsay node = join("a", context -> context.threadFactory(task ->
+        {
+            threads.add(new Thread(task));
+            return threads.get(0);
+        }));
+
+        threads.get(0).interrupt();
+
+        awaitError("The engine stopped");
+        awaitProblem(node, "the engine has stopped");
+    }
+
     @Test
     void shouldJoinThroughOneSeedAndStayConnectedWithoutIt() throws InterruptedException
     {

@@ -1,8 +1,5 @@
 package io.hearsay;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -12,6 +9,9 @@ import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.host.Host;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Behavior of blocked listeners whose backlog is full. The watchdog runs in virtual time. */
 class ListenerBacklogTest extends HearsayFixture
@@ -36,6 +36,34 @@ class ListenerBacklogTest extends HearsayFixture
         dispatcher.checkProgress(TimeUnit.HOURS.toNanos(1));
 
         assertEquals(List.of(), dispatcher.stalledListeners());
+    }
+
+    @Test
+    void shouldShareBacklogCapacityAmongBlockedListeners()
+    {
+        final int capacity = 1 << 20;
+        final Dispatcher shared = new Dispatcher("hearsay-callbacks", workers, capacity, errors::add);
+        int accepted = 0;
+        for (int i = 0; i < 6; i++)
+        {
+            final Dispatcher.Listener listener = shared.newListener("listener");
+            listener.submit(0, this::block);
+            Await.until(() ->
+            {
+                shared.checkProgress(nowNs += Dispatcher.STALL_TIMEOUT_NS);
+                return listener.isStalled();
+            }, "the stall");
+            while (!listener.isBacklogFull())
+            {
+                listener.submit(10_000, () -> {});
+                accepted += 10_000;
+                shared.flush();
+                Await.until(shared::isIdle, "the call to reach the backlog");
+            }
+        }
+        shared.close();
+
+        assertEquals(capacity, accepted, capacity / 4.0);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.hearsay.internal.sim.swarm;
 
 import java.io.IOException;
 import java.util.EnumSet;
+import java.util.stream.IntStream;
 
 import io.hearsay.internal.sim.check.Responder;
 import io.hearsay.internal.sim.swarm.Application.Callback;
@@ -9,6 +10,7 @@ import io.hearsay.internal.sim.swarm.Application.Callback;
 import static java.time.Duration.ofDays;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /** Scripts in which application code blocks or throws. */
 final class CallbackScripts
@@ -23,6 +25,30 @@ final class CallbackScripts
         DeliveryScripts.overflowLog(cluster.node(0));
         cluster.run(ofSeconds(2));
         triggerCallbacks(cluster);
+    }
+
+    /** No single call is slow enough to count as blocked. */
+    static void listenerFallsBehind(final Cluster cluster)
+    {
+        final Application node = cluster.start(2).node(1);
+        node.hearsay().subscribe("slow", message -> node.host().pause(ofMillis(500).toNanos()));
+        IntStream.range(0, 40).forEach(i -> cluster.node(0).hearsay().publish("slow", ""));
+        cluster.run(ofSeconds(10));
+        assertFalse(node.hearsay().health().isHealthy());
+        assertFalse(node.node().errors.isEmpty());
+    }
+
+    /** Serving every request would delay all other callbacks for 100 s. */
+    static void requestsExpireInQueue(final Cluster cluster)
+    {
+        final Application node = cluster.start(2).node(1);
+        node.hearsay().onRequest("slow", request ->
+        {
+            node.host().pause(ofMillis(100).toNanos());
+            return "";
+        });
+        IntStream.range(0, 1_000).forEach(i -> cluster.node(0).hearsay().request("n1", "slow", "", ofSeconds(1)));
+        cluster.node(0).request(node, Responder.ECHO, 100);
     }
 
     static void callbacksNeverReturn(final Cluster cluster)

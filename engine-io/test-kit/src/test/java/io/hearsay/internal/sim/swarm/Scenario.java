@@ -31,6 +31,8 @@ enum Scenario
     UNREACHABLE_MEMBER_OF_130(cluster -> DeliveryScripts.unreachableMember(cluster, 130)),
 
     SLOW_LISTENER(CallbackScripts::slowListener),
+    LISTENER_FALLS_BEHIND(CallbackScripts::listenerFallsBehind),
+    REQUESTS_EXPIRE_IN_QUEUE(CallbackScripts::requestsExpireInQueue),
     CALLBACKS_NEVER_RETURN(CallbackScripts::callbacksNeverReturn),
     CALLBACKS_WAIT_FOR_FUTURES(CallbackScripts::callbacksWaitForFutures),
     CALLBACKS_THROW(CallbackScripts::callbacksThrow),
