@@ -66,7 +66,7 @@ public final class GossipClient implements AutoCloseable
     {
         attachment = new Attachment(connector);
         requests = connector.requests;
-        requests.bind(attachment);
+        requests.bind(attachment::offerTo, () -> attachment.current().counter(CounterDescriptor.REQUEST_HANDLERS));
         wait = new Wait(connector.host, connector.context.engineInvoker);
     }
 

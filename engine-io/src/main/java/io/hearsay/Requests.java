@@ -6,9 +6,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.host.Host;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -51,7 +51,15 @@ final class Requests
     private final Map<Long, Open> open = new ConcurrentHashMap<>();
     /** Other clients of the engine get the answers too, so the numbers of two clients must differ. */
     private final AtomicLong lastId;
-    private Attachment attachment;
+    private Sender sender;
+    private LongSupplier handlerCount;
+
+    /** Offers a point-to-point message that consists of a header and a body. */
+    @FunctionalInterface
+    interface Sender
+    {
+        long offerTo(long nodeId, DirectBuffer header, DirectBuffer body, int offset, int length, int topic);
+    }
 
     private record Open(long id, long to, long deadlineNs, AnswerHandler handler, AtomicInteger declineCount)
     {
@@ -64,10 +72,11 @@ final class Requests
         lastId = new AtomicLong(host.random());
     }
 
-    /** Sets the attachment for responses, before the first poll. */
-    void bind(final Attachment clientAttachment)
+    /** Sets the path for responses and the source of the engine's request handler count, before the first poll. */
+    void bind(final Sender responseSender, final LongSupplier engineHandlerCount)
     {
-        attachment = clientAttachment;
+        sender = responseSender;
+        handlerCount = engineHandlerCount;
     }
 
     long lastId()
@@ -110,7 +119,7 @@ final class Requests
         final UnsafeBuffer header = new UnsafeBuffer(new byte[ANSWER_HEADER_LENGTH]);
         header.putLong(0, request.requestId, BIG_ENDIAN);
         header.putByte(ID_LENGTH, status);
-        return attachment.offerTo(request.origin(), header, buffer, offset, length, ANSWER_TOPIC);
+        return sender.offerTo(request.origin(), header, buffer, offset, length, ANSWER_TOPIC);
     }
 
     long fail(final MessageHeader request, final String reason)
@@ -140,7 +149,7 @@ final class Requests
 
     private int handlerCount()
     {
-        return (int)attachment.current().counter(CounterDescriptor.REQUEST_HANDLERS);
+        return (int)handlerCount.getAsLong();
     }
 
     /** The request was not accepted. */

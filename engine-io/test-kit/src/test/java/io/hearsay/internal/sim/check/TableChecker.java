@@ -37,7 +37,7 @@ record TableChecker(History history, Consumer<Violation> report)
                 .filter(read -> read.write().isConfirmed() && Objects.equals(read.before(), read.after()))
                 .findFirst()
                 .ifPresent(read -> report.accept(
-                new Violation(Rule.STALE_OWN_READ, node, read.write(), "was not visible to the next get")));
+                    new Violation(Rule.STALE_OWN_READ, node, read.write(), "was not visible to the next get")));
         }
     }
 

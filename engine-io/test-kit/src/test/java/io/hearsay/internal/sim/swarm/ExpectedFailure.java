@@ -43,19 +43,19 @@ enum ExpectedFailure
     /** Above 64 nodes, a majority of the push targets confirms a message. */
     MAJORITY_RECEIPT(
         Set.of(FALSE_RECEIPT),
-        (violation, cluster) -> cluster.size() > 64,
+            (violation, cluster) -> cluster.size() > 64,
         Scenario.UNREACHABLE_MEMBER_OF_65, Scenario.UNREACHABLE_MEMBER_OF_130),
 
     /** Receipts wait only for members in direct contact, but member events also count relayed messages. */
     RECEIPT_IGNORES_INDIRECT_MEMBER(
         Set.of(FALSE_RECEIPT),
-        (violation, cluster) -> !cluster.network().contacts().hadContact(violation.operation(), violation.node()),
+            (violation, cluster) -> !cluster.network().contacts().hadContact(violation.operation(), violation.node()),
         Scenario.INDIRECT_MEMBER_PAUSES),
 
     /** Crashed peers keep one of 64 acknowledgement bits, so two live peers can share a bit. */
     SHARED_PEER_BIT(
         Set.of(FALSE_RECEIPT),
-        (violation, cluster) -> cluster.history().nodes.size() > 64,
+            (violation, cluster) -> cluster.history().nodes.size() > 64,
         Scenario.HUNDREDS_OF_REPLACEMENTS),
 
     /** A new node receives the old messages that its peers happen to retain. */
@@ -64,7 +64,7 @@ enum ExpectedFailure
     /** During its first minute, a member treats the lost beginning of a new stream as history and reports no gap. */
     LOSS_TAKEN_FOR_HISTORY(
         Set.of(STARTED_TOO_LATE),
-        (violation, cluster) -> cluster.counter(violation.node(), "history-skipped") > 0,
+            (violation, cluster) -> cluster.counter(violation.node(), "history-skipped") > 0,
         Scenario.PUBLISHER_STARTS_DURING_PARTITION),
 
     /** Only the publisher can reveal that the end of its stream is missing, so no gap follows once it is gone. */
@@ -82,31 +82,32 @@ enum ExpectedFailure
     FULL_REPLICA(
         Set.of(REPLICAS_DIVERGED, WRITE_LOST, KEY_RESURRECTED, VIEW_DIVERGED, IDLE_TRAFFIC_NOT_RECOVERED,
             HEALTH_NOT_RECOVERED),
-        (violation, cluster) -> cluster.counter("table-refused") > 0,
+            (violation, cluster) -> cluster.counter("table-refused") > 0,
         Scenario.TABLE_OVERFLOWS_ON_HEALING),
 
     /** Tombstones expire after a day, even if a partitioned replica still has the old value. */
     TOMBSTONE_EXPIRES(
         Set.of(KEY_RESURRECTED),
-        (violation, cluster) -> hasPartitionLongerThan(cluster, ofDays(1)),
+            (violation, cluster) -> hasPartitionLongerThan(cluster, ofDays(1)),
         Scenario.PARTITION_FOR_DAYS),
 
     /** The address of a member is dropped after an hour, so only a seed can heal a longer partition. */
     MEMBER_ADDRESS_EXPIRES(
         splitCluster(),
-        (violation, cluster) -> hasPartitionLongerThan(cluster, ofHours(1)) && !cluster.isConnectedBySeeds(),
+            (violation, cluster) -> hasPartitionLongerThan(cluster, ofHours(1)) && !cluster.isConnectedBySeeds(),
         Scenario.PARTITION_FOR_HOURS_WITHOUT_SEED),
 
     /** Crashed members occupy the peer table for an hour and keep new nodes out. */
     FORMER_MEMBERS_FILL_PEER_TABLE(
         splitCluster(),
-        (violation, cluster) -> cluster.counter("rejected-peers-full") > 0,
+            (violation, cluster) -> cluster.counter("rejected-peers-full") > 0,
         Scenario.FULL_PEER_TABLE),
 
     /** Crashed members occupy the status rows for an hour, so {@code members()} omits new nodes. */
     FORMER_MEMBERS_FILL_STATUS_ROWS(
         Set.of(VIEW_DIVERGED),
-        (violation, cluster) -> Capacity.STATUS_ROWS.isShrunk(cluster) && violation.detail().startsWith("members()"),
+            (violation, cluster) -> Capacity.STATUS_ROWS.isShrunk(cluster) &&
+            violation.detail().startsWith("members()"),
         Scenario.FULL_STATUS_ROWS);
 
     private final Set<Rule> rules;
