@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -26,8 +27,55 @@ final class Subscriptions implements MessageHandler
     {
     }
 
-    private record Watcher(Dispatcher.Listener listener, SharedTable table, ChangeHandler handler)
+    /**
+     * Reads the next batch of changes only after the listener has received the previous batch. The table retains the
+     * latest values, so a slow listener skips intermediate values and needs no backlog.
+     */
+    private static final class Watcher implements ChangeHandler
     {
+        private final AtomicInteger queuedCount = new AtomicInteger();
+        private final Dispatcher.Listener listener;
+        private final SharedTable table;
+        private final BiConsumer<String, String> handler;
+
+        Watcher(final Dispatcher.Listener listener, final SharedTable table, final BiConsumer<String, String> handler)
+        {
+            this.listener = listener;
+            this.table = table;
+            this.handler = handler;
+        }
+
+        int poll(final int limit)
+        {
+            return queuedCount.get() == 0 ? table.poll(this, limit) : 0;
+        }
+
+        @Override
+        public void onChange(
+            final DirectBuffer buffer,
+            final int keyOffset,
+            final int keyLength,
+            final int valueOffset,
+            final int valueLength)
+        {
+            final String key = buffer.getStringWithoutLengthUtf8(keyOffset, keyLength);
+            final String value =
+                valueLength == REMOVED ? null : buffer.getStringWithoutLengthUtf8(valueOffset, valueLength);
+            queuedCount.incrementAndGet();
+            listener.submit(keyLength + Math.max(0, valueLength), () -> call(key, value));
+        }
+
+        private void call(final String key, final String value)
+        {
+            try
+            {
+                handler.accept(key, value);
+            }
+            finally
+            {
+                queuedCount.decrementAndGet();
+            }
+        }
     }
 
     private static final class Subscriber
@@ -57,14 +105,7 @@ final class Subscriptions implements MessageHandler
 
     void watch(final String name, final SharedTable table, final BiConsumer<String, String> handler)
     {
-        final Dispatcher.Listener listener = dispatcher.newListener("a listener for table \"" + name + "\"");
-        watchers.add(new Watcher(listener, table, (buffer, keyOffset, keyLength, valueOffset, valueLength) ->
-        {
-            final String key = buffer.getStringWithoutLengthUtf8(keyOffset, keyLength);
-            final String value = valueLength == ChangeHandler.REMOVED ?
-                null : buffer.getStringWithoutLengthUtf8(valueOffset, valueLength);
-            listener.submit(keyLength + Math.max(0, valueLength), () -> handler.accept(key, value));
-        }));
+        watchers.add(new Watcher(dispatcher.newListener("a listener for table \"" + name + "\""), table, handler));
     }
 
     @Override
@@ -93,14 +134,12 @@ final class Subscriptions implements MessageHandler
         }
     }
 
-    /** Reads table changes. A stalled listener needs no backlog, because the table retains the latest values. */
     int pollTables(final int limit)
     {
         int work = 0;
         for (int i = 0; i < watchers.size(); i++)
         {
-            final Watcher watcher = watchers.get(i);
-            work += watcher.listener.isStalled() ? 0 : watcher.table.poll(watcher.handler, limit);
+            work += watchers.get(i).poll(limit);
         }
 
         return work;

@@ -32,6 +32,7 @@ import org.agrona.LangUtil;
 final class Application
 {
     static final String TOPIC = "events";
+    static final String TABLE = "values";
 
     /** The places where Hearsay calls application code. */
     enum Callback
@@ -62,7 +63,7 @@ final class Application
         this.host = host;
         this.clock = clock;
         hearsay = Hearsay.join(new GossipEngine.Context().errorHandler(this::onError));
-        table = hearsay.table("values");
+        table = hearsay.table(TABLE);
         node.addNodeId(hearsay.engine().nodeId());
         registerListeners(node.subscribe("the listener", true, nowNs()));
         registerResponders();

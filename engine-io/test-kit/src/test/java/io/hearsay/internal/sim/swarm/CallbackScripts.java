@@ -38,6 +38,19 @@ final class CallbackScripts
         assertFalse(node.node().errors.isEmpty());
     }
 
+    /** Delivering every intermediate value would delay all other callbacks for 40 s. */
+    static void watcherFallsBehind(final Cluster cluster)
+    {
+        final Application node = cluster.start(2).node(1);
+        node.hearsay().table(Application.TABLE).onChange((key, value) -> node.host().pause(ofMillis(50).toNanos()));
+        for (int i = 0; i < 1_000; i++)
+        {
+            cluster.node(0).put("key-" + i % 10, 100);
+            cluster.run(ofMillis(10));
+        }
+        cluster.node(0).request(node, Responder.ECHO, 100);
+    }
+
     /** Serving every request would delay all other callbacks for 100 s. */
     static void requestsExpireInQueue(final Cluster cluster)
     {

@@ -32,6 +32,7 @@ enum Scenario
 
     SLOW_LISTENER(CallbackScripts::slowListener),
     LISTENER_FALLS_BEHIND(CallbackScripts::listenerFallsBehind),
+    WATCHER_FALLS_BEHIND(CallbackScripts::watcherFallsBehind),
     REQUESTS_EXPIRE_IN_QUEUE(CallbackScripts::requestsExpireInQueue),
     CALLBACKS_NEVER_RETURN(CallbackScripts::callbacksNeverReturn),
     CALLBACKS_WAIT_FOR_FUTURES(CallbackScripts::callbacksWaitForFutures),
