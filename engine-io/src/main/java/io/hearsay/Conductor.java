@@ -7,6 +7,7 @@ import java.util.function.BooleanSupplier;
 import io.hearsay.internal.agent.EngineResources;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.thread.HeapExhaustion;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
@@ -51,6 +52,8 @@ final class Conductor
     private long timerDeadlineNs;
     private boolean hasFailedSinceTimer;
     private String lastFailure;
+    /** Set if a message, change or completion may have been lost, which stops the node. */
+    private volatile OutOfMemoryError fatalError;
     private volatile boolean isCloseRequested;
     private volatile boolean areFuturesDone;
     private volatile boolean isTerminated;
@@ -116,7 +119,7 @@ final class Conductor
 
     boolean isClosing()
     {
-        return isCloseRequested || engine.isClosed();
+        return isCloseRequested || fatalError != null || engine.isClosed();
     }
 
     Health health()
@@ -164,16 +167,25 @@ final class Conductor
 
     private int doWork()
     {
-        if (!isClosing())
+        try
         {
-            return poll();
-        }
+            if (!isClosing())
+            {
+                return poll();
+            }
 
-        if (!isTerminated)
-        {
-            shutDown();
+            if (!isTerminated)
+            {
+                shutDown();
+            }
+            return Host.ENDED;
         }
-        return Host.ENDED;
+        catch (final OutOfMemoryError ex)
+        {
+            fatalError = ex;
+            HeapExhaustion.awaitRecovery(ex);
+            return 1;
+        }
     }
 
     /** Runs three independent steps, so that a persistent failure of one step cannot stop the others. */
@@ -184,14 +196,14 @@ final class Conductor
         try
         {
             // A poll with limit 0 still expires requests.
-            final int limit = hasQueueCapacity() ? POLL_LIMIT : 0;
+            final int limit = fatalError == null && hasQueueCapacity() ? POLL_LIMIT : 0;
             work += client.poll(subscriptions, limit);
             work += responders.sendFailures();
             work += subscriptions.pollTables(limit);
         }
         catch (final Throwable ex)
         {
-            onFailure(ex);
+            onDeliveryFailure(ex);
         }
 
         try
@@ -202,7 +214,7 @@ final class Conductor
         }
         catch (final Throwable ex)
         {
-            onFailure(ex);
+            onDeliveryFailure(ex);
         }
 
         try
@@ -244,6 +256,15 @@ final class Conductor
         }
     }
 
+    private void onDeliveryFailure(final Throwable failure)
+    {
+        if (failure instanceof OutOfMemoryError error)
+        {
+            throw error;
+        }
+        onFailure(failure);
+    }
+
     private void onFailure(final Throwable failure)
     {
         hasFailedSinceTimer = true;
@@ -261,35 +282,30 @@ final class Conductor
         }
     }
 
+    /** Each step is idempotent, because the shutdown is repeated if it runs out of memory. */
     private void shutDown()
     {
-        try
+        operations.stopAccepting();
+        if (!isCloseRequested && !engine.isCloseRequested())
         {
-            operations.stopAccepting();
-            if (!isCloseRequested && !engine.isCloseRequested())
-            {
-                errors.onError(new IllegalStateException(
-                    "The engine stopped because its thread failed or was interrupted. Start a new node"));
-            }
-            engine.requestClose();
-            pollUntil(engine::isClosed, closeTimeoutNs);
-            pollUntil(client.attachment.polled()::isDrained, CALLBACK_GRACE_NS);
-            CloseHelper.close(errors, operations::close);
-            pollUntil(completer::areAllDone, closeTimeoutNs);
-            areFuturesDone = true;
-            pollUntil(() -> dispatcher.isIdle() && completer.isIdle(), CALLBACK_GRACE_NS);
+            errors.onError(new IllegalStateException(
+                "The engine stopped because a thread failed or was interrupted. Start a new node", fatalError));
+        }
+        engine.requestClose();
+        pollUntil(engine::isClosed, closeTimeoutNs);
+        pollUntil(client.attachment.polled()::isDrained, CALLBACK_GRACE_NS);
+        CloseHelper.close(errors, operations::close);
+        pollUntil(completer::areAllDone, closeTimeoutNs);
+        areFuturesDone = true;
+        pollUntil(() -> dispatcher.isIdle() && completer.isIdle(), CALLBACK_GRACE_NS);
 
-            subscriptions.clear();
-            responders.clear();
-            members.clear();
-            gaps.close();
-            stopWorkers();
-            engine.close();
-        }
-        finally
-        {
-            isTerminated = true;
-        }
+        subscriptions.clear();
+        responders.clear();
+        members.clear();
+        gaps.close();
+        stopWorkers();
+        engine.close();
+        isTerminated = true;
     }
 
     private void stopWorkers()

@@ -53,6 +53,10 @@ final class EngineMonitor
             {
                 // The application's error handler runs on this thread and must not be able to stop it.
             }
+            catch (final OutOfMemoryError ignore)
+            {
+                // The checks are repeated after the next interval.
+            }
         }
     }
 

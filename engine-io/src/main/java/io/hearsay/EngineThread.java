@@ -5,6 +5,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.agent.EngineAgent;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.thread.HeapExhaustion;
 import io.hearsay.internal.thread.ServiceTask;
 import io.hearsay.internal.thread.TimerSlack;
 import org.agrona.ErrorHandler;
@@ -76,6 +77,7 @@ final class EngineThread implements AutoCloseable
 
     private void onFailedCycle(final Throwable failure)
     {
+        HeapExhaustion.awaitRecovery(failure);
         if (!(failure instanceof Error)) // which the runner rethrows, and onEnded reports
         {
             errorHandler.onError(failure);

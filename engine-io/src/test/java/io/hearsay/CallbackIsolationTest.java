@@ -159,8 +159,9 @@ class CallbackIsolationTest extends HearsayFixture
         b.subscribe("later", message -> events.add("later"));
 
         get(a.table("limits").put("key", "value"));
-        assertFails("TIMED_OUT", b.request("b", "limit", "", Duration.ofMillis(50)));
+        b.request("b", "limit", "", NEVER);
         Await.until(() -> blocked.get() == 4, "all callbacks to block");
+        assertFails("TIMED_OUT", b.request("b", "limit", "", Duration.ofMillis(50)));
         get(b.publish("later", ""));
 
         assertEquals("later", events.take());

@@ -24,6 +24,7 @@ public final class ServiceTask implements Runnable
     public ServiceTask(
         final Runnable work, final Runnable onFailed, final String consequence, final ErrorHandler errorHandler)
     {
+        HeapExhaustion.preload();
         this.work = Objects.requireNonNull(work);
         this.onFailed = Objects.requireNonNull(onFailed);
         this.consequence = consequence;
@@ -54,6 +55,7 @@ public final class ServiceTask implements Runnable
             }
             finally
             {
+                HeapExhaustion.awaitRecovery(ex);
                 errorHandler.onError(new ThreadEndedException(Thread.currentThread().getName(), consequence, ex));
             }
         }
