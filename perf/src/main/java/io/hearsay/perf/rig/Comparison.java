@@ -10,6 +10,9 @@ record Comparison(Samples baseline, Samples candidate)
 {
     private static final double MIN_RATIO = 0.9;
 
+    /** Stricter than 95% confidence, because the test is repeated after every round. */
+    private static final double MIN_Z_SCORE = 2.5;
+
     /** The progress line of {@link LoadPlan}. Unlike the JSON output, it has the same format in older commits. */
     private static final Pattern MEASUREMENT =
         Pattern.compile("^round .*: +(\\d+\\.\\d+) M/s, .* lost (\\S+), dup (\\S+)$", Pattern.MULTILINE);
@@ -37,6 +40,16 @@ record Comparison(Samples baseline, Samples candidate)
         return candidate.median() / baseline.median();
     }
 
+    /** Returns true if the candidate differs significantly from the limit, by the Mann-Whitney U test. */
+    boolean isConclusive()
+    {
+        final double n = baseline.values().count();
+        final double m = candidate.values().count();
+        final double u = candidate.values()
+            .map(value -> baseline.values().filter(other -> value >= MIN_RATIO * other).count()).sum();
+        return Math.abs(u - n * m / 2) >= MIN_Z_SCORE * Math.sqrt(n * m * (n + m + 1) / 12);
+    }
+
     private boolean isRegression()
     {
         return ratio() < MIN_RATIO;
@@ -52,14 +65,12 @@ record Comparison(Samples baseline, Samples candidate)
 
     String summary()
     {
-        final boolean isNoisy =
-            candidate.lowest() / baseline.highest() < MIN_RATIO && candidate.highest() / baseline.lowest() >= MIN_RATIO;
         return String.format(
             Locale.ROOT,
             "%s: working tree / baseline = %.3f (ratio of medians, minimum %.2f)%s",
             isRegression() ? "REGRESSION" : "OK",
             ratio(),
             MIN_RATIO,
-            isNoisy ? ". Individual samples fall on both sides of the limit: consider more rounds." : "");
+            isConclusive() ? "" : ". The samples vary too much to be certain: consider more rounds.");
     }
 }

@@ -14,7 +14,8 @@ import org.agrona.IoUtil;
  * Each side runs its own version of {@link HeadToHeadRig} in a new JVM, in alternating rounds. Options:
  * <ul>
  * <li><code>baseline</code>: the commit to compare with, HEAD by default;</li>
- * <li><code>rounds</code>: measurements per side, 5;</li>
+ * <li><code>rounds</code>: the maximum number of measurements per side, 25. The run ends as soon as the result is
+ * statistically significant, which takes at least five rounds;</li>
  * <li><code>variants</code> (OCB 8192), <code>nodes</code> (3), <code>sizes</code> (64), <code>warmup</code> (7),
  * <code>seconds</code> (2), <code>placement</code>, <code>idle</code>: as for {@link HeadToHeadRig}, but with a single
  * value each.</li>
@@ -25,7 +26,7 @@ public final class RegressionRig implements Rig
     @Override
     public void run(final RigOptions options, final Results results, final PrintStream out) throws IOException
     {
-        final int rounds = options.number("rounds", 5);
+        final int rounds = options.number("rounds", 25);
         final String revision = options.text("baseline", "HEAD");
         final List<String> parameters = List.of(
             "systems=hearsay",
@@ -44,7 +45,7 @@ public final class RegressionRig implements Rig
             out.println("Building " + revision + " in " + directory);
             final Build baseline = Build.ofCommit(revision, directory);
             final Build candidate = Build.ofWorkingTree();
-            out.println("HeadToHead: " + String.join(", ", parameters) + ", rounds=" + rounds);
+            out.println("HeadToHead: " + String.join(", ", parameters) + ", at most " + rounds + " rounds");
             out.println("Machine: " + Results.model() + ", " + Runtime.getRuntime().availableProcessors() +
                 " processors, JDK " + Runtime.version());
 
@@ -75,13 +76,18 @@ public final class RegressionRig implements Rig
 
         final List<Double> before = new ArrayList<>();
         final List<Double> after = new ArrayList<>();
-        for (int round = 0; round < rounds; round++)
+        for (int round = 0; round < rounds && (round == 0 || !compare(before, after).isConclusive()); round++)
         {
             for (final Build build : round % 2 == 0 ? List.of(baseline, candidate) : List.of(candidate, baseline))
             {
                 (build == baseline ? before : after).add(measurement.throughput(build));
             }
         }
+        return compare(before, after);
+    }
+
+    private static Comparison compare(final List<Double> before, final List<Double> after)
+    {
         return new Comparison(new Samples(before), new Samples(after));
     }
 

@@ -4,6 +4,7 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.stream.DoubleStream;
 
 /**
  * One figure, measured several times. Immutable.
@@ -18,6 +19,11 @@ public final class Samples
     public Samples(final Collection<Double> values)
     {
         sorted = values.stream().mapToDouble(Double::doubleValue).sorted().toArray();
+    }
+
+    DoubleStream values()
+    {
+        return Arrays.stream(sorted);
     }
 
     /** NaN if there are no values. */

@@ -1,17 +1,19 @@
 package io.hearsay.perf.rig;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.SplittableRandom;
 
 import io.hearsay.perf.rivals.LoadSpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class RegressionRigTest
 {
@@ -47,6 +49,18 @@ class RegressionRigTest
     }
 
     @Test
+    void shouldAddRoundsOnlyWhileResultIsUncertain() throws IOException
+    {
+        final SplittableRandom random = new SplittableRandom(1);
+
+        final Comparison steady = RegressionRig.alternate(25, BASELINE, CANDIDATE, build -> 2);
+        final Comparison noisy = RegressionRig.alternate(25, BASELINE, CANDIDATE, build -> random.nextDouble(1, 3));
+
+        assertEquals(5, steady.baseline().values().count());
+        assertTrue(noisy.baseline().values().count() > 5);
+    }
+
+    @Test
     void shouldRejectZeroRounds()
     {
         assertThrows(IllegalArgumentException.class, () -> RegressionRig.alternate(0, BASELINE, CANDIDATE, build -> 1));
@@ -76,6 +90,7 @@ class RegressionRigTest
 
     private static Comparison compare(final double baseline, final double candidate)
     {
-        return new Comparison(new Samples(List.of(baseline)), new Samples(List.of(candidate)));
+        return new Comparison(
+            new Samples(Collections.nCopies(5, baseline)), new Samples(Collections.nCopies(5, candidate)));
     }
 }
