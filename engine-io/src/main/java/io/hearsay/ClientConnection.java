@@ -49,6 +49,7 @@ final class ClientConnection
     private final ClientFile file;
     private final EngineFile engine;
     final EngineLink link;
+    final PendingWrites pendingWrites;
     private final ManyToOneRingBuffer publication;
     private final DeliveryWalker deliveryWalker;
     private final ReassemblyBudget reassemblyBudget = new ReassemblyBudget();
@@ -82,6 +83,7 @@ final class ClientConnection
         this.engine = engine;
         link = new EngineLink(host, engine, file.id());
         publication = file.publication();
+        pendingWrites = new PendingWrites(publication);
         final MessageAssembler assembler = replay != null ? replay.walker.assembler :
             DeliveryWalker.newAssembler(context.gapHandler, reassemblyBudget::tryReserve, host);
         final MemberDirectory members = new MemberDirectory(connector.memberHandler, this::members);

@@ -1,7 +1,5 @@
 package io.hearsay;
 
-import static io.hearsay.internal.core.table.EntryFlyweight.HEADER_LENGTH;
-
 import java.nio.charset.StandardCharsets;
 
 import io.hearsay.internal.core.table.EntryFlyweight;
@@ -11,6 +9,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static io.hearsay.internal.core.table.EntryFlyweight.HEADER_LENGTH;
 
 /**
  * Values that every node has, even one that starts tomorrow: see {@link GossipClient#table}. One thread at a time; each
@@ -93,25 +93,32 @@ public final class SharedTable
             return GossipClient.CLOSED;
         }
 
-        final boolean isShort;
-        final boolean hasRoom;
         try
         {
-            isShort = reader.admits(length);
-            hasRoom = reader.hasRoom(entry, 0, length);
+            if (!reader.admits(length))
+            {
+                return GossipClient.TOO_LONG;
+            }
+            if (reader.mayOverflow(connection.pendingWrites.update()))
+            {
+                return GossipClient.BACK_PRESSURED;
+            }
+            if (!reader.hasRoom(entry, 0, length))
+            {
+                return GossipClient.TABLE_FULL;
+            }
+
+            final long result = attachment.offer(entry, 0, length, RunFlyweight.TABLE_TOPIC, GossipClient.MUST_DELIVER);
+            if (result > 0)
+            {
+                connection.pendingWrites.onOffered(TableReader.storedLength(length));
+            }
+            return result;
         }
         finally
         {
             connection.exit();
         }
-        if (!isShort)
-        {
-            return GossipClient.TOO_LONG;
-        }
-
-        return hasRoom ?
-            attachment.offer(entry, 0, length, RunFlyweight.TABLE_TOPIC, GossipClient.MUST_DELIVER) :
-            GossipClient.TABLE_FULL;
     }
 
     /**

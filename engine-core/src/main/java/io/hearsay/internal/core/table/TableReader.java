@@ -97,6 +97,18 @@ public final class TableReader
         return known != NO_VALUE && (growth <= 0 || usedLength() + growth <= capacity / 2);
     }
 
+    /** Returns true if writes that are not applied yet could use up half of the reserve above the clients' limit. */
+    public boolean mayOverflow(final long pendingLength)
+    {
+        return pendingLength > 0 && usedLength() + pendingLength > capacity / 2 + capacity / 16;
+    }
+
+    /** Returns the table space in bytes that an entry occupies. */
+    public static int storedLength(final int entryLength)
+    {
+        return RecordDescriptor.aligned(TableDescriptor.entry(entryLength));
+    }
+
     /** Whether an entry of this length fits into the table at all. */
     public boolean admits(final int entryLength)
     {

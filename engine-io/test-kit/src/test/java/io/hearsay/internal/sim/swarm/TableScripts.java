@@ -5,6 +5,7 @@ import java.util.stream.IntStream;
 
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** Scripts that put the table guarantee at risk. */
 final class TableScripts
@@ -32,6 +33,9 @@ final class TableScripts
     {
         cluster.start(2).disrupt("the table is overloaded", Duration.ZERO);
         load(cluster.node(0), 4_000);
+        cluster.node(0).publish(10, 100);
+        cluster.run(ofSeconds(5));
+        assertEquals(0, cluster.counter("publication-refused"), "A put that the engine rejects fails other receipts");
     }
 
     static void readAfterWrite(final Cluster cluster)
