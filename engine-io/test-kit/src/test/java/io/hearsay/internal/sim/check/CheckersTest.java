@@ -33,7 +33,7 @@ class CheckersTest
     private final Set<Long> viewOfB = new HashSet<>(Set.of(A, B));
     private final List<String> problemsOfB = new ArrayList<>();
     private Map<String, String> watchedByB = tableOfB;
-    private History.Performance finalPerformance = new History.Performance(SECOND, 1_000);
+    private History.Performance finalPerformance = new History.Performance(0, SECOND, 1_000);
     private long nowNs = SECOND;
 
     @Test
@@ -111,8 +111,9 @@ class CheckersTest
             case MESSAGE_BEFORE_JOIN -> () -> b.listener().add(new Subscriber.Delivery(nowNs, publish(), 7, true));
             case INCONSISTENT_MEMBER_EVENT ->
                 () -> b.listener().add(new Subscriber.MemberChange(nowNs, Member.Event.JOINED, A));
-            case THROUGHPUT_NOT_RECOVERED -> () -> finalPerformance = new History.Performance(5 * SECOND, 1_000);
-            case IDLE_TRAFFIC_NOT_RECOVERED -> () -> finalPerformance = new History.Performance(SECOND, 20_000);
+            case THROUGHPUT_NOT_RECOVERED -> () -> finalPerformance = new History.Performance(0, 5 * SECOND, 1_000);
+            case SLOW_RAMP_UP -> () -> finalPerformance = new History.Performance(5 * SECOND, SECOND, 1_000);
+            case IDLE_TRAFFIC_NOT_RECOVERED -> () -> finalPerformance = new History.Performance(0, SECOND, 20_000);
             case HEALTH_NOT_RECOVERED -> () -> problemsOfB.add("stalled");
             case INTERNAL_ERROR -> () -> b.errors.add(new NodeHistory.ErrorReport(nowNs, new NullPointerException()));
         };
@@ -200,7 +201,7 @@ class CheckersTest
 
     private Set<Rule> brokenRules()
     {
-        history.performance.addAll(List.of(new History.Performance(SECOND, 1_000), finalPerformance));
+        history.performance.addAll(List.of(new History.Performance(0, SECOND, 1_000), finalPerformance));
         a.onFinished(new NodeHistory.Snapshot(Set.of(A, B), tableOfA, tableOfA, List.of()));
         b.onFinished(new NodeHistory.Snapshot(viewOfB, tableOfB, watchedByB, problemsOfB));
         return history.check(nowNs + 100 * SECOND).stream().map(Violation::rule).collect(Collectors.toSet());

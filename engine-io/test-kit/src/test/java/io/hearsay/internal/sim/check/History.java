@@ -19,8 +19,8 @@ public final class History
     {
     }
 
-    /** The time until a fixed burst was confirmed and delivered everywhere, and the traffic of an idle node. */
-    public record Performance(long burstNs, long idleBytesPerSecond)
+    /** The times until two bursts in a row were confirmed and delivered everywhere, and an idle node's traffic. */
+    public record Performance(long firstBurstNs, long burstNs, long idleBytesPerSecond)
     {
     }
 

@@ -9,6 +9,7 @@ record RecoveryChecker(History history, Consumer<Violation> report)
     /** Both measurements are short and depend on random peer selection. */
     private static final int FACTOR = 3;
     private static final long BURST_TOLERANCE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long RAMP_UP_NS = TimeUnit.SECONDS.toNanos(2);
     /** Each of the five periodic syncs per second grows up to one datagram as more nodes publish. */
     private static final long IDLE_TOLERANCE_BYTES = 5 * 1_500;
 
@@ -20,6 +21,10 @@ record RecoveryChecker(History history, Consumer<Violation> report)
         if (after.burstNs() == History.NEVER || (after.burstNs() - BURST_TOLERANCE_NS) / FACTOR > before.burstNs())
         {
             report.accept(new Violation(Rule.THROUGHPUT_NOT_RECOVERED, node, null, before + " became " + after));
+        }
+        else if (after.firstBurstNs() > RAMP_UP_NS)
+        {
+            report.accept(new Violation(Rule.SLOW_RAMP_UP, node, null, before + " became " + after));
         }
         if ((after.idleBytesPerSecond() - IDLE_TOLERANCE_BYTES) / FACTOR > before.idleBytesPerSecond())
         {

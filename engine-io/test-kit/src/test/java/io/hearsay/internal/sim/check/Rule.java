@@ -38,6 +38,7 @@ public enum Rule
 
     // Recovery
     THROUGHPUT_NOT_RECOVERED,
+    SLOW_RAMP_UP,
     IDLE_TRAFFIC_NOT_RECOVERED,
 
     // Health

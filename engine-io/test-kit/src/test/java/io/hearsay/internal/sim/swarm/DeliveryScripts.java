@@ -1,9 +1,12 @@
 package io.hearsay.internal.sim.swarm;
 
+import java.util.concurrent.TimeUnit;
+
 import io.hearsay.internal.core.sim.LinkRate;
 import io.hearsay.internal.core.sim.NetworkEvent;
 import io.hearsay.internal.sim.check.Responder;
 
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -55,6 +58,25 @@ final class DeliveryScripts
         cluster.skewClock(0, ofSeconds(5), ofSeconds(5));
         cluster.run(ofSeconds(1));
         cluster.node(0).publish(1, 100);
+    }
+
+    static void publishAfterMtuRecovers(final Cluster cluster)
+    {
+        cluster.start(10);
+        for (int slot = 4; slot < 8; slot++)
+        {
+            // A peer that falls silent is probed, which would reset its state.
+            final Application peer = cluster.node(slot);
+            peer.host().newScheduler("traffic")
+                .scheduleAtFixedRate(() -> peer.hearsay().publish("other", ""), 1, 1, TimeUnit.SECONDS);
+            cluster.network().delayOutbound(slot, ofMillis(5));
+            cluster.network().limitMtu(slot, 600, ofSeconds(3));
+        }
+        for (int i = 0; i < 40; i++)
+        {
+            cluster.node(i % 4).publish(1, 600);
+            cluster.run(ofMillis(50));
+        }
     }
 
     static void slowHost(final Cluster cluster)

@@ -22,6 +22,7 @@ import static io.hearsay.internal.sim.check.Rule.KEY_RESURRECTED;
 import static io.hearsay.internal.sim.check.Rule.NEEDLESS_FAILURE;
 import static io.hearsay.internal.sim.check.Rule.REPLICAS_DIVERGED;
 import static io.hearsay.internal.sim.check.Rule.SILENT_LOSS;
+import static io.hearsay.internal.sim.check.Rule.SLOW_RAMP_UP;
 import static io.hearsay.internal.sim.check.Rule.STALE_OWN_READ;
 import static io.hearsay.internal.sim.check.Rule.STARTED_TOO_EARLY;
 import static io.hearsay.internal.sim.check.Rule.STARTED_TOO_LATE;
@@ -57,6 +58,12 @@ enum ExpectedFailure
         Set.of(FALSE_RECEIPT),
             (violation, cluster) -> cluster.history().nodes.size() > 64,
         Scenario.HUNDREDS_OF_REPLACEMENTS),
+
+    /** The first ACKs of a peer that missed pushes are ignored, so receipts wait for a random periodic sync. */
+    ACK_OF_RECOVERED_PEER_IGNORED(
+        Set.of(SLOW_RAMP_UP),
+            (violation, cluster) -> cluster.counter("acks-unsolicited") > 0,
+        Scenario.PUBLISH_AFTER_MTU_RECOVERS),
 
     /** A new node receives the old messages that its peers happen to retain. */
     JOIN_HISTORY(Set.of(STARTED_TOO_EARLY), (violation, cluster) -> true, Scenario.LATE_JOINER),

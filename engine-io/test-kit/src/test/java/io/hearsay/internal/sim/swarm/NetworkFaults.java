@@ -14,6 +14,7 @@ import io.hearsay.internal.core.sim.NetworkEvent;
 import io.hearsay.internal.core.sim.SimulatedLink;
 import io.hearsay.internal.core.sim.SimulatedNetwork;
 import io.hearsay.internal.core.sim.SimulatedTransport;
+import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.sim.check.History;
 import io.hearsay.internal.sim.check.Interval;
 import io.hearsay.internal.sim.check.NodeHistory;
@@ -57,6 +58,13 @@ final class NetworkFaults
     {
         cluster.log("all links become " + link);
         network.defaultLink(link);
+    }
+
+    /** Permanently delays the datagrams from a node to the other running nodes. */
+    void delayOutbound(final int slot, final Duration delay)
+    {
+        final SimulatedLink link = SimulatedLink.LAN.withDelay(delay.toNanos(), delay.toNanos());
+        cluster.running().forEach(other -> network.link(transport(slot).address(), other.host().address(), link));
     }
 
     void restore()
@@ -180,7 +188,10 @@ final class NetworkFaults
         if (event == NetworkEvent.ARRIVED)
         {
             receivedBytes += packet.length;
-            contacts.onDatagram(nodeByAddress.get(from), nodeByAddress.get(to), nowNs);
+            if (packet[PacketFlyweight.TYPE_OFFSET] != PacketFlyweight.KEY_EXCHANGE) // It does not prove liveness.
+            {
+                contacts.onDatagram(nodeByAddress.get(from), nodeByAddress.get(to), nowNs);
+            }
         }
     }
 

@@ -2,7 +2,6 @@ package io.hearsay.internal.sim.swarm;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.sim.check.History;
 import io.hearsay.internal.sim.check.Operation;
@@ -14,7 +13,6 @@ import static java.time.Duration.ofSeconds;
 final class PerformanceProbe
 {
     private static final Duration IDLE_PERIOD = ofSeconds(3);
-    private static final long RAMP_UP_NS = TimeUnit.SECONDS.toNanos(2);
     private static final int MAX_PUBLISHERS = 4;
     /** Deliveries in the whole cluster, so that the cost of a burst does not grow with its size. */
     private static final int DELIVERIES = 1_200;
@@ -32,8 +30,9 @@ final class PerformanceProbe
         final long idleBytes = cluster.network().receivedBytes() - bytesBefore;
 
         // The first burst after an idle period still uses the estimates from the time of the faults.
-        final long burstNs = measureBurst(cluster, nodes) > RAMP_UP_NS ? History.NEVER : measureBurst(cluster, nodes);
-        return new History.Performance(burstNs, idleBytes / nodes.size() / IDLE_PERIOD.toSeconds());
+        final long firstBurstNs = measureBurst(cluster, nodes);
+        final long burstNs = measureBurst(cluster, nodes);
+        return new History.Performance(firstBurstNs, burstNs, idleBytes / nodes.size() / IDLE_PERIOD.toSeconds());
     }
 
     private static long measureBurst(final Cluster cluster, final List<Application> nodes)

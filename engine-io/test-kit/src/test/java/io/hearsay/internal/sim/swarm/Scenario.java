@@ -19,6 +19,7 @@ enum Scenario
     PAUSE_OUTLASTS_CLIENT_TIMEOUT(DeliveryScripts::pauseOutlastsClientTimeout),
     RESTART_WITH_JOURNAL(DeliveryScripts::restartWithJournal),
     CLOCK_STEP_AFTER_ORIGIN_EXPIRES(DeliveryScripts::clockStepAfterOriginExpires),
+    PUBLISH_AFTER_MTU_RECOVERS(DeliveryScripts::publishAfterMtuRecovers),
     SLOW_HOST(DeliveryScripts::slowHost),
     IDENTITIES_WITH_TABLES(DeliveryScripts::identitiesWithTables),
     LATE_JOINER(DeliveryScripts::lateJoiner),
