@@ -192,7 +192,9 @@ final class EngineLauncher
     private MemberEntry describe()
     {
         final String name = inputs.get(EngineProperty.NODE_NAME); // one from the port says nothing on other machines
-        final String version = GossipEngine.class.getPackage().getImplementationVersion();
+        // A simulation must send the same bytes whether it runs from a jar or from class files.
+        final String version =
+            inputs.host != Host.REAL ? null : GossipEngine.class.getPackage().getImplementationVersion();
         return new MemberEntry(
             // Sorted, so that each run of a simulation has the same bytes.
             new TreeMap<>(Map.of(
