@@ -46,8 +46,9 @@ class MulticastTest
     {
         CloseHelper.closeAll(clients);
         CloseHelper.closeAll(engines);
-        CloseHelper.closeAll(invokers);
-        assertEquals(List.of(), errors);
+        final List<Throwable> errorsBeforeClose = List.copyOf(errors);
+        CloseHelper.closeAll(invokers); // Each engine leaves while the others are not running, which it may report.
+        assertEquals(List.of(), errorsBeforeClose);
     }
 
     @Test

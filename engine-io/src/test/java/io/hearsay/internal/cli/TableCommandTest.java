@@ -1,9 +1,5 @@
 package io.hearsay.internal.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -22,6 +18,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Timeout(60)
 class TableCommandTest
@@ -70,7 +70,8 @@ class TableCommandTest
             // Clients do not check the capacity for tombstones, so only the engine can reject them.
             for (int i = 0; i < 1_000; i++)
             {
-                assertTrue(client.table("limits").remove("key" + i) > 0);
+                final String key = "key" + i;
+                Await.until(() -> client.table("limits").remove(key) > 0, "the end of back pressure");
             }
             Await.until(() -> engine.counter("table-refused") > 0, "a full table");
 

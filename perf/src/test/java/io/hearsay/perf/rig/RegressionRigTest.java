@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.SplittableRandom;
+import java.util.stream.Stream;
 
 import io.hearsay.perf.rivals.LoadSpec;
 import org.junit.jupiter.api.Test;
@@ -51,10 +51,10 @@ class RegressionRigTest
     @Test
     void shouldAddRoundsOnlyWhileResultIsUncertain() throws IOException
     {
-        final SplittableRandom random = new SplittableRandom(1);
+        final Iterator<Double> values = Stream.iterate(1.0, value -> 3 - value).iterator();
 
         final Comparison steady = RegressionRig.alternate(25, BASELINE, CANDIDATE, build -> 2);
-        final Comparison noisy = RegressionRig.alternate(25, BASELINE, CANDIDATE, build -> random.nextDouble(1, 3));
+        final Comparison noisy = RegressionRig.alternate(25, BASELINE, CANDIDATE, build -> values.next());
 
         assertEquals(5, steady.baseline().values().count());
         assertTrue(noisy.baseline().values().count() > 5);
