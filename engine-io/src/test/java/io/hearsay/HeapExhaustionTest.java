@@ -1,71 +1,56 @@
 package io.hearsay;
 
-import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.host.Host;
 import org.junit.jupiter.api.Test;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
-/** A node whose application exhausts the heap must not lose messages while it reports that it is healthy. */
+/** A node that runs out of heap while it processes data must not continue as if it had lost nothing. */
 class HeapExhaustionTest extends HearsayFixture
 {
-    private static volatile Object[] garbage;
+    private final AtomicBoolean isHeapFull = new AtomicBoolean();
 
     @Test
-    void shouldStopAndReportWhenMessageCannotBeDelivered()
+    void shouldStopReportAndFailFuturesWhenConductorRunsOutOfMemory()
     {
-        final Hearsay seed = join("a");
-        try (ChildJvm child = ChildJvm.start(
-            HeapExhaustionTest.class, parent.resolve("b").toString(), seed.engine().localAddress()))
-        {
-            assertEquals("subscribed", child.line());
-            Await.until(() -> publishTo(seed), "the other node to stop");
+        final Hearsay node = joinOnFailingHost();
+        node.onRequest("x", request -> block());
+        final CompletionStage<String> pending = node.request("a", "x", "", NEVER);
+        Await.until(() -> blocked.get() == 1, "the responder to block");
 
-            assertEquals("[the engine has stopped]", child.line());
-            assertEquals(0, child.exitCode());
-        }
+        isHeapFull.set(true);
+        awaitProblem(node, "the engine has stopped");
+        isHeapFull.set(false);
+
+        assertFails("failed", pending);
+        awaitError("The engine stopped");
+        Await.until(node.engine()::isClosed, "the shutdown");
     }
 
-    /** Publishes a message and returns true if the other node is gone. */
-    private static boolean publishTo(final Hearsay seed)
+    /** Injects the error through the clock, because a full heap does not fail a predictable thread. */
+    private Hearsay joinOnFailingHost()
     {
-        get(seed.publish("x", "x".repeat(100_000)).exceptionally(unconfirmed -> null));
-        return seed.members().stream().anyMatch(member -> !member.isPresent());
-    }
-
-    public static void main(final String[] args)
-    {
-        ChildJvm.endWithParent();
-        final CompletableFuture<Throwable> report = new CompletableFuture<>();
-        try (Hearsay node = Hearsay.join(
-            TestEngines.context(Path.of(args[0])).discovery(args[1]).errorHandler(report::complete)))
+        Host.CURRENT.set(new Host()
         {
-            node.subscribe("x", message -> {});
-            System.out.println("subscribed");
-            while (!node.health().problems().contains("the engine has stopped"))
+            @Override
+            public long nanoTime()
             {
-                exhaustHeapBriefly();
+                if ("hearsay-conductor".equals(Thread.currentThread().getName()) && isHeapFull.get())
+                {
+                    throw new OutOfMemoryError("injected");
+                }
+                return Host.REAL.nanoTime();
             }
-            Await.until(() -> report.isDone() && node.engine().isClosed(), "the report and the shutdown");
-            System.out.println(node.health().problems());
-        }
-    }
-
-    private static void exhaustHeapBriefly()
-    {
-        for (int failures = 0; failures < 20;)
+        });
+        try
         {
-            try
-            {
-                garbage = new Object[]{garbage, new byte[10_000]};
-            }
-            catch (final OutOfMemoryError ignore)
-            {
-                failures++;
-            }
+            return join("a");
         }
-        garbage = null;
+        finally
+        {
+            Host.CURRENT.set(Host.REAL);
+        }
     }
 }
