@@ -275,7 +275,10 @@
                 <directory>src/main/resources</directory>
             </resource>
             <resource>
-                <directory>${hearsay.root}/.license</directory>
+                <directory>${hearsay.root}/.build</directory>
+                <includes>
+                    <include>LICENSE</include>
+                </includes>
                 <targetPath>META-INF</targetPath>
             </resource>
         </resources>
@@ -284,7 +287,10 @@
                 <directory>src/test/resources</directory>
             </testResource>
             <testResource>
-                <directory>${hearsay.root}/.license</directory>
+                <directory>${hearsay.root}/.build</directory>
+                <includes>
+                    <include>LICENSE</include>
+                </includes>
                 <targetPath>META-INF</targetPath>
             </testResource>
         </testResources>
@@ -303,7 +309,7 @@
                         </dependency>
                     </dependencies>
                     <configuration>
-                        <configLocation>${hearsay.root}/.checkstyle/checkstyle.xml</configLocation>
+                        <configLocation>${hearsay.root}/.build/checkstyle.xml</configLocation>
                         <includeTestSourceDirectory>true</includeTestSourceDirectory>
                         <includeResources>false</includeResources>
                         <includeTestResources>false</includeTestResources>
@@ -479,7 +485,7 @@
                         </goals>
                         <configuration>
                             <signaturesFiles>
-                                <signaturesFile>${hearsay.root}/.forbidden/tests.txt</signaturesFile>
+                                <signaturesFile>${hearsay.root}/.build/forbidden-apis-tests.txt</signaturesFile>
                             </signaturesFiles>
                             <excludes>
                                 <!-- The one place that waits. -->
@@ -597,7 +603,10 @@
                                 </goals>
                                 <configuration>
                                     <classifier>javadoc</classifier>
-                                    <classesDirectory>${hearsay.root}/.license</classesDirectory>
+                                    <classesDirectory>${hearsay.root}/.build</classesDirectory>
+                                    <includes>
+                                        <include>LICENSE</include>
+                                    </includes>
                                 </configuration>
                             </execution>
                         </executions>

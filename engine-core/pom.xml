@@ -65,7 +65,7 @@
                         </goals>
                         <configuration>
                             <signaturesFiles>
-                                <signaturesFile>${hearsay.root}/.forbidden/core.txt</signaturesFile>
+                                <signaturesFile>${hearsay.root}/.build/forbidden-apis-core.txt</signaturesFile>
                             </signaturesFiles>
                             <excludes>
                                 <!-- Its secret shows in nothing but the places of a hash table. -->

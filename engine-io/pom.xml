@@ -170,7 +170,7 @@
                                 <transformer
                                     implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                                     <resource>META-INF/LICENSE</resource>
-                                    <file>${hearsay.root}/.license/LICENSE</file>
+                                    <file>${hearsay.root}/.build/LICENSE</file>
                                 </transformer>
                                 <transformer
                                     implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>

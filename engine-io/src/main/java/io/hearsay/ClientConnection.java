@@ -8,20 +8,20 @@ import java.util.function.BiFunction;
 import java.util.function.ToLongFunction;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.rings.Fragmenter;
 import io.hearsay.internal.core.rings.MessageAssembler;
-import io.hearsay.internal.core.rings.PartsWriter;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.table.TableReader;
-import io.hearsay.internal.file.ClientFile;
-import io.hearsay.internal.file.ClientFileDescriptor;
-import io.hearsay.internal.file.CommandDescriptor;
-import io.hearsay.internal.file.EngineFile;
-import io.hearsay.internal.file.EngineFileDescriptor;
-import io.hearsay.internal.file.FileFailure;
-import io.hearsay.internal.file.LifeSign;
-import io.hearsay.internal.file.TableFile;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.shm.ClientFile;
+import io.hearsay.internal.shm.ClientFileDescriptor;
+import io.hearsay.internal.shm.CommandDescriptor;
+import io.hearsay.internal.shm.EngineFile;
+import io.hearsay.internal.shm.EngineFileDescriptor;
+import io.hearsay.internal.shm.FileFailure;
+import io.hearsay.internal.shm.HeartbeatMonitor;
+import io.hearsay.internal.shm.TableFile;
 import io.hearsay.internal.status.EngineStatus;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
@@ -55,7 +55,7 @@ final class ClientConnection
     private final ReassemblyBudget reassemblyBudget = new ReassemblyBudget();
     /** Null if the client does not read the journal. */
     private final JournalReplay replay;
-    private final LifeSign engineLife;
+    private final HeartbeatMonitor engineLife;
     private final boolean reattaches;
     final long beatIntervalNs;
     private final UseCount uses = new UseCount(this::free);
@@ -96,7 +96,8 @@ final class ClientConnection
         final long timeoutNs = engine.facts().livenessTimeoutNs();
         beatIntervalNs =
             Math.min(MAX_BEAT_INTERVAL_NS, Math.max(MIN_BEAT_INTERVAL_NS, timeoutNs / BEATS_PER_TIMEOUT));
-        engineLife = new LifeSign(Math.max(MIN_ENGINE_SILENCE_NS, timeoutNs), engine.activityMs(), host.nanoTime());
+        engineLife =
+            new HeartbeatMonitor(Math.max(MIN_ENGINE_SILENCE_NS, timeoutNs), engine.activityMs(), host.nanoTime());
     }
 
     long id()
@@ -166,12 +167,12 @@ final class ClientConnection
             return refusal();
         }
 
-        return onWritten(PartsWriter.write(publication, topic, flags, buffer, offset, length), flags);
+        return onWritten(Fragmenter.write(publication, topic, flags, buffer, offset, length), flags);
     }
 
     private long onWritten(final long end, final int flags)
     {
-        if (end == PartsWriter.NO_ROOM)
+        if (end == Fragmenter.NO_ROOM)
         {
             return noRoom(flags);
         }
@@ -181,7 +182,7 @@ final class ClientConnection
 
     int maxMessageLength()
     {
-        return PartsWriter.maxMessageLength(publication);
+        return Fragmenter.maxMessageLength(publication);
     }
 
     /**
@@ -211,7 +212,7 @@ final class ClientConnection
         final int wholeLength = headerLength + length;
         if (wholeLength > GossipClient.MAX_CLAIM_LENGTH)
         {
-            final long end = PartsWriter.writeTo(publication, to, topic, header, buffer, offset, length);
+            final long end = Fragmenter.writeTo(publication, to, topic, header, buffer, offset, length);
             return onWritten(end, PublicationDescriptor.DIRECTED);
         }
 

@@ -5,8 +5,8 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-import io.hearsay.internal.file.ClientFileDescriptor;
-import io.hearsay.internal.thread.ErrorLogger;
+import io.hearsay.internal.host.ErrorLogger;
+import io.hearsay.internal.shm.ClientFileDescriptor;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.AgentInvoker;
 

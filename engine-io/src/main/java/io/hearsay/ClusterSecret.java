@@ -21,7 +21,7 @@ import io.hearsay.internal.crypto.Keyring;
 import io.hearsay.internal.crypto.Passphrase;
 import io.hearsay.internal.keys.KeyOrigin;
 import io.hearsay.internal.keys.KeySource;
-import io.hearsay.internal.keys.Membership;
+import io.hearsay.internal.keys.NodeCredentials;
 
 /** Source of a node's key, exactly one. A passphrase is overwritten as soon as the key is derived. */
 final class ClusterSecret
@@ -32,7 +32,7 @@ final class ClusterSecret
     char[] passphrase;
     boolean isInsecure;
     /** Null if whoever has the key is trusted. */
-    Membership membership;
+    NodeCredentials membership;
     private final Map<KeySource, Integer> sources = new LinkedHashMap<>();
 
     /** Makes a key file the only source. */

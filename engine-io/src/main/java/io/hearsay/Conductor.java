@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-import io.hearsay.internal.agent.EngineResources;
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.engine.EngineResources;
+import io.hearsay.internal.host.HeapExhaustion;
 import io.hearsay.internal.host.Host;
-import io.hearsay.internal.thread.HeapExhaustion;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;

@@ -6,16 +6,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.internal.file.ClientFacts;
-import io.hearsay.internal.file.ClientFile;
-import io.hearsay.internal.file.ClientFileDescriptor;
-import io.hearsay.internal.file.CommandDescriptor;
-import io.hearsay.internal.file.EngineDirectory;
-import io.hearsay.internal.file.EngineFacts;
-import io.hearsay.internal.file.EngineFile;
-import io.hearsay.internal.file.EngineFileDescriptor;
-import io.hearsay.internal.file.FileFailure;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.shm.ClientFile;
+import io.hearsay.internal.shm.ClientFileDescriptor;
+import io.hearsay.internal.shm.ClientInfo;
+import io.hearsay.internal.shm.CommandDescriptor;
+import io.hearsay.internal.shm.EngineDirectory;
+import io.hearsay.internal.shm.EngineFile;
+import io.hearsay.internal.shm.EngineFileDescriptor;
+import io.hearsay.internal.shm.EngineInfo;
+import io.hearsay.internal.shm.FileFailure;
 import org.agrona.CloseHelper;
 
 /** Attaches a client to the engine in a directory, by a command and a file that both share. One thread at a time. */
@@ -185,12 +185,12 @@ final class Connector
 
     private ClientFile createFile(final EngineFile engine, final int flags) throws IOException
     {
-        final EngineFacts facts = engine.facts();
+        final EngineInfo facts = engine.facts();
         while (true)
         {
             try
             {
-                return ClientFile.create(directory, new ClientFacts(
+                return ClientFile.create(directory, new ClientInfo(
                     engine.commands().nextCorrelationId() + 1,
                     ProcessHandle.current().pid(),
                     context.publicationRingLengthOr(facts.publicationRingLength()),

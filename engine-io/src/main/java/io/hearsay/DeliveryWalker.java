@@ -1,5 +1,17 @@
 package io.hearsay;
 
+import java.util.function.IntPredicate;
+
+import io.hearsay.internal.core.rings.DeliveryDescriptor;
+import io.hearsay.internal.core.rings.MessageAssembler;
+import io.hearsay.internal.core.rings.RingReader;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import org.agrona.LangUtil;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.ringbuffer.RecordDescriptor;
+import org.agrona.concurrent.ringbuffer.RingBuffer;
+
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.GAP_CAUSE_OFFSET;
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.GAP_CAUSE_UNDELIVERABLE;
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.GAP_FIRST_OFFSET;
@@ -8,18 +20,6 @@ import static io.hearsay.internal.core.rings.DeliveryDescriptor.GAP_LENGTH;
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.GAP_ORIGIN_OFFSET;
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.GAP_TYPE_ID;
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.isRun;
-
-import java.util.function.IntPredicate;
-
-import io.hearsay.internal.core.rings.DeliveryDescriptor;
-import io.hearsay.internal.core.rings.MessageAssembler;
-import io.hearsay.internal.core.rings.RingReader;
-import io.hearsay.internal.core.wire.RunFlyweight;
-import org.agrona.LangUtil;
-import org.agrona.MutableDirectBuffer;
-import org.agrona.concurrent.NanoClock;
-import org.agrona.concurrent.ringbuffer.RecordDescriptor;
-import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
  * Reads a delivery ring message by message, long ones once all their parts are there. If a poll ends within a run of
@@ -178,19 +178,19 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
 
     private Action onRun(final MutableDirectBuffer buffer, final int index, final int length)
     {
-        if (length < RunFlyweight.HEADER_LENGTH)
+        if (length < BatchFlyweight.HEADER_LENGTH)
         {
             return corrupt();
         }
 
-        final long firstSequence = RunFlyweight.firstSequence(buffer, index);
-        header.origin = RunFlyweight.origin(buffer, index);
-        header.topic = RunFlyweight.topic(buffer, index);
-        header.publishedMs = RunFlyweight.publishedMs(buffer, index);
-        header.hops = RunFlyweight.hops(buffer, index);
-        final int count = RunFlyweight.count(buffer, index);
+        final long firstSequence = BatchFlyweight.firstSequence(buffer, index);
+        header.origin = BatchFlyweight.origin(buffer, index);
+        header.topic = BatchFlyweight.topic(buffer, index);
+        header.publishedMs = BatchFlyweight.publishedMs(buffer, index);
+        header.hops = BatchFlyweight.hops(buffer, index);
+        final int count = BatchFlyweight.count(buffer, index);
         final int end = index + length;
-        int at = index + (resumeOffset == 0 ? RunFlyweight.HEADER_LENGTH : resumeOffset);
+        int at = index + (resumeOffset == 0 ? BatchFlyweight.HEADER_LENGTH : resumeOffset);
         int i = resumeCount;
         try
         {
@@ -201,15 +201,15 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
             while (i < count && remaining > 0 && !isStopped)
             {
                 final int start = at;
-                final int payloadAt = at + RunFlyweight.ENTRY_HEADER_LENGTH;
+                final int payloadAt = at + BatchFlyweight.ENTRY_HEADER_LENGTH;
                 // read once: the writer may change it after the check
-                final int payloadLength = payloadAt > end ? -1 : RunFlyweight.entryLength(buffer, at);
+                final int payloadLength = payloadAt > end ? -1 : BatchFlyweight.entryLength(buffer, at);
                 if (payloadLength < 0 || payloadLength > end - payloadAt)
                 {
                     return corrupt();
                 }
 
-                final boolean isPart = RunFlyweight.isPart(buffer, at);
+                final boolean isPart = BatchFlyweight.isPart(buffer, at);
                 final boolean isWhole =
                     !isPart || assembler.add(header.origin, firstSequence + i, buffer, payloadAt, payloadLength);
                 at = payloadAt + payloadLength;

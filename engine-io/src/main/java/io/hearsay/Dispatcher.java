@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.internal.file.LifeSign;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.shm.HeartbeatMonitor;
 import org.agrona.ErrorHandler;
 
 /**
@@ -38,7 +38,7 @@ final class Dispatcher
     private final ErrorHandler onCallbackError;
     private final ArrayDeque<Call> queue = new ArrayDeque<>();
     private final List<Listener> stalled = new ArrayList<>();
-    private final LifeSign progress = new LifeSign(STALL_TIMEOUT_NS, 0, 0);
+    private final HeartbeatMonitor progress = new HeartbeatMonitor(STALL_TIMEOUT_NS, 0, 0);
     /** The only worker that takes calls from the queue. Started on demand. */
     private CallWorker active;
     private long callCount;

@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.crypto.ClusterKey;
-import io.hearsay.internal.file.CommandDescriptor;
-import io.hearsay.internal.file.EngineDirectory;
-import io.hearsay.internal.file.EngineFile;
-import io.hearsay.internal.file.FileFailure;
 import io.hearsay.internal.host.Host;
-import io.hearsay.internal.keys.KeyringAnswer;
 import io.hearsay.internal.keys.KeyringCommandDescriptor;
 import io.hearsay.internal.keys.KeyringOperation;
+import io.hearsay.internal.keys.KeyringResponse;
 import io.hearsay.internal.keys.OfferedKeys;
+import io.hearsay.internal.shm.CommandDescriptor;
+import io.hearsay.internal.shm.EngineDirectory;
+import io.hearsay.internal.shm.EngineFile;
+import io.hearsay.internal.shm.FileFailure;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -40,7 +40,7 @@ public final class EngineControl implements AutoCloseable
     private final EngineFile engine;
     private final AgentInvoker invoker;
     private final OfferedKeys offered;
-    private final AnswerReceiver answers;
+    private final ResponseReceiver answers;
     private final UnsafeBuffer command = new UnsafeBuffer(
         new byte[KeyringCommandDescriptor.TEXT_OFFSET + KeyringCommandDescriptor.MAX_TEXT_LENGTH]);
     private boolean isClosed;
@@ -57,7 +57,7 @@ public final class EngineControl implements AutoCloseable
         this.engine = engine;
         this.invoker = invoker;
         this.offered = offered;
-        answers = new AnswerReceiver(engine.answers());
+        answers = new ResponseReceiver(engine.answers());
     }
 
     /**
@@ -244,7 +244,7 @@ public final class EngineControl implements AutoCloseable
         send(KeyringCommandDescriptor.encode(command, correlationId, operation, text));
         final long timeoutNs = operation.readsFiles() ? FILES_TIMEOUT_NS : ANSWER_TIMEOUT_NS;
         final long deadlineNs = host.nanoTime() + timeoutNs;
-        KeyringAnswer answer = answers.poll(correlationId);
+        KeyringResponse answer = answers.poll(correlationId);
         while (answer == null)
         {
             requireAlive();

@@ -24,12 +24,12 @@ import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.crypto.Algorithm;
 import io.hearsay.internal.discovery.AddressSource;
 import io.hearsay.internal.discovery.Discoveries;
-import io.hearsay.internal.file.EngineDirectory;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.journal.JournalContext;
 import io.hearsay.internal.journal.SyncPolicy;
 import io.hearsay.internal.keys.KeySource;
-import io.hearsay.internal.keys.Membership;
+import io.hearsay.internal.keys.NodeCredentials;
+import io.hearsay.internal.shm.EngineDirectory;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.BusySpinIdleStrategy;
@@ -239,7 +239,7 @@ final class EngineInputs
     }
 
     /** Opens this node's membership, or returns null if whoever has the cluster's key is trusted. */
-    Membership membership()
+    NodeCredentials membership()
     {
         final String identity = get(EngineProperty.IDENTITY);
         final String trustList = get(EngineProperty.TRUST);
@@ -255,7 +255,7 @@ final class EngineInputs
 
         try
         {
-            return Membership.open(Path.of(identity), Path.of(trustList), host);
+            return NodeCredentials.open(Path.of(identity), Path.of(trustList), host);
         }
         catch (final IOException ex)
         {

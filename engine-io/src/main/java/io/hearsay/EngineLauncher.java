@@ -9,37 +9,37 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-import io.hearsay.internal.agent.CounterReader;
-import io.hearsay.internal.agent.EngineAgent;
-import io.hearsay.internal.agent.EngineClock;
-import io.hearsay.internal.agent.EngineErrors;
-import io.hearsay.internal.agent.EngineResources;
 import io.hearsay.internal.core.agent.GossipAgent;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.GossipContext;
-import io.hearsay.internal.core.spi.OriginProof;
+import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.spi.SenderKeys;
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.crypto.Keyring;
-import io.hearsay.internal.file.EngineDirectory;
-import io.hearsay.internal.file.EngineFacts;
-import io.hearsay.internal.file.EngineFile;
-import io.hearsay.internal.file.FileFailure;
-import io.hearsay.internal.file.LogFile;
-import io.hearsay.internal.file.TableFile;
+import io.hearsay.internal.engine.CounterReader;
+import io.hearsay.internal.engine.EngineAgent;
+import io.hearsay.internal.engine.EngineClock;
+import io.hearsay.internal.engine.EngineErrors;
+import io.hearsay.internal.engine.EngineResources;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.keys.KeyringCommands;
-import io.hearsay.internal.keys.Membership;
+import io.hearsay.internal.keys.NodeCredentials;
 import io.hearsay.internal.net.AdvertisedAddress;
 import io.hearsay.internal.net.LossGenerator;
 import io.hearsay.internal.net.LossyTransport;
 import io.hearsay.internal.net.UdpTransport;
+import io.hearsay.internal.shm.EngineDirectory;
+import io.hearsay.internal.shm.EngineFile;
+import io.hearsay.internal.shm.EngineInfo;
+import io.hearsay.internal.shm.FileFailure;
+import io.hearsay.internal.shm.LogFile;
+import io.hearsay.internal.shm.TableFile;
 import io.hearsay.internal.status.EngineStatus;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.status.CountersManager;
@@ -116,7 +116,7 @@ final class EngineLauncher
         final long random = inputs.host.random();
         final long seed = inputs.seed != null ? inputs.seed : inputs.host.random();
         final String cluster = inputs.get(EngineProperty.CLUSTER);
-        final Membership membership = inputs.membership();
+        final NodeCredentials membership = inputs.membership();
         undo.push(() -> CloseHelper.close(membership));
         inputs.secret.membership = membership;
         final Keyring protection = undoable(inputs.secret.protection(
@@ -129,7 +129,8 @@ final class EngineLauncher
         final PacketTransport transport = undoable(port.transport());
         resources.file().address(port.address());
 
-        final OriginProof proof = membership != null && inputs.hasOriginProof ? membership.originProof(cluster) : null;
+        final OriginAuthenticator proof =
+            membership != null && inputs.hasOriginProof ? membership.originProof(cluster) : null;
         if (membership != null)
         {
             membership.start(resources.errors());
@@ -245,7 +246,7 @@ final class EngineLauncher
             // Before the engine's file, by which clients find the engine.
             directory.journal(inputs.journal.directory());
         }
-        final EngineFile file = undoable(EngineFile.create(directory.path(), new EngineFacts(
+        final EngineFile file = undoable(EngineFile.create(directory.path(), new EngineInfo(
             ProcessHandle.current().pid(),
             inputs.host.time(),
             nodeId,

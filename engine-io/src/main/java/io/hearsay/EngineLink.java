@@ -2,10 +2,10 @@ package io.hearsay;
 
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.internal.file.CommandDescriptor;
-import io.hearsay.internal.file.EngineFile;
-import io.hearsay.internal.file.EngineFileDescriptor;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.shm.CommandDescriptor;
+import io.hearsay.internal.shm.EngineFile;
+import io.hearsay.internal.shm.EngineFileDescriptor;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
 

@@ -5,9 +5,9 @@ import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.internal.agent.EngineResources;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.thread.ServiceTask;
+import io.hearsay.internal.engine.EngineResources;
+import io.hearsay.internal.host.ServiceTask;
 
 /** Runs periodic checks that allocate or access the file system, and therefore cannot be part of the duty cycle. */
 final class EngineMonitor

@@ -3,11 +3,11 @@ package io.hearsay;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.internal.agent.EngineAgent;
+import io.hearsay.internal.engine.EngineAgent;
+import io.hearsay.internal.host.HeapExhaustion;
 import io.hearsay.internal.host.Host;
-import io.hearsay.internal.thread.HeapExhaustion;
-import io.hearsay.internal.thread.ServiceTask;
-import io.hearsay.internal.thread.TimerSlack;
+import io.hearsay.internal.host.ServiceTask;
+import io.hearsay.internal.host.TimerSlack;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.IdleStrategy;

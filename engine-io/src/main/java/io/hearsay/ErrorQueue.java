@@ -2,8 +2,8 @@ package io.hearsay;
 
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
-import io.hearsay.internal.thread.ErrorLogger;
 import org.agrona.ErrorHandler;
 
 /**

@@ -6,9 +6,9 @@ import java.util.function.LongSupplier;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
-import io.hearsay.internal.core.wire.RunFlyweight;
-import io.hearsay.internal.file.JvmFlags;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.shm.JvmFlags;
 import org.agrona.DirectBuffer;
 
 /**
@@ -45,7 +45,7 @@ public final class GossipClient implements AutoCloseable
     public static final long TABLE_FULL = -8;
 
     /** Longest message in bytes that can be claimed and written in place. Longer ones are offered. */
-    public static final int MAX_CLAIM_LENGTH = RunFlyweight.MAX_PAYLOAD_LENGTH;
+    public static final int MAX_CLAIM_LENGTH = BatchFlyweight.MAX_PAYLOAD_LENGTH;
 
     /** Flags of a message that waits for room and is held until enough nodes have it. */
     public static final int MUST_DELIVER = PublicationDescriptor.MUST_DELIVER;
@@ -93,7 +93,7 @@ public final class GossipClient implements AutoCloseable
         final GossipClient client = new GossipClient(new Connector(directory, context, host));
         if (!context.isExternallyKept() && !host.runs(client.attachment::keepOnHost, client.attachment::close))
         {
-            ClientKeeper.add(client.attachment);
+            ClientHeartbeat.add(client.attachment);
         }
 
         return client;
@@ -280,7 +280,7 @@ public final class GossipClient implements AutoCloseable
         final int length,
         final int topic,
         final long timeoutNs,
-        final AnswerHandler handler)
+        final ResponseHandler handler)
     {
         final long id = requests.expect(nodeId, timeoutNs, handler);
         long result = CLOSED;
@@ -313,7 +313,7 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Ends a request with {@link AnswerHandler.Outcome#FAILED}.
+     * Ends a request with {@link ResponseHandler.Outcome#FAILED}.
      *
      * @param request as for {@link #answer}.
      * @param reason  for the requester, truncated to 300 characters.
@@ -326,7 +326,7 @@ public final class GossipClient implements AutoCloseable
 
     /**
      * Reports that this client does not serve a request's topic. The request ends with
-     * {@link AnswerHandler.Outcome#NO_RESPONDER} once every request handler on this engine has declined it.
+     * {@link ResponseHandler.Outcome#NO_RESPONDER} once every request handler on this engine has declined it.
      *
      * @param request as for {@link #answer}.
      * @return as {@link #answer}.
@@ -485,7 +485,7 @@ public final class GossipClient implements AutoCloseable
     @Override
     public void close()
     {
-        ClientKeeper.remove(attachment);
+        ClientHeartbeat.remove(attachment);
         attachment.close();
     }
 }

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.internal.agent.CounterReader;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.file.LifeSign;
+import io.hearsay.internal.engine.CounterReader;
+import io.hearsay.internal.shm.HeartbeatMonitor;
 import io.hearsay.internal.status.HealthLine;
 import org.agrona.ErrorHandler;
 
@@ -25,7 +25,7 @@ final class HealthMonitor
     private final GossipClient client;
     private final Dispatcher dispatcher;
     private final ErrorHandler errors;
-    private final LifeSign engineProgress;
+    private final HeartbeatMonitor engineProgress;
     private List<String> reported = List.of();
     private long rejectedEntries;
     private long tableRecoveryDeadlineNs;
@@ -44,7 +44,7 @@ final class HealthMonitor
         this.client = client;
         this.dispatcher = dispatcher;
         this.errors = errors;
-        engineProgress = new LifeSign(ENGINE_TIMEOUT_NS, 0, nowNs);
+        engineProgress = new HeartbeatMonitor(ENGINE_TIMEOUT_NS, 0, nowNs);
         tableRecoveryDeadlineNs = nowNs;
     }
 

@@ -7,12 +7,12 @@ import java.util.Arrays;
 
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.rings.MessageAssembler;
-import io.hearsay.internal.core.wire.RunFlyweight;
-import io.hearsay.internal.file.ClientFile;
-import io.hearsay.internal.file.FileFailure;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.journal.JournalHandler;
 import io.hearsay.internal.journal.JournalReader;
 import io.hearsay.internal.journal.SkipCause;
+import io.hearsay.internal.shm.ClientFile;
+import io.hearsay.internal.shm.FileFailure;
 import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
@@ -187,8 +187,8 @@ final class JournalReplay implements JournalHandler, AutoCloseable
         final int offset,
         final int length)
     {
-        final int topic = RunFlyweight.topic(buffer, offset);
-        final boolean isWanted = (deliversOwn || !isOwn) && topic != RunFlyweight.TABLE_TOPIC &&
+        final int topic = BatchFlyweight.topic(buffer, offset);
+        final boolean isWanted = (deliversOwn || !isOwn) && topic != BatchFlyweight.TABLE_TOPIC &&
             (topics == null || Arrays.binarySearch(topics, topic) >= 0);
         if (isWanted && !isBehind(position))
         {

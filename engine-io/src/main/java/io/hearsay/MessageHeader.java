@@ -1,6 +1,6 @@
 package io.hearsay;
 
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 
 /**
  * Origin and circumstances of a message that {@link GossipClient#poll} hands over. Reused for the next message: valid
@@ -102,7 +102,7 @@ public final class MessageHeader
     /** Whether it is for the clients of this node alone, see {@link GossipClient#offerTo}. */
     public boolean isDirected()
     {
-        return RunFlyweight.isDirected(sequence);
+        return BatchFlyweight.isDirected(sequence);
     }
 
     /** A copy that stays valid, for example to {@linkplain GossipClient#answer answer} a request later. */

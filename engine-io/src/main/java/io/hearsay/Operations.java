@@ -75,10 +75,10 @@ final class Operations
         final Member member, final String name, final int topic, final DirectBuffer bytes, final long timeoutNs)
     {
         final CompletableFuture<String> future = host.newFuture();
-        final AnswerHandler handler = (outcome, payload, offset, length) ->
+        final ResponseHandler handler = (outcome, payload, offset, length) ->
         {
             final String text = length == 0 ? "" : payload.getStringWithoutLengthUtf8(offset, length);
-            if (outcome == AnswerHandler.Outcome.ANSWERED)
+            if (outcome == ResponseHandler.Outcome.ANSWERED)
             {
                 completer.complete(future, text);
             }
@@ -216,7 +216,7 @@ final class Operations
         return GossipClient.CLOSED;
     }
 
-    private static String explain(final AnswerHandler.Outcome outcome, final String remoteReason)
+    private static String explain(final ResponseHandler.Outcome outcome, final String remoteReason)
     {
         return switch (outcome)
         {

@@ -3,7 +3,7 @@ package io.hearsay;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.internal.file.ClientFileDescriptor;
+import io.hearsay.internal.shm.ClientFileDescriptor;
 import org.agrona.ErrorHandler;
 
 /**

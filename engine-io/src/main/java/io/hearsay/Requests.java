@@ -61,7 +61,7 @@ final class Requests
         long offerTo(long nodeId, DirectBuffer header, DirectBuffer body, int offset, int length, int topic);
     }
 
-    private record Open(long id, long to, long deadlineNs, AnswerHandler handler, AtomicInteger declineCount)
+    private record Open(long id, long to, long deadlineNs, ResponseHandler handler, AtomicInteger declineCount)
     {
     }
 
@@ -90,7 +90,7 @@ final class Requests
     }
 
     /** Expect an answer, before the request is offered. Returns the request's number. */
-    long expect(final long to, final long timeoutNs, final AnswerHandler answerHandler)
+    long expect(final long to, final long timeoutNs, final ResponseHandler answerHandler)
     {
         final long id = lastId.incrementAndGet();
         open.put(id, new Open(id, to, host.nanoTime() + timeoutNs, answerHandler, new AtomicInteger()));
@@ -192,13 +192,13 @@ final class Requests
                 request.declineCount.incrementAndGet() >= payload.getInt(offset, BIG_ENDIAN) &&
                 open.remove(request.id, request))
             {
-                request.handler.onEnd(AnswerHandler.Outcome.NO_RESPONDER, NOTHING, 0, 0);
+                request.handler.onEnd(ResponseHandler.Outcome.NO_RESPONDER, NOTHING, 0, 0);
             }
         }
         else if (open.remove(request.id, request))
         {
-            final AnswerHandler.Outcome outcome =
-                status == STATUS_OK ? AnswerHandler.Outcome.ANSWERED : AnswerHandler.Outcome.FAILED;
+            final ResponseHandler.Outcome outcome =
+                status == STATUS_OK ? ResponseHandler.Outcome.ANSWERED : ResponseHandler.Outcome.FAILED;
             request.handler.onEnd(outcome, payload, offset, length);
         }
     }
@@ -234,13 +234,13 @@ final class Requests
     /** A node did not get some messages of this client. Which ones is not known, so all requests to it end. */
     void onUndeliverable(final long to)
     {
-        end(AnswerHandler.Outcome.UNDELIVERABLE, (request) -> request.to == to);
+        end(ResponseHandler.Outcome.UNDELIVERABLE, (request) -> request.to == to);
     }
 
     /** Ends the requests up to an ID, because their responses may have been lost with a connection. */
     void onDisconnected(final long lastAffectedId)
     {
-        end(AnswerHandler.Outcome.DISCONNECTED, (request) -> request.id - lastAffectedId <= 0);
+        end(ResponseHandler.Outcome.DISCONNECTED, (request) -> request.id - lastAffectedId <= 0);
     }
 
     /** End requests whose time is over. */
@@ -249,11 +249,11 @@ final class Requests
         if (!open.isEmpty())
         {
             final long nowNs = host.nanoTime();
-            end(AnswerHandler.Outcome.TIMED_OUT, (request) -> request.deadlineNs - nowNs <= 0);
+            end(ResponseHandler.Outcome.TIMED_OUT, (request) -> request.deadlineNs - nowNs <= 0);
         }
     }
 
-    private void end(final AnswerHandler.Outcome outcome, final Predicate<Open> condition)
+    private void end(final ResponseHandler.Outcome outcome, final Predicate<Open> condition)
     {
         for (final Iterator<Open> requests = open.values().iterator(); requests.hasNext();)
         {

@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.TableReader;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -108,7 +108,8 @@ public final class SharedTable
                 return GossipClient.TABLE_FULL;
             }
 
-            final long result = attachment.offer(entry, 0, length, RunFlyweight.TABLE_TOPIC, GossipClient.MUST_DELIVER);
+            final long result =
+                attachment.offer(entry, 0, length, BatchFlyweight.TABLE_TOPIC, GossipClient.MUST_DELIVER);
             if (result > 0)
             {
                 connection.pendingWrites.onOffered(TableReader.storedLength(length));

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 import io.hearsay.internal.discovery.AddressSource;
 import io.hearsay.internal.host.Host;
-import io.hearsay.internal.thread.ServiceTask;
+import io.hearsay.internal.host.ServiceTask;
 import org.agrona.ErrorHandler;
 
 /**

@@ -1,8 +1,5 @@
 package io.hearsay;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -12,12 +9,15 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.testing.FuzzBytes;
 import io.hearsay.internal.core.testing.GuardedRing;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 import org.junit.jupiter.params.provider.MethodSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * A {@link DeliveryWalker} on a corrupt ring. It delivers only what lies inside the ring, each poll ends, and the only
@@ -80,12 +80,12 @@ class DeliveryFuzzer
 
     private void run(final int count, final int payloadLength)
     {
-        RunFlyweight.putHeader(RECORD, 0, 7, sequence, 0, 0, count);
-        int at = RunFlyweight.HEADER_LENGTH;
+        BatchFlyweight.putHeader(RECORD, 0, 7, sequence, 0, 0, count);
+        int at = BatchFlyweight.HEADER_LENGTH;
         for (int i = 0; i < count; i++)
         {
-            RunFlyweight.entryLength(RECORD, at, payloadLength);
-            at += RunFlyweight.ENTRY_HEADER_LENGTH + payloadLength;
+            BatchFlyweight.entryLength(RECORD, at, payloadLength);
+            at += BatchFlyweight.ENTRY_HEADER_LENGTH + payloadLength;
         }
         if (write(DeliveryDescriptor.RUN_TYPE_ID, at))
         {

@@ -1,22 +1,22 @@
 package io.hearsay;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
 import io.hearsay.ControlledMessageHandler.Action;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
-import io.hearsay.internal.core.wire.PartFlyweight;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class DeliveryWalkerTest
 {
@@ -215,9 +215,9 @@ class DeliveryWalkerTest
     @Test
     void shouldSkipARecordOfNonsense()
     {
-        RunFlyweight.putHeader(scratch, 0, ORIGIN, 1, 0, 0, 3);
-        RunFlyweight.entryLength(scratch, RunFlyweight.HEADER_LENGTH, 60_000);
-        ring.write(DeliveryDescriptor.RUN_TYPE_ID, scratch, 0, RunFlyweight.HEADER_LENGTH + 10);
+        BatchFlyweight.putHeader(scratch, 0, ORIGIN, 1, 0, 0, 3);
+        BatchFlyweight.entryLength(scratch, BatchFlyweight.HEADER_LENGTH, 60_000);
+        ring.write(DeliveryDescriptor.RUN_TYPE_ID, scratch, 0, BatchFlyweight.HEADER_LENGTH + 10);
         ring.write(DeliveryDescriptor.RUN_TYPE_ID, scratch, 0, 3);
         ring.write(DeliveryDescriptor.GAP_TYPE_ID, scratch, 0, 3);
         ring.write(99, scratch, 0, 3);
@@ -244,13 +244,13 @@ class DeliveryWalkerTest
 
     private void run(final long firstSequence, final int topic, final String... payloads)
     {
-        RunFlyweight.putHeader(scratch, 0, ORIGIN, firstSequence, topic, 0, payloads.length);
-        int at = RunFlyweight.HEADER_LENGTH;
+        BatchFlyweight.putHeader(scratch, 0, ORIGIN, firstSequence, topic, 0, payloads.length);
+        int at = BatchFlyweight.HEADER_LENGTH;
         for (final String payload : payloads)
         {
-            RunFlyweight.entryLength(scratch, at, payload.length());
-            scratch.putStringWithoutLengthAscii(at + RunFlyweight.ENTRY_HEADER_LENGTH, payload);
-            at += RunFlyweight.ENTRY_HEADER_LENGTH + payload.length();
+            BatchFlyweight.entryLength(scratch, at, payload.length());
+            scratch.putStringWithoutLengthAscii(at + BatchFlyweight.ENTRY_HEADER_LENGTH, payload);
+            at += BatchFlyweight.ENTRY_HEADER_LENGTH + payload.length();
         }
         assertTrue(ring.write(DeliveryDescriptor.RUN_TYPE_ID, scratch, 0, at));
     }
@@ -259,15 +259,15 @@ class DeliveryWalkerTest
     private void part(final long first, final long sequence, final int offset, final String message)
     {
         final String bytes = message.substring(offset, offset < 600 ? offset + 300 : message.length());
-        final int entry = RunFlyweight.HEADER_LENGTH;
-        final int payload = entry + RunFlyweight.ENTRY_HEADER_LENGTH;
-        RunFlyweight.putHeader(scratch, 0, ORIGIN, sequence, 0, 0, 1);
-        RunFlyweight.entryLength(scratch, entry, PartFlyweight.HEADER_LENGTH + bytes.length());
-        RunFlyweight.markPart(scratch, entry);
-        PartFlyweight.putHeader(scratch, payload, (int)(sequence - first), offset, message.length());
-        scratch.putStringWithoutLengthAscii(payload + PartFlyweight.HEADER_LENGTH, bytes);
+        final int entry = BatchFlyweight.HEADER_LENGTH;
+        final int payload = entry + BatchFlyweight.ENTRY_HEADER_LENGTH;
+        BatchFlyweight.putHeader(scratch, 0, ORIGIN, sequence, 0, 0, 1);
+        BatchFlyweight.entryLength(scratch, entry, FragmentFlyweight.HEADER_LENGTH + bytes.length());
+        BatchFlyweight.markPart(scratch, entry);
+        FragmentFlyweight.putHeader(scratch, payload, (int)(sequence - first), offset, message.length());
+        scratch.putStringWithoutLengthAscii(payload + FragmentFlyweight.HEADER_LENGTH, bytes);
         assertTrue(ring.write(
-            DeliveryDescriptor.RUN_TYPE_ID, scratch, 0, payload + PartFlyweight.HEADER_LENGTH + bytes.length()));
+            DeliveryDescriptor.RUN_TYPE_ID, scratch, 0, payload + FragmentFlyweight.HEADER_LENGTH + bytes.length()));
     }
 
     private void gap(final long first, final long last, final int cause)

@@ -1,11 +1,5 @@
 package io.hearsay;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,13 +11,13 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
-import io.hearsay.internal.agent.FakeEngine;
 import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.crypto.ClusterKey;
 import io.hearsay.internal.crypto.KeyFile;
-import io.hearsay.internal.file.EngineFileDescriptor;
+import io.hearsay.internal.engine.FakeEngine;
 import io.hearsay.internal.host.Host;
-import io.hearsay.internal.keys.KeyringAnswer;
+import io.hearsay.internal.keys.KeyringResponse;
+import io.hearsay.internal.shm.EngineFileDescriptor;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -32,6 +26,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Timeout(120)
 class EngineControlTest
@@ -358,7 +358,7 @@ class EngineControlTest
         final FakeEngine engine = new FakeEngine(parent.resolve("a"));
         final AgentInvoker invoker = invoker(engine.agent);
         final BroadcastTransmitter others = new BroadcastTransmitter(engine.file.answers());
-        final UnsafeBuffer answer = new UnsafeBuffer(new byte[KeyringAnswer.MAX_LENGTH]);
+        final UnsafeBuffer answer = new UnsafeBuffer(new byte[KeyringResponse.MAX_LENGTH]);
         answer.putLong(0, -1);
         try (EngineControl control = EngineControl.connect(parent.resolve("a"), invoker))
         {

@@ -1,9 +1,5 @@
 package io.hearsay;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -16,12 +12,12 @@ import java.util.SplittableRandom;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.testing.Seeded;
-import io.hearsay.internal.file.ClientFacts;
-import io.hearsay.internal.file.ClientFile;
-import io.hearsay.internal.file.ClientFileDescriptor;
-import io.hearsay.internal.file.CommandDescriptor;
-import io.hearsay.internal.file.EngineFile;
-import io.hearsay.internal.file.InvalidFileException;
+import io.hearsay.internal.shm.ClientFile;
+import io.hearsay.internal.shm.ClientFileDescriptor;
+import io.hearsay.internal.shm.ClientInfo;
+import io.hearsay.internal.shm.CommandDescriptor;
+import io.hearsay.internal.shm.EngineFile;
+import io.hearsay.internal.shm.InvalidFileException;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -29,6 +25,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Client files with arbitrary contents, against a whole engine that serves another client meanwhile.
@@ -126,7 +126,7 @@ class HostileFilesTest
     {
         final long id = 1_000_000 + random.nextInt(1 << 30);
         try (ClientFile file = ClientFile.create(
-            engine.directory(), new ClientFacts(id, 1, RING_LENGTH, RING_LENGTH, random.nextInt(8), null)))
+            engine.directory(), new ClientInfo(id, 1, RING_LENGTH, RING_LENGTH, random.nextInt(8), null)))
         {
             final boolean isBefore = random.nextBoolean();
             if (isBefore)

@@ -1,9 +1,5 @@
 package io.hearsay;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -13,7 +9,7 @@ import java.util.List;
 
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.testing.Seeded;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.journal.JournalHandler;
 import io.hearsay.internal.journal.JournalInspector;
@@ -25,6 +21,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * The process of a journal is killed while it appends, finds a full disk, or meets another journal.
@@ -205,7 +205,7 @@ class JournalDeathTest
                 final int offset,
                 final int length)
             {
-                assertEquals(next[0], RunFlyweight.firstSequence(buffer, offset));
+                assertEquals(next[0], BatchFlyweight.firstSequence(buffer, offset));
                 assertEquals(JournalProcess.putRun(expected, next[0]), length);
                 final UnsafeBuffer found = new UnsafeBuffer(buffer, offset, length);
                 assertEquals(0, found.compareTo(new UnsafeBuffer(expected, 0, length)));

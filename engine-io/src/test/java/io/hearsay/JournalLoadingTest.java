@@ -1,16 +1,16 @@
 package io.hearsay;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.nio.file.Path;
 import java.util.List;
 
-import io.hearsay.internal.cli.Hearsay;
+import io.hearsay.internal.cli.HearsayCommand;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * An engine without a journal loads none of its classes, and needs none of its flags.
@@ -43,7 +43,7 @@ class JournalLoadingTest
     @Test
     void shouldBeLoadedByTheCommandOnlyWhenThereIsAJournal(@TempDir final Path directory)
     {
-        final List<String> command = ChildJvm.command(Hearsay.class, "journal", "list", directory.toString());
+        final List<String> command = ChildJvm.command(HearsayCommand.class, "journal", "list", directory.toString());
         command.add(1, "-verbose:class");
         try (ChildJvm tool = ChildJvm.start(command))
         {

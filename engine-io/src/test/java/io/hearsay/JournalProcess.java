@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 import io.hearsay.internal.core.spi.MessageJournal;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.journal.JournalContext;
 import io.hearsay.internal.journal.SyncPolicy;
@@ -42,9 +42,9 @@ public final class JournalProcess
     static int putRun(final UnsafeBuffer run, final long sequence)
     {
         final int length = (int)(sequence * 7_919 % MAX_PAYLOAD_LENGTH);
-        RunFlyweight.putHeader(run, 0, ORIGIN, sequence, 1, 1, 1);
-        RunFlyweight.entryLength(run, RunFlyweight.HEADER_LENGTH, length);
-        final int at = RunFlyweight.HEADER_LENGTH + RunFlyweight.ENTRY_HEADER_LENGTH;
+        BatchFlyweight.putHeader(run, 0, ORIGIN, sequence, 1, 1, 1);
+        BatchFlyweight.entryLength(run, BatchFlyweight.HEADER_LENGTH, length);
+        final int at = BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH;
         run.setMemory(at, length, (byte)(sequence | 1));
         return at + length;
     }

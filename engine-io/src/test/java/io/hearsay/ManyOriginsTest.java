@@ -1,12 +1,10 @@
 package io.hearsay;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.nio.file.Path;
 import java.util.List;
 
 import io.hearsay.internal.core.spi.MessageJournal;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.journal.JournalContext;
 import io.hearsay.internal.journal.SyncPolicy;
@@ -14,6 +12,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
  * A peer that publishes under ever new node ids fills the journal's disk, but not the heap: with 64 MiB the journal
@@ -58,9 +58,9 @@ class ManyOriginsTest
         {
             for (long origin = first; origin < first + ORIGINS; origin++)
             {
-                RunFlyweight.putHeader(run, 0, origin, 1, 1, 1, 1);
-                RunFlyweight.entryLength(run, RunFlyweight.HEADER_LENGTH, 0);
-                final int length = RunFlyweight.HEADER_LENGTH + RunFlyweight.ENTRY_HEADER_LENGTH;
+                BatchFlyweight.putHeader(run, 0, origin, 1, 1, 1, 1);
+                BatchFlyweight.entryLength(run, BatchFlyweight.HEADER_LENGTH, 0);
+                final int length = BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH;
                 while (journal.append(run, 0, length, false, 1) == MessageJournal.NO_ROOM)
                 {
                     journal.keeper().doWork();

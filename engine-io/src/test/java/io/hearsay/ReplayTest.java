@@ -1,9 +1,5 @@
 package io.hearsay;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -16,7 +12,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.hearsay.internal.core.testing.Await;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.journal.JournalContext;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -24,6 +20,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Clients that read the journal first.
@@ -336,13 +336,13 @@ class ReplayTest
     {
         final int payloadLength = 4_000;
         final UnsafeBuffer run = new UnsafeBuffer(
-            new byte[RunFlyweight.HEADER_LENGTH + RunFlyweight.ENTRY_HEADER_LENGTH + payloadLength]);
-        RunFlyweight.entryLength(run, RunFlyweight.HEADER_LENGTH, payloadLength);
+            new byte[BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH + payloadLength]);
+        BatchFlyweight.entryLength(run, BatchFlyweight.HEADER_LENGTH, payloadLength);
         try (Journal journal = Journal.open(new JournalContext(directory).segmentLength(1 << 20)))
         {
             for (int i = 1; i <= COUNT; i++)
             {
-                RunFlyweight.putHeader(run, 0, 99, i, 0, 1, 1);
+                BatchFlyweight.putHeader(run, 0, 99, i, 0, 1, 1);
                 Await.until(() -> journal.append(run, 0, run.capacity(), false, 1) > 0, "room");
             }
         }

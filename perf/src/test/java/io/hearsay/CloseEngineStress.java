@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.testing.Await;
-import io.hearsay.internal.file.ClientFileDescriptor;
+import io.hearsay.internal.shm.ClientFileDescriptor;
 import org.agrona.DirectBuffer;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;

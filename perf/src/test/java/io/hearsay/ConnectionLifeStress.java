@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 
 import io.hearsay.internal.core.clients.EngineEnd;
 import io.hearsay.internal.core.spi.ClientPort;
-import io.hearsay.internal.file.ClientFileDescriptor;
+import io.hearsay.internal.shm.ClientFileDescriptor;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.Arbiter;

@@ -10,13 +10,13 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.rings.RingReader;
-import io.hearsay.internal.file.ClientFacts;
-import io.hearsay.internal.file.ClientFile;
-import io.hearsay.internal.file.ClientFileDescriptor;
-import io.hearsay.internal.file.CommandDescriptor;
-import io.hearsay.internal.file.EngineFacts;
-import io.hearsay.internal.file.EngineFile;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.shm.ClientFile;
+import io.hearsay.internal.shm.ClientFileDescriptor;
+import io.hearsay.internal.shm.ClientInfo;
+import io.hearsay.internal.shm.CommandDescriptor;
+import io.hearsay.internal.shm.EngineFile;
+import io.hearsay.internal.shm.EngineInfo;
 import org.agrona.IoUtil;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.ControlledMessageHandler;
@@ -47,7 +47,7 @@ final class StressedConnection implements ControlledMessageHandler
     {
         try
         {
-            final ClientFile file = ClientFile.create(DIRECTORY, new ClientFacts(
+            final ClientFile file = ClientFile.create(DIRECTORY, new ClientInfo(
                 NEXT_ID.getAndIncrement(), ProcessHandle.current().pid(), RING_LENGTH, RING_LENGTH, 0, null));
             engineEnd = ClientFile.open(DIRECTORY, file.id());
             connection = new ClientConnection(
@@ -81,7 +81,7 @@ final class StressedConnection implements ControlledMessageHandler
     {
         try
         {
-            return EngineFile.create(DIRECTORY, new EngineFacts(
+            return EngineFile.create(DIRECTORY, new EngineInfo(
                 ProcessHandle.current().pid(),
                 ALWAYS_ALIVE_MS,
                 1,

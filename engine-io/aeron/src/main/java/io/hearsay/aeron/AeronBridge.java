@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import io.aeron.Aeron;
 import io.hearsay.ClientContext;
 import io.hearsay.GossipClient;
-import io.hearsay.internal.thread.ErrorLogger;
+import io.hearsay.internal.host.ErrorLogger;
 import org.agrona.ErrorHandler;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.concurrent.Agent;

@@ -80,7 +80,7 @@ final class DnsQuery implements NameLookup
         }
         if (failure != null)
         {
-            throw new PartialAnswer(found.toArray(new InetAddress[0]), lacking, failure);
+            throw new PartialResult(found.toArray(new InetAddress[0]), lacking, failure);
         }
 
         return found.toArray(new InetAddress[0]);

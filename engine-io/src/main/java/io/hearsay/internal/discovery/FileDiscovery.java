@@ -14,8 +14,8 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-import io.hearsay.internal.file.FileFailure;
 import io.hearsay.internal.net.AddressLiteral;
+import io.hearsay.internal.shm.FileFailure;
 import org.agrona.ErrorHandler;
 
 /**

@@ -88,7 +88,7 @@ final class HostNames
             lastFound.put(name, hosts);
             return hosts;
         }
-        catch (final PartialAnswer ex)
+        catch (final PartialResult ex)
         {
             errorHandler.onError(ex);
             final InetAddress[] hosts = ex.completedBy(lastFound.get(name));

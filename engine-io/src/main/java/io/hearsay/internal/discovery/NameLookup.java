@@ -7,6 +7,6 @@ import java.net.InetAddress;
 @FunctionalInterface
 interface NameLookup
 {
-    /** All addresses of a host, at least one. A {@link PartialAnswer} is thrown if the lookup of one family failed. */
+    /** All addresses of a host, at least one. A {@link PartialResult} is thrown if the lookup of one family failed. */
     InetAddress[] lookUp(String name) throws IOException;
 }

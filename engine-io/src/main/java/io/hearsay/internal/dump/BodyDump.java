@@ -1,20 +1,20 @@
 package io.hearsay.internal.dump;
 
-import static io.hearsay.internal.dump.DatagramDump.at;
-import static io.hearsay.internal.dump.DatagramDump.id;
-import static java.nio.ByteOrder.BIG_ENDIAN;
-
 import java.time.Instant;
 
 import io.hearsay.internal.core.wire.AckFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
 import io.hearsay.internal.core.wire.KeyFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
-import io.hearsay.internal.core.wire.PartFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
-import io.hearsay.internal.core.wire.RunFlyweight;
 import io.hearsay.internal.crypto.ClusterKey;
 import org.agrona.DirectBuffer;
+
+import static io.hearsay.internal.dump.DatagramDump.at;
+import static io.hearsay.internal.dump.DatagramDump.id;
+import static java.nio.ByteOrder.BIG_ENDIAN;
 
 /** Dump of the records in a clear body, up to the first violation that PacketValidator would find. */
 record BodyDump(DirectBuffer packet, AnnotatedHex hex, int end)
@@ -91,51 +91,51 @@ record BodyDump(DirectBuffer packet, AnnotatedHex hex, int end)
 
     private String run(final int number)
     {
-        if (left() < RunFlyweight.HEADER_LENGTH)
+        if (left() < BatchFlyweight.HEADER_LENGTH)
         {
-            return cutOff("the header of a run", RunFlyweight.HEADER_LENGTH);
+            return cutOff("the header of a run", BatchFlyweight.HEADER_LENGTH);
         }
 
         final int offset = hex.offset();
-        final int count = RunFlyweight.count(packet, offset);
-        final long first = RunFlyweight.firstSequence(packet, offset);
+        final int count = BatchFlyweight.count(packet, offset);
+        final long first = BatchFlyweight.firstSequence(packet, offset);
         hex.heading("run " + number);
-        hex.field(Long.BYTES, "origin " + id(RunFlyweight.origin(packet, offset)));
+        hex.field(Long.BYTES, "origin " + id(BatchFlyweight.origin(packet, offset)));
         hex.field(Long.BYTES, "first sequence " + first);
-        hex.field(Byte.BYTES, "hops " + RunFlyweight.hops(packet, offset));
+        hex.field(Byte.BYTES, "hops " + BatchFlyweight.hops(packet, offset));
         hex.field(Byte.BYTES, "flags");
         hex.field(
-            RunFlyweight.TOPIC_OFFSET - RunFlyweight.PUBLISHED_OFFSET,
-            "published " + Instant.ofEpochMilli(RunFlyweight.publishedMs(packet, offset)));
-        hex.field(Integer.BYTES, "topic " + RunFlyweight.topic(packet, offset));
+            BatchFlyweight.TOPIC_OFFSET - BatchFlyweight.PUBLISHED_OFFSET,
+            "published " + Instant.ofEpochMilli(BatchFlyweight.publishedMs(packet, offset)));
+        hex.field(Integer.BYTES, "topic " + BatchFlyweight.topic(packet, offset));
         hex.field(Short.BYTES, count == 1 ? "1 message" : count + " messages");
-        if (!PacketValidator.areRunFlagsKnown(RunFlyweight.flags(packet, offset)))
+        if (!PacketValidator.areRunFlagsKnown(BatchFlyweight.flags(packet, offset)))
         {
-            return at(offset + RunFlyweight.FLAGS_OFFSET, DatagramDump.UNKNOWN_FLAG);
+            return at(offset + BatchFlyweight.FLAGS_OFFSET, DatagramDump.UNKNOWN_FLAG);
         }
         if (first < 1)
         {
-            return at(offset + RunFlyweight.FIRST_SEQUENCE_OFFSET, "sequences begin with 1");
+            return at(offset + BatchFlyweight.FIRST_SEQUENCE_OFFSET, "sequences begin with 1");
         }
         if (count < 1 || first + count - 1 < first)
         {
-            return at(offset + RunFlyweight.COUNT_OFFSET,
+            return at(offset + BatchFlyweight.COUNT_OFFSET,
                 count < 1 ? "a run has one message at least" : "the last sequence would be beyond 2^63 - 1");
         }
 
         final String violation = messages(first, count);
-        return violation == null && RunFlyweight.isProven(packet, offset) ? proof() : violation;
+        return violation == null && BatchFlyweight.isProven(packet, offset) ? proof() : violation;
     }
 
     private String proof()
     {
-        if (left() < RunFlyweight.PROOF_HEADER_LENGTH)
+        if (left() < BatchFlyweight.PROOF_HEADER_LENGTH)
         {
-            return cutOff("the length of the proof", RunFlyweight.PROOF_HEADER_LENGTH);
+            return cutOff("the length of the proof", BatchFlyweight.PROOF_HEADER_LENGTH);
         }
 
-        final int length = RunFlyweight.proofLength(packet, hex.offset());
-        hex.field(RunFlyweight.PROOF_HEADER_LENGTH, "proof of " + length + " bytes");
+        final int length = BatchFlyweight.proofLength(packet, hex.offset());
+        hex.field(BatchFlyweight.PROOF_HEADER_LENGTH, "proof of " + length + " bytes");
         if (length > left())
         {
             return cutOff("the proof", length);
@@ -157,25 +157,25 @@ record BodyDump(DirectBuffer packet, AnnotatedHex hex, int end)
 
     private String message(final long sequence)
     {
-        if (left() < RunFlyweight.ENTRY_HEADER_LENGTH)
+        if (left() < BatchFlyweight.ENTRY_HEADER_LENGTH)
         {
-            return cutOff("the length of message " + sequence, RunFlyweight.ENTRY_HEADER_LENGTH);
+            return cutOff("the length of message " + sequence, BatchFlyweight.ENTRY_HEADER_LENGTH);
         }
 
         final int offset = hex.offset();
-        final int length = RunFlyweight.entryLength(packet, offset);
+        final int length = BatchFlyweight.entryLength(packet, offset);
         hex.field(
-            RunFlyweight.ENTRY_HEADER_LENGTH,
+            BatchFlyweight.ENTRY_HEADER_LENGTH,
             "message " + sequence + ", " + length + (length == 1 ? " byte" : " bytes"));
         if (length > left())
         {
             return cutOff("message " + sequence, length);
         }
-        if (length > RunFlyweight.MAX_PAYLOAD_LENGTH)
+        if (length > BatchFlyweight.MAX_PAYLOAD_LENGTH)
         {
-            return at(offset, "no payload is longer than " + RunFlyweight.MAX_PAYLOAD_LENGTH + " bytes");
+            return at(offset, "no payload is longer than " + BatchFlyweight.MAX_PAYLOAD_LENGTH + " bytes");
         }
-        if (RunFlyweight.isPart(packet, offset))
+        if (BatchFlyweight.isPart(packet, offset))
         {
             return part(hex.offset(), length, sequence);
         }
@@ -189,17 +189,17 @@ record BodyDump(DirectBuffer packet, AnnotatedHex hex, int end)
 
     private String part(final int offset, final int length, final long sequence)
     {
-        if (!PartFlyweight.isValid(packet, offset, length, sequence))
+        if (!FragmentFlyweight.isValid(packet, offset, length, sequence))
         {
             return at(offset, "this is no part of a long message");
         }
 
-        final int first = PartFlyweight.offsetInMessage(packet, offset);
-        final int bytesLength = length - PartFlyweight.HEADER_LENGTH;
+        final int first = FragmentFlyweight.offsetInMessage(packet, offset);
+        final int bytesLength = length - FragmentFlyweight.HEADER_LENGTH;
         hex.field(Integer.BYTES, "part of the message that begins at " +
-            (sequence - PartFlyweight.distance(packet, offset)));
+            (sequence - FragmentFlyweight.distance(packet, offset)));
         hex.field(Integer.BYTES, "bytes " + first + " … " + (first + bytesLength - 1));
-        hex.field(Integer.BYTES, "of " + PartFlyweight.messageLength(packet, offset));
+        hex.field(Integer.BYTES, "of " + FragmentFlyweight.messageLength(packet, offset));
         hex.payload(bytesLength);
         return null;
     }

@@ -12,7 +12,6 @@ import java.util.function.IntSupplier;
 
 import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.core.spi.PacketTransport;
-import io.hearsay.internal.thread.ErrorLogger;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;

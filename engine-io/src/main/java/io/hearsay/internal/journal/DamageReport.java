@@ -2,7 +2,7 @@ package io.hearsay.internal.journal;
 
 import java.nio.file.Path;
 
-import io.hearsay.internal.file.InvalidFileException;
+import io.hearsay.internal.shm.InvalidFileException;
 import org.agrona.ErrorHandler;
 
 /**

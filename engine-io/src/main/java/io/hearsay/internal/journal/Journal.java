@@ -5,10 +5,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 import io.hearsay.internal.core.spi.MessageJournal;
-import io.hearsay.internal.core.wire.RunFlyweight;
-import io.hearsay.internal.file.DirectoryLock;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.host.Host;
-import io.hearsay.internal.thread.ServiceTask;
+import io.hearsay.internal.host.ServiceTask;
+import io.hearsay.internal.shm.DirectoryLock;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
@@ -36,11 +36,11 @@ public final class Journal implements MessageJournal, AutoCloseable
     private final RangeTable history;
     private final StoredOrigins stored;
     private final RemovalNotices notices;
-    private final Questions questions = new Questions();
+    private final ReadRequests questions = new ReadRequests();
     private final SegmentWriter writer;
     private final SegmentCatalog catalog;
     private final JournalSync sync;
-    private final JournalKeeper keeper;
+    private final JournalMaintenance keeper;
     private final UnsafeBuffer gap = new UnsafeBuffer(new byte[RecordDescriptor.GAP_LENGTH]);
     private final ErrorHandler errorHandler;
     /** Null if the caller or a simulated host runs the maintenance cycles. */
@@ -62,7 +62,7 @@ public final class Journal implements MessageJournal, AutoCloseable
         catalog = new SegmentCatalog(context, recovery, history, notices);
         stored.restore(recovery.segments, history);
         sync = new JournalSync(context, catalog.forcedPosition(position), context.nanoClock.nanoTime());
-        keeper = new JournalKeeper(
+        keeper = new JournalMaintenance(
             context,
             writer,
             catalog,
@@ -163,8 +163,9 @@ public final class Journal implements MessageJournal, AutoCloseable
             RecordDescriptor.RUN, isOwn ? RecordDescriptor.OWN : 0, timeMs, buffer, offset, length);
         if (position != NO_ROOM)
         {
-            final long first = RunFlyweight.firstSequence(buffer, offset);
-            stored.onStored(RunFlyweight.origin(buffer, offset), first, first + RunFlyweight.count(buffer, offset) - 1);
+            final long first = BatchFlyweight.firstSequence(buffer, offset);
+            stored.onStored(
+                BatchFlyweight.origin(buffer, offset), first, first + BatchFlyweight.count(buffer, offset) - 1);
         }
 
         return position;

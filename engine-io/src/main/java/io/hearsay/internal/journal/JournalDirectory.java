@@ -1,7 +1,5 @@
 package io.hearsay.internal.journal;
 
-import static java.nio.file.StandardOpenOption.READ;
-
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
@@ -12,8 +10,10 @@ import java.nio.file.Path;
 import java.util.TreeMap;
 
 import io.hearsay.internal.crypto.PathCheck;
-import io.hearsay.internal.file.DirectoryLock;
+import io.hearsay.internal.shm.DirectoryLock;
 import org.agrona.SystemUtil;
+
+import static java.nio.file.StandardOpenOption.READ;
 
 /** The directory of a journal and its files. */
 final class JournalDirectory

@@ -6,7 +6,7 @@ import org.agrona.DirectBuffer;
 public interface JournalHandler
 {
     /**
-     * Accepted messages, as a valid {@link io.hearsay.internal.core.wire.RunFlyweight} with its entries, during the
+     * Accepted messages, as a valid {@link io.hearsay.internal.core.wire.BatchFlyweight} with its entries, during the
      * call.
      *
      * @param position of the record; {@link JournalReader#position()} is behind it.

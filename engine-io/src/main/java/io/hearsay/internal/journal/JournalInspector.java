@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-import io.hearsay.internal.file.InvalidFileException;
+import io.hearsay.internal.shm.InvalidFileException;
 import org.agrona.ErrorHandler;
 
 /** Lists and verifies a journal that another process may be writing, without changing it. One thread. */

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 
-import io.hearsay.internal.file.InvalidFileException;
+import io.hearsay.internal.shm.InvalidFileException;
 
 /**
  * Reads a journal from any process, also while it is written: it stops at the end, and continues when there is more.

@@ -43,7 +43,7 @@ final class Lookup
     private boolean isWrapped;
     private boolean isRunPending;
 
-    Lookup(final Questions questions, final SegmentCatalog catalog, final DamageReport damage)
+    Lookup(final ReadRequests questions, final SegmentCatalog catalog, final DamageReport damage)
     {
         questionRing = questions.questionRing;
         answerRing = questions.answerRing;
@@ -65,10 +65,10 @@ final class Lookup
 
     private void onQuestion(final int type, final MutableDirectBuffer buffer, final int offset, final int length)
     {
-        token = buffer.getLong(offset + Questions.TOKEN_OFFSET);
-        origin = buffer.getLong(offset + Questions.ORIGIN_OFFSET);
-        first = buffer.getLong(offset + Questions.FIRST_OFFSET);
-        last = buffer.getLong(offset + Questions.LAST_OFFSET);
+        token = buffer.getLong(offset + ReadRequests.TOKEN_OFFSET);
+        origin = buffer.getLong(offset + ReadRequests.ORIGIN_OFFSET);
+        first = buffer.getLong(offset + ReadRequests.FIRST_OFFSET);
+        last = buffer.getLong(offset + ReadRequests.LAST_OFFSET);
         searchedTo = NONE;
         segment = null;
         isOpen = true;
@@ -211,14 +211,14 @@ final class Lookup
     private boolean answer()
     {
         final int length = cursor.bodyLength();
-        final int index = answerRing.tryClaim(Questions.RUN, Questions.RUN_OFFSET + length);
+        final int index = answerRing.tryClaim(ReadRequests.RUN, ReadRequests.RUN_OFFSET + length);
         if (index == RingBuffer.INSUFFICIENT_CAPACITY)
         {
             return false;
         }
 
-        answerRing.buffer().putLong(index + Questions.TOKEN_OFFSET, token);
-        answerRing.buffer().putBytes(index + Questions.RUN_OFFSET, cursor.buffer(), cursor.bodyOffset(), length);
+        answerRing.buffer().putLong(index + ReadRequests.TOKEN_OFFSET, token);
+        answerRing.buffer().putBytes(index + ReadRequests.RUN_OFFSET, cursor.buffer(), cursor.bodyOffset(), length);
         answerRing.commit(index);
         missing -= Math.min(last, cursor.lastSequence()) - Math.max(first, cursor.firstSequence()) + 1;
         isRunPending = false;
@@ -232,13 +232,13 @@ final class Lookup
 
     private int end()
     {
-        final int index = answerRing.tryClaim(Questions.END, Long.BYTES);
+        final int index = answerRing.tryClaim(ReadRequests.END, Long.BYTES);
         if (index == RingBuffer.INSUFFICIENT_CAPACITY)
         {
             return 0;
         }
 
-        answerRing.buffer().putLong(index + Questions.TOKEN_OFFSET, token);
+        answerRing.buffer().putLong(index + ReadRequests.TOKEN_OFFSET, token);
         answerRing.commit(index);
         isOpen = false;
         return 1;

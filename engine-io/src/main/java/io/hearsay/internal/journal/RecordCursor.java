@@ -2,8 +2,8 @@ package io.hearsay.internal.journal;
 
 import java.lang.invoke.VarHandle;
 
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
-import io.hearsay.internal.core.wire.RunFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -34,7 +34,7 @@ final class RecordCursor
     static final int REMOVED = 6;
 
     /** A record's header and run header, which tell whose messages it holds. */
-    private static final int PREFIX_LENGTH = RecordDescriptor.BODY_OFFSET + RunFlyweight.HEADER_LENGTH;
+    private static final int PREFIX_LENGTH = RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH;
 
     private final RecordImage image = new RecordImage();
     private final UnsafeBuffer record = image.buffer;
@@ -243,16 +243,16 @@ final class RecordCursor
 
     long origin()
     {
-        return RunFlyweight.origin(record, bodyOffset());
+        return BatchFlyweight.origin(record, bodyOffset());
     }
 
     long firstSequence()
     {
-        return RunFlyweight.firstSequence(record, bodyOffset());
+        return BatchFlyweight.firstSequence(record, bodyOffset());
     }
 
     long lastSequence()
     {
-        return firstSequence() + RunFlyweight.count(record, bodyOffset()) - 1;
+        return firstSequence() + BatchFlyweight.count(record, bodyOffset()) - 1;
     }
 }

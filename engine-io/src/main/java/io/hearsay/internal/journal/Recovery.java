@@ -1,7 +1,5 @@
 package io.hearsay.internal.journal;
 
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,7 +7,9 @@ import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.TreeMap;
 
-import io.hearsay.internal.file.InvalidFileException;
+import io.hearsay.internal.shm.InvalidFileException;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 /**
  * Finds out what a directory holds when a journal is opened, from the indexes of complete segments and by scanning all

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
-import io.hearsay.internal.file.InvalidFileException;
-import io.hearsay.internal.file.MappedFiles;
+import io.hearsay.internal.shm.InvalidFileException;
+import io.hearsay.internal.shm.MappedFiles;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** A segment's file, checked before it is mapped. It is begun if anything was written to it yet. */

@@ -1,12 +1,5 @@
 package io.hearsay.internal.journal;
 
-import static java.nio.ByteOrder.BIG_ENDIAN;
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
-import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
-import static java.nio.file.StandardOpenOption.WRITE;
-
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -21,9 +14,16 @@ import java.util.zip.CheckedOutputStream;
 
 import io.hearsay.internal.core.spi.MessageJournal.RangeHandler;
 import io.hearsay.internal.core.wire.RangeFlyweight;
-import io.hearsay.internal.file.InvalidFileException;
-import io.hearsay.internal.file.MappedFiles;
+import io.hearsay.internal.shm.InvalidFileException;
+import io.hearsay.internal.shm.MappedFiles;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.nio.ByteOrder.BIG_ENDIAN;
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
 
 /**
  * Index of a complete segment: the sequences of each origin in it, and all that are known at its end. It stays in its

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 
 import io.hearsay.internal.crypto.ClusterKey;
 import io.hearsay.internal.crypto.KeyFile;
-import io.hearsay.internal.file.FileFailure;
+import io.hearsay.internal.shm.FileFailure;
 
 /** An absolute path of a file with a key or a passphrase. */
 public record KeySource(Path file, boolean isPassphrase)

@@ -35,7 +35,7 @@ public final class KeyringCommands implements AutoCloseable
     private final Keyring keyring;
     private final String clusterName;
     private final BroadcastTransmitter answers;
-    private final UnsafeBuffer answer = new UnsafeBuffer(ByteBuffer.allocateDirect(KeyringAnswer.MAX_LENGTH));
+    private final UnsafeBuffer answer = new UnsafeBuffer(ByteBuffer.allocateDirect(KeyringResponse.MAX_LENGTH));
     private final ErrorHandler errorHandler;
     private final KeyLoader loader;
     /** Keys by file. A reload adds nothing while a file holds the same key, so a removed key stays removed. */
@@ -87,12 +87,12 @@ public final class KeyringCommands implements AutoCloseable
             final String text = KeyringCommandDescriptor.text(buffer, offset, length);
             if (execute(correlationId, KeyringOperation.numbered(number), text))
             {
-                send(KeyringAnswer.encode(answer, correlationId, keyring.entries()));
+                send(KeyringResponse.encode(answer, correlationId, keyring.entries()));
             }
         }
         catch (final IllegalArgumentException | IllegalStateException ex)
         {
-            send(KeyringAnswer.encode(answer, correlationId, ex.getMessage()));
+            send(KeyringResponse.encode(answer, correlationId, ex.getMessage()));
         }
     }
 
@@ -109,17 +109,17 @@ public final class KeyringCommands implements AutoCloseable
         {
             if (loaded.failure() != null)
             {
-                send(KeyringAnswer.encode(answer, loaded.correlationId(), loaded.failure()));
+                send(KeyringResponse.encode(answer, loaded.correlationId(), loaded.failure()));
             }
             else
             {
                 onLoaded.accept(loaded);
-                send(KeyringAnswer.encode(answer, loaded.correlationId(), keyring.entries()));
+                send(KeyringResponse.encode(answer, loaded.correlationId(), keyring.entries()));
             }
         }
         catch (final IllegalArgumentException | IllegalStateException ex)
         {
-            send(KeyringAnswer.encode(answer, loaded.correlationId(), ex.getMessage()));
+            send(KeyringResponse.encode(answer, loaded.correlationId(), ex.getMessage()));
         }
 
         return 1;
@@ -130,7 +130,7 @@ public final class KeyringCommands implements AutoCloseable
     {
         try
         {
-            answers.transmit(KeyringAnswer.TYPE_ID, answer, 0, length);
+            answers.transmit(KeyringResponse.TYPE_ID, answer, 0, length);
         }
         catch (final IndexOutOfBoundsException | IllegalArgumentException ex)
         {

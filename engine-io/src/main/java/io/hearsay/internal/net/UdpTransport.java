@@ -60,7 +60,7 @@ public final class UdpTransport implements PacketTransport
         errorReporter = new ErrorReporter(errorHandler, local);
         addresses = new AddressTable(2 * settings.getInt(EngineOption.MAX_PEERS));
 
-        batchLength = BatchLength.of(local.address.getAddress());
+        batchLength = MaxDatagramLength.of(local.address.getAddress());
         isMerging = settings.getInt(EngineOption.SEND_LIMIT) > 1;
         if (isMerging)
         {
@@ -137,7 +137,7 @@ public final class UdpTransport implements PacketTransport
         return local.toString();
     }
 
-    /** From the MTU of the bound interface, see {@link BatchLength}. */
+    /** From the MTU of the bound interface, see {@link MaxDatagramLength}. */
     @Override
     public int batchLength()
     {

@@ -3,10 +3,10 @@ package io.hearsay.internal.status;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
-import io.hearsay.internal.file.EngineFacts;
+import io.hearsay.internal.shm.EngineInfo;
 
 /** First line of every report about an engine: which one it is, and whether it lives. */
-public record EngineHeadline(EngineFacts facts, String address, EngineState state, long activityMs, long nowMs)
+public record EngineHeadline(EngineInfo facts, String address, EngineState state, long activityMs, long nowMs)
 {
     public static EngineHeadline of(final EngineStatus status, final long nowMs)
     {

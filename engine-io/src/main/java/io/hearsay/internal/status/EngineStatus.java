@@ -16,10 +16,10 @@ import io.hearsay.internal.core.counters.LatencyHistogramDescriptor;
 import io.hearsay.internal.core.counters.StatusDescriptor;
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.table.TableReader;
-import io.hearsay.internal.file.EngineFacts;
-import io.hearsay.internal.file.EngineFile;
-import io.hearsay.internal.file.EngineFileDescriptor;
-import io.hearsay.internal.file.TableFile;
+import io.hearsay.internal.shm.EngineFile;
+import io.hearsay.internal.shm.EngineFileDescriptor;
+import io.hearsay.internal.shm.EngineInfo;
+import io.hearsay.internal.shm.TableFile;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.errors.ErrorLogReader;
@@ -33,7 +33,7 @@ public final class EngineStatus implements AutoCloseable
 
     private final EngineFile file;
     private final Path directory;
-    private final EngineFacts facts;
+    private final EngineInfo facts;
     private final Map<CounterDescriptor, Integer> counterIds = new EnumMap<>(CounterDescriptor.class);
     private final Map<CounterScope, StatusTableReader> tables = new EnumMap<>(CounterScope.class);
     private final int histogramsOffset;
@@ -91,7 +91,7 @@ public final class EngineStatus implements AutoCloseable
         }
     }
 
-    public EngineFacts facts()
+    public EngineInfo facts()
     {
         return facts;
     }

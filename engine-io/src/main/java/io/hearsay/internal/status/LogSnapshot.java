@@ -11,8 +11,8 @@ import java.util.List;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
-import io.hearsay.internal.core.wire.RunFlyweight;
-import io.hearsay.internal.file.LogFile;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.shm.LogFile;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Copy of the newest records in an engine's message log, oldest first; broken if one of them is corrupt. */
@@ -88,7 +88,7 @@ public record LogSnapshot(long tail, long head, int capacity, List<LogRecord> re
         {
             case RecordDescriptor.PADDING -> true;
             case RecordDescriptor.RUN ->
-                bodyLength >= RunFlyweight.HEADER_LENGTH && length <= MessageLog.MAX_RECORD_LENGTH;
+                bodyLength >= BatchFlyweight.HEADER_LENGTH && length <= MessageLog.MAX_RECORD_LENGTH;
             case RecordDescriptor.GAP -> bodyLength == DeliveryDescriptor.GAP_LENGTH;
             default -> false;
         };

@@ -1,8 +1,5 @@
 package io.hearsay.internal.alloc;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,14 +13,17 @@ import io.hearsay.ManualHost;
 import io.hearsay.MessageHandler;
 import io.hearsay.SharedTable;
 import io.hearsay.TestEngines;
-import io.hearsay.internal.agent.EngineAgent;
 import io.hearsay.internal.core.testing.Allocation;
+import io.hearsay.internal.engine.EngineAgent;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Everything between <code>offer</code> on one node and <code>poll</code> on the others, on one thread, whose count of

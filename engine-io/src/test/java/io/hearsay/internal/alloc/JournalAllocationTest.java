@@ -1,8 +1,5 @@
 package io.hearsay.internal.alloc;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -12,7 +9,7 @@ import java.util.List;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.testing.Allocation;
 import io.hearsay.internal.core.testing.Await;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.journal.JournalContext;
 import io.hearsay.internal.journal.SyncPolicy;
@@ -21,6 +18,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * The agent's calls of a journal, while the journal's own thread creates and removes segments.
@@ -93,9 +93,9 @@ class JournalAllocationTest implements MessageJournal.AnswerHandler
 
     private int putRun(final long sequence)
     {
-        RunFlyweight.putHeader(run, 0, origin(sequence), sequence, 1, 1, 1);
-        RunFlyweight.entryLength(run, RunFlyweight.HEADER_LENGTH, 400);
-        return RunFlyweight.HEADER_LENGTH + RunFlyweight.ENTRY_HEADER_LENGTH + 400;
+        BatchFlyweight.putHeader(run, 0, origin(sequence), sequence, 1, 1, 1);
+        BatchFlyweight.entryLength(run, BatchFlyweight.HEADER_LENGTH, 400);
+        return BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH + 400;
     }
 
     @Override

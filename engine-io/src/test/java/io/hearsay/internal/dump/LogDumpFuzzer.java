@@ -1,7 +1,5 @@
 package io.hearsay.internal.dump;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,13 +11,15 @@ import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.testing.FuzzBytes;
-import io.hearsay.internal.core.wire.RunFlyweight;
-import io.hearsay.internal.file.FuzzedFile;
-import io.hearsay.internal.file.InvalidFileException;
-import io.hearsay.internal.file.LogFile;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.shm.FuzzedFile;
+import io.hearsay.internal.shm.InvalidFileException;
+import io.hearsay.internal.shm.LogFile;
 import io.hearsay.internal.status.LogRecord;
 import io.hearsay.internal.status.LogSnapshot;
 import org.junit.jupiter.params.provider.MethodSource;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * A message log in whose file anything may stand is refused, or read as far as it makes sense, and its dump is one that
@@ -84,16 +84,16 @@ class LogDumpFuzzer
             for (int sequence = 1; sequence < 400; sequence += 2)
             {
                 final int payloadLength = sequence * 7 % 500;
-                final int length = RecordDescriptor.BODY_OFFSET + RunFlyweight.HEADER_LENGTH +
-                    2 * (RunFlyweight.ENTRY_HEADER_LENGTH + payloadLength);
+                final int length = RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH +
+                    2 * (BatchFlyweight.ENTRY_HEADER_LENGTH + payloadLength);
                 final int offset = log.claim(length, 0);
                 int at = offset + RecordDescriptor.BODY_OFFSET;
-                RunFlyweight.putHeader(file.log(), at, 77, sequence, 5, 1, 2);
-                at += RunFlyweight.HEADER_LENGTH;
+                BatchFlyweight.putHeader(file.log(), at, 77, sequence, 5, 1, 2);
+                at += BatchFlyweight.HEADER_LENGTH;
                 for (int i = 0; i < 2; i++)
                 {
-                    RunFlyweight.entryLength(file.log(), at, payloadLength);
-                    at += RunFlyweight.ENTRY_HEADER_LENGTH;
+                    BatchFlyweight.entryLength(file.log(), at, payloadLength);
+                    at += BatchFlyweight.ENTRY_HEADER_LENGTH;
                     file.log().setMemory(at, payloadLength, (byte)'x');
                     at += payloadLength;
                 }

@@ -1,33 +1,33 @@
 package io.hearsay.internal.dump;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.status.LogRecord;
 import io.hearsay.internal.status.LogSnapshot;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 class LogDumpTest
 {
     private static byte[] run(final String... messages)
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[1_000]);
-        RunFlyweight.putHeader(buffer, 0, 0xAB, 7, 3, 1, messages.length);
-        int at = RunFlyweight.HEADER_LENGTH;
+        BatchFlyweight.putHeader(buffer, 0, 0xAB, 7, 3, 1, messages.length);
+        int at = BatchFlyweight.HEADER_LENGTH;
         for (final String message : messages)
         {
-            RunFlyweight.entryLength(buffer, at, message.length());
-            buffer.putBytes(at + RunFlyweight.ENTRY_HEADER_LENGTH, message.getBytes(StandardCharsets.US_ASCII));
-            at += RunFlyweight.ENTRY_HEADER_LENGTH + message.length();
+            BatchFlyweight.entryLength(buffer, at, message.length());
+            buffer.putBytes(at + BatchFlyweight.ENTRY_HEADER_LENGTH, message.getBytes(StandardCharsets.US_ASCII));
+            at += BatchFlyweight.ENTRY_HEADER_LENGTH + message.length();
         }
 
         final byte[] bytes = new byte[at];
@@ -100,7 +100,7 @@ class LogDumpTest
     void shouldShowARunThatIsNotFinished()
     {
         final byte[] run = run("a", "b");
-        run[RunFlyweight.HEADER_LENGTH] = (byte)0xFF;
+        run[BatchFlyweight.HEADER_LENGTH] = (byte)0xFF;
 
         final String text = LogDump.text(new LogSnapshot(
             0, 64, 65_536, List.of(new LogRecord(0, RecordDescriptor.RUN, RecordDescriptor.OWN, run)), false));

@@ -1,8 +1,5 @@
 package io.hearsay.internal.journal;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -15,9 +12,12 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
 import io.hearsay.internal.core.spi.MessageJournal;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * A journal that the test's thread runs, with clocks that the test sets.
@@ -89,13 +89,13 @@ final class JournalFixture implements AutoCloseable
     /** Append a run of messages whose bytes follow from their sequences. */
     int putRun(final long origin, final long first, final int count, final int payloadLength)
     {
-        RunFlyweight.putHeader(run, 0, origin, first, 7, 1, count);
-        RunFlyweight.publishedMs(run, 0, nowMs);
-        int at = RunFlyweight.HEADER_LENGTH;
+        BatchFlyweight.putHeader(run, 0, origin, first, 7, 1, count);
+        BatchFlyweight.publishedMs(run, 0, nowMs);
+        int at = BatchFlyweight.HEADER_LENGTH;
         for (int i = 0; i < count; i++)
         {
-            RunFlyweight.entryLength(run, at, payloadLength);
-            at += RunFlyweight.ENTRY_HEADER_LENGTH;
+            BatchFlyweight.entryLength(run, at, payloadLength);
+            at += BatchFlyweight.ENTRY_HEADER_LENGTH;
             run.setMemory(at, payloadLength, (byte)(origin * 31 + first + i));
             at += payloadLength;
         }
@@ -172,14 +172,14 @@ final class JournalFixture implements AutoCloseable
                         final long token, final DirectBuffer buffer, final int offset, final int length)
                     {
                         assertEquals(99, token);
-                        assertEquals(origin, RunFlyweight.origin(buffer, offset));
+                        assertEquals(origin, BatchFlyweight.origin(buffer, offset));
                         if (isChecked)
                         {
                             check(buffer, offset, length);
                         }
-                        for (int j = 0; j < RunFlyweight.count(buffer, offset); j++)
+                        for (int j = 0; j < BatchFlyweight.count(buffer, offset); j++)
                         {
-                            sequences.add(RunFlyweight.firstSequence(buffer, offset) + j);
+                            sequences.add(BatchFlyweight.firstSequence(buffer, offset) + j);
                         }
                         return true;
                     }
@@ -199,19 +199,19 @@ final class JournalFixture implements AutoCloseable
 
     static void check(final DirectBuffer buffer, final int offset, final int length)
     {
-        final int count = RunFlyweight.count(buffer, offset);
-        int at = offset + RunFlyweight.HEADER_LENGTH;
+        final int count = BatchFlyweight.count(buffer, offset);
+        int at = offset + BatchFlyweight.HEADER_LENGTH;
         for (int i = 0; i < count; i++)
         {
-            final byte expected = (byte)(RunFlyweight.origin(buffer, offset) * 31 +
-                RunFlyweight.firstSequence(buffer, offset) + i);
-            final int entryLength = RunFlyweight.entryLength(buffer, at);
-            at += RunFlyweight.ENTRY_HEADER_LENGTH;
+            final byte expected = (byte)(BatchFlyweight.origin(buffer, offset) * 31 +
+                BatchFlyweight.firstSequence(buffer, offset) + i);
+            final int entryLength = BatchFlyweight.entryLength(buffer, at);
+            at += BatchFlyweight.ENTRY_HEADER_LENGTH;
             for (int j = 0; j < entryLength; j++)
             {
                 if (buffer.getByte(at + j) != expected)
                 {
-                    throw new AssertionError("a message of " + RunFlyweight.origin(buffer, offset) + " has changed");
+                    throw new AssertionError("a message of " + BatchFlyweight.origin(buffer, offset) + " has changed");
                 }
             }
             at += entryLength;
@@ -243,8 +243,8 @@ final class JournalFixture implements AutoCloseable
                 {
                     check(buffer, offset, length);
                 }
-                found.add(RunFlyweight.origin(buffer, offset) + "/" + RunFlyweight.firstSequence(buffer, offset) +
-                    "+" + RunFlyweight.count(buffer, offset) + (isOwn ? " own" : ""));
+                found.add(BatchFlyweight.origin(buffer, offset) + "/" + BatchFlyweight.firstSequence(buffer, offset) +
+                    "+" + BatchFlyweight.count(buffer, offset) + (isOwn ? " own" : ""));
             }
 
             @Override

@@ -1,9 +1,5 @@
 package io.hearsay.internal.journal;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -19,11 +15,15 @@ import java.util.zip.CRC32C;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.hearsay.internal.core.testing.FuzzBytes;
-import io.hearsay.internal.file.FuzzedFile;
-import io.hearsay.internal.file.InvalidFileException;
+import io.hearsay.internal.shm.FuzzedFile;
+import io.hearsay.internal.shm.InvalidFileException;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.params.provider.MethodSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * A journal whose files have arbitrary contents can be read, opened and continued; only damaged records are missing,

@@ -48,7 +48,7 @@ class KeyringCommandsFuzzer
         final KeyringCommands commands = new KeyringCommands(
             keyring, new KeyOrigin("", Map.of()), BUFFER, errors::add);
         final CopyBroadcastReceiver receiver =
-            new CopyBroadcastReceiver(new BroadcastReceiver(BUFFER), KeyringAnswer.MAX_LENGTH);
+            new CopyBroadcastReceiver(new BroadcastReceiver(BUFFER), KeyringResponse.MAX_LENGTH);
         answered = 0;
         int expected = 0;
         int tooShort = 0;
@@ -66,7 +66,7 @@ class KeyringCommandsFuzzer
             tooShort += last.length < KeyringCommandDescriptor.TEXT_OFFSET ? 1 : 0;
             expected += last.length < KeyringCommandDescriptor.TEXT_OFFSET ? 0 : 1;
             receiver.receive((typeId, buffer, offset, length) ->
-                onAnswer(KeyringAnswer.decode(buffer, offset, length)));
+                onAnswer(KeyringResponse.decode(buffer, offset, length)));
             assertEquals(expected, answered, "not answered");
             check(keyring);
         }
@@ -95,7 +95,7 @@ class KeyringCommandsFuzzer
         return false;
     }
 
-    private void onAnswer(final KeyringAnswer answer)
+    private void onAnswer(final KeyringResponse answer)
     {
         assertNotNull(answer, "what the engine answers makes no sense");
         assertTrue(answer.refusal() == null ? !answer.entries().isEmpty() : !answer.refusal().isEmpty());
@@ -115,7 +115,7 @@ class KeyringCommandsFuzzer
 
     private static void decode(final byte[] bytes)
     {
-        final KeyringAnswer answer = KeyringAnswer.decode(new UnsafeBuffer(bytes), 0, bytes.length);
+        final KeyringResponse answer = KeyringResponse.decode(new UnsafeBuffer(bytes), 0, bytes.length);
         assertTrue(answer == null || answer.refusal() != null || !answer.entries().isEmpty());
     }
 
@@ -138,8 +138,8 @@ class KeyringCommandsFuzzer
             }
         }
         seeds.add(java.util.Arrays.copyOf(all.array(), all.position()));
-        final UnsafeBuffer answer = new UnsafeBuffer(new byte[KeyringAnswer.MAX_LENGTH]);
-        final int length = KeyringAnswer.encode(
+        final UnsafeBuffer answer = new UnsafeBuffer(new byte[KeyringResponse.MAX_LENGTH]);
+        final int length = KeyringResponse.encode(
             answer, 7, List.of(new KeyringEntry(5, Algorithm.AES_256_OCB, true, 6, Long.MIN_VALUE)));
         final byte[] entry = new byte[1 + length];
         entry[0] = (byte)length;

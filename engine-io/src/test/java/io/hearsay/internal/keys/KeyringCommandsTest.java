@@ -43,8 +43,8 @@ class KeyringCommandsTest
     private final UnsafeBuffer buffer = new UnsafeBuffer(
         ByteBuffer.allocateDirect(64 * 1024 + BroadcastBufferDescriptor.TRAILER_LENGTH));
     private final CopyBroadcastReceiver receiver =
-        new CopyBroadcastReceiver(new BroadcastReceiver(buffer), KeyringAnswer.MAX_LENGTH);
-    private final Map<Long, KeyringAnswer> answers = new HashMap<>();
+        new CopyBroadcastReceiver(new BroadcastReceiver(buffer), KeyringResponse.MAX_LENGTH);
+    private final Map<Long, KeyringResponse> answers = new HashMap<>();
     private final UnsafeBuffer command = new UnsafeBuffer(ByteBuffer.allocateDirect(8_192));
     private final Map<String, Integer> files = new HashMap<>(Map.of("/keys/first", 1));
     private final List<ClusterKey> read = new CopyOnWriteArrayList<>();
@@ -115,11 +115,11 @@ class KeyringCommandsTest
         return correlationId;
     }
 
-    private KeyringAnswer answer(final long id)
+    private KeyringResponse answer(final long id)
     {
         while (receiver.receive((typeId, message, offset, length) -> answers.put(
-            message.getLong(offset + KeyringAnswer.CORRELATION_ID_OFFSET),
-            KeyringAnswer.decode(message, offset, length))) > 0)
+            message.getLong(offset + KeyringResponse.CORRELATION_ID_OFFSET),
+            KeyringResponse.decode(message, offset, length))) > 0)
         {
             // all that came
         }
@@ -127,7 +127,7 @@ class KeyringCommandsTest
         return answers.get(id);
     }
 
-    private KeyringAnswer ask(final KeyringOperation operation, final String text)
+    private KeyringResponse ask(final KeyringOperation operation, final String text)
     {
         final long id = send(commands, operation, text);
         Await.until(
@@ -239,7 +239,7 @@ class KeyringCommandsTest
                 read.add(key);
                 ofClear.offered().offer(correlationId + 1, key);
             }
-            final KeyringAnswer answer = answer(send(ofClear, operation, text));
+            final KeyringResponse answer = answer(send(ofClear, operation, text));
             assertEquals(operation == KeyringOperation.LIST, answer.refusal() == null, operation.name());
             assertTrue(answer.refusal() == null || answer.refusal().contains("clear text"), answer.refusal());
         }

@@ -1,10 +1,5 @@
 package io.hearsay.internal.keys;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -17,8 +12,13 @@ import java.util.List;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.hearsay.internal.crypto.ClusterKey;
 import io.hearsay.internal.crypto.KeyFile;
-import io.hearsay.internal.file.FuzzedFile;
+import io.hearsay.internal.shm.FuzzedFile;
 import org.junit.jupiter.params.provider.MethodSource;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * A key file or a passphrase file with arbitrary contents: it is read if it is valid, else refused, and the error

@@ -1,9 +1,5 @@
 package io.hearsay.internal.metrics;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,9 +16,9 @@ import java.util.stream.Collectors;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterKind;
 import io.hearsay.internal.core.counters.CounterScope;
-import io.hearsay.internal.core.counters.StatusDescriptor;
 import io.hearsay.internal.core.counters.LatencyDescriptor;
-import io.hearsay.internal.file.EngineFileDescriptor;
+import io.hearsay.internal.core.counters.StatusDescriptor;
+import io.hearsay.internal.shm.EngineFileDescriptor;
 import io.hearsay.internal.status.EngineStatus;
 import io.prometheus.metrics.expositionformats.OpenMetricsTextFormatWriter;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
@@ -31,6 +27,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class EngineMetricsTest
 {

@@ -1,7 +1,5 @@
 package io.hearsay.internal.metrics;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,13 +8,15 @@ import java.util.List;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.hearsay.internal.core.testing.FuzzBytes;
-import io.hearsay.internal.file.FuzzedFile;
-import io.hearsay.internal.file.FuzzedStatus;
-import io.hearsay.internal.file.InvalidFileException;
+import io.hearsay.internal.shm.FuzzedFile;
+import io.hearsay.internal.shm.FuzzedStatus;
+import io.hearsay.internal.shm.InvalidFileException;
 import io.hearsay.internal.status.EngineStatus;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import org.junit.jupiter.params.provider.MethodSource;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * An <code>engine.dat</code> in which anything may stand is refused, or served to Prometheus in both of its formats. An

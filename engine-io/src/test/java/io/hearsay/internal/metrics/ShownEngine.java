@@ -9,8 +9,8 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.CounterTable;
 import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.file.EngineFacts;
-import io.hearsay.internal.file.EngineFile;
+import io.hearsay.internal.shm.EngineFile;
+import io.hearsay.internal.shm.EngineInfo;
 import org.agrona.concurrent.status.CountersManager;
 
 /**
@@ -28,7 +28,7 @@ final class ShownEngine implements AutoCloseable
     ShownEngine(final Path directory, final long nodeId) throws IOException
     {
         // A process that is not there: the engine is dead as soon as it is silent.
-        file = EngineFile.create(directory, new EngineFacts(
+        file = EngineFile.create(directory, new EngineInfo(
             Integer.MAX_VALUE,
             START_MS,
             nodeId,

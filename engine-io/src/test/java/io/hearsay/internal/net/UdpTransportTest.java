@@ -131,7 +131,7 @@ class UdpTransportTest
         net.settings.set(EngineOption.BATCH_LENGTH, 1_200);
         try (UdpTransport transport = net.bind(NetFixture.V4))
         {
-            assertEquals(BatchLength.of(NetFixture.host("127.0.0.1")), transport.batchLength());
+            assertEquals(MaxDatagramLength.of(NetFixture.host("127.0.0.1")), transport.batchLength());
         }
     }
 

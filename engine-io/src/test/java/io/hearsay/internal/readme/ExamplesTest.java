@@ -68,7 +68,7 @@ class ExamplesTest
         HERE + "HearsayExample.java, engine-io/docs/CLIENTS.md",
         HERE + "DiscoveryExample.java, engine-io/docs/DISCOVERY.md",
         HERE + "DatabaseExample.java, engine-io/docs/DISCOVERY.md",
-        HERE + "JournalExample.java, engine-io/JOURNAL.md",
+        HERE + "JournalExample.java, engine-io/docs/JOURNAL.md",
         AERON + "AeronExample.java, engine-io/docs/AERON.md",
         HERE + "SimulationExample.java, engine-core/SIMULATION.md",
     })

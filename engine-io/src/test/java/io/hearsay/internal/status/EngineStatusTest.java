@@ -1,10 +1,5 @@
 package io.hearsay.internal.status;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -17,20 +12,25 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import io.hearsay.GossipClient;
 import io.hearsay.GossipEngine;
 import io.hearsay.TestEngines;
-import io.hearsay.internal.agent.CounterReader;
-import io.hearsay.internal.agent.EngineErrors;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.LatencyDescriptor;
 import io.hearsay.internal.core.testing.Await;
-import io.hearsay.internal.file.EngineFacts;
-import io.hearsay.internal.file.EngineFile;
-import io.hearsay.internal.file.EngineFileDescriptor;
+import io.hearsay.internal.engine.CounterReader;
+import io.hearsay.internal.engine.EngineErrors;
+import io.hearsay.internal.shm.EngineFile;
+import io.hearsay.internal.shm.EngineFileDescriptor;
+import io.hearsay.internal.shm.EngineInfo;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.CountersManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class EngineStatusTest
 {
@@ -43,7 +43,7 @@ class EngineStatusTest
     private EngineFile create(final long pid) throws IOException
     {
         final EngineFile file = EngineFile.create(
-            directory, new EngineFacts(pid, NOW_MS, 42, LIVENESS_NS, 64 * 1024, 64 * 1024, 4, 2));
+            directory, new EngineInfo(pid, NOW_MS, 42, LIVENESS_NS, 64 * 1024, 64 * 1024, 4, 2));
         file.address("10.0.0.1:7400");
         return file;
     }

@@ -1,10 +1,5 @@
 package io.hearsay.internal.status;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -15,12 +10,17 @@ import java.util.SplittableRandom;
 import io.hearsay.internal.core.log.EvictionHandler;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.wire.RunFlyweight;
-import io.hearsay.internal.file.InvalidFileException;
-import io.hearsay.internal.file.LogFile;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.shm.InvalidFileException;
+import io.hearsay.internal.shm.LogFile;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * The message log can be looked at while it is written, and when it is full of nonsense.
@@ -37,24 +37,24 @@ class LogSnapshotTest
 
     private void append(final int payloadLength)
     {
-        final int length = RecordDescriptor.BODY_OFFSET + RunFlyweight.HEADER_LENGTH +
-            RunFlyweight.ENTRY_HEADER_LENGTH + payloadLength;
+        final int length = RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH +
+            BatchFlyweight.ENTRY_HEADER_LENGTH + payloadLength;
         final int offset = log.claim(length, 0);
         final int body = offset + RecordDescriptor.BODY_OFFSET;
         sequence++;
-        RunFlyweight.putHeader(memory, body, ORIGIN, sequence, 0, 0, 1);
-        RunFlyweight.entryLength(memory, body + RunFlyweight.HEADER_LENGTH, payloadLength);
+        BatchFlyweight.putHeader(memory, body, ORIGIN, sequence, 0, 0, 1);
+        BatchFlyweight.entryLength(memory, body + BatchFlyweight.HEADER_LENGTH, payloadLength);
         memory.setMemory(
-            body + RunFlyweight.HEADER_LENGTH + RunFlyweight.ENTRY_HEADER_LENGTH, payloadLength, (byte)sequence);
+            body + BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH, payloadLength, (byte)sequence);
         log.append(offset, length, RecordDescriptor.RUN, RecordDescriptor.OWN, 0, 0);
     }
 
     private static void assertWhole(final LogRecord record)
     {
         final UnsafeBuffer body = new UnsafeBuffer(record.body());
-        final long first = RunFlyweight.firstSequence(body, 0);
-        assertEquals(ORIGIN, RunFlyweight.origin(body, 0));
-        for (int i = RunFlyweight.HEADER_LENGTH + RunFlyweight.ENTRY_HEADER_LENGTH; i < body.capacity(); i++)
+        final long first = BatchFlyweight.firstSequence(body, 0);
+        assertEquals(ORIGIN, BatchFlyweight.origin(body, 0));
+        for (int i = BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH; i < body.capacity(); i++)
         {
             assertEquals((byte)first, body.getByte(i), "of another record");
         }
@@ -77,7 +77,7 @@ class LogSnapshotTest
         for (int i = 0; i < 10; i++)
         {
             final LogRecord record = snapshot.records().get(i);
-            assertEquals(4_991 + i, RunFlyweight.firstSequence(new UnsafeBuffer(record.body()), 0));
+            assertEquals(4_991 + i, BatchFlyweight.firstSequence(new UnsafeBuffer(record.body()), 0));
             assertEquals(RecordDescriptor.OWN, record.flags());
             assertWhole(record);
         }

@@ -7,8 +7,8 @@ import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.testing.Datagram;
 import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.wire.AckFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
-import io.hearsay.internal.core.wire.RunFlyweight;
 import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
@@ -43,7 +43,7 @@ final class FakeWire implements PacketTransport
     FakeWire(final int peerCount, final long nodeId, final int messageLength)
     {
         this.nodeId = nodeId;
-        entryLength = RunFlyweight.ENTRY_HEADER_LENGTH + messageLength;
+        entryLength = BatchFlyweight.ENTRY_HEADER_LENGTH + messageLength;
         waiting = new int[peerCount];
         taken = new int[peerCount];
         peers = new Peer[peerCount];
@@ -124,7 +124,7 @@ final class FakeWire implements PacketTransport
         final Datagram datagram = Datagram.of(PacketFlyweight.PUSH_MESSAGE, peers[peer].id, 0, 0);
         if (count > 0)
         {
-            datagram.run(0, 0, 1, new byte[count][entryLength - RunFlyweight.ENTRY_HEADER_LENGTH]);
+            datagram.run(0, 0, 1, new byte[count][entryLength - BatchFlyweight.ENTRY_HEADER_LENGTH]);
         }
         return new Push(peer, count, datagram.bytes());
     }
@@ -145,7 +145,7 @@ final class FakeWire implements PacketTransport
             push.buffer, 0, PacketFlyweight.PUSH_MESSAGE, peer.id, peer.packetNumber++, nowUs);
         if (push.count > 0)
         {
-            RunFlyweight.putHeader(push.buffer, PacketFlyweight.BODY_OFFSET, origin, firstSequence, 0, 1, push.count);
+            BatchFlyweight.putHeader(push.buffer, PacketFlyweight.BODY_OFFSET, origin, firstSequence, 0, 1, push.count);
         }
         queue[queued++] = push;
     }
@@ -230,8 +230,8 @@ final class FakeWire implements PacketTransport
             int at = offset + PacketFlyweight.BODY_OFFSET;
             while (at < end)
             {
-                final int runCount = RunFlyweight.count(packet, at);
-                at += RunFlyweight.HEADER_LENGTH + runCount * entryLength;
+                final int runCount = BatchFlyweight.count(packet, at);
+                at += BatchFlyweight.HEADER_LENGTH + runCount * entryLength;
                 count += runCount;
                 sentRuns++;
             }

@@ -6,7 +6,7 @@ import io.hearsay.internal.core.clients.DrivenDeliveryRing;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.rings.RingReader;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
 import org.agrona.MutableDirectBuffer;
@@ -94,7 +94,7 @@ public class RingBenchmark
         private final ManyToOneRingBuffer ring = RingClient.newRing();
         private final DrivenDeliveryRing writer = new DrivenDeliveryRing(ring);
         private final UnsafeBuffer run = newBuffer(
-            RunFlyweight.HEADER_LENGTH + RUN_COUNT * (RunFlyweight.ENTRY_HEADER_LENGTH + MESSAGE_LENGTH));
+            BatchFlyweight.HEADER_LENGTH + RUN_COUNT * (BatchFlyweight.ENTRY_HEADER_LENGTH + MESSAGE_LENGTH));
         private long written;
         private long taken;
 
@@ -102,7 +102,7 @@ public class RingBenchmark
         @Setup
         public void setUp()
         {
-            RunFlyweight.putHeader(run, 0, 1, 1, 0, 1, RUN_COUNT);
+            BatchFlyweight.putHeader(run, 0, 1, 1, 0, 1, RUN_COUNT);
         }
 
         /** Read. */
@@ -131,7 +131,7 @@ public class RingBenchmark
         @Override
         public void onMessage(final int typeId, final MutableDirectBuffer buffer, final int index, final int length)
         {
-            taken += typeId == DeliveryDescriptor.RUN_TYPE_ID ? RunFlyweight.count(buffer, index) : 0;
+            taken += typeId == DeliveryDescriptor.RUN_TYPE_ID ? BatchFlyweight.count(buffer, index) : 0;
         }
     }
 

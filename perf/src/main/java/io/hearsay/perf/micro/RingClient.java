@@ -4,7 +4,7 @@ import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.testing.TestPort;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
 import org.agrona.MutableDirectBuffer;
@@ -90,12 +90,12 @@ final class RingClient implements MessageHandler
             return;
         }
 
-        final int count = RunFlyweight.count(buffer, index);
-        int at = index + RunFlyweight.HEADER_LENGTH;
+        final int count = BatchFlyweight.count(buffer, index);
+        int at = index + BatchFlyweight.HEADER_LENGTH;
         for (int i = 0; i < count; i++)
         {
-            sum += buffer.getLong(at + RunFlyweight.ENTRY_HEADER_LENGTH);
-            at += RunFlyweight.ENTRY_HEADER_LENGTH + RunFlyweight.entryLength(buffer, at);
+            sum += buffer.getLong(at + BatchFlyweight.ENTRY_HEADER_LENGTH);
+            at += BatchFlyweight.ENTRY_HEADER_LENGTH + BatchFlyweight.entryLength(buffer, at);
         }
         receivedCount += count;
     }

@@ -7,11 +7,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.hearsay.perf.rivals.LoadSpec;
-import io.hearsay.perf.rivals.MemoryDirectory;
-import io.hearsay.perf.rivals.Placement;
-import io.hearsay.perf.rivals.Rivals;
-import io.hearsay.perf.rivals.Site;
+import io.hearsay.perf.baselines.Baselines;
+import io.hearsay.perf.baselines.LoadSpec;
+import io.hearsay.perf.baselines.MemoryDirectory;
+import io.hearsay.perf.baselines.Placement;
+import io.hearsay.perf.baselines.Site;
 
 /**
  * A cluster in child processes: one for all nodes, or one per node. One thread measures; {@link #close()} may come from
@@ -56,7 +56,7 @@ final class Cluster implements AutoCloseable
             return List.of(Site.ONE_PROCESS);
         }
 
-        final int[] ports = Rivals.freePorts(spec.nodes());
+        final int[] ports = Baselines.freePorts(spec.nodes());
         return IntStream.range(0, spec.nodes())
             .mapToObj((node) -> new Site(node, ports, directory.path().toString()))
             .toList();

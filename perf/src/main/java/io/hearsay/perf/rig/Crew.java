@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-import io.hearsay.perf.rivals.LoadSpec;
-import io.hearsay.perf.rivals.LoadSystem;
-import io.hearsay.perf.rivals.Rivals;
-import io.hearsay.perf.rivals.Site;
+import io.hearsay.perf.baselines.Baselines;
+import io.hearsay.perf.baselines.LoadSpec;
+import io.hearsay.perf.baselines.LoadSystem;
+import io.hearsay.perf.baselines.Site;
 import org.agrona.concurrent.Agent;
 
 /**
@@ -40,7 +40,7 @@ final class Crew implements AutoCloseable
         this.spec = spec;
         this.site = site;
         ledger = new Ledger(spec, site);
-        system = Rivals.start(spec, site, ledger);
+        system = Baselines.start(spec, site, ledger);
         final List<Agent> applications = new ArrayList<>();
         final List<Agent> engines = new ArrayList<>();
         for (int node = 0; node < spec.nodes(); node++)

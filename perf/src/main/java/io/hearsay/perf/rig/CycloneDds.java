@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Pattern;
 
-import io.hearsay.perf.rivals.Placement;
+import io.hearsay.perf.baselines.Placement;
 
 /**
  * Cyclone DDS, a system in C without a broker, as its own tool <code>ddsperf</code> measures it: half of a round trip

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
-import io.hearsay.perf.rivals.Idling;
-import io.hearsay.perf.rivals.Placement;
+import io.hearsay.perf.baselines.Idling;
+import io.hearsay.perf.baselines.Placement;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.IdleStrategy;
 

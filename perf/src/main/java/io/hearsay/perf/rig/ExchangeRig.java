@@ -10,7 +10,7 @@ import io.hearsay.ClientContext;
 import io.hearsay.GossipClient;
 import io.hearsay.GossipEngine;
 import io.hearsay.MessageHandler;
-import io.hearsay.perf.rivals.MemoryDirectory;
+import io.hearsay.perf.baselines.MemoryDirectory;
 import org.HdrHistogram.Histogram;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentInvoker;

@@ -4,10 +4,10 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.hearsay.perf.rivals.Idling;
-import io.hearsay.perf.rivals.LoadSpec;
-import io.hearsay.perf.rivals.Placement;
-import io.hearsay.perf.rivals.Rivals;
+import io.hearsay.perf.baselines.Baselines;
+import io.hearsay.perf.baselines.Idling;
+import io.hearsay.perf.baselines.LoadSpec;
+import io.hearsay.perf.baselines.Placement;
 
 /**
  * Hearsay and its alternatives under the same load, interleaved. Each cluster runs in a JVM of its own, or each node
@@ -76,7 +76,7 @@ public final class HeadToHeadRig implements Rig
     /** The variants of a system that are asked for. */
     static List<String> variants(final RigOptions options, final String system)
     {
-        final List<String> known = Rivals.variants(system);
+        final List<String> known = Baselines.variants(system);
         final List<String> asked = options.texts("variants", "");
         // A variant may have more words than a known one: a journal.
         return asked.isEmpty() ? known :

@@ -3,9 +3,9 @@ package io.hearsay.perf.rig;
 import java.util.Arrays;
 import java.util.stream.Stream;
 
-import io.hearsay.perf.rivals.Deliveries;
-import io.hearsay.perf.rivals.LoadSpec;
-import io.hearsay.perf.rivals.Site;
+import io.hearsay.perf.baselines.Deliveries;
+import io.hearsay.perf.baselines.LoadSpec;
+import io.hearsay.perf.baselines.Site;
 import org.HdrHistogram.Histogram;
 import org.agrona.DirectBuffer;
 

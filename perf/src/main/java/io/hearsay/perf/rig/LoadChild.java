@@ -6,8 +6,8 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-import io.hearsay.perf.rivals.LoadSpec;
-import io.hearsay.perf.rivals.Site;
+import io.hearsay.perf.baselines.LoadSpec;
+import io.hearsay.perf.baselines.Site;
 
 /**
  * Main class of a child process that has the nodes of a {@link Crew}. It answers

@@ -9,7 +9,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.perf.rivals.LoadSpec;
+import io.hearsay.perf.baselines.LoadSpec;
 
 /**
  * Steps for every cluster: start it in new processes, warm it up with a flood, measure it at each rate.

@@ -1,6 +1,6 @@
 package io.hearsay.perf.rig;
 
-import io.hearsay.perf.rivals.LoadSpec;
+import io.hearsay.perf.baselines.LoadSpec;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 

@@ -1,6 +1,6 @@
 package io.hearsay.perf.rig;
 
-import io.hearsay.perf.rivals.LoadSystem;
+import io.hearsay.perf.baselines.LoadSystem;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.UnsafeBuffer;
 

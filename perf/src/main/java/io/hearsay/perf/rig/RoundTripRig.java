@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
 
-import io.hearsay.perf.rivals.Idling;
-import io.hearsay.perf.rivals.LoadSpec;
-import io.hearsay.perf.rivals.Placement;
-import io.hearsay.perf.rivals.Rivals;
+import io.hearsay.perf.baselines.Baselines;
+import io.hearsay.perf.baselines.Idling;
+import io.hearsay.perf.baselines.LoadSpec;
+import io.hearsay.perf.baselines.Placement;
 
 /**
  * Two processes that send each other one message in turn, each with one thread: the latency of a message that is alone.
@@ -48,7 +48,7 @@ public final class RoundTripRig implements Rig
                     continue;
                 }
                 for (final String variant : options.texts("variants", "").isEmpty() ?
-                    Rivals.variants(system).subList(0, 1) : HeadToHeadRig.variants(options, system))
+                    Baselines.variants(system).subList(0, 1) : HeadToHeadRig.variants(options, system))
                 {
                     final LoadSpec spec =
                         new LoadSpec(system, variant, 2, 2, size, Placement.PROCESS_EACH, idling, CAPACITY);

@@ -6,7 +6,7 @@ import java.util.Map;
 
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.ThreadMXBean;
-import io.hearsay.perf.rivals.LoadSystem;
+import io.hearsay.perf.baselines.LoadSystem;
 
 /**
  * Resources that this process has used up to a moment. Immutable.

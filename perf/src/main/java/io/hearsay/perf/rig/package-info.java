@@ -1,5 +1,5 @@
 /**
- * Drives any system of {@link io.hearsay.perf.rivals} under any load, in processes of its own: paced without
+ * Drives any system of {@link io.hearsay.perf.baselines} under any load, in processes of its own: paced without
  * coordinated omission, with an exact count of what was delivered, lost and duplicated. {@link Results} holds what was
  * measured.
  */

@@ -1,18 +1,18 @@
 package io.hearsay.perf.rig;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.perf.rivals.Idling;
-import io.hearsay.perf.rivals.LoadSpec;
-import io.hearsay.perf.rivals.Placement;
-import io.hearsay.perf.rivals.Site;
+import io.hearsay.perf.baselines.Idling;
+import io.hearsay.perf.baselines.LoadSpec;
+import io.hearsay.perf.baselines.Placement;
+import io.hearsay.perf.baselines.Site;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Each system starts three nodes and accounts for every message, in a flood and at a pace.

@@ -1,18 +1,18 @@
 package io.hearsay.perf.rig;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.hearsay.internal.core.testing.Await;
-import io.hearsay.perf.rivals.Idling;
-import io.hearsay.perf.rivals.Placement;
+import io.hearsay.perf.baselines.Idling;
+import io.hearsay.perf.baselines.Placement;
 import org.agrona.concurrent.Agent;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 class DutyThreadsTest
 {

@@ -1,15 +1,15 @@
 package io.hearsay.perf.rig;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.util.Arrays;
 
-import io.hearsay.perf.rivals.Idling;
-import io.hearsay.perf.rivals.LoadSpec;
-import io.hearsay.perf.rivals.Placement;
-import io.hearsay.perf.rivals.Site;
+import io.hearsay.perf.baselines.Idling;
+import io.hearsay.perf.baselines.LoadSpec;
+import io.hearsay.perf.baselines.Placement;
+import io.hearsay.perf.baselines.Site;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class LedgerTest
 {

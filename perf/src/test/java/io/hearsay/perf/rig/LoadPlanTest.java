@@ -1,9 +1,5 @@
 package io.hearsay.perf.rig;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -11,13 +7,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-import io.hearsay.perf.rivals.Idling;
-import io.hearsay.perf.rivals.LoadSpec;
-import io.hearsay.perf.rivals.Placement;
+import io.hearsay.perf.baselines.Idling;
+import io.hearsay.perf.baselines.LoadSpec;
+import io.hearsay.perf.baselines.Placement;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class LoadPlanTest
 {

@@ -4,8 +4,8 @@ import io.hearsay.internal.core.clients.ClientSessions;
 import io.hearsay.internal.core.clients.JournalCursor;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.node.NodeState;
-import io.hearsay.internal.core.push.AckWindows;
-import io.hearsay.internal.core.push.PushLimit;
+import io.hearsay.internal.core.reliability.AckWindows;
+import io.hearsay.internal.core.reliability.CongestionWindow;
 
 /**
  * Updates once per millisecond: counters that show a state instead of a sum, and the tables of peers, origins and
@@ -16,7 +16,7 @@ final class Gauges
     private static final long INTERVAL_NS = NodeState.MS_NS;
 
     private final NodeState node;
-    private final PushLimit pushLimit;
+    private final CongestionWindow pushLimit;
     private final AckWindows ackWindows;
     private final ClientSessions clients;
     /** Null without a journal. */
@@ -26,7 +26,7 @@ final class Gauges
 
     Gauges(
         final NodeState node,
-        final PushLimit pushLimit,
+        final CongestionWindow pushLimit,
         final AckWindows ackWindows,
         final ClientSessions clients,
         final JournalCursor journalCursor,

@@ -7,26 +7,26 @@ import io.hearsay.internal.core.clients.ClientSessions;
 import io.hearsay.internal.core.clients.JournalCursor;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.handshake.KeyExchange;
+import io.hearsay.internal.core.membership.AddressBook;
+import io.hearsay.internal.core.membership.Departure;
+import io.hearsay.internal.core.membership.MemberLookup;
+import io.hearsay.internal.core.membership.Members;
+import io.hearsay.internal.core.membership.TrustSpread;
 import io.hearsay.internal.core.node.GossipContext;
 import io.hearsay.internal.core.node.NodeState;
-import io.hearsay.internal.core.pull.Claims;
+import io.hearsay.internal.core.probe.MulticastProber;
+import io.hearsay.internal.core.probe.PathMtuProber;
+import io.hearsay.internal.core.probe.Prober;
+import io.hearsay.internal.core.pull.AdvertisedRanges;
 import io.hearsay.internal.core.pull.HotOrigins;
-import io.hearsay.internal.core.pull.IdleSync;
 import io.hearsay.internal.core.pull.OrderReserve;
 import io.hearsay.internal.core.pull.OriginLifecycle;
-import io.hearsay.internal.core.pull.PullAnswerer;
+import io.hearsay.internal.core.pull.PeriodicSync;
 import io.hearsay.internal.core.pull.PullRequester;
+import io.hearsay.internal.core.pull.PullResponder;
 import io.hearsay.internal.core.pull.SyncWriter;
-import io.hearsay.internal.core.pull.TableAnswers;
-import io.hearsay.internal.core.pull.TableSync;
-import io.hearsay.internal.core.push.AckWindows;
-import io.hearsay.internal.core.push.GroupProber;
-import io.hearsay.internal.core.push.HeldMessages;
-import io.hearsay.internal.core.push.KeyExchange;
-import io.hearsay.internal.core.push.PathProber;
-import io.hearsay.internal.core.push.Prober;
 import io.hearsay.internal.core.push.Publisher;
-import io.hearsay.internal.core.push.PushLimit;
 import io.hearsay.internal.core.push.PushOutcome;
 import io.hearsay.internal.core.push.Pusher;
 import io.hearsay.internal.core.receive.Acceptor;
@@ -37,6 +37,11 @@ import io.hearsay.internal.core.receive.IdRenewal;
 import io.hearsay.internal.core.receive.PacketReceiver;
 import io.hearsay.internal.core.receive.Rejections;
 import io.hearsay.internal.core.receive.SyncReceiver;
+import io.hearsay.internal.core.reliability.AckWindows;
+import io.hearsay.internal.core.reliability.CongestionWindow;
+import io.hearsay.internal.core.reliability.RetransmitBuffer;
+import io.hearsay.internal.core.replication.TablePublisher;
+import io.hearsay.internal.core.replication.TableSync;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.spi.PacketTransport;
@@ -65,16 +70,16 @@ public final class GossipAgent implements Agent
     private final MemberLookup memberLookup;
     private final PacketReceiver packetReceiver;
     private final IdRenewal idRenewal;
-    private final PushLimit pushLimit;
-    private final HeldMessages heldMessages;
+    private final CongestionWindow pushLimit;
+    private final RetransmitBuffer heldMessages;
     private final AckWindows ackWindows;
     private final OriginLifecycle lifecycle;
     /** Null if the cluster's key serves all nodes. */
     private final KeyExchange keyExchange;
     private final TrustSpread trustSpread;
     private final Prober prober;
-    private final PathProber pathProber;
-    private final GroupProber groupProber;
+    private final PathMtuProber pathProber;
+    private final MulticastProber groupProber;
     private final ClientSessions clients;
     private final Departure departure;
     /** Null without a journal. */
@@ -101,15 +106,16 @@ public final class GossipAgent implements Agent
 
         keyExchange = node.keys == null ? null : new KeyExchange(node, transport);
         prober = new Prober(node, keyExchange);
-        pathProber = new PathProber(node, transport, prober);
-        groupProber = new GroupProber(node, prober, transport.hasGroup());
-        pushLimit = new PushLimit(
+        pathProber = new PathMtuProber(node, transport, prober);
+        groupProber = new MulticastProber(node, prober, transport.hasGroup());
+        pushLimit = new CongestionWindow(
             node.sender.batchLength(),
             node.log.capacity() / 2,
             node.settings.get(EngineOption.SOCKET_BUFFER_LENGTH) / 4);
-        final Claims claims = new Claims(node.counters, node.peers, Claims.capacity(node.origins.capacity()));
+        final AdvertisedRanges claims =
+            new AdvertisedRanges(node.counters, node.peers, AdvertisedRanges.capacity(node.origins.capacity()));
         final OrderReserve reserve = new OrderReserve(node, claims);
-        heldMessages = new HeldMessages(node);
+        heldMessages = new RetransmitBuffer(node);
         final PullRequester requester = new PullRequester(node, claims, reserve);
         lifecycle = new OriginLifecycle(node, claims, requester);
         final Publisher publisher = new Publisher(node, heldMessages, lifecycle, reserve, pushLimit);
@@ -128,8 +134,8 @@ public final class GossipAgent implements Agent
 
         final Acceptor acceptor = new Acceptor(node, lifecycle, reserve);
         final Pusher pusher = new Pusher(node, ackWindows, hotOrigins, heldMessages, publisher, pushLimit);
-        final PullAnswerer answerer = new PullAnswerer(node, syncWriter);
-        final TableAnswers tableAnswers = new TableAnswers(node, this::attachInternal);
+        final PullResponder answerer = new PullResponder(node, syncWriter);
+        final TablePublisher tableAnswers = new TablePublisher(node, this::attachInternal);
         final TableSync tableSync = new TableSync(node, syncWriter, tableAnswers);
         members = new Members(node, transport, tableAnswers, self, this::onMemberEvent);
         memberLookup = new MemberLookup(node, members, tableSync);
@@ -156,7 +162,7 @@ public final class GossipAgent implements Agent
             keyExchange,
             prober,
             hotOrigins);
-        final IdleSync idleSync = new IdleSync(node, syncWriter, nowNs());
+        final PeriodicSync idleSync = new PeriodicSync(node, syncWriter, nowNs());
 
         journalCursor = node.journal == null ? null : new JournalCursor(node);
         clients = new ClientSessions(node, publisher, reserve, journalCursor, memberLookup);

@@ -4,7 +4,7 @@ import io.hearsay.internal.core.log.LogCursor;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.spi.ClientPort;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Delivers messages in the order of arrival: a cursor over the log. */
@@ -84,7 +84,7 @@ final class ArrivalDelivery implements Delivery
                     return delivered == 0 ? BACK_PRESSURED : delivered;
                 }
                 node.onDelivered(record, attachedAt);
-                if (passedCount < RunFlyweight.count(log, record + RecordDescriptor.BODY_OFFSET))
+                if (passedCount < BatchFlyweight.count(log, record + RecordDescriptor.BODY_OFFSET))
                 {
                     continue;
                 }
@@ -122,7 +122,7 @@ final class ArrivalDelivery implements Delivery
         final boolean isSeen =
             RecordDescriptor.is(log, record, RecordDescriptor.MOVED) && cursor.position() >= attachedAt;
         return !isSeen && !Delivery.isForOthers(log, record, deliversOwn) &&
-            topics.isWanted(RunFlyweight.topic(log, record + RecordDescriptor.BODY_OFFSET));
+            topics.isWanted(BatchFlyweight.topic(log, record + RecordDescriptor.BODY_OFFSET));
     }
 
     @Override

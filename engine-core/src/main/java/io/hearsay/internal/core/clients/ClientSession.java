@@ -10,14 +10,14 @@ import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.node.Shortage;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.pull.OrderReserve;
-import io.hearsay.internal.core.pull.TableAnswers;
 import io.hearsay.internal.core.push.Publisher;
+import io.hearsay.internal.core.replication.TablePublisher;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.rings.RingReader;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.table.TableWriter;
-import io.hearsay.internal.core.wire.PartFlyweight;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.ControlledMessageHandler;
 
@@ -44,7 +44,7 @@ final class ClientSession implements ControlledMessageHandler
     private final MemberSource members;
     private final RingReader publication;
     private final ReceiptMarks receipts;
-    private final LongMessage longMessage;
+    private final FragmentedPublication longMessage;
     private final TopicFilter topics;
     private final JournalCursor journalCursor;
     private final int publishLimit;
@@ -87,7 +87,7 @@ final class ClientSession implements ControlledMessageHandler
     ClientSession(
         final NodeState node,
         final Publisher publisher,
-        final List<LongMessage> longMessages,
+        final List<FragmentedPublication> longMessages,
         final OrderReserve reserve,
         final JournalCursor journalCursor,
         final MemberSource members,
@@ -95,7 +95,7 @@ final class ClientSession implements ControlledMessageHandler
     {
         this.node = node;
         this.publisher = publisher;
-        longMessage = new LongMessage(node, publisher, this, longMessages);
+        longMessage = new FragmentedPublication(node, publisher, this, longMessages);
         this.port = port;
         this.members = members;
         this.journalCursor = journalCursor;
@@ -115,7 +115,7 @@ final class ClientSession implements ControlledMessageHandler
         return port.id();
     }
 
-    LongMessage longMessage()
+    FragmentedPublication longMessage()
     {
         return longMessage;
     }
@@ -164,7 +164,7 @@ final class ClientSession implements ControlledMessageHandler
         final int payload = index + PublicationDescriptor.payloadOffset(flags);
         final int payloadLength = index + length - payload;
         if (msgTypeId != PublicationDescriptor.MESSAGE_TYPE_ID || payloadLength < 0 ||
-            payloadLength > RunFlyweight.MAX_PAYLOAD_LENGTH)
+            payloadLength > BatchFlyweight.MAX_PAYLOAD_LENGTH)
         {
             return refuse();
         }
@@ -174,7 +174,7 @@ final class ClientSession implements ControlledMessageHandler
         {
             return onPart(buffer, index, payload, payloadLength, flags);
         }
-        if (payloadLength > RunFlyweight.MAX_PAYLOAD_LENGTH - node.proofLength())
+        if (payloadLength > BatchFlyweight.MAX_PAYLOAD_LENGTH - node.proofLength())
         {
             return onUnprovable(buffer, index, payload, payloadLength, flags);
         }
@@ -193,9 +193,9 @@ final class ClientSession implements ControlledMessageHandler
     private Action onPart(
         final MutableDirectBuffer buffer, final int index, final int part, final int partLength, final int flags)
     {
-        final int length = partLength - PartFlyweight.HEADER_LENGTH;
-        final int offset = length > 0 ? PartFlyweight.offsetInMessage(buffer, part) : -1;
-        final int messageLength = length > 0 ? PartFlyweight.messageLength(buffer, part) : 0;
+        final int length = partLength - FragmentFlyweight.HEADER_LENGTH;
+        final int offset = length > 0 ? FragmentFlyweight.offsetInMessage(buffer, part) : -1;
+        final int messageLength = length > 0 ? FragmentFlyweight.messageLength(buffer, part) : 0;
         return onPart(buffer, index, part, length, flags, offset, messageLength);
     }
 
@@ -203,8 +203,9 @@ final class ClientSession implements ControlledMessageHandler
     private Action onUnprovable(
         final MutableDirectBuffer buffer, final int index, final int payload, final int length, final int flags)
     {
-        final int half = PartFlyweight.BYTES_LENGTH;
-        final int part = payload - PartFlyweight.HEADER_LENGTH; // the record's header, for which the part's is written
+        final int half = FragmentFlyweight.BYTES_LENGTH;
+        // the record's header, for which the part's is written
+        final int part = payload - FragmentFlyweight.HEADER_LENGTH;
         final boolean isBegun = isHalfPublished && longMessage.isNext(half, length - half, length);
         isHalfPublished = false;
         final Action action = isBegun ? Action.CONTINUE : onPart(buffer, index, part, half, flags, 0, length);
@@ -249,7 +250,7 @@ final class ClientSession implements ControlledMessageHandler
             longMessage.onPassed(offset, length, messageLength, true);
             return skip();
         }
-        final int partLength = PartFlyweight.HEADER_LENGTH + length;
+        final int partLength = FragmentFlyweight.HEADER_LENGTH + length;
         if (!append(longMessage.stream(), buffer, index, part, partLength, isBestEffort))
         {
             return onNoRoom(isBestEffort && offset == 0);
@@ -271,7 +272,7 @@ final class ClientSession implements ControlledMessageHandler
         final boolean isAppended = stream != null && !publisher.isLimited() &&
             publisher.append(stream, port.id(), topic, isBestEffort, buffer, payload, payloadLength);
         published += isAppended ? 1 : 0;
-        isTableWrite = isAppended && topic == RunFlyweight.TABLE_TOPIC && !stream.isDirected();
+        isTableWrite = isAppended && topic == BatchFlyweight.TABLE_TOPIC && !stream.isDirected();
         return isAppended;
     }
 
@@ -284,7 +285,7 @@ final class ClientSession implements ControlledMessageHandler
     {
         final TableWriter.Result result = publisher.storeEntry(length);
         isReceiptFailed |= result != TableWriter.Result.ACCEPTED;
-        if (port.id() == TableAnswers.ID)
+        if (port.id() == TablePublisher.ID)
         {
             // Peers need this node's member entry even if the local table is full.
             node.onEntryPublished(publisher.lastSequence(), isStart, isStart && publisher.isMemberEntry(length));
@@ -302,14 +303,14 @@ final class ClientSession implements ControlledMessageHandler
     /** The client was told that the message is undeliverable. */
     private Action skip()
     {
-        node.counters.add(CounterDescriptor.MESSAGES_DIRECTED, port.id() == TableAnswers.ID ? 0 : 1);
+        node.counters.add(CounterDescriptor.MESSAGES_DIRECTED, port.id() == TablePublisher.ID ? 0 : 1);
         published++;
         return Action.CONTINUE;
     }
 
     private Action onNoRoom(final boolean isDroppable)
     {
-        if (isDroppable && !publisher.isLimited() && port.id() != TableAnswers.ID)
+        if (isDroppable && !publisher.isLimited() && port.id() != TablePublisher.ID)
         {
             return drop();
         }

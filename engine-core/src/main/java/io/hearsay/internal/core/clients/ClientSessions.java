@@ -26,7 +26,7 @@ public final class ClientSessions implements OriginHandler
     /** Null without a journal. */
     private final JournalCursor journalCursor;
     private final ArrayList<ClientSession> sessions = new ArrayList<>();
-    private final ArrayList<LongMessage> longMessages = new ArrayList<>();
+    private final ArrayList<FragmentedPublication> longMessages = new ArrayList<>();
     private final int maxClients;
     private ClientSession internal;
     private ClientPort internalPort;

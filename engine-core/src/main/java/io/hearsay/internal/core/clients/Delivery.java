@@ -3,9 +3,9 @@ package io.hearsay.internal.core.clients;
 import io.hearsay.internal.core.log.LogCursor;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.origin.Origin;
-import io.hearsay.internal.core.wire.RunFlyweight;
-import org.agrona.DirectBuffer;
 import io.hearsay.internal.core.pull.OriginHandler;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import org.agrona.DirectBuffer;
 
 /**
  * Delivers accepted messages to one client, as they arrive or in the order of each origin.
@@ -55,6 +55,6 @@ interface Delivery extends OriginHandler
     static boolean isForOthers(final DirectBuffer log, final int record, final boolean deliversOwn)
     {
         return RecordDescriptor.is(log, record, RecordDescriptor.OWN) &&
-            (!deliversOwn || RunFlyweight.isDirected(log, record + RecordDescriptor.BODY_OFFSET));
+            (!deliversOwn || BatchFlyweight.isDirected(log, record + RecordDescriptor.BODY_OFFSET));
     }
 }

@@ -1,25 +1,25 @@
 package io.hearsay.internal.core.clients;
 
-import static org.agrona.concurrent.ringbuffer.RecordDescriptor.ALIGNMENT;
-import static org.agrona.concurrent.ringbuffer.RecordDescriptor.HEADER_LENGTH;
-import static org.agrona.concurrent.ringbuffer.RecordDescriptor.lengthOffset;
-import static org.agrona.concurrent.ringbuffer.RecordDescriptor.typeOffset;
-import static org.agrona.concurrent.ringbuffer.RingBufferDescriptor.HEAD_POSITION_OFFSET;
-import static org.agrona.concurrent.ringbuffer.RingBufferDescriptor.TAIL_POSITION_OFFSET;
-
 import java.lang.invoke.VarHandle;
 
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.table.MemberEntry;
-import io.hearsay.internal.core.wire.RunFlyweight;
-import io.hearsay.internal.core.wire.RunPart;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.BatchSlice;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
+
+import static org.agrona.concurrent.ringbuffer.RecordDescriptor.ALIGNMENT;
+import static org.agrona.concurrent.ringbuffer.RecordDescriptor.HEADER_LENGTH;
+import static org.agrona.concurrent.ringbuffer.RecordDescriptor.lengthOffset;
+import static org.agrona.concurrent.ringbuffer.RecordDescriptor.typeOffset;
+import static org.agrona.concurrent.ringbuffer.RingBufferDescriptor.HEAD_POSITION_OFFSET;
+import static org.agrona.concurrent.ringbuffer.RingBufferDescriptor.TAIL_POSITION_OFFSET;
 
 /**
  * The engine's end of a delivery ring, which a client reads with Agrona's many-to-one ring. The engine is the only
@@ -35,7 +35,7 @@ final class DeliveryRing
     private final AtomicBuffer buffer;
     private final int capacity;
     private final int maxMsgLength;
-    private final RunPart part = new RunPart();
+    private final BatchSlice part = new BatchSlice();
     private long head;
     private long tail;
     private int claimIndex;
@@ -102,17 +102,17 @@ final class DeliveryRing
     {
         if (skipped == 0 && runLength <= maxMsgLength)
         {
-            return write(typeId, log, run, runLength) ? RunFlyweight.count(log, run) : 0;
+            return write(typeId, log, run, runLength) ? BatchFlyweight.count(log, run) : 0;
         }
 
-        part.select(log, run, skipped, RunFlyweight.count(log, run) - skipped, maxMsgLength);
+        part.select(log, run, skipped, BatchFlyweight.count(log, run) - skipped, maxMsgLength);
         final int at = tryClaim(typeId, part.length());
         if (at == NO_ROOM)
         {
             return 0;
         }
 
-        part.copyTo(buffer, at, RunFlyweight.hops(log, run));
+        part.copyTo(buffer, at, BatchFlyweight.hops(log, run));
         commit();
         return part.count();
     }

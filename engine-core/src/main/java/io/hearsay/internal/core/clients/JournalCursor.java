@@ -7,7 +7,7 @@ import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.node.Shortage;
 import io.hearsay.internal.core.spi.MessageJournal;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -102,7 +102,7 @@ public final class JournalCursor
         }
 
         RecordDescriptor.flags(log, record, flags | RecordDescriptor.JOURNALED);
-        node.counters.add(CounterDescriptor.JOURNAL_APPENDED, RunFlyweight.count(log, run));
+        node.counters.add(CounterDescriptor.JOURNAL_APPENDED, BatchFlyweight.count(log, run));
         return true;
     }
 
@@ -114,7 +114,7 @@ public final class JournalCursor
     {
         return RecordDescriptor.kind(log, record) == RecordDescriptor.RUN &&
             !RecordDescriptor.is(log, record, RecordDescriptor.JOURNALED) &&
-            !RunFlyweight.isDirected(log, record + RecordDescriptor.BODY_OFFSET);
+            !BatchFlyweight.isDirected(log, record + RecordDescriptor.BODY_OFFSET);
     }
 
     /** Appends a gap for the messages passed over. Returns false if there is no room for that. */
@@ -140,7 +140,7 @@ public final class JournalCursor
             final int record = node.log.offset(cursor.position());
             if (isToAppend(log, record))
             {
-                count += RunFlyweight.count(log, record + RecordDescriptor.BODY_OFFSET);
+                count += BatchFlyweight.count(log, record + RecordDescriptor.BODY_OFFSET);
             }
             cursor.position(node.log.next(cursor.position()));
             work++;

@@ -1,12 +1,5 @@
 package io.hearsay.internal.core.clients;
 
-import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_EXPIRED;
-import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_FAILED;
-import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_JOINED;
-import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_LEFT;
-import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_SNAPSHOT_END;
-import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_UPDATED;
-
 import java.util.ArrayDeque;
 
 import io.hearsay.internal.core.config.EngineOption;
@@ -16,8 +9,15 @@ import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.node.Shortage;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.table.MemberEntry;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.collections.Long2ObjectHashMap;
+
+import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_EXPIRED;
+import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_FAILED;
+import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_JOINED;
+import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_LEFT;
+import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_SNAPSHOT_END;
+import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_UPDATED;
 
 /**
  * Writes membership events into one client's delivery ring, and tracks which members that client knows.
@@ -112,7 +112,7 @@ final class MemberFeed
     /** Ensures that the client knows the publisher of a log record. Returns false if the record has to wait. */
     boolean introduce(final int record)
     {
-        final long id = RunFlyweight.origin(node.log.buffer(), record + RecordDescriptor.BODY_OFFSET);
+        final long id = BatchFlyweight.origin(node.log.buffer(), record + RecordDescriptor.BODY_OFFSET);
         if (lastPublisher == null || lastPublisher.id != id)
         {
             lastPublisher = reportedById.get(SecretHash.mix(id));

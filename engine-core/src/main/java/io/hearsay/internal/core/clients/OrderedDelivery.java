@@ -10,7 +10,7 @@ import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.pull.OrderReserve;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.collections.IntArrayQueue;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -258,10 +258,10 @@ final class OrderedDelivery implements Delivery
         if (record >= 0)
         {
             final int run = record + RecordDescriptor.BODY_OFFSET;
-            final int skipped = (int)(sequence - RunFlyweight.firstSequence(log, run));
-            if (!topics.isWanted(RunFlyweight.topic(log, run)))
+            final int skipped = (int)(sequence - BatchFlyweight.firstSequence(log, run));
+            if (!topics.isWanted(BatchFlyweight.topic(log, run)))
             {
-                next[index] += RunFlyweight.count(log, run) - skipped;
+                next[index] += BatchFlyweight.count(log, run) - skipped;
                 return 0;
             }
 
@@ -309,8 +309,8 @@ final class OrderedDelivery implements Delivery
         }
 
         final int body = record + RecordDescriptor.BODY_OFFSET;
-        return !topics.isWanted(RunFlyweight.topic(log, body)) ||
-            reportSkipped(RunFlyweight.origin(log, body), first, RecordDescriptor.last(log, record));
+        return !topics.isWanted(BatchFlyweight.topic(log, body)) ||
+            reportSkipped(BatchFlyweight.origin(log, body), first, RecordDescriptor.last(log, record));
     }
 
     /**
@@ -434,7 +434,7 @@ final class OrderedDelivery implements Delivery
         final int index = RecordDescriptor.originIndex(log, record);
         final long first = RecordDescriptor.first(log, record);
         final boolean isWanted = RecordDescriptor.kind(log, record) == RecordDescriptor.GAP ||
-            topics.isWanted(RunFlyweight.topic(log, record + RecordDescriptor.BODY_OFFSET));
+            topics.isWanted(BatchFlyweight.topic(log, record + RecordDescriptor.BODY_OFFSET));
         if (isWanted && !isDone(log, record) && node.index.get(index, first) < 0)
         {
             missed.add(RecordDescriptor.last(log, record) - Math.max(first, nextOf(index)) + 1);

@@ -1,6 +1,6 @@
 package io.hearsay.internal.core.clients;
 
-import io.hearsay.internal.core.push.Receipts;
+import io.hearsay.internal.core.reliability.Receipts;
 import io.hearsay.internal.core.spi.ClientPort;
 
 /**

@@ -1,6 +1,6 @@
 package io.hearsay.internal.core.clients;
 
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.collections.IntHashSet;
 
 /**
@@ -34,6 +34,6 @@ final class TopicFilter
     /** Entries of the table are no messages for a client. */
     boolean isWanted(final int topic)
     {
-        return topic != RunFlyweight.TABLE_TOPIC && (topics == null || topics.contains(topic));
+        return topic != BatchFlyweight.TABLE_TOPIC && (topics == null || topics.contains(topic));
     }
 }

@@ -1,7 +1,7 @@
 package io.hearsay.internal.core.log;
 
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -31,7 +31,7 @@ public final class RecordDescriptor
     /** Kind: fills the end of the buffer. */
     public static final byte PADDING = 0;
 
-    /** Kind: the body is a {@link RunFlyweight}. */
+    /** Kind: the body is a {@link BatchFlyweight}. */
     public static final byte RUN = 1;
 
     /** Kind: the body is a gap as in {@link DeliveryDescriptor}. */
@@ -142,7 +142,7 @@ public final class RecordDescriptor
     {
         final int body = offset + BODY_OFFSET;
         return kind(buffer, offset) == GAP ?
-            buffer.getLong(body + DeliveryDescriptor.GAP_FIRST_OFFSET) : RunFlyweight.firstSequence(buffer, body);
+            buffer.getLong(body + DeliveryDescriptor.GAP_FIRST_OFFSET) : BatchFlyweight.firstSequence(buffer, body);
     }
 
     /** Last sequence of a run or gap. */
@@ -151,6 +151,6 @@ public final class RecordDescriptor
         final int body = offset + BODY_OFFSET;
         return kind(buffer, offset) == GAP ?
             buffer.getLong(body + DeliveryDescriptor.GAP_LAST_OFFSET) :
-            RunFlyweight.firstSequence(buffer, body) + RunFlyweight.count(buffer, body) - 1;
+            BatchFlyweight.firstSequence(buffer, body) + BatchFlyweight.count(buffer, body) - 1;
     }
 }

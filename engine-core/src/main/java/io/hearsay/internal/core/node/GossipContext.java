@@ -6,7 +6,7 @@ import java.util.random.RandomGenerator;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.spi.MessageJournal;
-import io.hearsay.internal.core.spi.OriginProof;
+import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.spi.PacketTransport;
 import org.agrona.ErrorHandler;
@@ -45,7 +45,7 @@ public record GossipContext(
     UnsafeBuffer logMemory,
     UnsafeBuffer tableMemory,
     MessageJournal journal,
-    OriginProof proof)
+    OriginAuthenticator proof)
 {
     /** Without a journal and proofs of origin, and with a log in the agent's own memory. */
     public GossipContext(

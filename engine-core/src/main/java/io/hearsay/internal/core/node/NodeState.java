@@ -1,9 +1,5 @@
 package io.hearsay.internal.core.node;
 
-import static io.hearsay.internal.core.config.EngineOption.DIRECT_PEERS;
-import static io.hearsay.internal.core.config.EngineOption.EAGER_HOPS;
-import static io.hearsay.internal.core.config.EngineOption.FANOUT;
-
 import java.util.random.RandomGenerator;
 
 import io.hearsay.internal.core.config.EngineOption;
@@ -24,14 +20,18 @@ import io.hearsay.internal.core.peer.PeerHandler;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.MessageJournal;
-import io.hearsay.internal.core.spi.OriginProof;
+import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.spi.SenderKeys;
 import io.hearsay.internal.core.table.EntryReceiver;
 import io.hearsay.internal.core.table.TableStore;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static io.hearsay.internal.core.config.EngineOption.DIRECT_PEERS;
+import static io.hearsay.internal.core.config.EngineOption.EAGER_HOPS;
+import static io.hearsay.internal.core.config.EngineOption.FANOUT;
 
 /**
  * State that the activities of one node share: the log, the known origins and peers, the time of this cycle, and values
@@ -61,7 +61,7 @@ public final class NodeState implements EvictionHandler, PeerHandler
     /** Null without a journal. */
     public final MessageJournal journal;
     /** Null without proofs of origin. */
-    public final OriginProof proof;
+    public final OriginAuthenticator proof;
     public Origin own;
     public final PeerTable peers;
     public final PacketSender sender;
@@ -88,7 +88,7 @@ public final class NodeState implements EvictionHandler, PeerHandler
     /** Bits of forgotten peers, which no longer count as holders of own messages. */
     public long forgottenHolders;
 
-    public final AnswerTime answerTime = new AnswerTime();
+    public final RtoEstimator answerTime = new RtoEstimator();
 
     /** Messages of an origin that become missing one after the other within this time may be declared lost together. */
     public final long gapStepNs;
@@ -166,7 +166,7 @@ public final class NodeState implements EvictionHandler, PeerHandler
     /** Bytes that the proof of an own run takes, with its header. */
     public int proofLength()
     {
-        return proof == null ? 0 : RunFlyweight.PROOF_HEADER_LENGTH + proof.length();
+        return proof == null ? 0 : BatchFlyweight.PROOF_HEADER_LENGTH + proof.length();
     }
 
     /** The engine published a table entry or a fragment of one. Only its member entry is retained in the log. */
@@ -489,8 +489,8 @@ public final class NodeState implements EvictionHandler, PeerHandler
         }
         else
         {
-            final long first = RunFlyweight.firstSequence(buffer, body);
-            final int count = RunFlyweight.count(buffer, body);
+            final long first = BatchFlyweight.firstSequence(buffer, body);
+            final int count = BatchFlyweight.count(buffer, body);
             index.remove(originIndex, first, count);
             origin.evicted(index, first, count);
             if (!RecordDescriptor.is(buffer, offset, RecordDescriptor.JOURNALED))
@@ -507,8 +507,8 @@ public final class NodeState implements EvictionHandler, PeerHandler
         final int body = offset + RecordDescriptor.BODY_OFFSET;
         index.put(
             RecordDescriptor.originIndex(buffer, offset),
-            RunFlyweight.firstSequence(buffer, body),
-            RunFlyweight.count(buffer, body),
+            BatchFlyweight.firstSequence(buffer, body),
+            BatchFlyweight.count(buffer, body),
             offset);
     }
 

@@ -1,17 +1,17 @@
 package io.hearsay.internal.core.node;
 
-import static java.nio.ByteOrder.BIG_ENDIAN;
-
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.spi.OriginProof;
+import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.nio.ByteOrder.BIG_ENDIAN;
 
 /**
  * Seals packets and sends each to one or more addresses. There is one packet buffer. If the socket's send buffer is
@@ -25,17 +25,17 @@ public final class PacketSender
     private static final long MAX_WAIT_NS = 100_000_000;
     private static final long LAST_PACKET_NUMBER = -1L;
     private static final int MAX_LENGTH =
-        PacketFlyweight.MAX_PACKET_LENGTH + PacketFlyweight.MAX_OVERHEAD_LENGTH + OriginProof.MAX_LENGTH + 1;
+        PacketFlyweight.MAX_PACKET_LENGTH + PacketFlyweight.MAX_OVERHEAD_LENGTH + OriginAuthenticator.MAX_LENGTH + 1;
 
     private final UnsafeBuffer packet = new UnsafeBuffer(
         BufferUtil.allocateDirectAligned(MAX_LENGTH, 64));
-    private final UnsafeBuffer hash = new UnsafeBuffer(new byte[OriginProof.HASH_LENGTH]);
+    private final UnsafeBuffer hash = new UnsafeBuffer(new byte[OriginAuthenticator.HASH_LENGTH]);
     private final int[] waiting = new int[MAX_WAITING];
     private long nodeId;
     private final PacketTransport transport;
     private final PacketProtection protection;
     /** Null without proofs of origin. */
-    private final OriginProof proof;
+    private final OriginAuthenticator proof;
     private final PeerTable peers;
     private final EngineCounters counters;
     private final int interfaceLength;
@@ -57,7 +57,7 @@ public final class PacketSender
         final long nodeId,
         final PacketTransport transport,
         final PacketProtection protection,
-        final OriginProof proof,
+        final OriginAuthenticator proof,
         final PeerTable peers,
         final EngineCounters counters,
         final int batchLength)

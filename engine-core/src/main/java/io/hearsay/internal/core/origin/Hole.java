@@ -1,6 +1,6 @@
 package io.hearsay.internal.core.origin;
 
-/** A range of missing sequences, and the peers that denied holding it. Changed only by its {@link Window}. */
+/** A range of missing sequences, and the peers that denied holding it. Changed only by its {@link ReceiveWindow}. */
 public final class Hole
 {
     public long first;

@@ -3,7 +3,7 @@ package io.hearsay.internal.core.origin;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterTable;
 import io.hearsay.internal.core.table.MemberEntry;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 
 /**
  * One origin: its window of accepted sequences, the messages in the log, the lost ones, and marks of the activities
@@ -21,12 +21,12 @@ public final class Origin
      * Highest sequence that the window of a broadcasting origin admits, so that nothing overflows. At a million
      * messages a second it is reached after 146 000 years. Those of a directed stream are above it.
      */
-    public static final long MAX_SEQUENCE = RunFlyweight.MAX_BROADCAST_SEQUENCE;
+    public static final long MAX_SEQUENCE = BatchFlyweight.MAX_BROADCAST_SEQUENCE;
 
     /** Highest sequence that the window of a directed stream admits. */
     public static final long MAX_DIRECTED_SEQUENCE = MAX_SEQUENCE + MAX_SEQUENCE / 2;
 
-    public final Window window;
+    public final ReceiveWindow window;
 
     /** Sync rounds left while this origin is hot. */
     public byte hotRounds;
@@ -41,7 +41,7 @@ public final class Origin
     /** Address of the peer that sent the latest news. */
     public int newsSource;
     /** Sentinel of the list of claims on lacking messages, latest first. */
-    public final Claim claims = new Claim();
+    public final AdvertisedRange claims = new AdvertisedRange();
     /** Whether this origin is in the queue of those to be pulled. */
     public boolean isPulled;
     /** Pull session that asks for this origin. */
@@ -72,7 +72,7 @@ public final class Origin
     Origin(final int index, final Holes holes, final boolean isJournaled)
     {
         this.index = index;
-        window = new Window(holes);
+        window = new ReceiveWindow(holes);
         journal = isJournaled ? new JournalState() : null;
     }
 
@@ -276,8 +276,8 @@ public final class Origin
     }
 
     /**
-     * Accept messages that are new by {@link Window#classify} and fit by {@link Window#canAccept}. The clock of a hole
-     * that they fill in part starts again.
+     * Accept messages that are new by {@link ReceiveWindow#classify} and fit by {@link ReceiveWindow#canAccept}. The
+     * clock of a hole that they fill in part starts again.
      */
     public void accept(final long first, final long last, final long nowNs)
     {

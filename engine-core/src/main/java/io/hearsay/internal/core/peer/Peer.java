@@ -69,7 +69,7 @@ public final class Peer
     /** Whether this peer receives what goes to the multicast group. */
     public boolean hearsGroup;
     /** Length that the path to this peer carries; null until a long datagram seems to be lost. */
-    public PathLength path;
+    public PathMtu path;
 
     /** Messages in packets from this peer. */
     public long messagesReceived;

@@ -45,7 +45,7 @@ public final class PeerTable
     private final OwnAddresses own = new OwnAddresses();
     private final ProbeSchedule probes;
     private final OpenProbes openProbes = new OpenProbes();
-    private final SilentStrangers strangers;
+    private final IdlePeerReaper strangers;
     private final PeerBits bits = new PeerBits();
     private final Long2ObjectHashMap<Peer> peerById = new Long2ObjectHashMap<>();
     /** Addresses in the answer that discovery is giving. */
@@ -70,7 +70,7 @@ public final class PeerTable
         this.handler = handler;
         maxPeers = settings.getInt(MAX_PEERS);
         probes = new ProbeSchedule(addresses, own, handler, settings);
-        strangers = new SilentStrangers(addresses, probes, settings.get(PEER_TIMEOUT));
+        strangers = new IdlePeerReaper(addresses, probes, settings.get(PEER_TIMEOUT));
     }
 
     /** Number of nodes, this one included: the candidates + 1. */

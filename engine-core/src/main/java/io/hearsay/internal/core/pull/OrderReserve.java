@@ -7,7 +7,7 @@ import io.hearsay.internal.core.node.Formulas;
 import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.origin.Hole;
 import io.hearsay.internal.core.origin.Origin;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 
 /**
  * Keeps room in the log for missing predecessors while clients want order: a log full of waiting messages must still
@@ -25,12 +25,12 @@ public final class OrderReserve
     private static final int MEAN_SHARE = 8;
 
     private final NodeState node;
-    private final Claims claims;
+    private final AdvertisedRanges claims;
     private final long ackTimeoutNs;
     private int orderedCount;
     private long meanLength;
 
-    public OrderReserve(final NodeState node, final Claims claims)
+    public OrderReserve(final NodeState node, final AdvertisedRanges claims)
     {
         this.node = node;
         this.claims = claims;
@@ -77,7 +77,7 @@ public final class OrderReserve
         final int reserveLength = node.log.reserveLength();
         final long missing = origin.window.missingCount() + Math.max(0, first - 1 - origin.window.highest());
         meanLength += (entriesLength / count - meanLength) / MEAN_SHARE;
-        final long recordLength = meanLength + RecordDescriptor.BODY_OFFSET + RunFlyweight.HEADER_LENGTH;
+        final long recordLength = meanLength + RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH;
         final long length = reserveLength + missing * recordLength;
         if (isGivenUp(origin))
         {

@@ -9,7 +9,7 @@ import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.origin.Hole;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
-import io.hearsay.internal.core.origin.Window;
+import io.hearsay.internal.core.origin.ReceiveWindow;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -35,7 +35,7 @@ public final class OriginLifecycle
     private static final long NO_POSITION = -1;
 
     private final NodeState node;
-    private final Claims claims;
+    private final AdvertisedRanges claims;
     private final PullRequester requester;
     private final long idleSyncsNs;
     private final long joinHistory;
@@ -50,7 +50,7 @@ public final class OriginLifecycle
     private boolean hasMetAnybody;
     private long joinedNs = Long.MAX_VALUE;
 
-    public OriginLifecycle(final NodeState node, final Claims claims, final PullRequester requester)
+    public OriginLifecycle(final NodeState node, final AdvertisedRanges claims, final PullRequester requester)
     {
         this.node = node;
         this.claims = claims;
@@ -188,7 +188,7 @@ public final class OriginLifecycle
      */
     public void onTooOld(final Origin origin, final long first, final long last, final boolean isFromOrigin)
     {
-        final Window window = origin.window;
+        final ReceiveWindow window = origin.window;
         final boolean isNext = first <= window.base() + 1 && last > window.base();
         if (!isJoining() || !isNext && last > window.highest())
         {

@@ -8,7 +8,7 @@ import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.Formulas;
 import io.hearsay.internal.core.node.NodeState;
-import io.hearsay.internal.core.origin.Claim;
+import io.hearsay.internal.core.origin.AdvertisedRange;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.wire.PacketFlyweight;
@@ -38,7 +38,7 @@ public final class PullRequester
 
     private final NodeState node;
     private final OrderReserve reserve;
-    private final Claims claims;
+    private final AdvertisedRanges claims;
     private final IntArrayQueue pulled = new IntArrayQueue(Origin.NONE);
     private final Session[] sessions = new Session[MAX_SESSIONS];
     private final long pullBudget;
@@ -49,7 +49,7 @@ public final class PullRequester
     private int openSessions;
     private long entryLength = INITIAL_ENTRY_LENGTH;
 
-    public PullRequester(final NodeState node, final Claims claims, final OrderReserve reserve)
+    public PullRequester(final NodeState node, final AdvertisedRanges claims, final OrderReserve reserve)
     {
         this.node = node;
         this.claims = claims;
@@ -257,7 +257,7 @@ public final class PullRequester
         final long next = origin.window.contiguous() + 1;
         Peer best = null;
         int bestUnanswered = Integer.MAX_VALUE;
-        for (Claim claim = origin.claims.next; claim != null; claim = claim.next)
+        for (AdvertisedRange claim = origin.claims.next; claim != null; claim = claim.next)
         {
             final Peer peer = node.peers.at(claim.address);
             final boolean isUseful = !isOnlyNext || claim.first <= next && next <= claim.last;
@@ -273,7 +273,7 @@ public final class PullRequester
     }
 
     /** While a peer is backed off, it is only asked for claims of which it left nothing unanswered. */
-    private boolean isAskedNow(final Claim claim, final Peer peer)
+    private boolean isAskedNow(final AdvertisedRange claim, final Peer peer)
     {
         return claim.isAsked() && (claim.unanswered == 0 || peer.askAgainNs - node.nowNs <= 0);
     }
@@ -284,7 +284,7 @@ public final class PullRequester
         final boolean isOnlyNext = reserve.isOnlyNextTaken(origin);
         final long windowEnd = isOnlyNext ? Math.min(origin.window.endOfLacking(next), next + windowWidth - 1) :
             origin.window.start() + windowWidth;
-        for (Claim claim = origin.claims.next; claim != null; claim = claim.next)
+        for (AdvertisedRange claim = origin.claims.next; claim != null; claim = claim.next)
         {
             if (claim.address != peer.address() || !isAskedNow(claim, peer))
             {

@@ -3,10 +3,10 @@ package io.hearsay.internal.core.pull;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.BatchSlice;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
-import io.hearsay.internal.core.wire.RunFlyweight;
-import io.hearsay.internal.core.wire.RunPart;
 import org.agrona.DirectBuffer;
 
 /**
@@ -20,7 +20,7 @@ final class ResponseWriter
     private static final long MAX_SAVED_NS = 16_000_000;
 
     private final NodeState node;
-    private final RunPart part = new RunPart();
+    private final BatchSlice part = new BatchSlice();
     private long strangersDueNs;
     private int capacity;
     private int length;
@@ -58,9 +58,9 @@ final class ResponseWriter
      */
     int add(final DirectBuffer buffer, final int run, final long from, final long to)
     {
-        final int skipped = (int)(from - RunFlyweight.firstSequence(buffer, run));
-        final int available = (int)Math.min(to - from + 1, RunFlyweight.count(buffer, run) - skipped);
-        if (RunFlyweight.isProven(buffer, run))
+        final int skipped = (int)(from - BatchFlyweight.firstSequence(buffer, run));
+        final int available = (int)Math.min(to - from + 1, BatchFlyweight.count(buffer, run) - skipped);
+        if (BatchFlyweight.isProven(buffer, run))
         {
             part.selectRest(buffer, run, PacketValidator.endOfRun(buffer, run, buffer.capacity()), 0);
         }
@@ -73,7 +73,7 @@ final class ResponseWriter
             return 0;
         }
 
-        final int hops = Math.min(RunFlyweight.hops(buffer, run) + 1, 255);
+        final int hops = Math.min(BatchFlyweight.hops(buffer, run) + 1, 255);
         part.copyTo(node.sender.packet(), PacketFlyweight.BODY_OFFSET + length, hops);
         length += part.length();
         return Math.min(part.count(), available);

@@ -128,7 +128,7 @@ public final class SyncWriter
     }
 
     /** Name the digest of a range of the table's buckets. There must be room. */
-    void addBuckets(final int first, final int last)
+    public void addBuckets(final int first, final int last)
     {
         put(node.table.digest(first, last), RangeFlyweight.FIRST_BUCKET + first, RangeFlyweight.FIRST_BUCKET + last);
     }

@@ -7,15 +7,18 @@ import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.pull.OrderReserve;
 import io.hearsay.internal.core.pull.OriginLifecycle;
+import io.hearsay.internal.core.reliability.CongestionWindow;
+import io.hearsay.internal.core.reliability.Receipts;
+import io.hearsay.internal.core.reliability.RetransmitBuffer;
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.table.TableWriter;
-import io.hearsay.internal.core.wire.PartFlyweight;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.DirectBuffer;
 
 /**
  * Publishes what clients offer. Each message is appended to a stream, whose audience is everyone or one node, in runs
- * ({@link OwnRun}) that wait in the log for their push.
+ * ({@link LocalBatch}) that wait in the log for their push.
  */
 public final class Publisher
 {
@@ -23,10 +26,10 @@ public final class Publisher
     private static final int MAX_QUEUED_DATAGRAMS = 8;
 
     private final NodeState node;
-    private final HeldMessages heldMessages;
+    private final RetransmitBuffer heldMessages;
     private final OriginLifecycle lifecycle;
-    private final PushLimit pushLimit;
-    private final OwnRun run;
+    private final CongestionWindow pushLimit;
+    private final LocalBatch run;
     private final TableWriter tableWriter;
 
     /** Client that the open run is from, if that is for one node. */
@@ -39,16 +42,16 @@ public final class Publisher
 
     public Publisher(
         final NodeState node,
-        final HeldMessages heldMessages,
+        final RetransmitBuffer heldMessages,
         final OriginLifecycle lifecycle,
         final OrderReserve reserve,
-        final PushLimit pushLimit)
+        final CongestionWindow pushLimit)
     {
         this.node = node;
         this.heldMessages = heldMessages;
         this.lifecycle = lifecycle;
         this.pushLimit = pushLimit;
-        run = new OwnRun(node, reserve);
+        run = new LocalBatch(node, reserve);
         tableWriter = new TableWriter(node.table, node.settings.get(EngineOption.MAX_CLOCK_SKEW));
     }
 
@@ -98,7 +101,7 @@ public final class Publisher
         final boolean isHeld = !isBestEffort && heldMessages.isHeld(stream);
         final int flags = (isHeld || !stream.isDirected() ? RecordDescriptor.OWN : 0) |
             (isHeld ? RecordDescriptor.HELD : 0) | (isBestEffort ? RecordDescriptor.BEST_EFFORT : 0);
-        final int entryLength = RunFlyweight.ENTRY_HEADER_LENGTH + length;
+        final int entryLength = BatchFlyweight.ENTRY_HEADER_LENGTH + length;
         final boolean isSame = runClient == clientId || !stream.isDirected();
         if (!isSame || !run.canAdd(stream, topic, flags, entryLength))
         {
@@ -118,7 +121,7 @@ public final class Publisher
     /** Applies the last appended message, a table entry or a fragment of an entry, to the local table. */
     public TableWriter.Result storeEntry(final int length)
     {
-        final int at = run.lastMessage(length) - RunFlyweight.ENTRY_HEADER_LENGTH;
+        final int at = run.lastMessage(length) - BatchFlyweight.ENTRY_HEADER_LENGTH;
         return tableWriter.write(node.log.buffer(), at, lastNumber(), node.nodeId, node.nowUs);
     }
 
@@ -126,8 +129,8 @@ public final class Publisher
     public boolean isMemberEntry(final int length)
     {
         final int payload = run.lastMessage(length);
-        final boolean isPart = RunFlyweight.isPart(node.log.buffer(), payload - RunFlyweight.ENTRY_HEADER_LENGTH);
-        return MemberEntry.isOne(node.log.buffer(), payload + (isPart ? PartFlyweight.HEADER_LENGTH : 0));
+        final boolean isPart = BatchFlyweight.isPart(node.log.buffer(), payload - BatchFlyweight.ENTRY_HEADER_LENGTH);
+        return MemberEntry.isOne(node.log.buffer(), payload + (isPart ? FragmentFlyweight.HEADER_LENGTH : 0));
     }
 
     /** Withdraws the last appended message before it is published. */

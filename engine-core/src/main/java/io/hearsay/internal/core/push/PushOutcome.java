@@ -3,7 +3,11 @@ package io.hearsay.internal.core.push;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.probe.PathMtuProber;
 import io.hearsay.internal.core.pull.HotOrigins;
+import io.hearsay.internal.core.reliability.AckWindowHandler;
+import io.hearsay.internal.core.reliability.CongestionWindow;
+import io.hearsay.internal.core.reliability.RetransmitBuffer;
 import io.hearsay.internal.core.spi.PacketTransport;
 
 /** Reports the outcome of each push to the parts that need it. */
@@ -11,16 +15,16 @@ public final class PushOutcome implements AckWindowHandler
 {
     private final NodeState node;
     private final HotOrigins hotOrigins;
-    private final HeldMessages heldMessages;
-    private final PushLimit pushLimit;
-    private final PathProber pathProber;
+    private final RetransmitBuffer heldMessages;
+    private final CongestionWindow pushLimit;
+    private final PathMtuProber pathProber;
 
     public PushOutcome(
         final NodeState node,
         final HotOrigins hotOrigins,
-        final HeldMessages heldMessages,
-        final PushLimit pushLimit,
-        final PathProber pathProber)
+        final RetransmitBuffer heldMessages,
+        final CongestionWindow pushLimit,
+        final PathMtuProber pathProber)
     {
         this.node = node;
         this.hotOrigins = hotOrigins;

@@ -7,10 +7,14 @@ import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.pull.HotOrigins;
+import io.hearsay.internal.core.reliability.AckWindows;
+import io.hearsay.internal.core.reliability.CongestionWindow;
+import io.hearsay.internal.core.reliability.PushContent;
+import io.hearsay.internal.core.reliability.RetransmitBuffer;
 import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.BatchSlice;
 import io.hearsay.internal.core.wire.PacketFlyweight;
-import io.hearsay.internal.core.wire.RunFlyweight;
-import io.hearsay.internal.core.wire.RunPart;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -26,12 +30,12 @@ public final class Pusher
     private final NodeState node;
     private final AckWindows ackWindows;
     private final HotOrigins hotOrigins;
-    private final HeldMessages heldMessages;
+    private final RetransmitBuffer heldMessages;
     private final Publisher publisher;
-    private final PushLimit pushLimit;
+    private final CongestionWindow pushLimit;
     private final LogCursor cursor = new LogCursor();
     private final PushContent content = new PushContent();
-    private final RunPart part = new RunPart();
+    private final BatchSlice part = new BatchSlice();
     private final int[] targets;
     private final int[] asked;
 
@@ -47,9 +51,9 @@ public final class Pusher
         final NodeState node,
         final AckWindows ackWindows,
         final HotOrigins hotOrigins,
-        final HeldMessages heldMessages,
+        final RetransmitBuffer heldMessages,
         final Publisher publisher,
-        final PushLimit pushLimit)
+        final CongestionWindow pushLimit)
     {
         this.node = node;
         this.ackWindows = ackWindows;
@@ -181,12 +185,12 @@ public final class Pusher
             return false;
         }
 
-        if (RunFlyweight.isDirected(log, record + RecordDescriptor.BODY_OFFSET))
+        if (BatchFlyweight.isDirected(log, record + RecordDescriptor.BODY_OFFSET))
         {
             return shouldPushDirected(log, record);
         }
 
-        final int hops = RunFlyweight.hops(log, record + RecordDescriptor.BODY_OFFSET);
+        final int hops = BatchFlyweight.hops(log, record + RecordDescriptor.BODY_OFFSET);
         if (hops < node.eagerHops() && node.peers.livePeerCount() > 0)
         {
             if (node.isDirect() && node.peers.isAnybodyExpected())
@@ -243,7 +247,7 @@ public final class Pusher
             {
                 return 0;
             }
-            if (!RunFlyweight.isProven(log, run))
+            if (!BatchFlyweight.isProven(log, run))
             {
                 part.select(log, run, passedCount, part.count(), room);
             }
@@ -252,10 +256,10 @@ public final class Pusher
         appendPart(log, record, length);
         if (RecordDescriptor.is(log, record, RecordDescriptor.OWN))
         {
-            publisher.onSent(part.length() - RunFlyweight.HEADER_LENGTH);
+            publisher.onSent(part.length() - BatchFlyweight.HEADER_LENGTH);
         }
         passedCount += part.count();
-        if (passedCount == RunFlyweight.count(log, run))
+        if (passedCount == BatchFlyweight.count(log, run))
         {
             passedCount = 0;
         }
@@ -266,7 +270,7 @@ public final class Pusher
     /** Copy the selected part of a run into the packet, behind a body of this length. */
     private void appendPart(final UnsafeBuffer log, final int record, final int length)
     {
-        final int hops = Math.min(RunFlyweight.hops(log, record + RecordDescriptor.BODY_OFFSET) + 1, 255);
+        final int hops = Math.min(BatchFlyweight.hops(log, record + RecordDescriptor.BODY_OFFSET) + 1, 255);
         part.copyTo(node.sender.packet(), PacketFlyweight.BODY_OFFSET + length, hops);
 
         final boolean isOwn = RecordDescriptor.is(log, record, RecordDescriptor.OWN);
@@ -275,7 +279,7 @@ public final class Pusher
         commonSource = content.size() == 0 || commonSource == source ? source : MIXED;
         commonOrigin = content.size() == 0 || commonOrigin == originIndex ? originIndex : MIXED;
         content.add(
-            originIndex, part.firstSequence(), part.count(), isOwn ? part.length() - RunFlyweight.HEADER_LENGTH : 0);
+            originIndex, part.firstSequence(), part.count(), isOwn ? part.length() - BatchFlyweight.HEADER_LENGTH : 0);
     }
 
     /**
@@ -390,7 +394,7 @@ public final class Pusher
 
     private static int directedAt(final UnsafeBuffer log, final int record)
     {
-        return RunFlyweight.isDirected(log, record + RecordDescriptor.BODY_OFFSET) ?
+        return BatchFlyweight.isDirected(log, record + RecordDescriptor.BODY_OFFSET) ?
             RecordDescriptor.originIndex(log, record) : Origin.NONE;
     }
 
@@ -402,6 +406,6 @@ public final class Pusher
 
     private static int entriesLength(final UnsafeBuffer log, final int record)
     {
-        return RecordDescriptor.length(log, record) - RecordDescriptor.BODY_OFFSET - RunFlyweight.HEADER_LENGTH;
+        return RecordDescriptor.length(log, record) - RecordDescriptor.BODY_OFFSET - BatchFlyweight.HEADER_LENGTH;
     }
 }

@@ -9,10 +9,10 @@ import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.pull.OrderReserve;
 import io.hearsay.internal.core.pull.OriginLifecycle;
-import io.hearsay.internal.core.spi.OriginProof;
+import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.wire.AckFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
-import io.hearsay.internal.core.wire.RunFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -51,8 +51,8 @@ public final class Acceptor
         int run = packet.body;
         for (int i = 0; i < packet.runCount; i++)
         {
-            final boolean isFromOrigin = RunFlyweight.origin(packet.buffer, run) == packet.sender ||
-                RunFlyweight.isDirected(packet.buffer, run);
+            final boolean isFromOrigin = BatchFlyweight.origin(packet.buffer, run) == packet.sender ||
+                BatchFlyweight.isDirected(packet.buffer, run);
             recordFlags = (isPull ? RecordDescriptor.BY_PULL : 0) | (isFromOrigin ? RecordDescriptor.FROM_ORIGIN : 0);
             acceptRun(run, packet.runEnd(i));
             run = packet.runEnd(i);
@@ -72,9 +72,9 @@ public final class Acceptor
     private void acceptRun(final int run, final int runEnd)
     {
         final DirectBuffer buffer = packet.buffer;
-        final long id = RunFlyweight.origin(buffer, run);
-        final int count = RunFlyweight.count(buffer, run);
-        final long first = RunFlyweight.firstSequence(buffer, run);
+        final long id = BatchFlyweight.origin(buffer, run);
+        final int count = BatchFlyweight.count(buffer, run);
+        final long first = BatchFlyweight.firstSequence(buffer, run);
         final long last = first + count - 1;
         final boolean isDirected = first > Origin.MAX_SEQUENCE;
         if (id == node.nodeId && !isDirected)
@@ -121,15 +121,15 @@ public final class Acceptor
         }
 
         long sequence = first;
-        int entry = run + RunFlyweight.HEADER_LENGTH;
+        int entry = run + BatchFlyweight.HEADER_LENGTH;
         while (sequence <= last)
         {
             final long stretch = sequence <= origin.window.base() ?
                 -(Math.min(last, origin.window.base()) - sequence + 1) : origin.window.classify(sequence, last);
             final int part = (int)Math.abs(stretch);
             final boolean isRest = sequence + part - 1 == last;
-            final boolean isUpToEnd = isRest && (sequence == first || !RunFlyweight.isProven(buffer, run));
-            final int partEnd = isUpToEnd ? runEnd : RunFlyweight.skipEntries(buffer, entry, part);
+            final boolean isUpToEnd = isRest && (sequence == first || !BatchFlyweight.isProven(buffer, run));
+            final int partEnd = isUpToEnd ? runEnd : BatchFlyweight.skipEntries(buffer, entry, part);
             if (stretch > 0)
             {
                 if (append(origin, sequence, part, run, entry, partEnd - entry))
@@ -162,19 +162,19 @@ public final class Acceptor
         }
 
         final DirectBuffer buffer = packet.buffer;
-        final int count = RunFlyweight.count(buffer, run);
-        final int length = RunFlyweight.skipEntries(buffer, run + RunFlyweight.HEADER_LENGTH, count) - run +
-            RunFlyweight.PROOF_HEADER_LENGTH;
-        final int result = !RunFlyweight.isProven(buffer, run) ? OriginProof.INVALID :
+        final int count = BatchFlyweight.count(buffer, run);
+        final int length = BatchFlyweight.skipEntries(buffer, run + BatchFlyweight.HEADER_LENGTH, count) - run +
+            BatchFlyweight.PROOF_HEADER_LENGTH;
+        final int result = !BatchFlyweight.isProven(buffer, run) ? OriginAuthenticator.INVALID :
             node.proof.verify(id, buffer, run, length, runEnd - run - length);
-        if (result == OriginProof.VALID)
+        if (result == OriginAuthenticator.VALID)
         {
             return true;
         }
 
         refuse(CounterDescriptor.REFUSED_UNPROVEN, count);
-        packet.isForged |= result == OriginProof.INVALID;
-        if (origin != null && result == OriginProof.TOO_OLD)
+        packet.isForged |= result == OriginAuthenticator.INVALID;
+        if (origin != null && result == OriginAuthenticator.TOO_OLD)
         {
             lifecycle.onTooOld(origin, first, last, packet.sender == id);
         }
@@ -201,7 +201,7 @@ public final class Acceptor
             return refuse(CounterDescriptor.REFUSED_HOLES_FULL, count);
         }
 
-        final int length = RecordDescriptor.BODY_OFFSET + RunFlyweight.HEADER_LENGTH + entriesLength;
+        final int length = RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH + entriesLength;
         final boolean isNext = first == origin.window.contiguous() + 1;
         final int spare = isNext ? reserve.lengthBehindNext(origin) :
             reserve.lengthBeyond(origin, first, count, entriesLength);
@@ -216,11 +216,11 @@ public final class Acceptor
 
         final UnsafeBuffer log = node.log.buffer();
         final int body = offset + RecordDescriptor.BODY_OFFSET;
-        RunFlyweight.copyHeader(log, body, packet.buffer, run, origin.publisher(), first, count);
-        log.putBytes(body + RunFlyweight.HEADER_LENGTH, packet.buffer, entries, entriesLength);
-        if (count < RunFlyweight.count(packet.buffer, run))
+        BatchFlyweight.copyHeader(log, body, packet.buffer, run, origin.publisher(), first, count);
+        log.putBytes(body + BatchFlyweight.HEADER_LENGTH, packet.buffer, entries, entriesLength);
+        if (count < BatchFlyweight.count(packet.buffer, run))
         {
-            RunFlyweight.isProven(log, body, false);
+            BatchFlyweight.isProven(log, body, false);
         }
         node.log.append(offset, length, RecordDescriptor.RUN, recordFlags, origin.index(), packet.address);
         log.putLong(offset + RecordDescriptor.SENT_AT_OFFSET, packet.sentAtUs);
@@ -229,10 +229,10 @@ public final class Acceptor
         origin.accept(first, last, node.nowNs);
         origin.retained(first, count);
         origin.isChanged = true;
-        if (RunFlyweight.topic(log, body) == RunFlyweight.TABLE_TOPIC)
+        if (BatchFlyweight.topic(log, body) == BatchFlyweight.TABLE_TOPIC)
         {
             node.entryReceiver.onMessages(
-                origin.id(), first, count, log, body + RunFlyweight.HEADER_LENGTH, origin.isDirected(), node.nowUs);
+                origin.id(), first, count, log, body + BatchFlyweight.HEADER_LENGTH, origin.isDirected(), node.nowUs);
         }
         return true;
     }

@@ -6,8 +6,8 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.push.AckWindows;
-import io.hearsay.internal.core.push.GroupProber;
+import io.hearsay.internal.core.probe.MulticastProber;
+import io.hearsay.internal.core.reliability.AckWindows;
 import io.hearsay.internal.core.wire.AckFlyweight;
 import org.agrona.DirectBuffer;
 
@@ -19,9 +19,9 @@ public final class AckReceiver
 {
     private final NodeState node;
     private final AckWindows ackWindows;
-    private final GroupProber groupProber;
+    private final MulticastProber groupProber;
 
-    public AckReceiver(final NodeState node, final AckWindows ackWindows, final GroupProber groupProber)
+    public AckReceiver(final NodeState node, final AckWindows ackWindows, final MulticastProber groupProber)
     {
         this.groupProber = groupProber;
         this.node = node;

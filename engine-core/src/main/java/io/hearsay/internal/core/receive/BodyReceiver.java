@@ -4,14 +4,14 @@ import java.nio.ByteOrder;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.node.NodeState;
-import io.hearsay.internal.core.pull.PullAnswerer;
+import io.hearsay.internal.core.probe.PathMtuProber;
 import io.hearsay.internal.core.pull.PullRequester;
-import io.hearsay.internal.core.pull.TableSync;
-import io.hearsay.internal.core.push.PathProber;
+import io.hearsay.internal.core.pull.PullResponder;
+import io.hearsay.internal.core.replication.TableSync;
 import io.hearsay.internal.core.wire.AckFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
-import io.hearsay.internal.core.wire.RunFlyweight;
 
 /** Dispatches a valid packet by its type. */
 public final class BodyReceiver
@@ -22,9 +22,9 @@ public final class BodyReceiver
     private final AckReceiver ackReceiver;
     private final SyncReceiver syncReceiver;
     private final PullRequester requester;
-    private final PullAnswerer answerer;
+    private final PullResponder answerer;
     private final TableSync tableSync;
-    private final PathProber pathProber;
+    private final PathMtuProber pathProber;
 
     public BodyReceiver(
         final NodeState node,
@@ -33,9 +33,9 @@ public final class BodyReceiver
         final AckReceiver ackReceiver,
         final SyncReceiver syncReceiver,
         final PullRequester requester,
-        final PullAnswerer answerer,
+        final PullResponder answerer,
         final TableSync tableSync,
-        final PathProber pathProber)
+        final PathMtuProber pathProber)
     {
         this.node = node;
         this.acceptor = acceptor;
@@ -79,7 +79,7 @@ public final class BodyReceiver
                 {
                     requester.onResponse(
                         packet.peer,
-                        RunFlyweight.origin(packet.buffer, packet.body),
+                        BatchFlyweight.origin(packet.buffer, packet.body),
                         packet.bodyLength,
                         packet.messageCount);
                 }

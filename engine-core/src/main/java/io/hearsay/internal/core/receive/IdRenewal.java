@@ -1,12 +1,12 @@
 package io.hearsay.internal.core.receive;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.handshake.KeyExchange;
 import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.pull.HotOrigins;
 import io.hearsay.internal.core.pull.OriginLifecycle;
-import io.hearsay.internal.core.push.HeldMessages;
-import io.hearsay.internal.core.push.KeyExchange;
+import io.hearsay.internal.core.reliability.RetransmitBuffer;
 import io.hearsay.internal.core.spi.PacketTransport;
 
 /**
@@ -26,7 +26,7 @@ public final class IdRenewal
     private static final long CONFLICT_PAUSE_NS = 10_000_000_000L;
 
     private final NodeState node;
-    private final HeldMessages heldMessages;
+    private final RetransmitBuffer heldMessages;
     private final OriginLifecycle lifecycle;
     private final HotOrigins hotOrigins;
     /** Null if the cluster's key serves all nodes. */
@@ -38,7 +38,7 @@ public final class IdRenewal
 
     public IdRenewal(
         final NodeState node,
-        final HeldMessages heldMessages,
+        final RetransmitBuffer heldMessages,
         final OriginLifecycle lifecycle,
         final HotOrigins hotOrigins,
         final KeyExchange keyExchange,

@@ -2,10 +2,10 @@ package io.hearsay.internal.core.receive;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.KeyFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
-import io.hearsay.internal.core.wire.RunFlyweight;
 import org.agrona.DirectBuffer;
 
 /** The authentic packet that is being handled, from its validation until its messages are accepted. Reused. */
@@ -34,7 +34,7 @@ final class Packet
     /** Whether a run in it does not come from its origin. */
     boolean isForged;
 
-    private final int[] runEnds = new int[PacketFlyweight.MAX_PACKET_LENGTH / RunFlyweight.HEADER_LENGTH];
+    private final int[] runEnds = new int[PacketFlyweight.MAX_PACKET_LENGTH / BatchFlyweight.HEADER_LENGTH];
 
     /**
      * Wrap a packet whose header and tag are valid.
@@ -103,7 +103,7 @@ final class Packet
                 return runEnd == PacketValidator.UNKNOWN_FLAG ?
                     CounterDescriptor.REJECTED_FLAGS : CounterDescriptor.MALFORMED_BODY;
             }
-            messageCount += RunFlyweight.count(buffer, at);
+            messageCount += BatchFlyweight.count(buffer, at);
             runEnds[runCount++] = runEnd;
             at = runEnd;
         }

@@ -1,16 +1,14 @@
 package io.hearsay.internal.core.receive;
 
-import static java.nio.ByteOrder.BIG_ENDIAN;
-
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.LatencyDescriptor;
+import io.hearsay.internal.core.handshake.KeyExchange;
 import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.probe.Prober;
 import io.hearsay.internal.core.pull.HotOrigins;
-import io.hearsay.internal.core.push.KeyExchange;
-import io.hearsay.internal.core.push.Prober;
-import io.hearsay.internal.core.spi.OriginProof;
+import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.spi.PacketTransport;
@@ -21,6 +19,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import static java.nio.ByteOrder.BIG_ENDIAN;
+
 /** Validates received packets: header, protection, body. Invalid ones have no effect and are counted by cause. */
 public final class PacketReceiver implements PacketHandler
 {
@@ -30,7 +30,7 @@ public final class PacketReceiver implements PacketHandler
     private final PacketProtection protection;
     private final Rejections rejections;
     private final Packet packet = new Packet();
-    private final UnsafeBuffer hash = new UnsafeBuffer(new byte[OriginProof.HASH_LENGTH]);
+    private final UnsafeBuffer hash = new UnsafeBuffer(new byte[OriginAuthenticator.HASH_LENGTH]);
     private final BodyReceiver bodies;
     private final IdRenewal idRenewal;
     /** Null if the cluster's key serves all nodes. */

@@ -5,12 +5,12 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.Peer;
-import io.hearsay.internal.core.pull.Claims;
+import io.hearsay.internal.core.pull.AdvertisedRanges;
 import io.hearsay.internal.core.pull.OriginLifecycle;
 import io.hearsay.internal.core.pull.PullRequester;
 import io.hearsay.internal.core.pull.SyncWriter;
-import io.hearsay.internal.core.pull.TableSync;
-import io.hearsay.internal.core.push.HeldMessages;
+import io.hearsay.internal.core.reliability.RetransmitBuffer;
+import io.hearsay.internal.core.replication.TableSync;
 import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.IntArrayList;
@@ -22,9 +22,9 @@ public final class SyncReceiver
 
     private final NodeState node;
     private final OriginLifecycle lifecycle;
-    private final Claims claims;
+    private final AdvertisedRanges claims;
     private final PullRequester requester;
-    private final HeldMessages heldMessages;
+    private final RetransmitBuffer heldMessages;
     private final SyncWriter writer;
     private final TableSync tableSync;
     private final int windowWidth;
@@ -33,9 +33,9 @@ public final class SyncReceiver
     public SyncReceiver(
         final NodeState node,
         final OriginLifecycle lifecycle,
-        final Claims claims,
+        final AdvertisedRanges claims,
         final PullRequester requester,
-        final HeldMessages heldMessages,
+        final RetransmitBuffer heldMessages,
         final SyncWriter writer,
         final TableSync tableSync)
     {

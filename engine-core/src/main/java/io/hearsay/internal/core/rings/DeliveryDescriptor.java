@@ -5,7 +5,7 @@ import org.agrona.MutableDirectBuffer;
 /**
  * Records of a delivery ring, in the layout of Agrona's many-to-one ring. Only the engine writes them; the client reads
  * and zeroes them and moves the head, the one value that the engine reads, and checks. A RUN is a message group as on
- * the wire ({@link io.hearsay.internal.core.wire.RunFlyweight}, big-endian). A GAP, in native byte order:
+ * the wire ({@link io.hearsay.internal.core.wire.BatchFlyweight}, big-endian). A GAP, in native byte order:
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1

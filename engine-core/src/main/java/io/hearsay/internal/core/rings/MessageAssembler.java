@@ -6,8 +6,8 @@ import java.util.BitSet;
 import java.util.function.IntPredicate;
 
 import io.hearsay.internal.core.ids.SecretHash;
-import io.hearsay.internal.core.wire.PartFlyweight;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -33,7 +33,7 @@ public final class MessageAssembler
     static final int MAX_MESSAGES_PER_ORIGIN = 1_024;
 
     /** Enough for the longest message and the overhead of its pages. */
-    private static final int MIN_QUOTA = PartFlyweight.MAX_MESSAGE_LENGTH / 16 * 17;
+    private static final int MIN_QUOTA = FragmentFlyweight.MAX_MESSAGE_LENGTH / 16 * 17;
     private static final long SWEEP_INTERVAL_NS = 1_000_000_000L;
     private static final long NO_MARK = -1;
 
@@ -94,16 +94,16 @@ public final class MessageAssembler
     public boolean add(
         final long origin, final long sequence, final DirectBuffer buffer, final int part, final int length)
     {
-        if (length > RunFlyweight.MAX_PAYLOAD_LENGTH || !PartFlyweight.isValid(buffer, part, length, sequence))
+        if (length > BatchFlyweight.MAX_PAYLOAD_LENGTH || !FragmentFlyweight.isValid(buffer, part, length, sequence))
         {
             return false;
         }
 
         // Read once and checked again below, because the writer can change shared memory at any time.
-        final int offset = PartFlyweight.offsetInMessage(buffer, part);
-        final int messageLength = PartFlyweight.messageLength(buffer, part);
-        final long first = sequence - PartFlyweight.distance(buffer, part);
-        final int bytesLength = length - PartFlyweight.HEADER_LENGTH;
+        final int offset = FragmentFlyweight.offsetInMessage(buffer, part);
+        final int messageLength = FragmentFlyweight.messageLength(buffer, part);
+        final long first = sequence - FragmentFlyweight.distance(buffer, part);
+        final int bytesLength = length - FragmentFlyweight.HEADER_LENGTH;
         final PartialMessage message = findOrOpen(origin, first, messageLength);
         if (message == null)
         {
@@ -120,10 +120,10 @@ public final class MessageAssembler
         message.hasFirst |= offset == 0;
         if (!message.isDropped)
         {
-            if (messageLength == message.length && PartFlyweight.isWithin(offset, bytesLength, messageLength) &&
+            if (messageLength == message.length && FragmentFlyweight.isWithin(offset, bytesLength, messageLength) &&
                 (message.hasSpace(bytesLength) || addPage(message)))
             {
-                message.append(offset, buffer, part + PartFlyweight.HEADER_LENGTH, bytesLength);
+                message.append(offset, buffer, part + FragmentFlyweight.HEADER_LENGTH, bytesLength);
             }
             else
             {

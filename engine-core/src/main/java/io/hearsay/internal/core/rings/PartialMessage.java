@@ -2,7 +2,7 @@ package io.hearsay.internal.core.rings;
 
 import java.util.BitSet;
 
-import io.hearsay.internal.core.wire.PartFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -15,7 +15,7 @@ final class PartialMessage
     private static final int RECORD_HEADER_LENGTH = 2 * Integer.BYTES;
     private static final int FRAGMENTS_PER_PAGE = 6;
 
-    static final int PAGE_LENGTH = FRAGMENTS_PER_PAGE * (RECORD_HEADER_LENGTH + PartFlyweight.BYTES_LENGTH);
+    static final int PAGE_LENGTH = FRAGMENTS_PER_PAGE * (RECORD_HEADER_LENGTH + FragmentFlyweight.BYTES_LENGTH);
 
     long origin;
     long firstSequence;

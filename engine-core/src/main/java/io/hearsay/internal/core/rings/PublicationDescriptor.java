@@ -2,7 +2,7 @@ package io.hearsay.internal.core.rings;
 
 /**
  * Record of a publication ring, in the layout of Agrona's many-to-one ring: one message, or a part of a long one whose
- * parts follow each other ({@link PartsWriter}). Native byte order. Written by any thread of the client; read, zeroed
+ * parts follow each other ({@link Fragmenter}). Native byte order. Written by any thread of the client; read, zeroed
  * and released by the engine with a {@link RingReader}.
  * <pre>
  *   0                   1                   2                   3
@@ -36,7 +36,8 @@ public final class PublicationDescriptor
     public static final int TO_LENGTH = Long.BYTES;
 
     /**
-     * Flag: the payload is a {@link io.hearsay.internal.core.wire.PartFlyweight}, whose distance the engine computes.
+     * Flag: the payload is a {@link io.hearsay.internal.core.wire.FragmentFlyweight}, whose distance the engine
+     * computes.
      */
     public static final int PART = 4;
 

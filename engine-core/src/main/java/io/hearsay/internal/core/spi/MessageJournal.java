@@ -21,7 +21,7 @@ public interface MessageJournal
     void restore(RangeHandler handler);
 
     /**
-     * Appends a run ({@link io.hearsay.internal.core.wire.RunFlyweight}) and returns the position behind it, or
+     * Appends a run ({@link io.hearsay.internal.core.wire.BatchFlyweight}) and returns the position behind it, or
      * {@link #NO_ROOM}.
      *
      * @param isOwn  whether a client of this engine published it.

@@ -1,15 +1,15 @@
 package io.hearsay.internal.core.table;
 
-import static java.nio.ByteOrder.BIG_ENDIAN;
-
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
-import io.hearsay.internal.core.wire.RunFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
+import static java.nio.ByteOrder.BIG_ENDIAN;
+
 /**
  * Entry of a table: a key with its value or, if it is removed, without one. The bytes are the same in a message on
- * {@link RunFlyweight#TABLE_TOPIC}, long or not, and in the memory of the table. Big-endian.
+ * {@link BatchFlyweight#TABLE_TOPIC}, long or not, and in the memory of the table. Big-endian.
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1

@@ -3,8 +3,8 @@ package io.hearsay.internal.core.table;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.rings.MessageAssembler;
-import io.hearsay.internal.core.wire.PartFlyweight;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 
@@ -60,13 +60,13 @@ public final class EntryReceiver
         int newCount = 0;
         for (int i = 0; i < count; i++)
         {
-            final int length = RunFlyweight.entryLength(buffer, next);
-            final int payload = next + RunFlyweight.ENTRY_HEADER_LENGTH;
-            if (!RunFlyweight.isPart(buffer, next))
+            final int length = BatchFlyweight.entryLength(buffer, next);
+            final int payload = next + BatchFlyweight.ENTRY_HEADER_LENGTH;
+            if (!BatchFlyweight.isPart(buffer, next))
             {
                 newCount += apply(buffer, payload, length) ? 1 : 0;
             }
-            else if (PartFlyweight.messageLength(buffer, payload) > EntryFlyweight.MAX_LENGTH)
+            else if (FragmentFlyweight.messageLength(buffer, payload) > EntryFlyweight.MAX_LENGTH)
             {
                 counters.increment(CounterDescriptor.TABLE_REFUSED);
             }

@@ -1,8 +1,8 @@
 package io.hearsay.internal.core.table;
 
 import io.hearsay.internal.core.rings.MessageAssembler;
-import io.hearsay.internal.core.wire.PartFlyweight;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -48,19 +48,19 @@ public final class TableWriter
     public Result write(
         final MutableDirectBuffer buffer, final int at, final long number, final long nodeId, final long nowUs)
     {
-        final int length = RunFlyweight.entryLength(buffer, at);
-        final int payload = at + RunFlyweight.ENTRY_HEADER_LENGTH;
-        if (!RunFlyweight.isPart(buffer, at))
+        final int length = BatchFlyweight.entryLength(buffer, at);
+        final int payload = at + BatchFlyweight.ENTRY_HEADER_LENGTH;
+        if (!BatchFlyweight.isPart(buffer, at))
         {
             return stamp(buffer, payload, length, nodeId, nowUs) ?
                 store(buffer, payload, length, nowUs) : Result.REJECTED;
         }
 
-        if (PartFlyweight.offsetInMessage(buffer, payload) == 0)
+        if (FragmentFlyweight.offsetInMessage(buffer, payload) == 0)
         {
-            final int entry = payload + PartFlyweight.HEADER_LENGTH;
-            if (PartFlyweight.messageLength(buffer, payload) > EntryFlyweight.MAX_LENGTH ||
-                !stamp(buffer, entry, length - PartFlyweight.HEADER_LENGTH, nodeId, nowUs))
+            final int entry = payload + FragmentFlyweight.HEADER_LENGTH;
+            if (FragmentFlyweight.messageLength(buffer, payload) > EntryFlyweight.MAX_LENGTH ||
+                !stamp(buffer, entry, length - FragmentFlyweight.HEADER_LENGTH, nodeId, nowUs))
             {
                 return Result.REJECTED;
             }

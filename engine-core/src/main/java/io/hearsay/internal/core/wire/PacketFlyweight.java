@@ -68,7 +68,7 @@ public final class PacketFlyweight
 
     /**
      * Flag: codes of the sender follow the tag, by which each receiver knows it
-     * ({@link io.hearsay.internal.core.spi.OriginProof#code}).
+     * ({@link io.hearsay.internal.core.spi.OriginAuthenticator#code}).
      */
     public static final byte CODED = 0x10;
 

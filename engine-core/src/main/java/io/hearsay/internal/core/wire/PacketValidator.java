@@ -59,7 +59,7 @@ public final class PacketValidator
     /** Whether a run with these flags may be read. */
     public static boolean areRunFlagsKnown(final byte flags)
     {
-        return (flags & CRITICAL_FLAGS & ~RunFlyweight.PROVEN) == 0;
+        return (flags & CRITICAL_FLAGS & ~BatchFlyweight.PROVEN) == 0;
     }
 
     /** Checks the clear body, after authentication. */
@@ -96,54 +96,54 @@ public final class PacketValidator
     /** Returns the offset behind a run, or a negative code if it is invalid or extends beyond {@code end}. */
     public static int endOfRun(final DirectBuffer buffer, final int offset, final int end)
     {
-        return endOfRun(buffer, offset, end, RunFlyweight.MAX_PAYLOAD_LENGTH);
+        return endOfRun(buffer, offset, end, BatchFlyweight.MAX_PAYLOAD_LENGTH);
     }
 
     /** As the other method, for memory in which payloads may be longer than in a datagram. */
     public static int endOfRun(
         final DirectBuffer buffer, final int offset, final int end, final int maxPayloadLength)
     {
-        if (end - offset < RunFlyweight.HEADER_LENGTH)
+        if (end - offset < BatchFlyweight.HEADER_LENGTH)
         {
             return MALFORMED;
         }
-        if (!areRunFlagsKnown(RunFlyweight.flags(buffer, offset)))
+        if (!areRunFlagsKnown(BatchFlyweight.flags(buffer, offset)))
         {
             return UNKNOWN_FLAG;
         }
 
-        final int count = RunFlyweight.count(buffer, offset);
-        final long first = RunFlyweight.firstSequence(buffer, offset);
+        final int count = BatchFlyweight.count(buffer, offset);
+        final long first = BatchFlyweight.firstSequence(buffer, offset);
         if (count < 1 || first < 1 || first + count - 1 < first)
         {
             return MALFORMED;
         }
 
-        int at = offset + RunFlyweight.HEADER_LENGTH;
+        int at = offset + BatchFlyweight.HEADER_LENGTH;
         for (int i = 0; i < count; i++)
         {
-            if (end - at < RunFlyweight.ENTRY_HEADER_LENGTH)
+            if (end - at < BatchFlyweight.ENTRY_HEADER_LENGTH)
             {
                 return MALFORMED;
             }
-            final int length = RunFlyweight.entryLength(buffer, at);
-            final int payload = at + RunFlyweight.ENTRY_HEADER_LENGTH;
+            final int length = BatchFlyweight.entryLength(buffer, at);
+            final int payload = at + BatchFlyweight.ENTRY_HEADER_LENGTH;
             if (payload + length > end || length > maxPayloadLength ||
-                RunFlyweight.isPart(buffer, at) && !PartFlyweight.isValid(buffer, payload, length, first + i))
+                BatchFlyweight.isPart(buffer, at) && !FragmentFlyweight.isValid(buffer, payload, length, first + i))
             {
                 return MALFORMED;
             }
             at = payload + length;
         }
 
-        return RunFlyweight.isProven(buffer, offset) ? endOfProof(buffer, at, end) : at;
+        return BatchFlyweight.isProven(buffer, offset) ? endOfProof(buffer, at, end) : at;
     }
 
     private static int endOfProof(final DirectBuffer buffer, final int at, final int end)
     {
-        final int proof = at + RunFlyweight.PROOF_HEADER_LENGTH;
-        return proof <= end && RunFlyweight.proofLength(buffer, at) <= end - proof ?
-            proof + RunFlyweight.proofLength(buffer, at) : MALFORMED;
+        final int proof = at + BatchFlyweight.PROOF_HEADER_LENGTH;
+        return proof <= end && BatchFlyweight.proofLength(buffer, at) <= end - proof ?
+            proof + BatchFlyweight.proofLength(buffer, at) : MALFORMED;
     }
 
     private static boolean areRunsValid(final DirectBuffer buffer, final int offset, final int length)

@@ -30,7 +30,7 @@ public final class RangeFlyweight
      * First "sequence" of a range of buckets of the table, above those of all messages. The digest of the entries in
      * these buckets then replaces the origin.
      */
-    public static final long FIRST_BUCKET = RunFlyweight.MAX_BROADCAST_SEQUENCE / 2 * 3 + 1;
+    public static final long FIRST_BUCKET = BatchFlyweight.MAX_BROADCAST_SEQUENCE / 2 * 3 + 1;
 
     /** Number of buckets of the table. */
     public static final int BUCKET_COUNT = 4_096;
@@ -63,7 +63,7 @@ public final class RangeFlyweight
     /** Whether this is a range of messages to one node. */
     public static boolean isDirected(final DirectBuffer buffer, final int offset)
     {
-        return RunFlyweight.isDirected(first(buffer, offset));
+        return BatchFlyweight.isDirected(first(buffer, offset));
     }
 
     /** Whether this is a range of buckets of the table. */

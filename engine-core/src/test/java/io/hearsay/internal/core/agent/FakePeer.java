@@ -7,9 +7,9 @@ import io.hearsay.internal.core.sim.ClearProtection;
 import io.hearsay.internal.core.sim.SimulatedCluster;
 import io.hearsay.internal.core.sim.SimulatedNode;
 import io.hearsay.internal.core.testing.TestMembers;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
-import io.hearsay.internal.core.wire.RunFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -60,16 +60,16 @@ final class FakePeer
     void push(final SimulatedNode to, final long first, final int count, final int length)
     {
         final int body = PacketFlyweight.BODY_OFFSET;
-        RunFlyweight.putHeader(packet, body, nodeId, first, 0, 1, count);
-        int at = body + RunFlyweight.HEADER_LENGTH;
+        BatchFlyweight.putHeader(packet, body, nodeId, first, 0, 1, count);
+        int at = body + BatchFlyweight.HEADER_LENGTH;
         for (int i = 0; i < count; i++)
         {
             final byte[] payload = new byte[length];
             payload[0] = (byte)(first + i);
             cluster.ledger().onOffered(nodeId, 0, payload);
-            RunFlyweight.entryLength(packet, at, length);
-            packet.putBytes(at + RunFlyweight.ENTRY_HEADER_LENGTH, payload);
-            at += RunFlyweight.ENTRY_HEADER_LENGTH + length;
+            BatchFlyweight.entryLength(packet, at, length);
+            packet.putBytes(at + BatchFlyweight.ENTRY_HEADER_LENGTH, payload);
+            at += BatchFlyweight.ENTRY_HEADER_LENGTH + length;
         }
         send(PacketFlyweight.PUSH_MESSAGE, to, at - body);
     }

@@ -2,9 +2,9 @@ package io.hearsay.internal.core.agent;
 
 import io.hearsay.internal.core.sim.ClearProtection;
 import io.hearsay.internal.core.spi.PacketProtection;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
-import io.hearsay.internal.core.wire.RunFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -38,8 +38,8 @@ final class Forger implements PacketProtection
             while (run < end)
             {
                 final int runEnd = PacketValidator.endOfRun(packet, run, end);
-                if (RunFlyweight.origin(packet, run) != PacketFlyweight.sender(packet, offset) &&
-                    !RunFlyweight.isDirected(packet, run))
+                if (BatchFlyweight.origin(packet, run) != PacketFlyweight.sender(packet, offset) &&
+                    !BatchFlyweight.isDirected(packet, run))
                 {
                     forgedCount++;
                     length -= change == CUT && runEnd == end ? cut(packet, run) : 0;
@@ -56,10 +56,10 @@ final class Forger implements PacketProtection
     /** Leaves what is for the first two members, and returns the length of the rest. */
     private static int cut(final MutableDirectBuffer packet, final int run)
     {
-        final int proof = RunFlyweight.skipEntries(
-            packet, run + RunFlyweight.HEADER_LENGTH, RunFlyweight.count(packet, run));
-        final int length = RunFlyweight.proofLength(packet, proof);
-        RunFlyweight.proofLength(packet, proof, 2 * Long.BYTES);
+        final int proof = BatchFlyweight.skipEntries(
+            packet, run + BatchFlyweight.HEADER_LENGTH, BatchFlyweight.count(packet, run));
+        final int length = BatchFlyweight.proofLength(packet, proof);
+        BatchFlyweight.proofLength(packet, proof, 2 * Long.BYTES);
         return length - 2 * Long.BYTES;
     }
 

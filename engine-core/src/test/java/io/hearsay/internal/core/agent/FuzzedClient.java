@@ -1,24 +1,24 @@
 package io.hearsay.internal.core.agent;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
-import io.hearsay.internal.core.rings.PartsWriter;
+import io.hearsay.internal.core.rings.Fragmenter;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.testing.TestPort;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
-import io.hearsay.internal.core.wire.RunFlyweight;
 import org.agrona.BufferUtil;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * A client that checks what it is delivered: each message once and well formed, and in order if it asked for that. Its
@@ -60,9 +60,9 @@ final class FuzzedClient
         payload.putInt(PublicationDescriptor.TOPIC_OFFSET, 0);
         payload.putInt(PublicationDescriptor.FLAGS_OFFSET, flags);
         payload.putInt(PublicationDescriptor.PAYLOAD_OFFSET, mark);
-        if (length > RunFlyweight.MAX_PAYLOAD_LENGTH)
+        if (length > BatchFlyweight.MAX_PAYLOAD_LENGTH)
         {
-            return PartsWriter.write(
+            return Fragmenter.write(
                 port.publication(), 0, flags, payload, PublicationDescriptor.PAYLOAD_OFFSET, length) > 0;
         }
 
@@ -98,16 +98,16 @@ final class FuzzedClient
 
         assertTrue(DeliveryDescriptor.isRun(typeId));
         assertEquals(index + length, PacketValidator.endOfRun(buffer, index, index + length), "delivered no run");
-        final long origin = RunFlyweight.origin(buffer, index);
-        final long first = RunFlyweight.firstSequence(buffer, index);
-        final int count = RunFlyweight.count(buffer, index);
-        int at = index + RunFlyweight.HEADER_LENGTH;
+        final long origin = BatchFlyweight.origin(buffer, index);
+        final long first = BatchFlyweight.firstSequence(buffer, index);
+        final int count = BatchFlyweight.count(buffer, index);
+        int at = index + BatchFlyweight.HEADER_LENGTH;
         for (int i = 0; i < count; i++)
         {
-            final boolean isMarked = RunFlyweight.entryLength(buffer, at) >= Integer.BYTES &&
-                !RunFlyweight.isPart(buffer, at);
-            onMessage(origin, first + i, isMarked ? buffer.getInt(at + RunFlyweight.ENTRY_HEADER_LENGTH) : 0);
-            at = RunFlyweight.skipEntries(buffer, at, 1);
+            final boolean isMarked = BatchFlyweight.entryLength(buffer, at) >= Integer.BYTES &&
+                !BatchFlyweight.isPart(buffer, at);
+            onMessage(origin, first + i, isMarked ? buffer.getInt(at + BatchFlyweight.ENTRY_HEADER_LENGTH) : 0);
+            at = BatchFlyweight.skipEntries(buffer, at, 1);
         }
     }
 

@@ -1,10 +1,5 @@
 package io.hearsay.internal.core.agent;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,11 +16,16 @@ import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.core.testing.TestMembers;
 import io.hearsay.internal.core.wire.AckFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
-import io.hearsay.internal.core.wire.RunFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class GossipAgentTest
 {
@@ -103,11 +103,11 @@ class GossipAgentTest
         receive(4, node.from(PEER + 1, PUSH).bytes());
         receive(node.from(PEER, PUSH).run(9, 1, 254, payload(1)));
         final UnsafeBuffer push = sent(PUSH, 4);
-        assertEquals(255, RunFlyweight.hops(push, BODY));
+        assertEquals(255, BatchFlyweight.hops(push, BODY));
 
         receive(node.from(PEER, PUSH).run(9, 2, 255, payload(2)));
         receive(node.from(PEER, REQUEST).to(NodeFixture.NODE_ID).range(9, 2, 2));
-        assertEquals(255, RunFlyweight.hops(sent(RESPONSE, ADDRESS), BODY));
+        assertEquals(255, BatchFlyweight.hops(sent(RESPONSE, ADDRESS), BODY));
     }
 
     @Test
@@ -159,16 +159,16 @@ class GossipAgentTest
                 flip(good, PacketFlyweight.FLAGS_OFFSET * 8 + bit));
             assertRejected(
                 bit == 4 ? CounterDescriptor.MALFORMED_BODY : CounterDescriptor.REJECTED_FLAGS, // a proof should follow
-                flip(good, (BODY + RunFlyweight.FLAGS_OFFSET) * 8 + bit));
+                flip(good, (BODY + BatchFlyweight.FLAGS_OFFSET) * 8 + bit));
         }
         assertEquals(1, node.errors.stream().map(Throwable::getMessage)
             .filter((message) -> message.endsWith("upgrade this node")).count());
 
         receive(ADDRESS, flip(
-            flip(good, PacketFlyweight.FLAGS_OFFSET * 8 + 3), (BODY + RunFlyweight.FLAGS_OFFSET) * 8 + 3));
+            flip(good, PacketFlyweight.FLAGS_OFFSET * 8 + 3), (BODY + BatchFlyweight.FLAGS_OFFSET) * 8 + 3));
         assertEquals(1, node.count(CounterDescriptor.MESSAGES_BY_PUSH));
         receive(node.from(PEER, REQUEST).to(NodeFixture.NODE_ID).range(9, 1, 1));
-        assertEquals(8, RunFlyweight.flags(sent(RESPONSE, ADDRESS), BODY), "passed on");
+        assertEquals(8, BatchFlyweight.flags(sent(RESPONSE, ADDRESS), BODY), "passed on");
     }
 
     @Test
@@ -239,8 +239,8 @@ class GossipAgentTest
         node.transport.takeSent();
         receive(node.from(PEER, REQUEST).to(NodeFixture.NODE_ID).range(9, 1, Long.MAX_VALUE));
         final UnsafeBuffer response = sent(RESPONSE, ADDRESS);
-        assertEquals(first, RunFlyweight.firstSequence(response, BODY));
-        assertEquals(2, RunFlyweight.count(response, BODY));
+        assertEquals(first, BatchFlyweight.firstSequence(response, BODY));
+        assertEquals(2, BatchFlyweight.count(response, BODY));
     }
 
     @Test
@@ -277,8 +277,8 @@ class GossipAgentTest
             if (packet.bytes()[0] == PUSH && bodyLength > 0)
             {
                 assertTrue(PacketValidator.isBodyValid(PUSH, buffer, BODY, bodyLength));
-                isOtherRelayed |= RunFlyweight.origin(buffer, BODY) == 8;
-                relayed.add(RunFlyweight.firstSequence(buffer, BODY));
+                isOtherRelayed |= BatchFlyweight.origin(buffer, BODY) == 8;
+                relayed.add(BatchFlyweight.firstSequence(buffer, BODY));
             }
         }
         assertTrue(isOtherRelayed, "relayed: " + relayed);

@@ -1,9 +1,5 @@
 package io.hearsay.internal.core.agent;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.List;
 
 import io.hearsay.internal.core.config.EngineOption;
@@ -14,12 +10,16 @@ import io.hearsay.internal.core.sim.SimulatedCluster;
 import io.hearsay.internal.core.sim.SimulatedJournal;
 import io.hearsay.internal.core.sim.SimulatedLink;
 import io.hearsay.internal.core.sim.SimulatedNode;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * What journals give a cluster: who was down catches up though all logs have turned over, gets nothing twice, and a
@@ -523,12 +523,12 @@ class JournalScenarioTest
     private static void appendRun(
         final SimulatedJournal journal, final long origin, final long first, final int count)
     {
-        final int entryLength = RunFlyweight.ENTRY_HEADER_LENGTH + LENGTH;
-        final UnsafeBuffer run = new UnsafeBuffer(new byte[RunFlyweight.HEADER_LENGTH + count * entryLength]);
-        RunFlyweight.putHeader(run, 0, origin, first, 0, 1, count);
+        final int entryLength = BatchFlyweight.ENTRY_HEADER_LENGTH + LENGTH;
+        final UnsafeBuffer run = new UnsafeBuffer(new byte[BatchFlyweight.HEADER_LENGTH + count * entryLength]);
+        BatchFlyweight.putHeader(run, 0, origin, first, 0, 1, count);
         for (int i = 0; i < count; i++)
         {
-            RunFlyweight.entryLength(run, RunFlyweight.HEADER_LENGTH + i * entryLength, LENGTH);
+            BatchFlyweight.entryLength(run, BatchFlyweight.HEADER_LENGTH + i * entryLength, LENGTH);
         }
         assertTrue(journal.append(run, 0, run.capacity(), false, 0) > 0);
     }

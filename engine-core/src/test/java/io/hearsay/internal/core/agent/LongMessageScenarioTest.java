@@ -1,10 +1,5 @@
 package io.hearsay.internal.core.agent;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -16,13 +11,18 @@ import io.hearsay.internal.core.sim.SimulatedClient;
 import io.hearsay.internal.core.sim.SimulatedCluster;
 import io.hearsay.internal.core.sim.SimulatedLink;
 import io.hearsay.internal.core.sim.SimulatedNode;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
-import io.hearsay.internal.core.wire.PartFlyweight;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Long messages travel in parts, and arrive whole or not at all. */
 class LongMessageScenarioTest
@@ -271,7 +271,7 @@ class LongMessageScenarioTest
         {
             final UnsafeBuffer buffer = new UnsafeBuffer(new byte[PublicationDescriptor.PAYLOAD_OFFSET + 652]);
             buffer.putInt(PublicationDescriptor.FLAGS_OFFSET, PublicationDescriptor.PART);
-            PartFlyweight.putHeader(buffer, PublicationDescriptor.PAYLOAD_OFFSET, 77, part[0], part[1]);
+            FragmentFlyweight.putHeader(buffer, PublicationDescriptor.PAYLOAD_OFFSET, 77, part[0], part[1]);
             assertTrue(hostile.publication().write(
                 PublicationDescriptor.MESSAGE_TYPE_ID, buffer, 0, buffer.capacity()));
         }

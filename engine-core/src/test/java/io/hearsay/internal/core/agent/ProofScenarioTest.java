@@ -1,8 +1,5 @@
 package io.hearsay.internal.core.agent;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.List;
 
 import io.hearsay.internal.core.config.EngineOption;
@@ -13,11 +10,14 @@ import io.hearsay.internal.core.sim.SimulatedClient;
 import io.hearsay.internal.core.sim.SimulatedCluster;
 import io.hearsay.internal.core.sim.SimulatedLink;
 import io.hearsay.internal.core.sim.SimulatedNode;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
-import io.hearsay.internal.core.wire.RunFlyweight;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Messages are accepted only with a proof that their origin alone can make, whoever hands them over. */
 class ProofScenarioTest
@@ -48,9 +48,9 @@ class ProofScenarioTest
 
     @ParameterizedTest
     @ValueSource(ints = {
-        RunFlyweight.ORIGIN_OFFSET, RunFlyweight.ORIGIN_OFFSET + 7, RunFlyweight.FIRST_SEQUENCE_OFFSET + 6,
-        RunFlyweight.FLAGS_OFFSET, RunFlyweight.PUBLISHED_OFFSET + 5, RunFlyweight.TOPIC_OFFSET,
-        RunFlyweight.HEADER_LENGTH + RunFlyweight.ENTRY_HEADER_LENGTH, PROOF_OF_LAST})
+        BatchFlyweight.ORIGIN_OFFSET, BatchFlyweight.ORIGIN_OFFSET + 7, BatchFlyweight.FIRST_SEQUENCE_OFFSET + 6,
+        BatchFlyweight.FLAGS_OFFSET, BatchFlyweight.PUBLISHED_OFFSET + 5, BatchFlyweight.TOPIC_OFFSET,
+        BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH, PROOF_OF_LAST})
     void shouldTakeNothingThatWasChangedOnItsWayAndThenTheGenuineMessage(final int change)
     {
         final Forger forger = new Forger(change);

@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.agent;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.SplittableRandom;
 
 import io.hearsay.internal.core.config.Settings;
@@ -11,15 +9,17 @@ import io.hearsay.internal.core.node.GossipContext;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.sim.ClearProtection;
-import io.hearsay.internal.core.sim.SimulatedProof;
+import io.hearsay.internal.core.sim.SimulatedAuthenticator;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.testing.TestCounters;
 import io.hearsay.internal.core.testing.TestMembers;
 import io.hearsay.internal.core.testing.TestPort;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.MessageHandler;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Agents on a {@link LossySwitch}, each with a client, in virtual time. Once they are started, only the agents can
@@ -33,11 +33,11 @@ final class SwitchedNodes
     private final EngineCounters[] counters;
     private final UnsafeBuffer message = new UnsafeBuffer(BufferUtil.allocateDirectAligned(1_024, 64));
     private final UnsafeBuffer directed = new UnsafeBuffer(BufferUtil.allocateDirectAligned(1_024, 64));
-    private SimulatedProof.Members members;
+    private SimulatedAuthenticator.Members members;
     private long nowNs = 1;
     private long receivedCount;
     private final MessageHandler handler = (type, buffer, index, length) ->
-        receivedCount += DeliveryDescriptor.isRun(type) ? RunFlyweight.count(buffer, index) :
+        receivedCount += DeliveryDescriptor.isRun(type) ? BatchFlyweight.count(buffer, index) :
             type == DeliveryDescriptor.MEMBER_TYPE_ID ? 0 :
             buffer.getLong(index + DeliveryDescriptor.GAP_LAST_OFFSET) -
                 buffer.getLong(index + DeliveryDescriptor.GAP_FIRST_OFFSET) + 1;
@@ -53,14 +53,14 @@ final class SwitchedNodes
     /** Accept only messages that prove where they come from. */
     void proofs()
     {
-        members = new SimulatedProof.Members(agents.length);
+        members = new SimulatedAuthenticator.Members(agents.length);
     }
 
     void start(final int i, final Settings settings, final MessageJournal journal, final TestPort port)
     {
         counters[i] = TestCounters.create(2 * agents.length);
         agents[i] = new GossipAgent(new GossipContext(
-            SimulatedProof.nodeId(256, i),
+            SimulatedAuthenticator.nodeId(256, i),
             lossySwitch.end(i),
             new ClearProtection(1, Long.MAX_VALUE),
             () -> nowNs,
@@ -72,7 +72,7 @@ final class SwitchedNodes
             null,
             null,
             journal,
-            members == null ? null : new SimulatedProof(i, members)),
+            members == null ? null : new SimulatedAuthenticator(i, members)),
             TestMembers.entry("node-" + i, lossySwitch.end(i).describe(i)));
         final String[] addresses = new String[agents.length];
         for (int j = 0; j < addresses.length; j++)

@@ -1,11 +1,5 @@
 package io.hearsay.internal.core.agent;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.sim.SimulatedCluster;
@@ -13,12 +7,18 @@ import io.hearsay.internal.core.sim.SimulatedNode;
 import io.hearsay.internal.core.sim.TableClient;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.MemberEntry;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Future-dated entries and wrong clocks must not disable table writes or cause false receipts. */
 class TableVersionScenarioTest
@@ -26,7 +26,7 @@ class TableVersionScenarioTest
     private static final long SECOND_NS = 1_000_000_000L;
     private static final long SECOND_US = 1_000_000L;
     private static final long HOUR_US = 3_600 * SECOND_US;
-    private static final int ENTRY = RunFlyweight.ENTRY_HEADER_LENGTH;
+    private static final int ENTRY = BatchFlyweight.ENTRY_HEADER_LENGTH;
     private static final long ATTACKER = 666;
 
     private final SimulatedCluster cluster = new SimulatedCluster(1).set(EngineOption.TABLE_LENGTH, 65_536);
@@ -181,7 +181,7 @@ class TableVersionScenarioTest
 
     private void receive(final SimulatedNode node, final int length, final long version)
     {
-        RunFlyweight.entryLength(message, 0, length);
+        BatchFlyweight.entryLength(message, 0, length);
         EntryFlyweight.stamp(message, ENTRY, version, ATTACKER);
         node.agent().state().entryReceiver.onMessages(ATTACKER, 1, 1, message, 0, false, node.clock().microTime());
     }

@@ -9,10 +9,10 @@ import io.hearsay.internal.core.sim.ClearProtection;
 import io.hearsay.internal.core.sim.NetworkEvent;
 import io.hearsay.internal.core.sim.NetworkObserver;
 import io.hearsay.internal.core.sim.SimulatedCluster;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
 import io.hearsay.internal.core.wire.RangeFlyweight;
-import io.hearsay.internal.core.wire.RunFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -117,12 +117,12 @@ public final class WireTap implements NetworkObserver
         {
             while (at < end)
             {
-                final long first = RunFlyweight.firstSequence(buffer, at);
+                final long first = BatchFlyweight.firstSequence(buffer, at);
                 parts.add(new Part(
-                    RunFlyweight.origin(buffer, at),
+                    BatchFlyweight.origin(buffer, at),
                     first,
-                    first + RunFlyweight.count(buffer, at) - 1,
-                    RunFlyweight.hops(buffer, at)));
+                    first + BatchFlyweight.count(buffer, at) - 1,
+                    BatchFlyweight.hops(buffer, at)));
                 at = PacketValidator.endOfRun(buffer, at, end);
             }
         }
@@ -178,11 +178,11 @@ public final class WireTap implements NetworkObserver
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[PacketFlyweight.MAX_PACKET_LENGTH]);
         final int run = PacketFlyweight.BODY_OFFSET;
-        RunFlyweight.putHeader(buffer, run, origin, sequence, 0, 1, 1);
-        final int entry = run + RunFlyweight.HEADER_LENGTH;
-        RunFlyweight.entryLength(buffer, entry, text.length());
-        buffer.putStringWithoutLengthAscii(entry + RunFlyweight.ENTRY_HEADER_LENGTH, text);
-        final int length = RunFlyweight.HEADER_LENGTH + RunFlyweight.ENTRY_HEADER_LENGTH + text.length();
+        BatchFlyweight.putHeader(buffer, run, origin, sequence, 0, 1, 1);
+        final int entry = run + BatchFlyweight.HEADER_LENGTH;
+        BatchFlyweight.entryLength(buffer, entry, text.length());
+        buffer.putStringWithoutLengthAscii(entry + BatchFlyweight.ENTRY_HEADER_LENGTH, text);
+        final int length = BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH + text.length();
         return seal(cluster, buffer, PacketFlyweight.PUSH_MESSAGE, sender, number, length);
     }
 

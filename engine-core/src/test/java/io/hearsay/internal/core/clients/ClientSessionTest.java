@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.clients;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,18 +8,20 @@ import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.origin.Origin;
-import io.hearsay.internal.core.push.HeldMessages;
 import io.hearsay.internal.core.push.Publisher;
+import io.hearsay.internal.core.reliability.RetransmitBuffer;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.testing.AcceptingJournal;
 import io.hearsay.internal.core.testing.TestPort;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class ClientSessionTest
 {
-    private static final int LENGTH = RunFlyweight.HEADER_LENGTH + RunFlyweight.ENTRY_HEADER_LENGTH;
+    private static final int LENGTH = BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH;
 
     private final NodeState node = new NodeState(new NodeFixture().context(new Settings(), new AcceptingJournal()));
     private final TestPort port = new TestPort().following();
@@ -30,7 +30,7 @@ class ClientSessionTest
     void shouldDeliverGapsAloneToWhoFollowsTheJournal()
     {
         appendGap();
-        final Publisher publisher = new Publisher(node, new HeldMessages(node), null, null, null);
+        final Publisher publisher = new Publisher(node, new RetransmitBuffer(node), null, null, null);
         final ClientSession session = new ClientSession(
             node, publisher, List.of(), null, new JournalCursor(node), new FakeMembers(), port);
         appendRun();
@@ -49,9 +49,9 @@ class ClientSessionTest
     {
         final int length = RecordDescriptor.BODY_OFFSET + LENGTH;
         final int offset = node.claim(length, 1);
-        RunFlyweight.putHeader(node.log.buffer(), offset + RecordDescriptor.BODY_OFFSET, 9, 1, 0, 1, 1);
-        RunFlyweight.entryLength(
-            node.log.buffer(), offset + RecordDescriptor.BODY_OFFSET + RunFlyweight.HEADER_LENGTH, 0);
+        BatchFlyweight.putHeader(node.log.buffer(), offset + RecordDescriptor.BODY_OFFSET, 9, 1, 0, 1, 1);
+        BatchFlyweight.entryLength(
+            node.log.buffer(), offset + RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH, 0);
         node.log.append(offset, length, RecordDescriptor.RUN, 0, 0, Origin.NONE);
     }
 

@@ -66,7 +66,7 @@ class BadPacketTest
         assertEquals(0, speaker.counter(CounterDescriptor.PUSHES_MISSED));
         cluster.network().filter(null);
         cluster.assertNoErrors();
-        Rest.assertAtRest(cluster, 2);
+        QuiescenceCheck.assertAtRest(cluster, 2);
     }
 
     private boolean spoilBefore(

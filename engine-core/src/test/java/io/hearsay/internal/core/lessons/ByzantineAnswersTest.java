@@ -145,7 +145,7 @@ class ByzantineAnswersTest
         }
 
         cluster.runUntil(cluster::isComplete, 100 * MS_NS);
-        Rest.pass(cluster, 15); // every gap would be declared by now
+        QuiescenceCheck.pass(cluster, 15); // every gap would be declared by now
 
         for (final SimulatedNode node : cluster.nodes())
         {
@@ -155,7 +155,7 @@ class ByzantineAnswersTest
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         assertEquals(ignored, cluster.sum(CounterDescriptor.SYNC_RECORDS_IGNORED));
         cluster.assertNoErrors();
-        Rest.assertAtRest(cluster, 3);
+        QuiescenceCheck.assertAtRest(cluster, 3);
     }
 
     @ParameterizedTest
@@ -189,7 +189,7 @@ class ByzantineAnswersTest
         // three times unanswered, 2, 10 and 10 ms on this network, and the others are asked
         cluster.runUntil(() -> victim.client().messages().size() == 60, 600 * MS_NS);
         cluster.network().filter(null);
-        Rest.pass(cluster, 12);
+        QuiescenceCheck.pass(cluster, 12);
 
         assertEquals(60, victim.messages(CounterDescriptor.MESSAGES_BY_PULL));
         // not by the copies: what the victim had not confirmed by then is pushed to it once more
@@ -201,7 +201,7 @@ class ByzantineAnswersTest
         assertTrue(asked > 0 && asked <= 3 * claims, "the liar was asked " + asked + " times for " + claims);
         assertEquals(List.of(), victim.client().gaps());
         cluster.assertNoErrors();
-        Rest.assertAtRest(cluster, 2);
+        QuiescenceCheck.assertAtRest(cluster, 2);
     }
 
     @ParameterizedTest
@@ -224,10 +224,10 @@ class ByzantineAnswersTest
 
         assertTrue(cluster.node(0).client().offer("all is well"));
         cluster.runUntil(cluster::isComplete, MS_NS);
-        Rest.pass(cluster, 12);
+        QuiescenceCheck.pass(cluster, 12);
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED), "what was only claimed is not missing");
         assertEquals(0, cluster.node(1).since(CounterDescriptor.REQUESTS_SENT), "a rumour is not passed on");
-        Rest.assertAtRest(cluster, 2);
+        QuiescenceCheck.assertAtRest(cluster, 2);
     }
 
     @ParameterizedTest
@@ -263,7 +263,7 @@ class ByzantineAnswersTest
             () -> cluster.nodes().stream().allMatch((other) -> other.client().messages().size() == 20), SECOND_NS);
         assertEquals(20, node.counter(CounterDescriptor.DUPLICATES_DROPPED));
         cluster.assertNoErrors();
-        Rest.assertAtRest(cluster, 2);
+        QuiescenceCheck.assertAtRest(cluster, 2);
     }
 
     private static void ack(

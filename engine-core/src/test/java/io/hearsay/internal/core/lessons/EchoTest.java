@@ -94,6 +94,6 @@ class EchoTest
         assertEquals(MESSAGES, reborn.client().messages().size());
         assertTrue(reborn.client().messages().stream().map(ReceivedMessage::origin)
             .allMatch((origin) -> origin == old.nodeId()));
-        Rest.assertAtRest(cluster, 2);
+        QuiescenceCheck.assertAtRest(cluster, 2);
     }
 }

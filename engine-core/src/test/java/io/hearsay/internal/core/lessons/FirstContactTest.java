@@ -95,7 +95,7 @@ class FirstContactTest
         cluster.runUntil(cluster::isComplete, SECOND_NS);
         cluster.nodes().forEach((node) -> assertEquals(List.of(), node.client().gaps()));
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
-        Rest.assertAtRest(cluster, 3);
+        QuiescenceCheck.assertAtRest(cluster, 3);
     }
 
     @ParameterizedTest
@@ -115,7 +115,7 @@ class FirstContactTest
         stream(cluster, 900);
         final long offered = cluster.node(0).counter(CounterDescriptor.MESSAGES_PUBLISHED);
         cluster.runUntil(() -> last(late.clients().get(1)) == offered, 5 * SECOND_NS);
-        Rest.pass(cluster, 12);
+        QuiescenceCheck.pass(cluster, 12);
 
         for (final SimulatedClient client : late.clients())
         {
@@ -133,7 +133,7 @@ class FirstContactTest
                 LongStream.rangeClosed(told.first(), offered).boxed().toList(), List.copyOf(told));
         }
         cluster.nodes().subList(0, 3).forEach((node) -> assertEquals(List.of(), node.client().gaps()));
-        Rest.assertAtRest(cluster, 3);
+        QuiescenceCheck.assertAtRest(cluster, 3);
     }
 
     /**

@@ -59,7 +59,7 @@ class IncarnationTest
             assertEquals(MESSAGES, last(node.client(), cluster.node(1 - i).nodeId(), MESSAGES));
             assertPrefix(old[i], before[1 - i]);
         }
-        Rest.pass(cluster, 12);
+        QuiescenceCheck.pass(cluster, 12);
         assertEquals(0, cluster.sum(CounterDescriptor.HOLD_EXPIRED));
         final long repeated = cluster.sum(CounterDescriptor.PUSHES_REPEATED);
         assertTrue(repeated < MESSAGES / 4, "only what was answered to the old lives: " + repeated);
@@ -69,7 +69,7 @@ class IncarnationTest
             assertEquals(1, node.counter(CounterDescriptor.PEERS_LIVE));
         }
         cluster.assertNoErrors();
-        Rest.assertAtRest(cluster, 3);
+        QuiescenceCheck.assertAtRest(cluster, 3);
     }
 
     @ParameterizedTest
@@ -117,7 +117,7 @@ class IncarnationTest
         cluster.runUntil(
             () -> cluster.ledger().receivedCount(reborn.client(), old.nodeId()) == MESSAGES, 3 * SECOND_NS);
         cluster.assertNoErrors();
-        Rest.assertAtRest(cluster, 3);
+        QuiescenceCheck.assertAtRest(cluster, 3);
     }
 
     @ParameterizedTest

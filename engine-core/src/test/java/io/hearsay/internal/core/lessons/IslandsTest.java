@@ -36,12 +36,12 @@ class IslandsTest
         cluster.run(SECOND_NS);
         offerAll(cluster, "before");
         cluster.runUntil(cluster::isComplete, 20 * SECOND_NS);
-        Rest.assertAtRest(cluster, 2);
+        QuiescenceCheck.assertAtRest(cluster, 2);
 
         final SimulatedNode dead = cluster.node(CONNECTOR);
         cluster.crash(CONNECTOR);
         offerAll(cluster, "alone");
-        Rest.pass(cluster, absenceSeconds);
+        QuiescenceCheck.pass(cluster, absenceSeconds);
         for (int i = 0; i < CONNECTOR; i++)
         {
             final SimulatedClient client = cluster.node(i).client();
@@ -57,7 +57,7 @@ class IslandsTest
         offerAll(cluster, "after");
         cluster.runUntil(cluster::isComplete, 20 * SECOND_NS);
 
-        Rest.pass(cluster, 12);
+        QuiescenceCheck.pass(cluster, 12);
         for (final SimulatedNode node : cluster.nodes().subList(0, CONNECTOR))
         {
             assertEquals(List.of(), node.client().gaps());
@@ -67,7 +67,7 @@ class IslandsTest
         assertEquals(CONNECTOR, connector.counter(CounterDescriptor.PEERS_LIVE));
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         cluster.assertNoErrors();
-        Rest.assertAtRest(cluster, 3);
+        QuiescenceCheck.assertAtRest(cluster, 3);
     }
 
     /** Each island knows itself and the connector, and no datagram goes from one to another. */

@@ -49,7 +49,7 @@ class MutualFloodTest
             assertTrue(node.counter(CounterDescriptor.REFUSED_NO_ROOM) > 0, "the log was never full");
         }
         assertNothingLost(cluster);
-        Rest.assertAtRest(cluster, 3);
+        QuiescenceCheck.assertAtRest(cluster, 3);
     }
 
     @ParameterizedTest
@@ -63,7 +63,7 @@ class MutualFloodTest
 
         assertTrue(cluster.sum(CounterDescriptor.REFUSED_NO_ROOM) > 0, "no log was ever full");
         assertNothingLost(cluster);
-        Rest.assertAtRest(cluster, 2);
+        QuiescenceCheck.assertAtRest(cluster, 2);
     }
 
     @ParameterizedTest
@@ -79,7 +79,7 @@ class MutualFloodTest
         assertTrue(cluster.sum(CounterDescriptor.REFUSED_NO_ROOM) > 0, "no log was ever full");
         assertNothingLost(cluster);
         cluster.link(SimulatedLink.LAN);
-        Rest.assertAtRest(cluster, 2);
+        QuiescenceCheck.assertAtRest(cluster, 2);
     }
 
     @ParameterizedTest
@@ -150,11 +150,11 @@ class MutualFloodTest
         }
 
         cluster.nodes().forEach((node) -> node.client().rate(SimulatedClient.UNLIMITED));
-        Rest.pass(cluster, 12);
+        QuiescenceCheck.pass(cluster, 12);
         assertAccountedFor(cluster.node(0), cluster.node(1));
         assertAccountedFor(cluster.node(1), cluster.node(0));
         cluster.assertNoErrors();
-        Rest.assertAtRest(cluster, 3);
+        QuiescenceCheck.assertAtRest(cluster, 3);
     }
 
     @ParameterizedTest
@@ -172,7 +172,7 @@ class MutualFloodTest
         }
 
         cluster.runUntil(() -> patient.isOffered() && hasty.isOffered(), 10 * SECOND_NS);
-        Rest.pass(cluster, 15);
+        QuiescenceCheck.pass(cluster, 15);
 
         for (final SimulatedNode node : cluster.nodes())
         {
@@ -207,7 +207,7 @@ class MutualFloodTest
         }
 
         cluster.runUntil(traffic::isComplete, 10 * SECOND_NS);
-        Rest.pass(cluster, 15); // what the dead one alone had is declared lost
+        QuiescenceCheck.pass(cluster, 15); // what the dead one alone had is declared lost
 
         final SimulatedClient a = cluster.node(0).client();
         final SimulatedClient b = cluster.node(1).client();
@@ -217,7 +217,7 @@ class MutualFloodTest
         assertEquals(highest(b, victim.nodeId()), 1 + accounted(b, victim.nodeId())); // and the member entry
         assertEquals(0, cluster.node(0).counter(CounterDescriptor.HOLD_EXPIRED));
         assertEquals(0, cluster.node(1).counter(CounterDescriptor.HOLD_EXPIRED));
-        Rest.assertAtRest(cluster, 3);
+        QuiescenceCheck.assertAtRest(cluster, 3);
     }
 
     @ParameterizedTest

@@ -46,7 +46,7 @@ class OrderedFloodTest
         cluster.runUntil(
             () -> cluster.nodes().stream().allMatch((node) -> node.clients().get(1).messages().size() == MESSAGES),
             20 * SECOND_NS);
-        Rest.pass(cluster, 2);
+        QuiescenceCheck.pass(cluster, 2);
 
         assertTrue(cluster.sum(CounterDescriptor.REFUSED_NO_ROOM) > 0, "no log was ever full");
         long skipped = 0;
@@ -70,7 +70,7 @@ class OrderedFloodTest
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         assertEquals(0, cluster.sum(CounterDescriptor.CLIENTS_CUT_OFF));
         cluster.link(SimulatedLink.LAN);
-        Rest.assertAtRest(cluster, 2);
+        QuiescenceCheck.assertAtRest(cluster, 2);
     }
 
     @ParameterizedTest
@@ -83,7 +83,7 @@ class OrderedFloodTest
             .fromAll(4 * MESSAGES);
 
         cluster.runUntil(traffic::isOffered, 2 * SECOND_NS);
-        Rest.pass(cluster, 15);
+        QuiescenceCheck.pass(cluster, 15);
 
         for (final SimulatedNode node : cluster.nodes())
         {
@@ -97,7 +97,7 @@ class OrderedFloodTest
         }
         assertEquals(0, cluster.sum(CounterDescriptor.CLIENTS_CUT_OFF));
         cluster.link(SimulatedLink.LAN);
-        Rest.assertAtRest(cluster, 2);
+        QuiescenceCheck.assertAtRest(cluster, 2);
     }
 
     @ParameterizedTest
@@ -132,7 +132,7 @@ class OrderedFloodTest
         cluster.discoverAll();
         cluster.run(50 * MS_NS);
         cluster.nodes().forEach((node) -> assertTrue(node.client().offer("the first")));
-        Rest.pass(cluster, 2);
+        QuiescenceCheck.pass(cluster, 2);
         assertTrue(cluster.isComplete());
         return cluster;
     }

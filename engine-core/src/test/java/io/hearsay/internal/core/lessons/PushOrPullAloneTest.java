@@ -40,7 +40,7 @@ class PushOrPullAloneTest
         assertEquals(expectedCount(n), cluster.messages(CounterDescriptor.MESSAGES_BY_PULL));
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         cluster.link(SimulatedLink.LAN);
-        Rest.assertAtRest(cluster, 2);
+        QuiescenceCheck.assertAtRest(cluster, 2);
     }
 
     @ParameterizedTest

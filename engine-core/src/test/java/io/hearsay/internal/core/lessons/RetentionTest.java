@@ -48,7 +48,7 @@ class RetentionTest
         final long[] used = usedLengths(cluster);
         assertTrue(used[0] <= SMALL && used[1] > 2 * SMALL, "they do not retain different amounts");
 
-        Rest.assertAtRest(cluster, 20);
+        QuiescenceCheck.assertAtRest(cluster, 20);
 
         assertEquals(count, cluster.node(0).client().messages().size() + cluster.node(1).client().messages().size());
         assertEquals(0, cluster.sum(CounterDescriptor.DUPLICATES_DROPPED));
@@ -82,13 +82,13 @@ class RetentionTest
         }
         // the origin is named by the holder all the time, so it is not silent while it is being named
         cluster.network().block(holder.address(), forgetful.address());
-        Rest.pass(cluster, 3);
+        QuiescenceCheck.pass(cluster, 3);
         assertNull(forgetful.agent().state().origins.find(origin.nodeId()));
         assertEquals(0, holder.counter(CounterDescriptor.ORIGINS_FORGOTTEN));
         final long requests = forgetful.counter(CounterDescriptor.REQUESTS_SENT);
         cluster.network().heal();
 
-        Rest.assertAtRest(cluster, 10);
+        QuiescenceCheck.assertAtRest(cluster, 10);
 
         assertEquals(count, ofOrigin(forgetful, origin));
         assertEquals(requests, forgetful.counter(CounterDescriptor.REQUESTS_SENT));
@@ -98,7 +98,7 @@ class RetentionTest
         origin.say(holder, origin.run(PacketFlyweight.PUSH_MESSAGE, origin.nodeId(), count + 1, 1));
         cluster.runUntil(() -> ofOrigin(forgetful, origin) == count + 1, 2 * SECOND_NS);
         assertEquals(List.of(), forgetful.client().gaps());
-        Rest.assertAtRest(cluster, 5);
+        QuiescenceCheck.assertAtRest(cluster, 5);
         assertEquals(count + 1, ofOrigin(forgetful, origin));
     }
 

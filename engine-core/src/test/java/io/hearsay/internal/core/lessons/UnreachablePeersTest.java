@@ -33,7 +33,7 @@ class UnreachablePeersTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed);
         final List<String> ghosts = discoverWithGhosts(cluster, ghostCount);
-        Rest.pass(cluster, 5);
+        QuiescenceCheck.pass(cluster, 5);
         assertEquals(NODES * (NODES - 1), cluster.sum(CounterDescriptor.PEERS_LIVE));
         final WireTap tap = WireTap.on(cluster);
         final long fromNs = cluster.network().nowNs();
@@ -48,7 +48,7 @@ class UnreachablePeersTest
         assertEquals(MESSAGES * (NODES - 1), tap.pushes().size());
         assertEquals(0, cluster.sum(CounterDescriptor.PUSHES_MISSED));
         assertEquals(MESSAGES, cluster.messages(CounterDescriptor.MESSAGES_CONFIRMED));
-        Rest.pass(cluster, 10);
+        QuiescenceCheck.pass(cluster, 10);
         final long seconds = (cluster.network().nowNs() - fromNs) / SECOND_NS + 1;
         for (final String ghost : ghosts)
         {
@@ -57,7 +57,7 @@ class UnreachablePeersTest
             assertTrue(sent.size() >= NODES * 8 && sent.size() <= NODES * seconds, sent.size() + " probes");
         }
         assertEquals(NODES * (NODES - 1), cluster.sum(CounterDescriptor.PEERS_LIVE));
-        Rest.assertAtRest(cluster, 2);
+        QuiescenceCheck.assertAtRest(cluster, 2);
     }
 
     @ParameterizedTest
@@ -76,7 +76,7 @@ class UnreachablePeersTest
         final long tookNs = cluster.runUntil(cluster::isComplete, 4 * SECOND_NS);
 
         assertTrue(tookNs < ROUND_TRIP_NS, "took " + tookNs);
-        Rest.pass(cluster, 5);
+        QuiescenceCheck.pass(cluster, 5);
 
         assertEquals(0, cluster.sum(CounterDescriptor.HOLD_EXPIRED));
         assertEquals(NODES, cluster.messages(CounterDescriptor.MESSAGES_CONFIRMED));

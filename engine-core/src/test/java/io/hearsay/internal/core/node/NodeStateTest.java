@@ -1,19 +1,19 @@
 package io.hearsay.internal.core.node;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.hearsay.internal.core.agent.NodeFixture;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.origin.Origin;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class NodeStateTest
 {
@@ -76,11 +76,12 @@ class NodeStateTest
 
     private void append(final Origin origin)
     {
-        final int length = RecordDescriptor.BODY_OFFSET + RunFlyweight.HEADER_LENGTH + RunFlyweight.ENTRY_HEADER_LENGTH;
+        final int length =
+            RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH;
         final int offset = node.claim(length, 1);
         final int run = offset + RecordDescriptor.BODY_OFFSET;
-        RunFlyweight.putHeader(node.log.buffer(), run, origin.id(), 1, 0, 1, 1);
-        RunFlyweight.entryLength(node.log.buffer(), run + RunFlyweight.HEADER_LENGTH, 0);
+        BatchFlyweight.putHeader(node.log.buffer(), run, origin.id(), 1, 0, 1, 1);
+        BatchFlyweight.entryLength(node.log.buffer(), run + BatchFlyweight.HEADER_LENGTH, 0);
         node.log.append(offset, length, RecordDescriptor.RUN, 0, origin.index(), 0);
         node.index.put(origin.index(), 1, 1, offset);
         origin.accept(1, 1, 0);

@@ -1,8 +1,5 @@
 package io.hearsay.internal.core.push;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.TreeSet;
@@ -16,11 +13,14 @@ import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.testing.TestPort;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
-import io.hearsay.internal.core.wire.RunFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class PusherTest
 {
@@ -93,21 +93,21 @@ class PusherTest
 
     private void takeRun(final UnsafeBuffer buffer, final int run)
     {
-        int entry = run + RunFlyweight.HEADER_LENGTH;
-        for (int i = 0; i < RunFlyweight.count(buffer, run); i++)
+        int entry = run + BatchFlyweight.HEADER_LENGTH;
+        for (int i = 0; i < BatchFlyweight.count(buffer, run); i++)
         {
-            final long sequence = RunFlyweight.firstSequence(buffer, run) + i;
-            assertEquals(sequence, buffer.getLong(entry + RunFlyweight.ENTRY_HEADER_LENGTH));
-            if (RunFlyweight.origin(buffer, run) == ORIGIN)
+            final long sequence = BatchFlyweight.firstSequence(buffer, run) + i;
+            assertEquals(sequence, buffer.getLong(entry + BatchFlyweight.ENTRY_HEADER_LENGTH));
+            if (BatchFlyweight.origin(buffer, run) == ORIGIN)
             {
                 assertTrue(relayed.add(sequence), "relayed twice: " + sequence);
             }
             else
             {
-                assertEquals(NodeFixture.NODE_ID, RunFlyweight.origin(buffer, run));
+                assertEquals(NodeFixture.NODE_ID, BatchFlyweight.origin(buffer, run));
                 own.add(sequence);
             }
-            entry = RunFlyweight.skipEntries(buffer, entry, 1);
+            entry = BatchFlyweight.skipEntries(buffer, entry, 1);
         }
     }
 

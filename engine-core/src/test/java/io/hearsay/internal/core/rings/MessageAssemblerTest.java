@@ -1,17 +1,17 @@
 package io.hearsay.internal.core.rings;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-import io.hearsay.internal.core.wire.PartFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class MessageAssemblerTest
 {
@@ -21,7 +21,7 @@ class MessageAssemblerTest
     private final MessageAssembler assembler = new MessageAssembler(
         MessageAssembler.MAX_CAPACITY, length -> true, () -> 0,
         (origin, first, last) -> gaps.add(origin + "/" + first + "-" + last));
-    private final UnsafeBuffer part = new UnsafeBuffer(new byte[PartFlyweight.HEADER_LENGTH + LENGTH]);
+    private final UnsafeBuffer part = new UnsafeBuffer(new byte[FragmentFlyweight.HEADER_LENGTH + LENGTH]);
 
     @Test
     void shouldPutMessagesTogetherWhateverTheOrder()
@@ -93,8 +93,8 @@ class MessageAssemblerTest
     void shouldIgnoreAFragmentWithAnInvalidDistance()
     {
         add(1, 5, 5, 0, 100, (byte)0);
-        PartFlyweight.putHeader(part, 0, 6, 100, LENGTH);
-        assertFalse(assembler.add(1, 6, part, 0, PartFlyweight.HEADER_LENGTH + 100), "before the first sequence");
+        FragmentFlyweight.putHeader(part, 0, 6, 100, LENGTH);
+        assertFalse(assembler.add(1, 6, part, 0, FragmentFlyweight.HEADER_LENGTH + 100), "before the first sequence");
         assertTrue(add(1, 5, 7, 100, LENGTH - 100, (byte)0));
     }
 
@@ -129,8 +129,8 @@ class MessageAssemblerTest
     private boolean add(
         final long origin, final long first, final long sequence, final int offset, final int length, final byte value)
     {
-        PartFlyweight.putHeader(part, 0, (int)(sequence - first), offset, LENGTH);
-        part.setMemory(PartFlyweight.HEADER_LENGTH, length, (byte)(value + offset / 100));
-        return assembler.add(origin, sequence, part, 0, PartFlyweight.HEADER_LENGTH + length);
+        FragmentFlyweight.putHeader(part, 0, (int)(sequence - first), offset, LENGTH);
+        part.setMemory(FragmentFlyweight.HEADER_LENGTH, length, (byte)(value + offset / 100));
+        return assembler.add(origin, sequence, part, 0, FragmentFlyweight.HEADER_LENGTH + length);
     }
 }

@@ -1,21 +1,21 @@
 package io.hearsay.internal.core.rings;
 
-import static io.hearsay.internal.core.wire.PartFlyweight.BYTES_LENGTH;
-import static io.hearsay.internal.core.wire.PartFlyweight.HEADER_LENGTH;
-import static io.hearsay.internal.core.wire.PartFlyweight.MAX_MESSAGE_LENGTH;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.List;
 
 import io.hearsay.internal.core.testing.Allocation;
-import io.hearsay.internal.core.wire.PartFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import static io.hearsay.internal.core.wire.FragmentFlyweight.BYTES_LENGTH;
+import static io.hearsay.internal.core.wire.FragmentFlyweight.HEADER_LENGTH;
+import static io.hearsay.internal.core.wire.FragmentFlyweight.MAX_MESSAGE_LENGTH;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Reassembly with hostile fragments and at its memory limits. */
 class ReassemblyLimitsTest
@@ -174,7 +174,7 @@ class ReassemblyLimitsTest
     private boolean add(final long origin, final long first, final int offset, final int length, final int total)
     {
         final int distance = (offset + BYTES_LENGTH - 1) / BYTES_LENGTH;
-        PartFlyweight.putHeader(fragment, 0, distance, offset, total);
+        FragmentFlyweight.putHeader(fragment, 0, distance, offset, total);
         return assembler.add(origin, first + distance, fragment, 0, HEADER_LENGTH + length);
     }
 }

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Set;
 
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
-import io.hearsay.internal.core.wire.PartFlyweight;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -32,7 +32,7 @@ public final class DeliveryLedger
     private final Long2ObjectHashMap<Offers> offers = new Long2ObjectHashMap<>();
     private final Map<SimulatedClient, Long2ObjectHashMap<Account>> accounts = new IdentityHashMap<>();
     private final Map<Long, Renewal> renewals = new HashMap<>();
-    private int maxPayloadLength = RunFlyweight.MAX_PAYLOAD_LENGTH;
+    private int maxPayloadLength = BatchFlyweight.MAX_PAYLOAD_LENGTH;
 
     /**
      * Number of messages that were offered on a node.
@@ -227,12 +227,12 @@ public final class DeliveryLedger
         }
 
         final List<byte[]> parts = new ArrayList<>();
-        for (int at = 0; at < payload.length; at += PartFlyweight.BYTES_LENGTH)
+        for (int at = 0; at < payload.length; at += FragmentFlyweight.BYTES_LENGTH)
         {
-            final int length = Math.min(PartFlyweight.BYTES_LENGTH, payload.length - at);
-            final byte[] part = new byte[PartFlyweight.HEADER_LENGTH + length];
-            PartFlyweight.putHeader(new UnsafeBuffer(part), 0, 0, at, payload.length);
-            System.arraycopy(payload, at, part, PartFlyweight.HEADER_LENGTH, length);
+            final int length = Math.min(FragmentFlyweight.BYTES_LENGTH, payload.length - at);
+            final byte[] part = new byte[FragmentFlyweight.HEADER_LENGTH + length];
+            FragmentFlyweight.putHeader(new UnsafeBuffer(part), 0, 0, at, payload.length);
+            System.arraycopy(payload, at, part, FragmentFlyweight.HEADER_LENGTH, length);
             parts.add(part);
         }
 

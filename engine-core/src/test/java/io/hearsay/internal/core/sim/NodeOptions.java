@@ -8,7 +8,7 @@ import java.util.function.IntFunction;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
-import io.hearsay.internal.core.spi.OriginProof;
+import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.spi.PacketProtection;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -32,7 +32,7 @@ final class NodeOptions
     /** By the number of the node; null for none. */
     IntFunction<SimulatedJournal> journals = (index) -> null;
     /** Likewise. */
-    IntFunction<OriginProof> proofs = (index) -> null;
+    IntFunction<OriginAuthenticator> proofs = (index) -> null;
 
     /**
      * Settings of one node: smaller than an engine's defaults, then what the test wants.

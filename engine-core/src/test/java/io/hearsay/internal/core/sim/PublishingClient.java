@@ -2,7 +2,7 @@ package io.hearsay.internal.core.sim;
 
 import io.hearsay.internal.core.spi.ClientPort;
 
-/** A client whose receipts are checked by {@link ReceiptEvidence}. */
+/** A client whose receipts are checked by {@link ReceiptOracle}. */
 interface PublishingClient extends ClientPort
 {
     /** Returns the position in the publication ring after the last confirmed message. */

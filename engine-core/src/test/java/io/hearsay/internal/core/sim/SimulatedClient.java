@@ -13,14 +13,14 @@ import java.util.TreeSet;
 
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
+import io.hearsay.internal.core.rings.Fragmenter;
 import io.hearsay.internal.core.rings.MessageAssembler;
-import io.hearsay.internal.core.rings.PartsWriter;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.testing.TestPort;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
-import io.hearsay.internal.core.wire.PartFlyweight;
-import io.hearsay.internal.core.wire.RunFlyweight;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.MessageHandler;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -235,9 +235,9 @@ public final class SimulatedClient implements PublishingClient
             return false;
         }
 
-        final boolean isOffered = payload.length <= RunFlyweight.MAX_PAYLOAD_LENGTH ?
+        final boolean isOffered = payload.length <= BatchFlyweight.MAX_PAYLOAD_LENGTH ?
             write(topic, flags, payload) :
-            PartsWriter.write(
+            Fragmenter.write(
                 publication, topic, flags, new UnsafeBuffer(payload), 0, requireRoom(payload.length)) > 0;
         if (isOffered)
         {
@@ -259,7 +259,7 @@ public final class SimulatedClient implements PublishingClient
 
     private int requireRoom(final int length)
     {
-        if (length > PartsWriter.maxMessageLength(publication))
+        if (length > Fragmenter.maxMessageLength(publication))
         {
             throw new IllegalArgumentException(length + " bytes never fit into the publication ring");
         }
@@ -281,9 +281,9 @@ public final class SimulatedClient implements PublishingClient
         final UnsafeBuffer source = new UnsafeBuffer(addressed);
         source.putLong(0, to);
         source.putBytes(PublicationDescriptor.TO_LENGTH, payload);
-        final boolean isOffered = !isDead && !isTold && (payload.length <= RunFlyweight.MAX_PAYLOAD_LENGTH ?
+        final boolean isOffered = !isDead && !isTold && (payload.length <= BatchFlyweight.MAX_PAYLOAD_LENGTH ?
             write(topic, PublicationDescriptor.DIRECTED, addressed) :
-            PartsWriter.writeTo(publication, to, topic, new UnsafeBuffer(payload, 0, Long.BYTES),
+            Fragmenter.writeTo(publication, to, topic, new UnsafeBuffer(payload, 0, Long.BYTES),
                 source, 2 * Long.BYTES, requireRoom(payload.length) - Long.BYTES) > 0);
         if (isOffered)
         {
@@ -641,27 +641,27 @@ public final class SimulatedClient implements PublishingClient
             throw new AssertionError("delivered what is no run");
         }
 
-        members.onMessage(RunFlyweight.origin(buffer, offset));
-        final int count = RunFlyweight.count(buffer, offset);
+        members.onMessage(BatchFlyweight.origin(buffer, offset));
+        final int count = BatchFlyweight.count(buffer, offset);
         if (node.network().trace() != null)
         {
-            final long first = RunFlyweight.firstSequence(buffer, offset);
-            node.note("client ", id + " gets " + Long.toHexString(RunFlyweight.origin(buffer, offset)) + "/" + first +
+            final long first = BatchFlyweight.firstSequence(buffer, offset);
+            node.note("client ", id + " gets " + Long.toHexString(BatchFlyweight.origin(buffer, offset)) + "/" + first +
                 "-" + (first + count - 1));
         }
-        int at = offset + RunFlyweight.HEADER_LENGTH;
+        int at = offset + BatchFlyweight.HEADER_LENGTH;
         for (int i = 0; i < count; i++)
         {
-            final boolean isPart = RunFlyweight.isPart(buffer, at);
-            final int payloadAt = at + RunFlyweight.ENTRY_HEADER_LENGTH;
-            final byte[] payload = new byte[RunFlyweight.entryLength(buffer, at)];
+            final boolean isPart = BatchFlyweight.isPart(buffer, at);
+            final int payloadAt = at + BatchFlyweight.ENTRY_HEADER_LENGTH;
+            final byte[] payload = new byte[BatchFlyweight.entryLength(buffer, at)];
             buffer.getBytes(payloadAt, payload);
             at = payloadAt + payload.length;
             final ReceivedMessage message = new ReceivedMessage(
-                RunFlyweight.origin(buffer, offset),
-                RunFlyweight.firstSequence(buffer, offset) + i,
-                RunFlyweight.topic(buffer, offset),
-                RunFlyweight.publishedMs(buffer, offset),
+                BatchFlyweight.origin(buffer, offset),
+                BatchFlyweight.firstSequence(buffer, offset) + i,
+                BatchFlyweight.topic(buffer, offset),
+                BatchFlyweight.publishedMs(buffer, offset),
                 payload,
                 node.network().nowNs());
             receivedCount++;
@@ -690,9 +690,9 @@ public final class SimulatedClient implements PublishingClient
 
     private void onPart(final ReceivedMessage part, final MutableDirectBuffer buffer, final int payloadAt)
     {
-        final long first = part.sequence() - PartFlyweight.distance(buffer, payloadAt);
+        final long first = part.sequence() - FragmentFlyweight.distance(buffer, payloadAt);
         // nobody knew the distance when it was offered
-        Arrays.fill(part.payload(), PartFlyweight.DISTANCE_OFFSET, PartFlyweight.OFFSET_OFFSET, (byte)0);
+        Arrays.fill(part.payload(), FragmentFlyweight.DISTANCE_OFFSET, FragmentFlyweight.OFFSET_OFFSET, (byte)0);
         final TreeSet<Long> begun = incomplete.computeIfAbsent(part.origin(), (key) -> new TreeSet<>());
         if (!part.isDirected())
         {

@@ -12,9 +12,9 @@ import java.util.function.IntFunction;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.spi.OriginProof;
+import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.spi.PacketProtection;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -44,7 +44,7 @@ public final class SimulatedCluster
     private final SimulatedNetwork network;
     private final SplittableRandom random;
     private final DeliveryLedger ledger = new DeliveryLedger();
-    private final DirectedLedger directedLedger = new DirectedLedger(ledger);
+    private final PointToPointLedger directedLedger = new PointToPointLedger(ledger);
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final List<SimulatedJournal> journals = new ArrayList<>(0);
     private final NodeOptions options = new NodeOptions();
@@ -234,8 +234,8 @@ public final class SimulatedCluster
      */
     public SimulatedCluster proofs(final int members)
     {
-        final SimulatedProof.Members all = new SimulatedProof.Members(members);
-        return proofs(members, (index) -> new SimulatedProof(index, all));
+        final SimulatedAuthenticator.Members all = new SimulatedAuthenticator.Members(members);
+        return proofs(members, (index) -> new SimulatedAuthenticator(index, all));
     }
 
     /**
@@ -245,11 +245,11 @@ public final class SimulatedCluster
      * @param factory makes the proof of a node, right after its protection.
      * @return this.
      */
-    public SimulatedCluster proofs(final int members, final IntFunction<OriginProof> factory)
+    public SimulatedCluster proofs(final int members, final IntFunction<OriginAuthenticator> factory)
     {
         options.proofs = factory;
         ledger.maxPayloadLength(
-            RunFlyweight.MAX_PAYLOAD_LENGTH - RunFlyweight.PROOF_HEADER_LENGTH - members * Long.BYTES);
+            BatchFlyweight.MAX_PAYLOAD_LENGTH - BatchFlyweight.PROOF_HEADER_LENGTH - members * Long.BYTES);
         return this;
     }
 
@@ -459,7 +459,7 @@ public final class SimulatedCluster
     }
 
     /** What was sent to single nodes. */
-    public DirectedLedger directedLedger()
+    public PointToPointLedger directedLedger()
     {
         return directedLedger;
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 import io.hearsay.internal.core.spi.MessageJournal;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -214,9 +214,9 @@ public final class SimulatedJournal implements MessageJournal
 
         final byte[] run = new byte[length];
         buffer.getBytes(offset, run);
-        final long origin = RunFlyweight.origin(buffer, offset);
-        final long first = RunFlyweight.firstSequence(buffer, offset);
-        final long last = first + RunFlyweight.count(buffer, offset) - 1;
+        final long origin = BatchFlyweight.origin(buffer, offset);
+        final long first = BatchFlyweight.firstSequence(buffer, offset);
+        final long last = first + BatchFlyweight.count(buffer, offset) - 1;
         if (!accepted.computeIfAbsent(origin, (key) -> new SequenceSet()).add(first, last))
         {
             throw new AssertionError("journaled twice: " + Long.toHexString(origin) + "/" + first);
@@ -226,7 +226,7 @@ public final class SimulatedJournal implements MessageJournal
         final Stored stored = storedByOrigin.computeIfAbsent(origin, (key) -> new Stored());
         stored.highest = Math.max(stored.highest, last);
         entries.add(entry);
-        final boolean isTable = RunFlyweight.topic(buffer, offset) == RunFlyweight.TABLE_TOPIC;
+        final boolean isTable = BatchFlyweight.topic(buffer, offset) == BatchFlyweight.TABLE_TOPIC;
         appendedCount += isTable ? 0 : last - first + 1;
         tableCount += isTable ? last - first + 1 : 0;
         storedCount += last - first + 1;

@@ -45,7 +45,7 @@ public final class SimulatedNetwork
     private final EventQueue events = new EventQueue();
     private final Int2ObjectHashMap<InterfaceQueue> egress = new Int2ObjectHashMap<>();
     private final Int2ObjectHashMap<InterfaceQueue> ingress = new Int2ObjectHashMap<>();
-    private final Ways ways = new Ways();
+    private final LinkTable ways = new LinkTable();
     private final long[] counts = new long[NetworkEvent.values().length];
     private SimulatedTransport[] transports = new SimulatedTransport[16];
     private SimulatedLink defaultLink = SimulatedLink.LAN;

@@ -19,7 +19,7 @@ import io.hearsay.internal.core.counters.StatusDescriptor;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.node.GossipContext;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
-import io.hearsay.internal.core.spi.OriginProof;
+import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.testing.TestMembers;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -27,7 +27,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * One life of one node: a real {@link GossipAgent} on a simulated socket and simulated clocks. Its duty cycle runs when
  * a datagram arrives, when a client offers, soon again while there is work, and at the latest each
- * {@link SimulatedCluster#dutyCycleNs}. After a restart there is another one at the same address.
+ * {@code dutyCycleNs}. After a restart there is another one at the same address.
  */
 public final class SimulatedNode
 {
@@ -55,10 +55,10 @@ public final class SimulatedNode
     private final List<Throwable> errors = new ArrayList<>(0);
     private final Runnable cycle = this::onCycle;
     private final NodeInvariants invariants = new NodeInvariants(this);
-    private final ReceiptEvidence receipts = new ReceiptEvidence(this);
+    private final ReceiptOracle receipts = new ReceiptOracle(this);
     private final TableTraffic tableTraffic = new TableTraffic();
-    private final GapEvidence evidence;
-    private final BaseEvidence baseEvidence;
+    private final GapOracle evidence;
+    private final BaseOracle baseEvidence;
     private long[] publishedNs = new long[0];
     private long[] publishedCounts = new long[0];
     private Map<CounterDescriptor, Long> baseline = Map.of();
@@ -98,18 +98,18 @@ public final class SimulatedNode
         journal = options.journals.apply(index);
         restored = journal == null ? List.of() : journal.open();
         restoredTableCount = journal == null ? 0 : journal.tableCount();
-        final OriginProof proof = options.proofs.apply(index);
+        final OriginAuthenticator proof = options.proofs.apply(index);
         final long id = random.nextLong();
         agent = new GossipAgent(new GossipContext(
-            proof == null ? id : SimulatedProof.nodeId(id, index), transport, protection, clock, clock,
+            proof == null ? id : SimulatedAuthenticator.nodeId(id, index), transport, protection, clock, clock,
             random.split(), settings, counters, errors::add,
             options.logMemory.apply((int)settings.get(EngineOption.LOG_LENGTH) + MessageLog.TRAILER_LENGTH), null,
             journal, proof), TestMembers.entry("node-" + index, address));
         nodeId = agent.nodeId();
         onId(nodeId);
-        evidence = protection instanceof ClearProtection ? new GapEvidence(this, cluster.nodes().size() + 1) : null;
+        evidence = protection instanceof ClearProtection ? new GapOracle(this, cluster.nodes().size() + 1) : null;
         baseEvidence = evidence == null ? null :
-            new BaseEvidence(clock, BASE_OPEN_INTERVALS * settings.get(EngineOption.PULL_INTERVAL));
+            new BaseOracle(clock, BASE_OPEN_INTERVALS * settings.get(EngineOption.PULL_INTERVAL));
         if (evidence != null)
         {
             restored.forEach((range) -> evidence.onRestored(range[0], range[2]));
@@ -384,7 +384,7 @@ public final class SimulatedNode
         return settings;
     }
 
-    ReceiptEvidence receipts()
+    ReceiptOracle receipts()
     {
         return receipts;
     }
@@ -458,7 +458,7 @@ public final class SimulatedNode
         directedLedger().onId(id, nodeId);
     }
 
-    DirectedLedger directedLedger()
+    PointToPointLedger directedLedger()
     {
         return cluster.directedLedger();
     }

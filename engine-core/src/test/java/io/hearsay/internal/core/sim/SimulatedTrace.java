@@ -6,10 +6,10 @@ import java.io.UncheckedIOException;
 import java.util.Locale;
 
 import io.hearsay.internal.core.wire.AckFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
 import io.hearsay.internal.core.wire.RangeFlyweight;
-import io.hearsay.internal.core.wire.RunFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -143,11 +143,11 @@ public final class SimulatedTrace
         {
             if (parts++ < MAX_PARTS)
             {
-                final long first = RunFlyweight.firstSequence(view, at);
+                final long first = BatchFlyweight.firstSequence(view, at);
                 line.append(parts == 1 ? " run" : ", run");
-                range(RunFlyweight.origin(view, at), first, first + RunFlyweight.count(view, at) - 1);
-                line.append(" topic ").append(RunFlyweight.topic(view, at));
-                line.append(" hops ").append(RunFlyweight.hops(view, at));
+                range(BatchFlyweight.origin(view, at), first, first + BatchFlyweight.count(view, at) - 1);
+                line.append(" topic ").append(BatchFlyweight.topic(view, at));
+                line.append(" hops ").append(BatchFlyweight.hops(view, at));
             }
         }
         more(parts);

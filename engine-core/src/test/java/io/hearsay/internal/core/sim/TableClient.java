@@ -6,10 +6,10 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 
-import io.hearsay.internal.core.rings.PartsWriter;
+import io.hearsay.internal.core.rings.Fragmenter;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.table.EntryFlyweight;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
@@ -69,14 +69,14 @@ public final class TableClient implements PublishingClient
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[payload + 1_000 + value.length()]);
         final int valueAt = EntryFlyweight.put(buffer, payload, flags, NAME, keyBuffer, 0, keyBuffer.capacity());
         final int length = valueAt - payload + buffer.putStringWithoutLengthAscii(valueAt, value);
-        buffer.putInt(PublicationDescriptor.TOPIC_OFFSET, RunFlyweight.TABLE_TOPIC);
-        final boolean isWritten = length > RunFlyweight.MAX_PAYLOAD_LENGTH ?
-            PartsWriter.write(ring, RunFlyweight.TABLE_TOPIC, 0, buffer, payload, length) > 0 :
+        buffer.putInt(PublicationDescriptor.TOPIC_OFFSET, BatchFlyweight.TABLE_TOPIC);
+        final boolean isWritten = length > BatchFlyweight.MAX_PAYLOAD_LENGTH ?
+            Fragmenter.write(ring, BatchFlyweight.TABLE_TOPIC, 0, buffer, payload, length) > 0 :
             ring.write(PublicationDescriptor.MESSAGE_TYPE_ID, buffer, 0, payload + length);
         if (isWritten)
         {
             node.receipts().onOffered(
-                this, RunFlyweight.TABLE_TOPIC, Arrays.copyOfRange(buffer.byteArray(), payload, payload + length));
+                this, BatchFlyweight.TABLE_TOPIC, Arrays.copyOfRange(buffer.byteArray(), payload, payload + length));
         }
         node.wake();
         return isWritten;

@@ -8,8 +8,8 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.origin.OriginTable;
-import io.hearsay.internal.core.pull.TableAnswers;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.replication.TablePublisher;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -55,21 +55,21 @@ final class TableTraffic
             final int run = record + RecordDescriptor.BODY_OFFSET;
             if (RecordDescriptor.kind(buffer, record) == RecordDescriptor.RUN &&
                 !RecordDescriptor.is(buffer, record, RecordDescriptor.MOVED) &&
-                RunFlyweight.topic(buffer, run) == RunFlyweight.TABLE_TOPIC)
+                BatchFlyweight.topic(buffer, run) == BatchFlyweight.TABLE_TOPIC)
             {
                 final CounterDescriptor counter = counterOf(buffer, record);
-                for (; lastCount < RunFlyweight.count(buffer, run); lastCount++)
+                for (; lastCount < BatchFlyweight.count(buffer, run); lastCount++)
                 {
                     counts.merge(counter, 1L, Long::sum);
                     if (counter == CounterDescriptor.MESSAGES_PUBLISHED)
                     {
                         ledger.onTableMessage(
-                            RunFlyweight.origin(buffer, run), RunFlyweight.firstSequence(buffer, run) + lastCount);
+                            BatchFlyweight.origin(buffer, run), BatchFlyweight.firstSequence(buffer, run) + lastCount);
                     }
                 }
             }
             else if (RecordDescriptor.isReport(buffer, record) &&
-                RecordDescriptor.isReportFor(buffer, record, TableAnswers.ID) && lastCount++ == 0)
+                RecordDescriptor.isReportFor(buffer, record, TablePublisher.ID) && lastCount++ == 0)
             {
                 counts.merge(
                     CounterDescriptor.MESSAGES_UNDELIVERABLE, RecordDescriptor.last(buffer, record), Long::sum);
@@ -81,7 +81,7 @@ final class TableTraffic
     {
         if (RecordDescriptor.is(buffer, record, RecordDescriptor.OWN))
         {
-            return RunFlyweight.isDirected(buffer, record + RecordDescriptor.BODY_OFFSET) ?
+            return BatchFlyweight.isDirected(buffer, record + RecordDescriptor.BODY_OFFSET) ?
                 CounterDescriptor.MESSAGES_DIRECTED : CounterDescriptor.MESSAGES_PUBLISHED;
         }
         return RecordDescriptor.is(buffer, record, RecordDescriptor.BY_PULL) ?

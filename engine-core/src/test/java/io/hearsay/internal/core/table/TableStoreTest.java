@@ -1,9 +1,5 @@
 package io.hearsay.internal.core.table;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,12 +12,16 @@ import java.util.concurrent.atomic.AtomicReference;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.testing.TestCounters;
-import io.hearsay.internal.core.wire.PartFlyweight;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class TableStoreTest
 {
@@ -348,13 +348,13 @@ class TableStoreTest
         {
             random.nextBytes(bytes);
             final UnsafeBuffer message = new UnsafeBuffer(bytes);
-            final int length = random.nextInt(random.nextBoolean() ? 60 : RunFlyweight.MAX_PAYLOAD_LENGTH);
-            RunFlyweight.entryLength(message, 0, length);
+            final int length = random.nextInt(random.nextBoolean() ? 60 : BatchFlyweight.MAX_PAYLOAD_LENGTH);
+            BatchFlyweight.entryLength(message, 0, length);
             if (random.nextInt(4) == 0)
             {
-                PartFlyweight.putHeader(
+                FragmentFlyweight.putHeader(
                     message, 2, random.nextInt(3), random.nextInt(3) * 100, random.nextInt(1, 70_000));
-                RunFlyweight.markPart(message, 0);
+                BatchFlyweight.markPart(message, 0);
             }
             else if (random.nextBoolean() && length > EntryFlyweight.HEADER_LENGTH)
             {

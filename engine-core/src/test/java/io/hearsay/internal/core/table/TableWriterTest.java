@@ -1,19 +1,19 @@
 package io.hearsay.internal.core.table;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.hearsay.internal.core.testing.TestCounters;
-import io.hearsay.internal.core.wire.PartFlyweight;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 class TableWriterTest
 {
     private static final int LENGTH = 64 * 1024;
-    private static final int PAYLOAD = RunFlyweight.ENTRY_HEADER_LENGTH;
+    private static final int PAYLOAD = BatchFlyweight.ENTRY_HEADER_LENGTH;
     private static final long NODE_ID = 5;
     private static final long NOW_US = 1_700_000_000_000_000L;
     private static final long FUTURE_US = NOW_US + 2 * Versions.MAX_AHEAD_US;
@@ -47,7 +47,7 @@ class TableWriterTest
     @Test
     void shouldNotReuseTheVersionOfAFragmentedWriteInProgress()
     {
-        entry('a', PAYLOAD + PartFlyweight.HEADER_LENGTH);
+        entry('a', PAYLOAD + FragmentFlyweight.HEADER_LENGTH);
         writeFragment(0, 0);
 
         assertEquals(NOW_US + 1, put('a', NOW_US));
@@ -97,15 +97,15 @@ class TableWriterTest
 
     private void writeFragment(final int distance, final int offset)
     {
-        RunFlyweight.entryLength(message, 0, PartFlyweight.HEADER_LENGTH + 100);
-        RunFlyweight.markPart(message, 0);
-        PartFlyweight.putHeader(message, PAYLOAD, distance, offset, 200);
+        BatchFlyweight.entryLength(message, 0, FragmentFlyweight.HEADER_LENGTH + 100);
+        BatchFlyweight.markPart(message, 0);
+        FragmentFlyweight.putHeader(message, PAYLOAD, distance, offset, 200);
         assertEquals(TableWriter.Result.ACCEPTED, writer.write(message, 0, ++number, NODE_ID, NOW_US));
     }
 
     private long put(final char key, final long nowUs)
     {
-        RunFlyweight.entryLength(message, 0, entry(key, PAYLOAD));
+        BatchFlyweight.entryLength(message, 0, entry(key, PAYLOAD));
         assertTrue(writer.write(message, 0, ++number, NODE_ID, nowUs) != TableWriter.Result.REJECTED);
         return store.version(message, PAYLOAD);
     }

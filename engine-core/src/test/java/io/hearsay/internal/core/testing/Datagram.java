@@ -3,9 +3,9 @@ package io.hearsay.internal.core.testing;
 import java.nio.ByteOrder;
 
 import io.hearsay.internal.core.wire.AckFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
-import io.hearsay.internal.core.wire.RunFlyweight;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
@@ -70,12 +70,12 @@ public final class Datagram
      */
     public Datagram run(final long origin, final long first, final int hops, final byte[]... payloads)
     {
-        RunFlyweight.putHeader(buffer, length, origin, first, 0, hops, payloads.length);
-        length += RunFlyweight.HEADER_LENGTH;
+        BatchFlyweight.putHeader(buffer, length, origin, first, 0, hops, payloads.length);
+        length += BatchFlyweight.HEADER_LENGTH;
         for (final byte[] payload : payloads)
         {
-            RunFlyweight.entryLength(buffer, length, payload.length);
-            length += RunFlyweight.ENTRY_HEADER_LENGTH;
+            BatchFlyweight.entryLength(buffer, length, payload.length);
+            length += BatchFlyweight.ENTRY_HEADER_LENGTH;
             buffer.putBytes(length, payload);
             length += payload.length;
         }

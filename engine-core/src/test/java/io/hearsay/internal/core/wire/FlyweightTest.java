@@ -78,22 +78,22 @@ class FlyweightTest
         assertEquals(4, PacketFlyweight.PULL_REQUEST);
         assertEquals(5, PacketFlyweight.PULL_RESPONSE);
         assertEquals(8_192, PacketFlyweight.MAX_PACKET_LENGTH);
-        assertEquals(1_050, RunFlyweight.MAX_PAYLOAD_LENGTH);
+        assertEquals(1_050, BatchFlyweight.MAX_PAYLOAD_LENGTH);
     }
 
     @Test
     void shouldWriteARun()
     {
-        RunFlyweight.putHeader(buffer, AT, ORIGIN, 0x0102_0304_0506_0708L, 0xCAFEBABE, 200, 0x0203);
-        RunFlyweight.publishedMs(buffer, AT, 0xA1A2_A3A4_A5A6L);
-        final int entry = AT + RunFlyweight.HEADER_LENGTH;
-        RunFlyweight.entryLength(buffer, entry, 2);
+        BatchFlyweight.putHeader(buffer, AT, ORIGIN, 0x0102_0304_0506_0708L, 0xCAFEBABE, 200, 0x0203);
+        BatchFlyweight.publishedMs(buffer, AT, 0xA1A2_A3A4_A5A6L);
+        final int entry = AT + BatchFlyweight.HEADER_LENGTH;
+        BatchFlyweight.entryLength(buffer, entry, 2);
         buffer.putByte(entry + 2, (byte)'h');
         buffer.putByte(entry + 3, (byte)'i');
-        RunFlyweight.entryLength(buffer, entry + 4, 0);
+        BatchFlyweight.entryLength(buffer, entry + 4, 0);
 
         assertBytes("8182838485868788 0102030405060708 c8 00 a1a2a3a4a5a6 cafebabe 0203 0002 6869 0000", 36);
-        assertEquals(30, RunFlyweight.HEADER_LENGTH);
+        assertEquals(30, BatchFlyweight.HEADER_LENGTH);
     }
 
     @Test
@@ -105,25 +105,25 @@ class FlyweightTest
             final long first = random.nextLong();
             final int topic = random.nextInt();
             final int hops = random.nextInt(256);
-            final int count = random.nextInt(RunFlyweight.MAX_COUNT + 1);
+            final int count = random.nextInt(BatchFlyweight.MAX_COUNT + 1);
             final long publishedMs = random.nextLong(1L << 48);
-            RunFlyweight.putHeader(buffer, AT, origin, first, topic, hops, count);
-            assertEquals(0, RunFlyweight.publishedMs(buffer, AT));
-            RunFlyweight.publishedMs(buffer, AT, publishedMs);
+            BatchFlyweight.putHeader(buffer, AT, origin, first, topic, hops, count);
+            assertEquals(0, BatchFlyweight.publishedMs(buffer, AT));
+            BatchFlyweight.publishedMs(buffer, AT, publishedMs);
 
-            assertEquals(origin, RunFlyweight.origin(buffer, AT));
-            assertEquals(first, RunFlyweight.firstSequence(buffer, AT));
-            assertEquals(topic, RunFlyweight.topic(buffer, AT));
-            assertEquals(hops, RunFlyweight.hops(buffer, AT));
-            assertEquals(0, RunFlyweight.flags(buffer, AT));
-            assertEquals(publishedMs, RunFlyweight.publishedMs(buffer, AT));
-            assertEquals(count, RunFlyweight.count(buffer, AT));
+            assertEquals(origin, BatchFlyweight.origin(buffer, AT));
+            assertEquals(first, BatchFlyweight.firstSequence(buffer, AT));
+            assertEquals(topic, BatchFlyweight.topic(buffer, AT));
+            assertEquals(hops, BatchFlyweight.hops(buffer, AT));
+            assertEquals(0, BatchFlyweight.flags(buffer, AT));
+            assertEquals(publishedMs, BatchFlyweight.publishedMs(buffer, AT));
+            assertEquals(count, BatchFlyweight.count(buffer, AT));
         }
 
-        RunFlyweight.hops(buffer, AT, 255);
-        RunFlyweight.count(buffer, AT, 65_535);
-        assertEquals(255, RunFlyweight.hops(buffer, AT));
-        assertEquals(65_535, RunFlyweight.count(buffer, AT));
+        BatchFlyweight.hops(buffer, AT, 255);
+        BatchFlyweight.count(buffer, AT, 65_535);
+        assertEquals(255, BatchFlyweight.hops(buffer, AT));
+        assertEquals(65_535, BatchFlyweight.count(buffer, AT));
     }
 
     @Test
@@ -133,36 +133,36 @@ class FlyweightTest
         int at = AT;
         for (final int length : lengths)
         {
-            RunFlyweight.entryLength(buffer, at, length);
-            at += RunFlyweight.ENTRY_HEADER_LENGTH + length;
+            BatchFlyweight.entryLength(buffer, at, length);
+            at += BatchFlyweight.ENTRY_HEADER_LENGTH + length;
         }
 
-        assertEquals(AT, RunFlyweight.skipEntries(buffer, AT, 0));
-        assertEquals(AT + 2, RunFlyweight.skipEntries(buffer, AT, 1));
-        assertEquals(AT + 11, RunFlyweight.skipEntries(buffer, AT, 2));
-        assertEquals(at, RunFlyweight.skipEntries(buffer, AT, lengths.length));
-        RunFlyweight.entryLength(buffer, AT, 32_767);
-        assertEquals(32_767, RunFlyweight.entryLength(buffer, AT));
+        assertEquals(AT, BatchFlyweight.skipEntries(buffer, AT, 0));
+        assertEquals(AT + 2, BatchFlyweight.skipEntries(buffer, AT, 1));
+        assertEquals(AT + 11, BatchFlyweight.skipEntries(buffer, AT, 2));
+        assertEquals(at, BatchFlyweight.skipEntries(buffer, AT, lengths.length));
+        BatchFlyweight.entryLength(buffer, AT, 32_767);
+        assertEquals(32_767, BatchFlyweight.entryLength(buffer, AT));
     }
 
     @Test
     void shouldWriteAPart()
     {
-        RunFlyweight.entryLength(buffer, AT, PartFlyweight.HEADER_LENGTH + 2);
-        assertFalse(RunFlyweight.isPart(buffer, AT));
-        RunFlyweight.markPart(buffer, AT);
-        final int part = AT + RunFlyweight.ENTRY_HEADER_LENGTH;
-        PartFlyweight.putHeader(buffer, part, 5, 1_280, 0x00FF_0000);
-        buffer.putByte(part + PartFlyweight.HEADER_LENGTH, (byte)'h');
-        buffer.putByte(part + PartFlyweight.HEADER_LENGTH + 1, (byte)'i');
+        BatchFlyweight.entryLength(buffer, AT, FragmentFlyweight.HEADER_LENGTH + 2);
+        assertFalse(BatchFlyweight.isPart(buffer, AT));
+        BatchFlyweight.markPart(buffer, AT);
+        final int part = AT + BatchFlyweight.ENTRY_HEADER_LENGTH;
+        FragmentFlyweight.putHeader(buffer, part, 5, 1_280, 0x00FF_0000);
+        buffer.putByte(part + FragmentFlyweight.HEADER_LENGTH, (byte)'h');
+        buffer.putByte(part + FragmentFlyweight.HEADER_LENGTH + 1, (byte)'i');
 
         assertBytes("800e 00000005 00000500 00ff0000 6869", 16);
-        assertTrue(RunFlyweight.isPart(buffer, AT));
-        assertEquals(14, RunFlyweight.entryLength(buffer, AT));
-        assertEquals(AT + 16, RunFlyweight.skipEntries(buffer, AT, 1));
-        assertEquals(5, PartFlyweight.distance(buffer, part));
-        assertEquals(1_280, PartFlyweight.offsetInMessage(buffer, part));
-        assertEquals(0x00FF_0000, PartFlyweight.messageLength(buffer, part));
+        assertTrue(BatchFlyweight.isPart(buffer, AT));
+        assertEquals(14, BatchFlyweight.entryLength(buffer, AT));
+        assertEquals(AT + 16, BatchFlyweight.skipEntries(buffer, AT, 1));
+        assertEquals(5, FragmentFlyweight.distance(buffer, part));
+        assertEquals(1_280, FragmentFlyweight.offsetInMessage(buffer, part));
+        assertEquals(0x00FF_0000, FragmentFlyweight.messageLength(buffer, part));
     }
 
     @Test

@@ -80,7 +80,7 @@ class PacketValidatorTest
         for (int bit = 0; bit < Byte.SIZE; bit++)
         {
             final byte flags = (byte)(1 << bit);
-            buffer.putByte(RunFlyweight.FLAGS_OFFSET, flags);
+            buffer.putByte(BatchFlyweight.FLAGS_OFFSET, flags);
             assertEquals(bit < 4, PacketValidator.areFlagsKnown(flags));
             assertEquals(bit < 5, PacketValidator.arePacketFlagsKnown(flags));
             assertEquals(bit < 4 ? end : bit == 4 ? -1 : PacketValidator.UNKNOWN_FLAG,
@@ -93,15 +93,15 @@ class PacketValidatorTest
     void shouldAcceptAProofThatEndsWithTheRun()
     {
         final int end = putRun(0, 1, 5);
-        RunFlyweight.isProven(buffer, 0, true);
-        RunFlyweight.proofLength(buffer, end, 24);
-        final int proofEnd = end + RunFlyweight.PROOF_HEADER_LENGTH + 24;
+        BatchFlyweight.isProven(buffer, 0, true);
+        BatchFlyweight.proofLength(buffer, end, 24);
+        final int proofEnd = end + BatchFlyweight.PROOF_HEADER_LENGTH + 24;
 
         assertTrue(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, proofEnd));
         assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, proofEnd - 1));
         assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, proofEnd + 1));
         assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, end + 1));
-        RunFlyweight.proofLength(buffer, end, 0xFFFF);
+        BatchFlyweight.proofLength(buffer, end, 0xFFFF);
         assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, proofEnd));
     }
 
@@ -172,9 +172,9 @@ class PacketValidatorTest
         final boolean isValid)
     {
         final int end = putRun(0, sequence, length);
-        RunFlyweight.markPart(buffer, RunFlyweight.HEADER_LENGTH);
-        PartFlyweight.putHeader(
-            buffer, RunFlyweight.HEADER_LENGTH + RunFlyweight.ENTRY_HEADER_LENGTH, distance, offset, messageLength);
+        BatchFlyweight.markPart(buffer, BatchFlyweight.HEADER_LENGTH);
+        FragmentFlyweight.putHeader(
+            buffer, BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH, distance, offset, messageLength);
 
         assertEquals(isValid, PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, end));
     }
@@ -249,12 +249,12 @@ class PacketValidatorTest
 
     private int putRun(final int offset, final long first, final int... lengths)
     {
-        RunFlyweight.putHeader(buffer, offset, 1, first, 0, 0, lengths.length);
-        int at = offset + RunFlyweight.HEADER_LENGTH;
+        BatchFlyweight.putHeader(buffer, offset, 1, first, 0, 0, lengths.length);
+        int at = offset + BatchFlyweight.HEADER_LENGTH;
         for (final int length : lengths)
         {
-            RunFlyweight.entryLength(buffer, at, length);
-            at += RunFlyweight.ENTRY_HEADER_LENGTH + length;
+            BatchFlyweight.entryLength(buffer, at, length);
+            at += BatchFlyweight.ENTRY_HEADER_LENGTH + length;
         }
 
         return at;

@@ -59,10 +59,10 @@ class PacketValidityTest
             int at = prefix;
             while (at < prefix + length)
             {
-                final int entriesEnd = RunFlyweight.skipEntries(
-                    buffer, at + RunFlyweight.HEADER_LENGTH, RunFlyweight.count(buffer, at));
-                final int end = !RunFlyweight.isProven(buffer, at) ? entriesEnd :
-                    entriesEnd + RunFlyweight.PROOF_HEADER_LENGTH + RunFlyweight.proofLength(buffer, entriesEnd);
+                final int entriesEnd = BatchFlyweight.skipEntries(
+                    buffer, at + BatchFlyweight.HEADER_LENGTH, BatchFlyweight.count(buffer, at));
+                final int end = !BatchFlyweight.isProven(buffer, at) ? entriesEnd :
+                    entriesEnd + BatchFlyweight.PROOF_HEADER_LENGTH + BatchFlyweight.proofLength(buffer, entriesEnd);
                 assertEquals(end, PacketValidator.endOfRun(buffer, at, prefix + length));
                 at = end;
             }

@@ -49,14 +49,14 @@ class ProtocolExamplesTest
     void shouldShowPush()
     {
         int end = BODY_OFFSET;
-        RunFlyweight.putHeader(packet, end, A, 1, 7, 1, 2);
-        RunFlyweight.publishedMs(packet, end, PUBLISHED_MS);
-        end += RunFlyweight.HEADER_LENGTH;
-        RunFlyweight.entryLength(packet, end, 2);
-        packet.putBytes(end + RunFlyweight.ENTRY_HEADER_LENGTH, "hi".getBytes(US_ASCII));
-        end = RunFlyweight.skipEntries(packet, end, 1);
-        RunFlyweight.entryLength(packet, end, 0);
-        end = RunFlyweight.skipEntries(packet, end, 1);
+        BatchFlyweight.putHeader(packet, end, A, 1, 7, 1, 2);
+        BatchFlyweight.publishedMs(packet, end, PUBLISHED_MS);
+        end += BatchFlyweight.HEADER_LENGTH;
+        BatchFlyweight.entryLength(packet, end, 2);
+        packet.putBytes(end + BatchFlyweight.ENTRY_HEADER_LENGTH, "hi".getBytes(US_ASCII));
+        end = BatchFlyweight.skipEntries(packet, end, 1);
+        BatchFlyweight.entryLength(packet, end, 0);
+        end = BatchFlyweight.skipEntries(packet, end, 1);
         assertShown(PUSH_MESSAGE, end);
 
         PacketFlyweight.putHeader(packet, 0, PUSH_MESSAGE, A, 5, 1_700_000_000_000_000L);
@@ -93,22 +93,22 @@ class ProtocolExamplesTest
         RangeFlyweight.put(packet, BODY_OFFSET + RangeFlyweight.TO_LENGTH, A, 11, 20);
         assertShown(PULL_REQUEST, BODY_OFFSET + RangeFlyweight.TO_LENGTH + RangeFlyweight.LENGTH);
 
-        RunFlyweight.putHeader(packet, BODY_OFFSET, A, 2, 7, 3, 1);
-        RunFlyweight.publishedMs(packet, BODY_OFFSET, PUBLISHED_MS);
-        RunFlyweight.entryLength(packet, BODY_OFFSET + RunFlyweight.HEADER_LENGTH, 0);
+        BatchFlyweight.putHeader(packet, BODY_OFFSET, A, 2, 7, 3, 1);
+        BatchFlyweight.publishedMs(packet, BODY_OFFSET, PUBLISHED_MS);
+        BatchFlyweight.entryLength(packet, BODY_OFFSET + BatchFlyweight.HEADER_LENGTH, 0);
         assertShown(
-            PULL_RESPONSE, BODY_OFFSET + RunFlyweight.HEADER_LENGTH + RunFlyweight.ENTRY_HEADER_LENGTH);
+            PULL_RESPONSE, BODY_OFFSET + BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH);
     }
 
     @Test
     void shouldShowMessageToOneNode()
     {
-        RunFlyweight.putHeader(packet, BODY_OFFSET, B, RunFlyweight.MAX_BROADCAST_SEQUENCE + 1, 7, 1, 1);
-        RunFlyweight.publishedMs(packet, BODY_OFFSET, PUBLISHED_MS);
-        final int entry = BODY_OFFSET + RunFlyweight.HEADER_LENGTH;
-        RunFlyweight.entryLength(packet, entry, 2);
-        packet.putBytes(entry + RunFlyweight.ENTRY_HEADER_LENGTH, "hi".getBytes(US_ASCII));
-        assertShown(PUSH_MESSAGE, RunFlyweight.skipEntries(packet, entry, 1));
+        BatchFlyweight.putHeader(packet, BODY_OFFSET, B, BatchFlyweight.MAX_BROADCAST_SEQUENCE + 1, 7, 1, 1);
+        BatchFlyweight.publishedMs(packet, BODY_OFFSET, PUBLISHED_MS);
+        final int entry = BODY_OFFSET + BatchFlyweight.HEADER_LENGTH;
+        BatchFlyweight.entryLength(packet, entry, 2);
+        packet.putBytes(entry + BatchFlyweight.ENTRY_HEADER_LENGTH, "hi".getBytes(US_ASCII));
+        assertShown(PUSH_MESSAGE, BatchFlyweight.skipEntries(packet, entry, 1));
     }
 
     @Test

@@ -113,31 +113,31 @@ class WireFuzzer
     /** Written again, field by field, it is the same run. */
     private static int checkRun(final DirectBuffer buffer, final int offset, final int end)
     {
-        final int count = RunFlyweight.count(buffer, offset);
-        final int proof = RunFlyweight.skipEntries(buffer, offset + RunFlyweight.HEADER_LENGTH, count);
-        final int next = !RunFlyweight.isProven(buffer, offset) ? proof :
-            proof + RunFlyweight.PROOF_HEADER_LENGTH + RunFlyweight.proofLength(buffer, proof);
+        final int count = BatchFlyweight.count(buffer, offset);
+        final int proof = BatchFlyweight.skipEntries(buffer, offset + BatchFlyweight.HEADER_LENGTH, count);
+        final int next = !BatchFlyweight.isProven(buffer, offset) ? proof :
+            proof + BatchFlyweight.PROOF_HEADER_LENGTH + BatchFlyweight.proofLength(buffer, proof);
         assertEquals(next, PacketValidator.endOfRun(buffer, offset, end));
-        final long first = RunFlyweight.firstSequence(buffer, offset);
+        final long first = BatchFlyweight.firstSequence(buffer, offset);
         assertTrue(first >= 1 && first + count - 1 >= first);
 
         final UnsafeBuffer copy = new UnsafeBuffer(new byte[next - offset]);
-        RunFlyweight.putHeader(
-            copy, 0, RunFlyweight.origin(buffer, offset), first, RunFlyweight.topic(buffer, offset),
-            RunFlyweight.hops(buffer, offset), count);
-        copy.putByte(RunFlyweight.FLAGS_OFFSET, RunFlyweight.flags(buffer, offset));
-        RunFlyweight.publishedMs(copy, 0, RunFlyweight.publishedMs(buffer, offset));
-        int at = RunFlyweight.HEADER_LENGTH;
+        BatchFlyweight.putHeader(
+            copy, 0, BatchFlyweight.origin(buffer, offset), first, BatchFlyweight.topic(buffer, offset),
+            BatchFlyweight.hops(buffer, offset), count);
+        copy.putByte(BatchFlyweight.FLAGS_OFFSET, BatchFlyweight.flags(buffer, offset));
+        BatchFlyweight.publishedMs(copy, 0, BatchFlyweight.publishedMs(buffer, offset));
+        int at = BatchFlyweight.HEADER_LENGTH;
         for (int i = 0; i < count; i++)
         {
-            final int length = RunFlyweight.entryLength(buffer, offset + at);
-            assertTrue(length <= RunFlyweight.MAX_PAYLOAD_LENGTH);
-            RunFlyweight.entryLength(copy, at, length);
-            if (RunFlyweight.isPart(buffer, offset + at))
+            final int length = BatchFlyweight.entryLength(buffer, offset + at);
+            assertTrue(length <= BatchFlyweight.MAX_PAYLOAD_LENGTH);
+            BatchFlyweight.entryLength(copy, at, length);
+            if (BatchFlyweight.isPart(buffer, offset + at))
             {
-                RunFlyweight.markPart(copy, at);
+                BatchFlyweight.markPart(copy, at);
             }
-            at += RunFlyweight.ENTRY_HEADER_LENGTH;
+            at += BatchFlyweight.ENTRY_HEADER_LENGTH;
             copy.putBytes(at, buffer, offset + at, length);
             at += length;
         }

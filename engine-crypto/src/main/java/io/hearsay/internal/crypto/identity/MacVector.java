@@ -1,24 +1,24 @@
 package io.hearsay.internal.crypto.identity;
 
-import static java.nio.ByteOrder.BIG_ENDIAN;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.security.DigestException;
 import java.security.InvalidKeyException;
 import java.security.MessageDigest;
 import java.util.Arrays;
 
-import io.hearsay.internal.core.spi.OriginProof;
+import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.spi.SenderKeys;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
-import io.hearsay.internal.core.wire.RunFlyweight;
 import io.hearsay.internal.crypto.CbcBlocks;
 import io.hearsay.internal.crypto.HkdfSha256;
 import io.hearsay.internal.crypto.JdkCrypto;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.nio.ByteOrder.BIG_ENDIAN;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * Proof of origin for up to {@link #MAX_MEMBERS} members: 8 bytes for each, in the order of their numbers.
@@ -32,7 +32,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * The hash has a fixed length, for which CBC-MAC is secure. Only a and b know their key, so nobody else can convince b.
  * The keys do not depend on the cluster's key, which may change while old runs are still in journals.
  */
-public final class MacVector implements OriginProof, AutoCloseable
+public final class MacVector implements OriginAuthenticator, AutoCloseable
 {
     public static final int MAX_MEMBERS = MAX_LENGTH / Long.BYTES;
     private static final int MAX_RUN_LENGTH = PacketFlyweight.BASE_PACKET_LENGTH;
@@ -162,7 +162,7 @@ public final class MacVector implements OriginProof, AutoCloseable
         final boolean hasRuns = PacketFlyweight.hasRuns(type);
         while (at >= 0 && at < end) // a body that is not valid is refused later
         {
-            final int part = hasRuns ? Math.min(RunFlyweight.HEADER_LENGTH, end - at) : end - at;
+            final int part = hasRuns ? Math.min(BatchFlyweight.HEADER_LENGTH, end - at) : end - at;
             input.putBytes(length, packet, at, part);
             length += part;
             at = hasRuns ? PacketValidator.endOfRun(packet, at, end) : end;
@@ -179,10 +179,10 @@ public final class MacVector implements OriginProof, AutoCloseable
 
     private void digest(final long origin, final DirectBuffer buffer, final int offset, final int runLength)
     {
-        final int rest = RunFlyweight.HOPS_OFFSET + Byte.BYTES;
+        final int rest = BatchFlyweight.HOPS_OFFSET + Byte.BYTES;
         input.putLong(0, origin, BIG_ENDIAN);
-        input.putBytes(Long.BYTES, buffer, offset, RunFlyweight.HOPS_OFFSET);
-        input.putBytes(Long.BYTES + RunFlyweight.HOPS_OFFSET, buffer, offset + rest, runLength - rest);
+        input.putBytes(Long.BYTES, buffer, offset, BatchFlyweight.HOPS_OFFSET);
+        input.putBytes(Long.BYTES + BatchFlyweight.HOPS_OFFSET, buffer, offset + rest, runLength - rest);
         digest(Long.BYTES + runLength - Byte.BYTES, hash.byteArray());
     }
 

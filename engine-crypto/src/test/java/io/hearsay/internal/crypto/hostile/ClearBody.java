@@ -1,14 +1,14 @@
 package io.hearsay.internal.crypto.hostile;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.hearsay.internal.core.wire.AckFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
 import io.hearsay.internal.core.wire.RangeFlyweight;
-import io.hearsay.internal.core.wire.RunFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Reads every field of a valid body, as the engine does. A field beyond its end makes the buffer throw.
@@ -53,19 +53,19 @@ final class ClearBody
         int at = 0;
         while (at < body.capacity())
         {
-            final int count = RunFlyweight.count(body, at);
-            final long first = RunFlyweight.firstSequence(body, at);
+            final int count = BatchFlyweight.count(body, at);
+            final long first = BatchFlyweight.firstSequence(body, at);
             assertTrue(count >= 1 && first >= 1 && first + count - 1 >= first);
-            RunFlyweight.origin(body, at);
-            RunFlyweight.topic(body, at);
-            RunFlyweight.hops(body, at);
-            at += RunFlyweight.HEADER_LENGTH;
+            BatchFlyweight.origin(body, at);
+            BatchFlyweight.topic(body, at);
+            BatchFlyweight.hops(body, at);
+            at += BatchFlyweight.HEADER_LENGTH;
             for (int i = 0; i < count; i++)
             {
-                final int length = RunFlyweight.entryLength(body, at);
-                assertTrue(length <= RunFlyweight.MAX_PAYLOAD_LENGTH);
-                body.boundsCheck(at + RunFlyweight.ENTRY_HEADER_LENGTH, length);
-                at += RunFlyweight.ENTRY_HEADER_LENGTH + length;
+                final int length = BatchFlyweight.entryLength(body, at);
+                assertTrue(length <= BatchFlyweight.MAX_PAYLOAD_LENGTH);
+                body.boundsCheck(at + BatchFlyweight.ENTRY_HEADER_LENGTH, length);
+                at += BatchFlyweight.ENTRY_HEADER_LENGTH + length;
             }
         }
         return at;

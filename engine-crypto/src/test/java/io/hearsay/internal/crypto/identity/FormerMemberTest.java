@@ -1,7 +1,5 @@
 package io.hearsay.internal.crypto.identity;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
@@ -13,17 +11,19 @@ import io.hearsay.internal.core.sim.NetworkEvent;
 import io.hearsay.internal.core.sim.SimulatedClock;
 import io.hearsay.internal.core.sim.SimulatedLink;
 import io.hearsay.internal.core.sim.SimulatedNode;
-import io.hearsay.internal.core.spi.OriginProof;
+import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.table.EntryFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.KeyFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
-import io.hearsay.internal.core.wire.RunFlyweight;
 import io.hearsay.internal.crypto.ClusterKey;
 import io.hearsay.internal.crypto.ClusterProtection;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** A member that was taken over, and then removed. It keeps all that it got, and wrote whatever it wanted before. */
 class FormerMemberTest
@@ -50,7 +50,7 @@ class FormerMemberTest
         final MemberCluster cluster, final byte[] key, final long sender, final long number, final int type,
         final int flags, final int bodyLength, final SimulatedNode to)
     {
-        final UnsafeBuffer hash = new UnsafeBuffer(new byte[OriginProof.HASH_LENGTH]);
+        final UnsafeBuffer hash = new UnsafeBuffer(new byte[OriginAuthenticator.HASH_LENGTH]);
         try (PacketProtection protection = under(key);
             MacVector proof = new MacVector(cluster.identity(FORMER), cluster.firstList, ""))
         {
@@ -137,9 +137,9 @@ class FormerMemberTest
     {
         try (MacVector proof = new MacVector(cluster.identity(FORMER), cluster.list, ""))
         {
-            RunFlyweight.isProven(packet, run, true);
-            RunFlyweight.proofLength(packet, end, proof.length());
-            final int proofAt = end + RunFlyweight.PROOF_HEADER_LENGTH;
+            BatchFlyweight.isProven(packet, run, true);
+            BatchFlyweight.proofLength(packet, end, proof.length());
+            final int proofAt = end + BatchFlyweight.PROOF_HEADER_LENGTH;
             proof.prove(origin, packet, run, proofAt - run);
             return proofAt + proof.length();
         }
@@ -219,11 +219,11 @@ class FormerMemberTest
             final UnsafeBuffer name = new UnsafeBuffer("trust".getBytes());
             for (int i = 0; i < 3; i++)
             {
-                RunFlyweight.putHeader(packet, run, former.agent().nodeId(), 1_000, RunFlyweight.TABLE_TOPIC, 1, 1);
-                final int entry = run + RunFlyweight.HEADER_LENGTH + RunFlyweight.ENTRY_HEADER_LENGTH;
+                BatchFlyweight.putHeader(packet, run, former.agent().nodeId(), 1_000, BatchFlyweight.TABLE_TOPIC, 1, 1);
+                final int entry = run + BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH;
                 final int end = EntryFlyweight.put(packet, entry, 0, new byte[0], name, 0, name.capacity());
                 EntryFlyweight.stamp(packet, entry, EntryFlyweight.VERSION_LIMIT - 1, -1);
-                RunFlyweight.entryLength(packet, run + RunFlyweight.HEADER_LENGTH, end - entry);
+                BatchFlyweight.entryLength(packet, run + BatchFlyweight.HEADER_LENGTH, end - entry);
                 send(cluster, cluster.keys.get(FORMER).ownKeys(), former.agent().nodeId(), 1_000_000,
                     PacketFlyweight.PUSH_MESSAGE, 0, prove(cluster, former.agent().nodeId(), run, end) - run,
                     cluster.nodes.node(i));
@@ -368,11 +368,11 @@ class FormerMemberTest
             publisher.client().offer("genuine");
             cluster.nodes.run(MS_NS);
             final int run = PacketFlyweight.BODY_OFFSET;
-            final int entry = run + RunFlyweight.HEADER_LENGTH;
-            RunFlyweight.putHeader(packet, run, victim.agent().nodeId(), 1, 0, 1, 1);
-            RunFlyweight.entryLength(packet, entry, 0);
+            final int entry = run + BatchFlyweight.HEADER_LENGTH;
+            BatchFlyweight.putHeader(packet, run, victim.agent().nodeId(), 1, 0, 1, 1);
+            BatchFlyweight.entryLength(packet, entry, 0);
             send(cluster, cluster.keys.get(1).ownKeys(), publisher.agent().nodeId(), number[0],
-                PacketFlyweight.PUSH_MESSAGE, 0, entry + RunFlyweight.ENTRY_HEADER_LENGTH - run, victim);
+                PacketFlyweight.PUSH_MESSAGE, 0, entry + BatchFlyweight.ENTRY_HEADER_LENGTH - run, victim);
             cluster.nodes.runUntil(publisher.client()::isConfirmed, SECOND_NS);
             assertEquals(List.of("genuine"), victim.client().texts());
         }

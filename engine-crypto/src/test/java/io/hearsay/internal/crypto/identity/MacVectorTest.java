@@ -1,23 +1,23 @@
 package io.hearsay.internal.crypto.identity;
 
-import static io.hearsay.internal.core.spi.OriginProof.INVALID;
-import static io.hearsay.internal.core.spi.OriginProof.TOO_OLD;
-import static io.hearsay.internal.core.spi.OriginProof.VALID;
-import static java.nio.ByteOrder.BIG_ENDIAN;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.SplittableRandom;
 
-import io.hearsay.internal.core.spi.OriginProof;
+import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.testing.Allocation;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
-import io.hearsay.internal.core.wire.RunFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.spi.OriginAuthenticator.INVALID;
+import static io.hearsay.internal.core.spi.OriginAuthenticator.TOO_OLD;
+import static io.hearsay.internal.core.spi.OriginAuthenticator.VALID;
+import static java.nio.ByteOrder.BIG_ENDIAN;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class MacVectorTest
 {
@@ -33,7 +33,7 @@ class MacVectorTest
     private final MacVector first = proof(0, ofThree);
     private final MacVector second = proof(1, ofThree);
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[2_000]);
-    private final UnsafeBuffer hash = new UnsafeBuffer(new byte[OriginProof.HASH_LENGTH]);
+    private final UnsafeBuffer hash = new UnsafeBuffer(new byte[OriginAuthenticator.HASH_LENGTH]);
 
     private byte[] bytes(final int length)
     {
@@ -85,7 +85,7 @@ class MacVectorTest
         first.prove(ORIGIN, buffer, OFFSET, RUN_LENGTH);
         for (int i = 0; i < RUN_LENGTH + first.length(); i++)
         {
-            final boolean isOpen = i == RunFlyweight.HOPS_OFFSET ||
+            final boolean isOpen = i == BatchFlyweight.HOPS_OFFSET ||
                 i >= RUN_LENGTH && (i - RUN_LENGTH) / Long.BYTES != 1; // what is for others
             buffer.putByte(OFFSET + i, (byte)(buffer.getByte(OFFSET + i) ^ 0x10));
             assertEquals(isOpen ? VALID : INVALID, verify(second, ORIGIN), "byte " + i);
@@ -182,19 +182,19 @@ class MacVectorTest
     void shouldCoverTheHeadersOfRuns()
     {
         final int run = OFFSET + PacketFlyweight.BODY_OFFSET;
-        final int entry = run + RunFlyweight.HEADER_LENGTH;
-        final int second = entry + RunFlyweight.ENTRY_HEADER_LENGTH + 5;
-        final int end = second + RunFlyweight.HEADER_LENGTH + RunFlyweight.ENTRY_HEADER_LENGTH;
+        final int entry = run + BatchFlyweight.HEADER_LENGTH;
+        final int second = entry + BatchFlyweight.ENTRY_HEADER_LENGTH + 5;
+        final int end = second + BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH;
         PacketFlyweight.putHeader(buffer, OFFSET, PacketFlyweight.PUSH_MESSAGE, ORIGIN, 7, 8);
-        RunFlyweight.putHeader(buffer, run, ORIGIN, 1, 0, 1, 1);
-        RunFlyweight.entryLength(buffer, entry, 5);
-        RunFlyweight.putHeader(buffer, second, 3, 9, 0, 1, 1);
+        BatchFlyweight.putHeader(buffer, run, ORIGIN, 1, 0, 1, 1);
+        BatchFlyweight.entryLength(buffer, entry, 5);
+        BatchFlyweight.putHeader(buffer, second, 3, 9, 0, 1, 1);
         first.hash(buffer, OFFSET, end - OFFSET, hash);
         final long code = first.code(1, hash);
         for (int i = run; i < end; i++)
         {
-            final boolean isHeader = i < entry || i >= second && i < end - RunFlyweight.ENTRY_HEADER_LENGTH;
-            final boolean isPayload = i >= entry + RunFlyweight.ENTRY_HEADER_LENGTH && i < second;
+            final boolean isHeader = i < entry || i >= second && i < end - BatchFlyweight.ENTRY_HEADER_LENGTH;
+            final boolean isPayload = i >= entry + BatchFlyweight.ENTRY_HEADER_LENGTH && i < second;
             buffer.putByte(i, (byte)(buffer.getByte(i) ^ 1));
             first.hash(buffer, OFFSET, end - OFFSET, hash);
             assertTrue(!isHeader || code != first.code(1, hash), "byte " + i);

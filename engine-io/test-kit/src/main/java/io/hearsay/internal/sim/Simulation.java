@@ -17,7 +17,7 @@ import java.util.function.Function;
 import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.core.sim.SimulatedLink;
 import io.hearsay.internal.core.sim.SimulatedNetwork;
-import io.hearsay.internal.file.MappedFiles;
+import io.hearsay.internal.shm.MappedFiles;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 import org.agrona.LangUtil;

@@ -1,7 +1,7 @@
 package io.hearsay.internal.core.clients;
 
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
-import io.hearsay.internal.core.wire.RunFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 
@@ -14,9 +14,10 @@ public final class EngineEnd
     public static final int PAYLOAD_LENGTH = Long.BYTES;
 
     private static final int MAX_COUNT = 3;
-    private static final int ENTRY_LENGTH = RunFlyweight.ENTRY_HEADER_LENGTH + PAYLOAD_LENGTH;
+    private static final int ENTRY_LENGTH = BatchFlyweight.ENTRY_HEADER_LENGTH + PAYLOAD_LENGTH;
 
-    private final UnsafeBuffer log = new UnsafeBuffer(new byte[RunFlyweight.HEADER_LENGTH + MAX_COUNT * ENTRY_LENGTH]);
+    private final UnsafeBuffer log =
+        new UnsafeBuffer(new byte[BatchFlyweight.HEADER_LENGTH + MAX_COUNT * ENTRY_LENGTH]);
     private final DeliveryRing ring;
 
     /**
@@ -40,12 +41,12 @@ public final class EngineEnd
      */
     public int writeRun(final long origin, final long firstSequence, final int skipped, final int count)
     {
-        RunFlyweight.putHeader(log, 0, origin, firstSequence, 0, 0, count);
-        int at = RunFlyweight.HEADER_LENGTH;
+        BatchFlyweight.putHeader(log, 0, origin, firstSequence, 0, 0, count);
+        int at = BatchFlyweight.HEADER_LENGTH;
         for (int i = 0; i < count; i++)
         {
-            RunFlyweight.entryLength(log, at, PAYLOAD_LENGTH);
-            log.putLong(at + RunFlyweight.ENTRY_HEADER_LENGTH, firstSequence + i);
+            BatchFlyweight.entryLength(log, at, PAYLOAD_LENGTH);
+            log.putLong(at + BatchFlyweight.ENTRY_HEADER_LENGTH, firstSequence + i);
             at += ENTRY_LENGTH;
         }
         return ring.writeRun(DeliveryDescriptor.RUN_TYPE_ID, log, 0, at, skipped);

@@ -5,8 +5,8 @@ import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
+import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
-import io.hearsay.internal.thread.ErrorLogger;
 
 /** Redirects Hearsay's log, which a node uses while its error handler is blocked or throws. */
 final class LogCapture extends Handler

@@ -1,0 +1,143 @@
+package io.hearsay.internal.core.membership;
+
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.peer.RawAddress;
+import io.hearsay.internal.core.spi.PacketTransport;
+
+/**
+ * Applies what discovery and members name: validates each address, adds new ones and forgets those that are gone. Takes
+ * time in proportion to the number of addresses. Keeps only the few invalid ones.
+ */
+public final class AddressBook
+{
+    private static final int MAX_REPORTED = 1_024;
+
+    /** All addresses of a list up to this length are probed at the same time, so their order does not matter. */
+    private static final int PROBED_AT_ONCE = PeerTable.MAX_PROBES_PER_SECOND;
+
+    /** Long enough for several probes to each address of a small cluster. */
+    private static final long FIRST_PEER_NS = 10_000_000_000L;
+
+    private final NodeState node;
+    private final PacketTransport transport;
+    private final Members members;
+    private final AtomicReference<String[]> discovered = new AtomicReference<>();
+    /** Last answer of discovery; null before the first. */
+    private String[] answer;
+    private List<String> memberAddresses = List.of();
+    private Set<String> reported = Set.of();
+    private boolean isStarting = true;
+    private volatile String[] latestSubmitted;
+    private volatile boolean areAllApplied;
+
+    public AddressBook(final NodeState node, final PacketTransport transport, final Members members)
+    {
+        this.node = node;
+        this.members = members;
+        this.transport = transport;
+    }
+
+    /** Set the answer of discovery, which must not be modified afterwards. Any thread, one at a time. */
+    public void discovered(final String[] rawAddresses)
+    {
+        // Parsing addresses allocates, so an unchanged result is only applied again to retry rejected addresses.
+        if (!areAllApplied || !Arrays.equals(rawAddresses, latestSubmitted))
+        {
+            latestSubmitted = Objects.requireNonNull(rawAddresses);
+            discovered.set(rawAddresses);
+        }
+    }
+
+    public int onCycle()
+    {
+        if (isStarting && node.nowNs - NodeState.START_NS >= FIRST_PEER_NS)
+        {
+            isStarting = false;
+            reportIfAlone();
+        }
+
+        final String[] news = discovered.get() == null ? null : discovered.getAndSet(null);
+        answer = news == null ? answer : news;
+        final List<String> changed = members.changedAddresses();
+        memberAddresses = changed == null ? memberAddresses : changed;
+        if (news == null && changed == null)
+        {
+            return 0;
+        }
+
+        final String[] named = answer == null ? new String[0] : answer;
+        return apply(memberAddresses.isEmpty() ? named :
+            Stream.concat(Arrays.stream(named), memberAddresses.stream()).distinct().toArray(String[]::new));
+    }
+
+    /**
+     * Apply what discovery and members name, and return the number of addresses that came or went. Addresses are probed
+     * in the order in which they are added, and all nodes may have the same list. In a long one each node therefore
+     * begins at another place, chosen by its id.
+     */
+    private int apply(final String[] rawAddresses)
+    {
+        int changes = 0;
+        boolean isConclusive = answer != null;
+        final int count = rawAddresses.length;
+        final int start = count <= PROBED_AT_ONCE ? 0 : (int)Long.remainderUnsigned(node.nodeId, count);
+        node.peers.beginDiscovery(count);
+        areAllApplied = true;
+        for (int i = 0; i < count; i++)
+        {
+            final String raw = rawAddresses[i < count - start ? start + i : start + i - count];
+            final int address = RawAddress.isValid(raw) ? transport.resolve(raw) : PacketTransport.NULL_ADDRESS;
+            if (address == PacketTransport.NULL_ADDRESS)
+            {
+                areAllApplied = false;
+                report(raw);
+                isConclusive = false;
+                continue;
+            }
+
+            changes += node.peers.isDiscovered(address) ? 0 : 1;
+            if (!node.peers.discover(address))
+            {
+                areAllApplied = false;
+                transport.release(address);
+            }
+        }
+
+        return changes + node.peers.endDiscovery(isConclusive);
+    }
+
+    private void reportIfAlone()
+    {
+        if (node.peers.isFirstExpected())
+        {
+            node.errorHandler.onError(new IllegalStateException(
+                "no other node was heard from in the first 10 s: check that others run, what discovery names, and " +
+                "that UDP gets through both ways"));
+        }
+    }
+
+    private void report(final String raw)
+    {
+        final String shown = String.valueOf(raw);
+        if (reported.isEmpty())
+        {
+            reported = new HashSet<>();
+        }
+        if (reported.size() < MAX_REPORTED && reported.add(shown))
+        {
+            node.counters.increment(CounterDescriptor.ADDRESSES_INVALID);
+            node.errorHandler.onError(new IllegalArgumentException(
+                "discovery names " + shown + ", which is left out: " + transport.objection(raw)));
+        }
+    }
+}

@@ -1,0 +1,480 @@
+package io.hearsay.internal.core.membership;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.counters.CounterTable;
+import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.replication.TablePublisher;
+import io.hearsay.internal.core.rings.DeliveryDescriptor;
+import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.table.EntryFlyweight;
+import io.hearsay.internal.core.table.MemberEntry;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.collections.Long2ObjectHashMap;
+
+/**
+ * The nodes that say in the table who they are, this one included: by the first message of each. Every node judges for
+ * itself whether another one is there, so a wrong verdict harms nobody else and heals by itself.
+ */
+public final class Members
+{
+    /** A node that is gone for so long is removed from the table. If it is only out of reach, it puts itself back. */
+    private static final long FORGOTTEN_NS = 3_600_000_000_000L;
+
+    private static final long CHECK_INTERVAL_NS = NodeState.MS_NS;
+    private static final int CHECKED_AT_ONCE = 4;
+    private static final int MAX_UNHEARD = 8;
+
+    /** Options that nodes of a cluster should agree on. */
+    private static final List<EngineOption> SHARED_OPTIONS = List.of(
+        EngineOption.FANOUT,
+        EngineOption.DIRECT_PEERS,
+        EngineOption.EAGER_HOPS,
+        EngineOption.ACK_TIMEOUT,
+        EngineOption.ACK_DELAY,
+        EngineOption.PULL_INTERVAL,
+        EngineOption.PEER_TIMEOUT,
+        EngineOption.MAX_CLOCK_SKEW,
+        EngineOption.TABLE_LENGTH);
+
+    private final NodeState node;
+    private final PacketTransport transport;
+    private final TablePublisher entries;
+    private final Listener listener;
+    private final CounterTable table;
+    private final long peerTimeoutNs;
+    private final AtomicReference<MemberEntry> described = new AtomicReference<>();
+    private final Long2ObjectHashMap<Member> memberById = new Long2ObjectHashMap<>();
+    private final ArrayList<Member> members = new ArrayList<>();
+    /** Members that are checked in the next cycle, ahead of the rotation. */
+    private final ArrayDeque<Member> urgent = new ArrayDeque<>();
+    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1_024);
+
+    /** What this node says of itself. */
+    private MemberEntry own;
+    /** Id under which it said so. */
+    private long ownId;
+    private boolean isOwnDue = true;
+    private long announcedNs;
+    private long checkNs;
+    private int next;
+    private int presentCount;
+    private boolean areAddressesChanged;
+    private boolean isReachChanged;
+
+    public Members(
+        final NodeState node,
+        final PacketTransport transport,
+        final TablePublisher entries,
+        final MemberEntry self,
+        final Listener listener)
+    {
+        this.node = node;
+        this.transport = transport;
+        this.entries = entries;
+        this.listener = listener;
+        table = node.counters.table(CounterScope.MEMBER);
+        peerTimeoutNs = node.settings.get(EngineOption.PEER_TIMEOUT);
+        own = withSharedOptions(self);
+        node.table.onMembers(this::onEntry);
+    }
+
+    /** Set what this node says of itself. Any thread; applied in the next cycle. */
+    public void describe(final MemberEntry entry)
+    {
+        described.set(entry);
+    }
+
+    private MemberEntry withSharedOptions(final MemberEntry entry)
+    {
+        MemberEntry result = entry;
+        for (final EngineOption option : SHARED_OPTIONS)
+        {
+            result = result.with(option.key(), option.unit().format(node.settings.get(option)));
+        }
+        return result;
+    }
+
+    long[] presentIds()
+    {
+        return members.stream().filter(member -> member.isPresent).mapToLong(member -> member.id).toArray();
+    }
+
+    boolean isPresent(final long id)
+    {
+        final Member member = memberById.get(id);
+        return member != null && member.isPresent;
+    }
+
+    /** Returns a member's entry, or {@link MemberEntry#UNKNOWN}. */
+    MemberEntry entryOf(final long id)
+    {
+        final Member member = memberById.get(id);
+        return member != null ? member.entry : id == node.nodeId ? own : MemberEntry.UNKNOWN;
+    }
+
+    long lastHeardNs(final long id)
+    {
+        final Member member = memberById.get(id);
+        return member == null ? 0 : member.heardNs;
+    }
+
+    /** Addresses of nodes that are not heard at another one. Null if nothing changed since the last call. */
+    List<String> changedAddresses()
+    {
+        if (!areAddressesChanged)
+        {
+            return null;
+        }
+
+        areAddressesChanged = false;
+        final List<String> addresses = new ArrayList<>();
+        for (final Member member : members)
+        {
+            final Peer peer = node.peers.find(member.id);
+            final boolean isElsewhere = peer != null && node.peers.isLive(peer) && !isAt(peer, member.address);
+            if (member.id != node.nodeId && !member.address.isEmpty() && !hasLeft(member, null) && !isElsewhere)
+            {
+                addresses.add(member.address);
+            }
+        }
+        return addresses;
+    }
+
+    /** Other members may take part from now on. */
+    void onTrustChanged()
+    {
+        areAddressesChanged = true;
+    }
+
+    private boolean isAt(final Peer peer, final String address)
+    {
+        return address.equals(transport.describe(peer.address()));
+    }
+
+    /** Offers this node's entry for publication if the entry or the node ID changed. Returns true if it did. */
+    public boolean announce()
+    {
+        final MemberEntry entry = described.get() == null ? null : described.getAndSet(null);
+        if (entry != null)
+        {
+            own = withSharedOptions(entry);
+            isReachChanged = true; // restores the list of unreachable members
+            isOwnDue = true;
+        }
+        if (ownId == node.nodeId && (!isOwnDue || node.nowNs - announcedNs < CHECK_INTERVAL_NS))
+        {
+            return false;
+        }
+
+        ownId = node.nodeId;
+        announcedNs = node.nowNs;
+        isOwnDue = !entries.publish(buffer, own.put(buffer, 0, ownId));
+        return !isOwnDue;
+    }
+
+    public void onCycle()
+    {
+        for (int i = urgent.size(); i > 0; i--)
+        {
+            final Member member = urgent.poll();
+            if (memberById.get(member.id) == member)
+            {
+                check(member);
+            }
+        }
+        if (node.nowNs - checkNs < CHECK_INTERVAL_NS)
+        {
+            return;
+        }
+
+        checkNs = node.nowNs;
+        if (isReachChanged)
+        {
+            isReachChanged = false;
+            noteUnheard();
+        }
+        for (int i = Math.min(CHECKED_AT_ONCE, members.size()); i > 0; i--)
+        {
+            next = next + 1 < members.size() ? next + 1 : 0;
+            check(members.get(next));
+        }
+    }
+
+    /** Others can see whom this node does not hear, and so where the network is cut. */
+    private void noteUnheard()
+    {
+        final String unheard = members.stream()
+            .filter(member -> member.wasPresent && !member.isPresent && !member.isRemoved && !hasLeft(member, null))
+            .map(member -> member.entry.get(MemberEntry.NAME))
+            .sorted().limit(MAX_UNHEARD).collect(Collectors.joining(","));
+        if (!unheard.equals(own.get(MemberEntry.UNHEARD)))
+        {
+            own = own.with(MemberEntry.UNHEARD, unheard);
+            isOwnDue = true;
+        }
+    }
+
+    /** Keeps the entry in the buffer. Whoever makes the same one of the same version need not exchange it. */
+    private void keep(final long id, final int length, final long version)
+    {
+        node.table.keep(buffer, length, version, id, node.nowUs);
+    }
+
+    /** An entry of a member came, or was there when this node started. */
+    private boolean onEntry(final DirectBuffer source, final int offset, final int length)
+    {
+        final long id = MemberEntry.nodeId(source, offset);
+        final Member known = memberById.get(id);
+        if (EntryFlyweight.isRemoved(source, offset))
+        {
+            isOwnDue |= id == node.nodeId; // others did not reach this node for long
+            if (known != null)
+            {
+                known.isRemoved = true;
+                known.version = EntryFlyweight.version(source, offset);
+            }
+            return true;
+        }
+
+        final int keyEnd = EntryFlyweight.keyEnd(source, offset);
+        final MemberEntry entry = MemberEntry.read(source, offset + keyEnd, length - keyEnd);
+        final Member member = known == null ? add(id) : known;
+        areAddressesChanged |= member.entry == null || !member.address.equals(entry.get(MemberEntry.ADDRESS));
+        member.isRemoved = false;
+        member.version = EntryFlyweight.version(source, offset);
+        member.isChanged |= member.entry == null || entry.isUpdateOf(member.entry);
+        if (member.entry != null && entry.get(MemberEntry.LEFT).isEmpty() == member.hasLeft())
+        {
+            isReachChanged = true;
+            areAddressesChanged = true;
+        }
+        member.entry = entry;
+        member.isLeft = !entry.get(MemberEntry.LEFT).isEmpty();
+        member.address = entry.get(MemberEntry.ADDRESS);
+        member.unheardCount = entry.unheard().size();
+        if (known == null) // the departure of a predecessor at the same address is reported first
+        {
+            members.stream().filter(old -> old.isPresent && old.address.equals(member.address)).forEach(urgent::add);
+        }
+        urgent.add(member);
+        return true;
+    }
+
+    private Member add(final long id)
+    {
+        final Member member = new Member(id, Math.max(node.nowNs, NodeState.START_NS));
+        memberById.put(id, member);
+        members.add(member);
+        return member;
+    }
+
+    private void check(final Member member)
+    {
+        final Peer peer = node.peers.find(member.id);
+        final boolean isPresent = member.id == node.nodeId || isHeard(member, peer);
+        if (isPresent)
+        {
+            member.presentNs = node.nowNs;
+        }
+        if (isPresent != member.isPresent || isPresent && member.isChanged)
+        {
+            tell(member, isPresent, peer);
+        }
+
+        final boolean isGone = !isPresent && !member.isPresent;
+        if (isGone && member.isRemoved)
+        {
+            forget(member);
+            return;
+        }
+        if (isGone && (node.nowNs - member.presentNs >= FORGOTTEN_NS || isFormerLife(member)))
+        {
+            keep(member.id, MemberEntry.putKey(buffer, 0, member.id, EntryFlyweight.REMOVED), member.version + 1);
+        }
+        else if (peer != null && peer.isParted() && !member.hasLeft())
+        {
+            // for those who join later
+            keep(member.id, member.entry.with(MemberEntry.LEFT, "1").put(buffer, 0, member.id), member.version + 1);
+        }
+        show(member, peer);
+        node.counters.set(CounterDescriptor.MEMBERS, presentCount); // now who waits for it finds them
+    }
+
+    /** Whether the operator lets it take part. */
+    private boolean isAdmitted(final Member member)
+    {
+        return node.keys == null || node.keys.isAdmitted(member.id);
+    }
+
+    /** Whether its entry says so, it told this node itself, or the operator removed it. */
+    private boolean hasLeft(final Member member, final Peer peer)
+    {
+        return member.hasLeft() || peer != null && peer.isParted() || !isAdmitted(member);
+    }
+
+    private boolean isHeard(final Member member, final Peer peer)
+    {
+        if (!isAdmitted(member))
+        {
+            return false;
+        }
+
+        final Origin origin = node.origins.find(member.id);
+        if (origin != null && origin.window.highest() > member.highest)
+        {
+            member.highest = origin.window.highest();
+            member.newsNs = node.nowNs;
+        }
+        if (peer == null)
+        {
+            return false;
+        }
+        if (peer.isParted() || node.peers.isLive(peer))
+        {
+            return !peer.isParted();
+        }
+
+        // out of reach, but others pass on what it publishes; that of a node that failed may be older
+        return member.isPresent && !member.hasLeft() && node.nowNs - member.newsNs < peerTimeoutNs;
+    }
+
+    /** Whether this node took the place of one that is gone. */
+    private boolean isFormerLife(final Member member)
+    {
+        return !member.address.isEmpty() && member.address.equals(own.get(MemberEntry.ADDRESS));
+    }
+
+    private void tell(final Member member, final boolean isPresent, final Peer peer)
+    {
+        final int event = !isPresent ?
+            (hasLeft(member, peer) ? DeliveryDescriptor.MEMBER_LEFT : DeliveryDescriptor.MEMBER_FAILED) :
+            member.isPresent ? DeliveryDescriptor.MEMBER_UPDATED : DeliveryDescriptor.MEMBER_JOINED;
+        if (isPresent != member.isPresent)
+        {
+            presentCount += isPresent ? 1 : -1;
+            areAddressesChanged = true;
+            isReachChanged = true;
+            member.isPresent = isPresent;
+            member.wasPresent = true;
+        }
+        member.isChanged = false;
+        compareOptions(member);
+        listener.onEvent(member.id, event);
+    }
+
+    /** Says once of each node what it should agree on and does not. */
+    private void compareOptions(final Member member)
+    {
+        if (member.isCompared || member.id == node.nodeId)
+        {
+            return;
+        }
+
+        member.isCompared = true;
+        final StringBuilder differences = new StringBuilder();
+        for (final EngineOption option : SHARED_OPTIONS)
+        {
+            final String theirs = member.entry.get(option.key());
+            if (!theirs.isEmpty() && !theirs.equals(own.get(option.key())))
+            {
+                differences.append(differences.isEmpty() ? "" : ", ")
+                    .append(option.key()).append('=').append(theirs).append(" (here ")
+                    .append(own.get(option.key())).append(')');
+            }
+        }
+        if (!differences.isEmpty())
+        {
+            node.errorHandler.onError(new IllegalStateException(member.entry.get(MemberEntry.NAME) + " at " +
+                member.address + " has " + differences + ": set the same on all nodes"));
+        }
+    }
+
+    private void show(final Member member, final Peer peer)
+    {
+        if (member.row == CounterTable.NO_ROW)
+        {
+            member.row = table.firstFree();
+            if (member.row == CounterTable.NO_ROW)
+            {
+                return;
+            }
+            table.take(member.row, member.entry.get(MemberEntry.NAME));
+        }
+
+        member.heardNs = member.id == node.nodeId ? node.nowNs : peer == null ? member.heardNs : peer.lastHeardNs();
+        final long silentNs = node.nowNs - member.heardNs;
+        final boolean isSilent = silentNs >= peerTimeoutNs / 2 + peerTimeoutNs / 10;
+        final boolean isExpected = !member.wasPresent && node.nowNs - member.presentNs < peerTimeoutNs;
+        final boolean hasLeft = !member.isPresent && hasLeft(member, peer);
+        table.begin(member.row, member.id);
+        table.set(member.row, CounterDescriptor.MEMBER_STATE,
+            hasLeft ? MemberEntry.STATE_LEFT : !member.isPresent && !isExpected ? MemberEntry.STATE_FAILED :
+                isSilent ? MemberEntry.STATE_SILENT : MemberEntry.STATE_ALIVE);
+        table.set(member.row, CounterDescriptor.MEMBER_LAST_HEARD,
+            member.heardNs == 0 ? 0 : node.nowMs - silentNs / NodeState.MS_NS);
+        table.set(member.row, CounterDescriptor.MEMBER_UNHEARD, member.unheardCount);
+        table.end(member.row);
+    }
+
+    private void forget(final Member member)
+    {
+        isReachChanged = true;
+        areAddressesChanged = true;
+        table.free(member.row);
+        memberById.remove(member.id);
+        members.remove(member);
+    }
+
+    /** Receives the member events of {@link DeliveryDescriptor}. */
+    @FunctionalInterface
+    public interface Listener
+    {
+        void onEvent(long nodeId, int event);
+    }
+
+    /** A node that has an entry. */
+    private static final class Member
+    {
+        private final long id;
+        private MemberEntry entry;
+        private String address;
+        private long version;
+        /** As clients were told. */
+        private boolean isPresent;
+        private boolean wasPresent;
+        private boolean isChanged;
+        private boolean isLeft;
+        private boolean isRemoved;
+        private boolean isCompared;
+        private long heardNs;
+        private int unheardCount;
+        /** When it was last present, or else first known. */
+        private long presentNs;
+        /** Sequence of its newest message, and when that came. */
+        private long highest;
+        private long newsNs;
+        private int row = CounterTable.NO_ROW;
+
+        private Member(final long id, final long nowNs)
+        {
+            this.id = id;
+            presentNs = nowNs;
+        }
+
+        private boolean hasLeft()
+        {
+            return isLeft;
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package io.hearsay.internal.core.membership;
+
+import java.util.Arrays;
+
+import io.hearsay.internal.core.handshake.KeyExchange;
+import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.replication.TablePublisher;
+import io.hearsay.internal.core.spi.SenderKeys;
+import io.hearsay.internal.core.table.EntryFlyweight;
+import io.hearsay.internal.core.table.TrustEntry;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+
+/**
+ * Spreads the trust list by the table, and applies a newer one at once: former members are dropped, and this node draws
+ * a new key that they will not get. An older list never comes back, whoever puts it into the table.
+ */
+public final class TrustSpread
+{
+    /** Many nodes may find an old list in the table at the same time: the first one replaces it for all. */
+    private static final long MAX_DELAY_NS = 1_000_000_000L;
+
+    private final NodeState node;
+    private final SenderKeys keys;
+    private final KeyExchange keyExchange;
+    private final Members members;
+    private final TablePublisher entries;
+
+    /** Null if there is none. */
+    private byte[] inTable;
+    private boolean isTableComplete;
+    private boolean isDue;
+    private long dueNs;
+
+    public TrustSpread(
+        final NodeState node, final KeyExchange keyExchange, final Members members, final TablePublisher entries)
+    {
+        this.node = node;
+        this.keys = node.keys;
+        this.keyExchange = keyExchange;
+        this.members = members;
+        this.entries = entries;
+        node.table.onTrustList(this::onEntry);
+    }
+
+    public void onCycle()
+    {
+        final int news = keys.pollList();
+        if (news == SenderKeys.LIST_ADOPTED)
+        {
+            onAdopted();
+            putAfter(0);
+        }
+        else if (news == SenderKeys.LIST_REFUSED || !isTableComplete && node.table.isComplete())
+        {
+            isTableComplete |= node.table.isComplete();
+            putAfter(node.random.nextLong(MAX_DELAY_NS));
+        }
+        if (isDue && node.nowNs - dueNs >= 0)
+        {
+            isDue = !Arrays.equals(inTable, keys.list()) && !put();
+        }
+    }
+
+    private void putAfter(final long delayNs)
+    {
+        isDue = true;
+        dueNs = node.nowNs + delayNs;
+    }
+
+    private boolean put()
+    {
+        final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        return entries.publish(buffer, TrustEntry.put(buffer, 0, keys.list()));
+    }
+
+    private void onAdopted()
+    {
+        // whoever seems to have left may be there: a former member could say so in any name
+        node.peers.forget(id -> keys.isAdmitted(id) ? node.isGone(id) : keyExchange.onRemoved(id));
+        members.onTrustChanged();
+        keyExchange.draw();
+        if (!keys.isAdmitted(node.nodeId))
+        {
+            node.errorHandler.onError(new IllegalStateException(
+                "the operator removed this node from the trust list, so no other node hears it: stop it, or make a " +
+                    "new identity and add that with 'hearsay trust add'"));
+        }
+    }
+
+    private boolean onEntry(final DirectBuffer buffer, final int offset, final int length)
+    {
+        final int keyEnd = EntryFlyweight.keyEnd(buffer, offset);
+        inTable = new byte[length - keyEnd];
+        buffer.getBytes(offset + keyEnd, inTable);
+        keys.onList(inTable);
+        return true;
+    }
+}

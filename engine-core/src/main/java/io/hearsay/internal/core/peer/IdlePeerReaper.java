@@ -1,0 +1,53 @@
+package io.hearsay.internal.core.peer;
+
+/**
+ * Finds peers that discovery does not name, that are no longer live, and that were silent for <code>peerTimeout</code>.
+ * Checks a few each millisecond, in rotation, so that a lap is short compared to the timeout.
+ */
+final class IdlePeerReaper
+{
+    private static final int MAX_CHECKED = 64;
+    private static final int LAPS_PER_TIMEOUT = 32;
+    private static final long INTERVAL_NS = 1_000_000L;
+
+    private final KnownAddresses addresses;
+    private final ProbeSchedule probes;
+    private final long peerTimeoutNs;
+    private long checkedNs;
+    private int leftCount;
+    private int next;
+
+    IdlePeerReaper(final KnownAddresses addresses, final ProbeSchedule probes, final long peerTimeoutNs)
+    {
+        this.addresses = addresses;
+        this.probes = probes;
+        this.peerTimeoutNs = peerTimeoutNs;
+    }
+
+    /** Next peer to forget, or null if none is left to check for now. */
+    Peer next(final long nowNs)
+    {
+        final long sinceNs = nowNs - checkedNs;
+        if (sinceNs >= INTERVAL_NS)
+        {
+            checkedNs = nowNs;
+            final double share = (double)LAPS_PER_TIMEOUT * sinceNs / peerTimeoutNs;
+            leftCount = (int)Math.min(MAX_CHECKED, 1 + share * addresses.peerCount());
+        }
+
+        while (leftCount > 0 && addresses.peerCount() > 0)
+        {
+            leftCount--;
+            // downwards, as the last peer takes the place of one that is removed
+            next = (next > 0 ? Math.min(next, addresses.peerCount()) : addresses.peerCount()) - 1;
+            final Peer peer = addresses.peerAtIndex(next);
+            if (!addresses.isDiscovered(peer.address) &&
+                !probes.isLive(peer) && nowNs - peer.lastHeardNs >= peerTimeoutNs)
+            {
+                return peer;
+            }
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,91 @@
+package io.hearsay.internal.core.probe;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.spi.PacketTransport;
+
+/**
+ * Finds out which peers hear the multicast group: those that acknowledge a probe sent there. The probe is as long as a
+ * full datagram, since a network may carry only short ones. It is repeated while a live peer does not hear the group,
+ * less and less often if none answers. {@link Peer#onPushUnanswered} notices a peer that stops hearing it.
+ */
+public final class MulticastProber
+{
+    private static final long MAX_INTERVAL_NS = 10_000_000_000L;
+    private static final long NONE = -1;
+
+    private final NodeState node;
+    private final Prober prober;
+    private final boolean hasGroup;
+    private final long minIntervalNs;
+    private long intervalNs;
+    private long nextNs;
+    private long packetNumber = NONE;
+    private int peerCount;
+
+    public MulticastProber(final NodeState node, final Prober prober, final boolean hasGroup)
+    {
+        this.node = node;
+        this.prober = prober;
+        this.hasGroup = hasGroup;
+        minIntervalNs = Math.min(MAX_INTERVAL_NS, node.settings.get(EngineOption.PROBE_INTERVAL));
+        nextNs = node.nowNs;
+    }
+
+    public int onCycle()
+    {
+        if (!hasGroup)
+        {
+            return 0;
+        }
+        if (node.peers.provenCount() != peerCount)
+        {
+            peerCount = node.peers.provenCount();
+            intervalNs = minIntervalNs;
+            nextNs = Math.min(nextNs, node.nowNs + minIntervalNs);
+        }
+        if (node.nowNs - nextNs < 0 || !node.isDirect() || !node.sender.isReady(node.nowNs))
+        {
+            return 0;
+        }
+
+        nextNs = node.nowNs + intervalNs;
+        if (!hasDeafPeer())
+        {
+            return 0;
+        }
+        intervalNs = Math.min(MAX_INTERVAL_NS, 2 * intervalNs);
+        packetNumber = prober.send(
+            PacketTransport.GROUP, 0, node.sender.probePadding(node.sender.sharedLength(), 0));
+        return 1;
+    }
+
+    /** A peer acknowledged a probe. Returns false unless it is the last one that went to the group. */
+    public boolean onAnswer(final Peer peer, final long number)
+    {
+        if (number != packetNumber)
+        {
+            return false;
+        }
+
+        peer.hearsGroup = true;
+        peer.onPushAnswered(Integer.MAX_VALUE); // from now on it is asked again, so that a silent group shows
+        intervalNs = minIntervalNs;
+        return true;
+    }
+
+    private boolean hasDeafPeer()
+    {
+        for (int i = 0; i < node.peers.candidateCount(); i++)
+        {
+            final Peer peer = node.peers.candidatePeer(i);
+            if (peer != null && !peer.hearsGroup)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+}

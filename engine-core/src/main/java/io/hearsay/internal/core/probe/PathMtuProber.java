@@ -1,0 +1,188 @@
+package io.hearsay.internal.core.probe;
+
+import java.util.ArrayList;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.peer.PathMtu;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.core.wire.RangeFlyweight;
+import org.agrona.DirectBuffer;
+
+/**
+ * Finds out how long datagrams to a peer may be if it leaves long ones unanswered, and limits all datagrams to several
+ * peers accordingly. Checks a few of these peers per millisecond, in rotation. Costs nothing while all peers answer.
+ */
+public final class PathMtuProber
+{
+    private static final int PEERS_PER_CHECK = 8;
+    private static final long SUSPICION_INTERVAL_NS = 1_000_000_000L;
+
+    /** How often a thin path is searched again, as it may carry more by now. */
+    private static final long RAISE_INTERVAL_NS = 10_000_000_000L;
+
+    private final NodeState node;
+    private final PacketTransport transport;
+    private final Prober prober;
+    private final long ackTimeoutNs;
+
+    /** Peers whose path is thin or being searched. */
+    private final ArrayList<Peer> watched = new ArrayList<>();
+
+    /** Per bit of a peer: sum of the origin and the sequence that its last request began with. */
+    private final long[] lastRequests = new long[Long.SIZE];
+    private int next;
+    private long checkedNs;
+    private int lapShared;
+    private int lapShortest;
+
+    public PathMtuProber(final NodeState node, final PacketTransport transport, final Prober prober)
+    {
+        this.node = node;
+        this.transport = transport;
+        this.prober = prober;
+        ackTimeoutNs = node.settings.get(EngineOption.ACK_TIMEOUT);
+        beginLap();
+    }
+
+    /** A peer left a datagram unanswered or asks for its content again: it may have been too long. */
+    public void onUnanswered(final Peer peer)
+    {
+        if (peer.path == null)
+        {
+            if (node.sender.interfaceLength() > PathMtu.MIN_LENGTH)
+            {
+                peer.path = new PathMtu(node.sender.interfaceLength(), node.nowNs);
+                watched.add(peer);
+            }
+        }
+        else if (!peer.path.isSearching() && peer.path.ageNs(node.nowNs) >= SUSPICION_INTERVAL_NS)
+        {
+            if (!peer.path.isThin())
+            {
+                watched.add(peer);
+            }
+            peer.path.begin(node.nowNs);
+        }
+    }
+
+    /** A peer sent a request. If it begins like the previous one, the response did not arrive. */
+    public void onRequest(final Peer peer, final DirectBuffer buffer, final int ranges, final int length)
+    {
+        if (length == 0)
+        {
+            return;
+        }
+
+        final long asked = RangeFlyweight.origin(buffer, ranges) + RangeFlyweight.first(buffer, ranges);
+        if (asked == lastRequests[peer.bit()])
+        {
+            onUnanswered(peer);
+        }
+        lastRequests[peer.bit()] = asked;
+    }
+
+    public int onCycle()
+    {
+        if (watched.isEmpty() || node.nowNs - checkedNs < NodeState.MS_NS)
+        {
+            return 0;
+        }
+
+        checkedNs = node.nowNs;
+        int work = 0;
+        for (int i = Math.min(PEERS_PER_CHECK, watched.size()); i > 0 && !watched.isEmpty(); i--)
+        {
+            work += check(watched.get(next));
+            if (next == watched.size())
+            {
+                node.sender.pathLengths(lapShared, lapShortest);
+                beginLap();
+            }
+        }
+
+        return work;
+    }
+
+    private void beginLap()
+    {
+        next = 0;
+        lapShared = node.sender.interfaceLength();
+        lapShortest = lapShared;
+    }
+
+    private int check(final Peer peer)
+    {
+        final PathMtu path = peer.path;
+        if (node.peers.find(peer.id()) != peer || !path.isSearching() && !path.isThin())
+        {
+            final int last = watched.size() - 1;
+            watched.set(next, watched.get(last));
+            watched.remove(last);
+            return 1;
+        }
+
+        next++;
+        if (!node.peers.isLive(peer))
+        {
+            return 0;
+        }
+        if (!path.isSearching() && path.ageNs(node.nowNs) >= RAISE_INTERVAL_NS)
+        {
+            path.begin(node.nowNs);
+        }
+
+        final int work =
+            path.isSearching() && peer.isVerified() && node.sender.isReady(node.nowNs) ? search(peer) : 0;
+        applyLength(path);
+        return work;
+    }
+
+    private int search(final Peer peer)
+    {
+        final PathMtu path = peer.path;
+        if (!path.isReady() && path.ageNs(node.nowNs) < ackTimeoutNs)
+        {
+            if (path.isControlDue())
+            {
+                path.onControl(prober.send(peer.address(), peer.id(), 0));
+                return 1;
+            }
+            return 0;
+        }
+
+        final int length = path.next();
+        if (length != PathMtu.FOUND)
+        {
+            transport.flush(); // datagrams that leave in one call with others may be fragmented on the way
+            final int padding = node.sender.probePadding(length, peer.id());
+            path.onProbed(length, prober.send(peer.address(), peer.id(), padding), node.nowNs);
+            transport.flush();
+        }
+        else if (path.isNewlyTooThin())
+        {
+            final int longest = node.sender.bodyLength(path.length()) - BatchFlyweight.HEADER_LENGTH -
+                BatchFlyweight.ENTRY_HEADER_LENGTH;
+            node.errorHandler.onError(new IllegalStateException(
+                transport.describe(peer.address()) + " does not get messages of more than " + longest + " bytes: " +
+                    "the path there drops IP packets of 1200 bytes; let it carry them"));
+        }
+
+        return 1;
+    }
+
+    private void applyLength(final PathMtu path)
+    {
+        final int length = path.length();
+        lapShortest = Math.min(lapShortest, length);
+        if (length >= PacketFlyweight.BASE_PACKET_LENGTH || path.isSearching())
+        {
+            lapShared = Math.min(lapShared, Math.max(PacketFlyweight.BASE_PACKET_LENGTH, length));
+        }
+        node.sender.pathLengths(
+            Math.min(node.sender.sharedLength(), lapShared), Math.min(node.sender.shortestLength(), lapShortest));
+    }
+}

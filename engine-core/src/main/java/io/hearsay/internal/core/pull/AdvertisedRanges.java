@@ -1,0 +1,262 @@
+package io.hearsay.internal.core.pull;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.origin.AdvertisedRange;
+import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
+
+/**
+ * Ranges that peers claim to hold and this node lacks: a bounded pool, and a list per origin of at most
+ * {@link #MAX_PER_ORIGIN}. Without room a claim is dropped (counter <code>claims-dropped</code>); peers name it again.
+ * <p>
+ * A peer that left three requests for a range unanswered is not asked for it until it names the range again. Its claim
+ * stays while anything is missing: the peer may have paused, or not know this node yet.
+ */
+public final class AdvertisedRanges
+{
+    private static final int MAX_CLAIMS = 8_192;
+    private static final int MAX_PER_ORIGIN = 64;
+
+    private final EngineCounters counters;
+    private final PeerTable peers;
+    private AdvertisedRange free;
+    private int uncreatedCount;
+
+    public AdvertisedRanges(final EngineCounters counters, final PeerTable peers, final int capacity)
+    {
+        this.counters = counters;
+        this.peers = peers;
+        uncreatedCount = capacity;
+    }
+
+    public static int capacity(final int maxOrigins)
+    {
+        return Math.min(MAX_CLAIMS, 64 + 4 * maxOrigins);
+    }
+
+    /** A peer claims a range of which something is lacking. */
+    public void add(final Origin origin, final int address, final long first, final long last)
+    {
+        int count = 0;
+        for (AdvertisedRange claim = origin.claims.next; claim != null; claim = claim.next)
+        {
+            if (claim.address == address && first <= claim.last + 1 && last >= claim.first - 1)
+            {
+                claim.unanswered = claim.isAsked() ? claim.unanswered : 0;
+                claim.first = Math.min(claim.first, first);
+                claim.last = Math.max(claim.last, last);
+                return;
+            }
+            count++;
+        }
+
+        if ((count >= MAX_PER_ORIGIN || !hasRoom()) && !removeUnasked(origin))
+        {
+            counters.increment(CounterDescriptor.CLAIMS_DROPPED);
+            return;
+        }
+        insertAfter(origin.claims, address, first, last);
+    }
+
+    /** A peer does not hold a range. */
+    public void retract(final Origin origin, final int address, final long first, final long last)
+    {
+        AdvertisedRange before = origin.claims;
+        while (before.next != null)
+        {
+            final AdvertisedRange claim = before.next;
+            if (claim.address == address && claim.first >= first && claim.last <= last)
+            {
+                removeAfter(before);
+            }
+            else
+            {
+                if (claim.address == address && claim.first <= last && claim.last >= first)
+                {
+                    cut(claim, first, last);
+                }
+                before = claim;
+            }
+        }
+    }
+
+    /** Without room for a second part only the first one stays. */
+    private void cut(final AdvertisedRange claim, final long first, final long last)
+    {
+        if (claim.first >= first)
+        {
+            claim.first = last + 1;
+            return;
+        }
+
+        if (claim.last > last && hasRoom())
+        {
+            insertAfter(claim, claim.address, last + 1, claim.last);
+            claim.next.unanswered = claim.unanswered;
+        }
+        claim.last = first - 1;
+    }
+
+    /** Whether a live peer that is still asked claims a message. */
+    boolean isAvailable(final Origin origin, final long sequence)
+    {
+        for (AdvertisedRange claim = origin.claims.next; claim != null; claim = claim.next)
+        {
+            if (claim.first <= sequence && sequence <= claim.last && claim.isAsked() &&
+                peers.isCandidate(claim.address))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /** Whether any peer is still asked for its claim. */
+    boolean isAnyAsked(final Origin origin)
+    {
+        AdvertisedRange claim = origin.claims.next;
+        while (claim != null && !claim.isAsked())
+        {
+            claim = claim.next;
+        }
+
+        return claim != null;
+    }
+
+    private boolean removeUnasked(final Origin origin)
+    {
+        AdvertisedRange before = origin.claims;
+        while (before.next != null && before.next.isAsked())
+        {
+            before = before.next;
+        }
+
+        final boolean isFound = before.next != null;
+        if (isFound)
+        {
+            removeAfter(before);
+        }
+        return isFound;
+    }
+
+    /**
+     * Drop useless claims: nothing of the range is lacking, the peer is gone, or it is not asked and nothing is
+     * missing.
+     */
+    void purge(final Origin origin)
+    {
+        AdvertisedRange before = origin.claims;
+        while (before.next != null)
+        {
+            final AdvertisedRange claim = before.next;
+            final Peer peer = peers.at(claim.address);
+            if (origin.window.nextLacking(claim.first) > claim.last || peer == null || peer.isParted() ||
+                !claim.isAsked() && origin.window.firstHole() == null)
+            {
+                removeAfter(before);
+            }
+            else
+            {
+                before = claim;
+            }
+        }
+    }
+
+    /** A peer left a request for messages of an origin unanswered. */
+    void onUnanswered(final Origin origin, final int address)
+    {
+        for (AdvertisedRange claim = origin.claims.next; claim != null; claim = claim.next)
+        {
+            if (claim.address == address && claim.isAsked() && ++claim.unanswered == AdvertisedRange.MAX_UNANSWERED)
+            {
+                counters.increment(CounterDescriptor.CLAIMS_DROPPED);
+            }
+        }
+    }
+
+    void onAnswered(final Origin origin, final int address)
+    {
+        for (AdvertisedRange claim = origin.claims.next; claim != null; claim = claim.next)
+        {
+            if (claim.address == address)
+            {
+                claim.unanswered = 0;
+            }
+        }
+    }
+
+    /** Whether a peer left a request unanswered for something that it still claims. */
+    boolean isAnyUnanswered(final Origin origin, final int address)
+    {
+        AdvertisedRange claim = origin.claims.next;
+        while (claim != null && (claim.address != address || claim.unanswered == 0))
+        {
+            claim = claim.next;
+        }
+
+        return claim != null;
+    }
+
+    /** Whether a live peer claims any of a range. */
+    boolean isClaimed(final Origin origin, final long first, final long last)
+    {
+        for (AdvertisedRange claim = origin.claims.next; claim != null; claim = claim.next)
+        {
+            if (claim.first <= last && claim.last >= first && peers.isCandidate(claim.address))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /** Whether a peer claims anything of a range that is lacking. */
+    boolean isLackingClaimed(final Origin origin, final int address, final long first, final long last)
+    {
+        for (AdvertisedRange claim = origin.claims.next; claim != null; claim = claim.next)
+        {
+            if (claim.address == address &&
+                origin.window.nextLacking(Math.max(claim.first, first)) <= Math.min(claim.last, last))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private boolean hasRoom()
+    {
+        return free != null || uncreatedCount > 0;
+    }
+
+    private void insertAfter(final AdvertisedRange before, final int address, final long first, final long last)
+    {
+        if (free == null)
+        {
+            free = new AdvertisedRange();
+            uncreatedCount--;
+        }
+
+        final AdvertisedRange claim = free;
+        free = claim.next;
+        claim.address = address;
+        claim.first = first;
+        claim.last = last;
+        claim.unanswered = 0;
+        claim.next = before.next;
+        before.next = claim;
+    }
+
+    private void removeAfter(final AdvertisedRange before)
+    {
+        final AdvertisedRange claim = before.next;
+        before.next = claim.next;
+        claim.next = free;
+        free = claim;
+    }
+}

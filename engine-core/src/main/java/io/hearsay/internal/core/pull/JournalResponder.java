@@ -1,0 +1,328 @@
+package io.hearsay.internal.core.pull;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.spi.MessageJournal;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.PacketValidator;
+import org.agrona.DirectBuffer;
+
+/**
+ * Answers requests for messages that left the log: asks the journal, and sends its answer in later cycles. Each
+ * answer has one question at a time.
+ * <p>
+ * Only the peer that asked waits for a slow journal. A question is given up once the journal was silent for a quarter
+ * of <code>gapTimeout</code>, or ended a later question (counter <code>journal-questions-expired</code>). The peer is
+ * then told again what is stored. If it asks again, that is a new question with a new token, and late messages for the
+ * old one are ignored.
+ */
+final class JournalResponder implements MessageJournal.AnswerHandler
+{
+    static final int NONE = -1;
+
+    /** A power of two, and more than there are answers: questions of peers that are gone still have to end. */
+    private static final int MAX_QUESTIONS = 128;
+    private static final int MAX_POLLED_PER_CYCLE = 256;
+    /** Short questions, as the journal answers one after the other. */
+    private static final int MAX_SEQUENCES = 1_024;
+    /** A peer declares messages lost after <code>gapTimeout</code>, and has to ask again before that. */
+    private static final int SILENCES_PER_GAP_TIMEOUT = 4;
+
+    private final NodeState node;
+    private final MessageJournal journal;
+    private final ResponseWriter writer;
+    private final long maxSilenceNs;
+    /** Open questions, a ring by token: the journal answers in order. */
+    private final Question[] questions = new Question[MAX_QUESTIONS];
+    private long firstToken;
+    private long nextToken;
+    private long endedToken = NONE;
+    /** When the journal last gave anything, or this node could not take it. */
+    private long givenNs;
+    /** The journal did not answer in time. It only gets a question now and then until it does. */
+    private boolean isSilent;
+    private long triedNs;
+    private int packetsLeft;
+
+    /** Question whose messages are in the current packet, or null. */
+    private Question inPacket;
+
+    JournalResponder(final NodeState node, final ResponseWriter writer)
+    {
+        this.node = node;
+        this.writer = writer;
+        journal = node.journal;
+        maxSilenceNs = node.settings.get(EngineOption.GAP_TIMEOUT) / SILENCES_PER_GAP_TIMEOUT;
+        givenNs = node.nowNs;
+    }
+
+    /** Ask for stored messages. The answer waits until they end, or until the journal takes a question again. */
+    void ask(final PendingResponse answer, final long origin, final long first, final long endOfStored)
+    {
+        final long last = Math.min(endOfStored, first + MAX_SEQUENCES - 1);
+        if (isSilent && node.nowNs - triedNs < maxSilenceNs)
+        {
+            giveUp(answer, last);
+            return;
+        }
+
+        triedNs = node.nowNs;
+        if (nextToken - firstToken == MAX_QUESTIONS || !journal.ask(nextToken, origin, first, last))
+        {
+            node.counters.increment(CounterDescriptor.JOURNAL_QUESTIONS_REFUSED);
+            onRefused(answer, last);
+            return;
+        }
+
+        answer.isRefused = false;
+        answer.question = nextToken;
+        final int place = placeOf(nextToken++);
+        if (questions[place] == null)
+        {
+            questions[place] = new Question();
+        }
+        final Question question = questions[place];
+        question.answer = answer;
+        question.origin = origin;
+        question.first = first;
+        question.last = last;
+        question.passedCount = 0;
+        question.foundCount = 0;
+        question.askedNs = node.nowNs;
+    }
+
+    private void onRefused(final PendingResponse answer, final long last)
+    {
+        isSilent |= answer.isRefused && isSilentSince(answer.refusedNs);
+        if (isSilent)
+        {
+            giveUp(answer, last);
+        }
+        else if (!answer.isRefused)
+        {
+            answer.isRefused = true;
+            answer.refusedNs = node.nowNs;
+        }
+    }
+
+    /** Whether a newer request asks for the same messages, so that the answer continues with its open question. */
+    boolean resume(final PendingResponse answer, final DirectBuffer buffer, final int offset, final int length)
+    {
+        final Question question = questions[placeOf(answer.question)];
+        return answer.resume(question.origin, question.first, question.last, buffer, offset, length);
+    }
+
+    /** The answer no longer waits for its question, if it has one. */
+    void abandon(final PendingResponse answer)
+    {
+        if (answer.question != NONE)
+        {
+            questions[placeOf(answer.question)].answer = null;
+            answer.question = NONE;
+        }
+    }
+
+    /** Send answers of the journal. Returns the number of datagrams. */
+    int onCycle(final int maxPackets)
+    {
+        if (endedToken == nextToken - 1)
+        {
+            return 0;
+        }
+        if (!node.sender.isReady(node.nowNs))
+        {
+            givenNs = node.nowNs; // the socket is busy, not the journal
+            return 0;
+        }
+
+        packetsLeft = maxPackets;
+        inPacket = null;
+        journal.poll(this, MAX_POLLED_PER_CYCLE);
+        flush();
+        while (firstToken < nextToken && isSilentSince(questions[placeOf(firstToken)].askedNs))
+        {
+            isSilent = true;
+            expireFirst();
+        }
+        return maxPackets - packetsLeft;
+    }
+
+    private boolean isSilentSince(final long fromNs)
+    {
+        return node.nowNs - fromNs >= maxSilenceNs && node.nowNs - givenNs >= maxSilenceNs;
+    }
+
+    private void expireFirst()
+    {
+        final Question question = questions[placeOf(firstToken)];
+        if (question.answer != null)
+        {
+            question.answer.question = NONE;
+            giveUp(question.answer, question.last);
+        }
+        else
+        {
+            node.counters.increment(CounterDescriptor.JOURNAL_QUESTIONS_EXPIRED);
+        }
+        closeFirst();
+    }
+
+    private void giveUp(final PendingResponse answer, final long last)
+    {
+        node.counters.increment(CounterDescriptor.JOURNAL_QUESTIONS_EXPIRED);
+        answer.isRefused = false;
+        answer.hasMissing = true;
+        answer.sequence = last + 1;
+    }
+
+    private void closeFirst()
+    {
+        final Question question = questions[placeOf(firstToken++)];
+        node.counters.add(CounterDescriptor.JOURNAL_MESSAGES_SENT, question.foundCount);
+        question.answer = null;
+    }
+
+    @Override
+    public boolean onRun(final long token, final DirectBuffer buffer, final int offset, final int length)
+    {
+        onGiven();
+        final Question question = find(token);
+        if (question == null || !isWaitedFor(question))
+        {
+            return true;
+        }
+        if (!writer.hasShare(question.answer.peer))
+        {
+            question.passedCount = 0;
+            return true; // skipped: the peer will ask again
+        }
+        if (!isValid(question, buffer, offset, length))
+        {
+            node.counters.increment(CounterDescriptor.JOURNAL_RUNS_INVALID);
+            return true;
+        }
+
+        final long runFirst = BatchFlyweight.firstSequence(buffer, offset);
+        final long to = Math.min(question.last, runFirst + BatchFlyweight.count(buffer, offset) - 1);
+        long from = Math.max(question.first, runFirst) + question.passedCount;
+        while (from <= to)
+        {
+            if (inPacket != question && !begin(question))
+            {
+                return false;
+            }
+            final int added = writer.add(buffer, offset, from, to);
+            if (added == 0)
+            {
+                flush(); // full
+            }
+            question.passedCount += added;
+            question.foundCount += added;
+            from += added;
+        }
+
+        question.passedCount = 0;
+        return true;
+    }
+
+    @Override
+    public void onEnd(final long token)
+    {
+        onGiven();
+        endedToken = Math.max(endedToken, token);
+        final Question question = find(token);
+        if (question == null)
+        {
+            return;
+        }
+
+        flush();
+        while (firstToken < token)
+        {
+            expireFirst(); // it never ends: the journal answers in order
+        }
+        final PendingResponse answer = question.answer;
+        if (answer != null)
+        {
+            final long lackingCount = question.last - question.first + 1 - question.foundCount;
+            answer.question = NONE;
+            answer.sequence = question.last + 1;
+            if (lackingCount > 0)
+            {
+                answer.hasMissing = true;
+                node.counters.add(CounterDescriptor.JOURNAL_ANSWERS_LACKING, lackingCount);
+            }
+        }
+        closeFirst();
+    }
+
+    private void onGiven()
+    {
+        givenNs = node.nowNs;
+        isSilent = false;
+    }
+
+    private boolean isWaitedFor(final Question question)
+    {
+        final Peer peer = question.answer == null ? null : question.answer.peer;
+        return peer != null && node.peers.find(peer.id()) == peer;
+    }
+
+    /** Runs come from a file and may be corrupt. */
+    private static boolean isValid(
+        final Question question, final DirectBuffer buffer, final int offset, final int length)
+    {
+        return length >= BatchFlyweight.HEADER_LENGTH &&
+            PacketValidator.endOfRun(buffer, offset, offset + length) == offset + length &&
+            BatchFlyweight.origin(buffer, offset) == question.origin;
+    }
+
+    private boolean begin(final Question question)
+    {
+        flush();
+        if (packetsLeft == 0 || !node.sender.isReady(node.nowNs))
+        {
+            return false;
+        }
+
+        writer.begin(question.answer.peer);
+        inPacket = question;
+        return true;
+    }
+
+    private void flush()
+    {
+        if (inPacket != null && writer.length() > 0)
+        {
+            writer.sendTo(inPacket.answer.peer);
+            packetsLeft--;
+        }
+        inPacket = null;
+    }
+
+    /** The open question with a token, or null. */
+    private Question find(final long token)
+    {
+        return token >= firstToken && token < nextToken ? questions[placeOf(token)] : null;
+    }
+
+    private static int placeOf(final long token)
+    {
+        return (int)token & MAX_QUESTIONS - 1;
+    }
+
+    private static final class Question
+    {
+        private long askedNs;
+        /** Null if it was abandoned. */
+        private PendingResponse answer;
+        private long origin;
+        private long first;
+        private long last;
+        /** Messages of the current run that were sent. */
+        private int passedCount;
+        private long foundCount;
+    }
+}

@@ -1,0 +1,286 @@
+package io.hearsay.internal.core.pull;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.wire.RangeFlyweight;
+import org.agrona.DirectBuffer;
+
+/**
+ * Answers requests from the log and, for messages that left it, from the journal ({@link JournalResponder}). Each peer
+ * has one request at a time; a newer one replaces it. What this node no longer holds is denied by a sync.
+ * <p>
+ * Peers take turns of {@link #TURN_LENGTH} bytes, so a peer that lacks little does not wait for those that lack
+ * everything. At most {@link #MAX_ANSWERS} are answered at a time. If more ask, the peer that got most gives way and
+ * has to ask again, peers outside discovery first. A request for which none gives way is counted in
+ * <code>requests-refused</code>.
+ */
+public final class PullResponder
+{
+    private static final int MAX_ANSWERS = 64;
+    /** More than a peer asks for at a time, or each request would take two cycles and pull would fall behind push. */
+    private static final int MAX_PACKETS_PER_CYCLE = 16;
+    /** Leaves room for requests that the log can answer. */
+    private static final int MAX_STORED_PACKETS_PER_CYCLE = 8;
+    private static final int MAX_LOOKS_PER_CYCLE = 256;
+    private static final int MAX_LOOKS_PER_TURN = 64;
+    private static final int SEQUENCES_PER_LOOK = 2_048;
+    private static final int TURN_LENGTH = 8 * 1024;
+
+    private final NodeState node;
+    private final SyncWriter writer;
+    private final ResponseWriter response;
+    private final JournalResponder stored;
+    /** Answers in use come first. */
+    private final PendingResponse[] answers = new PendingResponse[MAX_ANSWERS];
+    private int looksLeft;
+    private int turnLooksLeft;
+    private int openCount;
+    private int next;
+
+    public PullResponder(final NodeState node, final SyncWriter writer)
+    {
+        this.node = node;
+        this.writer = writer;
+        response = new ResponseWriter(node);
+        stored = new JournalResponder(node, response);
+    }
+
+    /** A peer asks for the ranges in a buffer. */
+    public void onRequest(final Peer peer, final DirectBuffer buffer, final int offset, final int length)
+    {
+        final PendingResponse answer = peer.answer != Peer.NONE ? answers[peer.answer] : open(peer);
+        if (answer == null)
+        {
+            node.counters.increment(CounterDescriptor.REQUESTS_REFUSED);
+            return;
+        }
+
+        if (answer.question == JournalResponder.NONE || !stored.resume(answer, buffer, offset, length))
+        {
+            stored.abandon(answer);
+            answer.begin(buffer, offset, length);
+        }
+    }
+
+    public int onCycle()
+    {
+        int packets = stored.onCycle(MAX_STORED_PACKETS_PER_CYCLE);
+        looksLeft = MAX_LOOKS_PER_CYCLE;
+        int idleCount = 0;
+        while (idleCount < openCount && packets < MAX_PACKETS_PER_CYCLE && looksLeft > 0)
+        {
+            next = next < openCount ? next : 0;
+            final PendingResponse answer = answers[next++];
+            final int looksBefore = looksLeft;
+            final int sent = step(answer, MAX_PACKETS_PER_CYCLE - packets);
+            packets += sent;
+            idleCount = sent > 0 || looksLeft < looksBefore ? 0 : idleCount + 1;
+        }
+
+        return packets;
+    }
+
+    private int step(final PendingResponse answer, final int maxPackets)
+    {
+        if (node.peers.find(answer.peer.id()) != answer.peer)
+        {
+            close(answer);
+            return 0;
+        }
+
+        int packets = 0;
+        answer.turnLength = Math.min(answer.turnLength + TURN_LENGTH, TURN_LENGTH);
+        turnLooksLeft = Math.min(looksLeft, MAX_LOOKS_PER_TURN);
+        while (answer.question == JournalResponder.NONE && answer.turnLength > 0 && packets < maxPackets &&
+            node.sender.isReady(node.nowNs) && response.hasShare(answer.peer))
+        {
+            response.begin(answer.peer);
+            assemble(answer);
+            final int length = response.length();
+            if (length > 0)
+            {
+                packets++;
+                answer.turnLength -= length;
+                answer.sentLength += length;
+                if (!response.sendTo(answer.peer))
+                {
+                    close(answer); // the peer is not verified and asks again once it is
+                    break;
+                }
+            }
+            else
+            {
+                if (answer.at == answer.length)
+                {
+                    packets += sendNotHeld(answer);
+                    close(answer);
+                }
+                break;
+            }
+        }
+
+        return packets;
+    }
+
+    /** Fill the response from the log, within this cycle's limits, and ask the journal for what comes next. */
+    private void assemble(final PendingResponse answer)
+    {
+        while (answer.at < answer.length)
+        {
+            final Origin origin = originOf(answer, answer.at);
+            final long last = RangeFlyweight.last(answer.ranges, answer.at);
+            final long end = origin == null ? 0 : Math.min(last, origin.window.highest());
+            answer.sequence = Math.max(answer.sequence, RangeFlyweight.first(answer.ranges, answer.at));
+            if (origin != null && answer.sequence < node.ranges.lowest(origin))
+            {
+                answer.hasMissing = true;
+                answer.sequence = node.ranges.lowest(origin);
+            }
+            while (answer.sequence <= end)
+            {
+                if (!advance(answer, origin, end))
+                {
+                    return;
+                }
+            }
+            answer.hasMissing |= end < last;
+            answer.sequence = 0;
+            answer.at += RangeFlyweight.LENGTH;
+        }
+    }
+
+    /**
+     * Add the next messages, or skip a range that the log lacks.
+     *
+     * @return false if the response is full or has to wait.
+     */
+    private boolean advance(final PendingResponse answer, final Origin origin, final long end)
+    {
+        final long sequence = answer.sequence;
+        final int record = node.index.get(origin.index(), sequence);
+        if (record >= 0)
+        {
+            final int count =
+                response.add(node.log.buffer(), record + RecordDescriptor.BODY_OFFSET, sequence, end);
+            answer.sequence += count;
+            return count > 0;
+        }
+        if (turnLooksLeft == 0)
+        {
+            return false;
+        }
+
+        turnLooksLeft--;
+        looksLeft--;
+        final long endOfStored = node.ranges.endOfStored(origin, sequence, end);
+        if (endOfStored >= sequence)
+        {
+            stored.ask(answer, origin.id(), sequence, endOfStored);
+            return false;
+        }
+
+        answer.hasMissing = true;
+        answer.sequence = node.ranges.next(origin, sequence, Math.min(end, sequence + SEQUENCES_PER_LOOK - 1));
+        return true;
+    }
+
+    /** The origin that a peer asks for, or null. What this node published for one node alone, only that one gets. */
+    private Origin originOf(final PendingResponse answer, final int at)
+    {
+        final long id = RangeFlyweight.origin(answer.ranges, at);
+        if (RangeFlyweight.isDirected(answer.ranges, at))
+        {
+            return id == answer.peer.id() ? node.origins.findDirected(node.nodeId, id) : null;
+        }
+
+        return node.origins.find(id);
+    }
+
+    private int sendNotHeld(final PendingResponse answer)
+    {
+        if (!answer.hasMissing)
+        {
+            return 0;
+        }
+
+        writer.begin();
+        for (int at = 0; at < answer.length && writer.hasRoom(); at += RangeFlyweight.LENGTH)
+        {
+            final Origin origin = originOf(answer, at);
+            if (origin != null && !writer.contains(origin))
+            {
+                writer.add(origin, true, false);
+            }
+        }
+        if (writer.length() == 0)
+        {
+            return 0;
+        }
+
+        writer.seal();
+        writer.sendTo(answer.peer.address());
+        return 1;
+    }
+
+    private PendingResponse open(final Peer peer)
+    {
+        if (openCount == MAX_ANSWERS && !makeRoom(node.peers.isDiscovered(peer.address())))
+        {
+            return null;
+        }
+
+        if (answers[openCount] == null)
+        {
+            answers[openCount] = new PendingResponse();
+        }
+        final PendingResponse answer = answers[openCount];
+        answer.peer = peer;
+        answer.isRefused = false;
+        answer.sentLength = 0;
+        answer.turnLength = 0;
+        peer.answer = (byte)openCount++;
+        return answer;
+    }
+
+    /** A peer that got nothing yet keeps its place, unless it is outside discovery and the new one is not. */
+    private boolean makeRoom(final boolean isForDiscovered)
+    {
+        PendingResponse most = null;
+        boolean isMostDiscovered = true;
+        for (final PendingResponse answer : answers)
+        {
+            final boolean isDiscovered = node.peers.isDiscovered(answer.peer.address());
+            if (most == null || isDiscovered == isMostDiscovered && answer.sentLength > most.sentLength ||
+                isMostDiscovered && !isDiscovered)
+            {
+                most = answer;
+                isMostDiscovered = isDiscovered;
+            }
+        }
+
+        final boolean givesWay =
+            isForDiscovered == isMostDiscovered ? most.sentLength > 0 : isForDiscovered;
+        if (givesWay)
+        {
+            close(most);
+        }
+        return givesWay;
+    }
+
+    private void close(final PendingResponse answer)
+    {
+        stored.abandon(answer);
+        final int place = answer.peer.answer;
+        answer.peer.answer = Peer.NONE;
+        answer.peer = null;
+        answers[place] = answers[--openCount];
+        answers[openCount] = answer;
+        if (place < openCount)
+        {
+            answers[place].peer.answer = (byte)place;
+        }
+    }
+}

@@ -1,0 +1,343 @@
+package io.hearsay.internal.core.reliability;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.wire.AckFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import org.agrona.BitUtil;
+import org.agrona.collections.Long2LongHashMap;
+
+/**
+ * Pushes that wait for acknowledgements, by packet number. At most <code>ackWindows</code> at a time; further pushes
+ * wait (counter <code>pushes-delayed</code>).
+ * <p>
+ * Windows are opened and freed in the order of their packet numbers, so everything of variable size lies in rings: the
+ * runs of a packet and their message counts. A window <em>ends</em> once, at its deadline at the latest, with or
+ * without a majority. It stays known until all asked peers answered, or for <code>ackTimeout</code> unless its place is
+ * needed, because late answers still tell which peers have a message.
+ */
+public final class AckWindows
+{
+    private static final long MISSING = -1;
+
+    private final AckWindowHandler handler;
+    private final EngineCounters counters;
+    private final long lingerNs;
+    private final Long2LongHashMap slotByPacket;
+    private final int slotMask;
+    private final int stride;
+    private final int maxRuns;
+
+    private final long[] packetNumbers;
+    private final long[] sentNs;
+    private final long[] deadlineNs;
+    private final long[] runStart;
+    private final int[] runCount;
+    private final int[] messageCount;
+    private final int[] bodyLengths;
+    private final int[] ownLength;
+    private final int[] askedCount;
+    private final int[] asked;
+    private final long[] answered;
+    private final int[] newCount;
+    private final byte[] states;
+
+    private final int[] runOrigins;
+    private final long[] runFirsts;
+    private final int[] runMessages;
+    private final int runMask;
+
+    private long openPosition;
+    private long duePosition;
+    private long freePosition;
+    private long runPosition;
+
+    private static final byte ENDED = 1;
+    private static final byte NO_ROOM = 4;
+    private static final byte ALL_ASKED = 8;
+    private static final byte REPEATED = 16;
+
+    /**
+     * @param capacity   most windows at a time.
+     * @param stride     most peers asked by one push.
+     * @param bodyLength longest body of a push of several messages.
+     * @param lingerNs   time for which late answers matter.
+     */
+    public AckWindows(
+        final int capacity,
+        final int stride,
+        final int bodyLength,
+        final long lingerNs,
+        final AckWindowHandler handler,
+        final EngineCounters counters)
+    {
+        this.handler = handler;
+        this.counters = counters;
+        this.lingerNs = lingerNs;
+        this.stride = stride;
+        final int slots = BitUtil.findNextPositivePowerOfTwo(capacity);
+        slotMask = slots - 1;
+        slotByPacket = new Long2LongHashMap(slots * 2, 0.65f, MISSING);
+        packetNumbers = new long[slots];
+        sentNs = new long[slots];
+        deadlineNs = new long[slots];
+        runStart = new long[slots];
+        runCount = new int[slots];
+        messageCount = new int[slots];
+        bodyLengths = new int[slots];
+        ownLength = new int[slots];
+        askedCount = new int[slots];
+        asked = new int[slots * stride];
+        answered = new long[slots];
+        newCount = new int[slots];
+        states = new byte[slots];
+
+        maxRuns = Math.max(1, bodyLength / BatchFlyweight.HEADER_LENGTH);
+        final int runs = BitUtil.findNextPositivePowerOfTwo(Math.max(2 * maxRuns, slots * 8));
+        runMask = runs - 1;
+        runOrigins = new int[runs];
+        runFirsts = new long[runs];
+        runMessages = new int[runs];
+    }
+
+    /** Whether another push can be tracked, whatever it contains. May free windows past their deadline. */
+    public boolean hasRoom()
+    {
+        while (!hasFreeWindow())
+        {
+            if (freePosition == duePosition)
+            {
+                return false;
+            }
+            freeOldest();
+        }
+
+        return true;
+    }
+
+    private boolean hasFreeWindow()
+    {
+        final int slot = (int)freePosition & slotMask;
+        final boolean isEmpty = freePosition == openPosition;
+        final long runTail = isEmpty ? runPosition : runStart[slot];
+        return openPosition - freePosition <= slotMask && runPosition - runTail + maxRuns <= runMask;
+    }
+
+    /**
+     * Wait for the acknowledgements of a push. There must be room.
+     *
+     * @param count      number of asked peers, at least 1.
+     * @param isAllAsked whether the push goes to all peers, so that it ends when all of them answered.
+     */
+    public void open(
+        final long packetNumber,
+        final PushContent content,
+        final int[] askedAddresses,
+        final int count,
+        final boolean isAllAsked,
+        final long nowNs,
+        final long timeoutNs)
+    {
+        final int slot = (int)openPosition & slotMask;
+        long deadline = nowNs + timeoutNs;
+        if (openPosition > duePosition)
+        {
+            // deadlines never decrease, so only the first one has to be checked
+            final long before = deadlineNs[(int)(openPosition - 1) & slotMask];
+            deadline = before - deadline > 0 ? before : deadline;
+        }
+
+        packetNumbers[slot] = packetNumber;
+        sentNs[slot] = nowNs;
+        deadlineNs[slot] = deadline;
+        messageCount[slot] = content.messageCount();
+        bodyLengths[slot] = content.bodyLength();
+        ownLength[slot] = content.ownLength();
+        askedCount[slot] = count;
+        System.arraycopy(askedAddresses, 0, asked, slot * stride, count);
+        answered[slot] = 0;
+        newCount[slot] = 0;
+        states[slot] = (byte)((isAllAsked ? ALL_ASKED : 0) | (content.isRepeated() ? REPEATED : 0));
+
+        runStart[slot] = runPosition;
+        runCount[slot] = content.size();
+        for (int i = 0; i < content.size(); i++)
+        {
+            final int at = (int)runPosition++ & runMask;
+            runOrigins[at] = content.origin(i);
+            runFirsts[at] = content.first(i);
+            runMessages[at] = content.count(i);
+        }
+        openPosition++;
+        slotByPacket.put(packetNumber, slot);
+    }
+
+    /**
+     * A push was acknowledged.
+     *
+     * @param count number of new messages, or {@link AckFlyweight#NO_ROOM}.
+     * @return false if it is ignored: no open window, a peer that was not asked, a second answer, or a wrong count.
+     */
+    public boolean onAck(final int address, final long packetNumber, final int count, final long nowNs)
+    {
+        final int slot = (int)slotByPacket.get(packetNumber);
+        final boolean isNoRoom = count == AckFlyweight.NO_ROOM;
+        if (slot < 0 || count > messageCount[slot] && !isNoRoom)
+        {
+            return false;
+        }
+        final int askedIndex = indexOfAsked(slot, address);
+        if (askedIndex >= 0 && (answered[slot] & 1L << askedIndex) != 0)
+        {
+            return false;
+        }
+        if (!isNoRoom)
+        {
+            reportHolder(slot, address); // a peer that was not asked got its copy all the same
+        }
+        if (askedIndex < 0)
+        {
+            return false;
+        }
+
+        answered[slot] |= 1L << askedIndex;
+        handler.onAnswer(address, bodyLengths[slot], nowNs - sentNs[slot]);
+        if (isNoRoom)
+        {
+            states[slot] |= NO_ROOM;
+            handler.onNoRoom();
+        }
+        else
+        {
+            newCount[slot] += count;
+        }
+        if ((states[slot] & ENDED) == 0)
+        {
+            endIfDecided(slot, nowNs);
+        }
+        freeAnswered();
+        return true;
+    }
+
+    /** End pushes whose deadline passed, and free old windows. Returns the number of deadlines that passed. */
+    public int onCycle(final long nowNs)
+    {
+        int result = 0;
+        for (; duePosition < openPosition; duePosition++)
+        {
+            final int slot = (int)duePosition & slotMask;
+            if (deadlineNs[slot] - nowNs > 0)
+            {
+                break;
+            }
+
+            onDue(slot, nowNs);
+            result++;
+        }
+        while (freePosition < duePosition && nowNs - sentNs[(int)freePosition & slotMask] >= lingerNs)
+        {
+            freeOldest();
+        }
+
+        return result;
+    }
+
+    private void onDue(final int slot, final long nowNs)
+    {
+        for (int i = 0; i < askedCount[slot]; i++)
+        {
+            if ((answered[slot] & 1L << i) == 0)
+            {
+                handler.onUnanswered(asked[slot * stride + i], bodyLengths[slot], sentNs[slot]);
+            }
+        }
+        if ((states[slot] & ENDED) == 0)
+        {
+            endMissed(slot, true, nowNs);
+        }
+    }
+
+    public int openCount()
+    {
+        return (int)(openPosition - freePosition);
+    }
+
+    private void endIfDecided(final int slot, final long nowNs)
+    {
+        final boolean isAnswered = Long.bitCount(answered[slot]) == askedCount[slot];
+        final boolean isAllAsked = (states[slot] & ALL_ASKED) != 0;
+        final boolean hadRoom = (states[slot] & NO_ROOM) == 0;
+        final int majority = (askedCount[slot] / 2 + 1) * messageCount[slot];
+        if (isAllAsked ? isAnswered && hadRoom : newCount[slot] >= majority)
+        {
+            end(slot, false, nowNs);
+            counters.increment(CounterDescriptor.PUSHES_ENDED);
+        }
+        else if (isAnswered)
+        {
+            endMissed(slot, false, nowNs);
+        }
+    }
+
+    private void endMissed(final int slot, final boolean isExpired, final long nowNs)
+    {
+        for (int i = 0; i < runCount[slot]; i++)
+        {
+            handler.onMissed(runOrigins[(int)(runStart[slot] + i) & runMask]);
+        }
+        end(slot, isExpired, nowNs);
+        counters.increment(CounterDescriptor.PUSHES_MISSED);
+    }
+
+    private void end(final int slot, final boolean isExpired, final long nowNs)
+    {
+        states[slot] |= ENDED;
+        if (ownLength[slot] > 0 && (states[slot] & REPEATED) == 0)
+        {
+            handler.onOwnEnded(ownLength[slot], isExpired, nowNs - sentNs[slot]);
+        }
+    }
+
+    private void reportHolder(final int slot, final int address)
+    {
+        for (int i = 0; i < runCount[slot] && ownLength[slot] > 0; i++)
+        {
+            final int at = (int)(runStart[slot] + i) & runMask;
+            handler.onHeldBy(address, runOrigins[at], runFirsts[at], runMessages[at]);
+        }
+    }
+
+    private void freeAnswered()
+    {
+        while (freePosition < openPosition)
+        {
+            final int slot = (int)freePosition & slotMask;
+            if (Long.bitCount(answered[slot]) < askedCount[slot])
+            {
+                return;
+            }
+            freeOldest();
+        }
+    }
+
+    private void freeOldest()
+    {
+        slotByPacket.remove(packetNumbers[(int)freePosition & slotMask]);
+        freePosition++;
+        duePosition = Math.max(duePosition, freePosition);
+    }
+
+    private int indexOfAsked(final int slot, final int address)
+    {
+        final int start = slot * stride;
+        for (int i = 0; i < askedCount[slot]; i++)
+        {
+            if (asked[start + i] == address)
+            {
+                return i;
+            }
+        }
+
+        return -1;
+    }
+}

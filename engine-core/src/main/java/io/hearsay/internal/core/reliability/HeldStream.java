@@ -1,0 +1,194 @@
+package io.hearsay.internal.core.reliability;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.node.Formulas;
+import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Held records of one stream, in the order of its sequences, and how far they were repeated. */
+final class HeldStream
+{
+    /** No record. */
+    static final int NONE = -1;
+
+    /** Records repeated at a time. */
+    private static final int MAX_REPEATED = 16;
+    private static final int MAX_VISITED = 256;
+    private static final long NOBODY = -1;
+
+    /** After one deadline missed messages are pulled; after this many, their holders may no longer retain them. */
+    private static final int REPEAT_DEADLINES = 4;
+
+    private final NodeState node;
+    private final long ackTimeoutNs;
+    Origin stream;
+    /** Nothing before this sequence is held. */
+    long from;
+    /** Everything before this sequence had time to spread. */
+    long spreadTo;
+    /** Bytes that are held. */
+    long length;
+    private long repeatFrom;
+    private long repeatedNs;
+    private long lookedNs;
+    private long delayNs;
+    private int repeats;
+    private int left;
+
+    HeldStream(final NodeState node)
+    {
+        this.node = node;
+        ackTimeoutNs = node.settings.get(EngineOption.ACK_TIMEOUT);
+    }
+
+    void begin(final Origin origin, final long first)
+    {
+        stream = origin;
+        from = first;
+        spreadTo = first;
+        length = 0;
+        repeatFrom = 0;
+        repeats = 0;
+        left = 0;
+        lookedNs = node.nowNs;
+    }
+
+    void release(final int record)
+    {
+        length -= RecordDescriptor.aligned(RecordDescriptor.length(node.log.buffer(), record));
+        repeats = 0;
+        node.log.unhold(record);
+    }
+
+    /** The first record that may be held; {@link #NONE} if nothing is. */
+    int first()
+    {
+        return length == 0 ? NONE : recordFrom(from);
+    }
+
+    int next(final int record)
+    {
+        return recordFrom(RecordDescriptor.last(node.log.buffer(), record) + 1);
+    }
+
+    /** The record with this sequence or, if it has left the log, the next one. */
+    int recordFrom(final long sequence)
+    {
+        final long highest = stream.window.highest();
+        final long retained = sequence > highest ? sequence : node.index.next(stream.index(), sequence, highest);
+        return retained > highest ? NONE : node.index.get(stream.index(), retained);
+    }
+
+    /** Number of messages in a record. A long one counts with the first of its parts that is given up. */
+    int countUnreported(final int record)
+    {
+        final UnsafeBuffer log = node.log.buffer();
+        final long firstSequence = RecordDescriptor.first(log, record);
+        int entry = record + RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH;
+        int count = 0;
+        for (int i = 0; i < BatchFlyweight.count(log, record + RecordDescriptor.BODY_OFFSET); i++)
+        {
+            if (!BatchFlyweight.isPart(log, entry))
+            {
+                count++;
+            }
+            else
+            {
+                final int distance = FragmentFlyweight.distance(log, entry + BatchFlyweight.ENTRY_HEADER_LENGTH);
+                count += firstSequence + i - distance == stream.reportedMessage ? 0 : 1;
+                stream.reportedMessage = firstSequence + i - distance;
+            }
+            entry = BatchFlyweight.skipEntries(log, entry, 1);
+        }
+
+        return count;
+    }
+
+    /**
+     * Next record whose acknowledgement is overdue, or {@link #NONE}. A few of the oldest are returned at a time: the
+     * next few as soon as these are confirmed, else the same ones after a pause that grows.
+     *
+     * @param pushed position up to which everything was pushed once.
+     */
+    int nextOverdue(final long pushed)
+    {
+        if (length == 0 || left == 0 && !isRepeatDue())
+        {
+            return NONE;
+        }
+
+        int record = recordFrom(repeatFrom);
+        for (int i = 0; i < MAX_VISITED; i++)
+        {
+            if (record == NONE || node.log.position(record) >= pushed || ageNs(record) < delayNs)
+            {
+                left = 0;
+                break;
+            }
+
+            repeatFrom = RecordDescriptor.last(node.log.buffer(), record) + 1;
+            if (RecordDescriptor.is(node.log.buffer(), record, RecordDescriptor.HELD))
+            {
+                left--;
+                return record;
+            }
+            record = recordFrom(repeatFrom);
+        }
+
+        return NONE;
+    }
+
+    private boolean isRepeatDue()
+    {
+        if (node.nowNs - lookedNs < NodeState.MS_NS)
+        {
+            return false;
+        }
+
+        lookedNs = node.nowNs;
+        delayNs = repeatDelayNs();
+        final boolean isConfirmed = from >= repeatFrom;
+        final long pauseNs = Math.max(delayNs, Math.min(ackTimeoutNs, Formulas.backOffNs(repeats)));
+        if (delayNs == NOBODY || !isConfirmed && node.nowNs - repeatedNs < pauseNs)
+        {
+            return false;
+        }
+
+        repeats = isConfirmed ? 0 : repeats + 1;
+        repeatedNs = node.nowNs;
+        repeatFrom = from;
+        left = MAX_REPEATED;
+        return true;
+    }
+
+    /** Longer if pushes go to random peers, since most of these do not lack the message. */
+    private long repeatDelayNs()
+    {
+        if (stream.isDirected())
+        {
+            final Peer peer = node.peers.find(stream.wireId());
+            final boolean isThere =
+                peer != null && node.peers.isCandidate(peer.address()) && stream.publisher() == node.nodeId;
+            return isThere ? node.ackDeadlineNs(node.roundTripNs(peer)) : NOBODY;
+        }
+        if (node.eagerHops() == 0 || node.peers.livePeerCount() == 0)
+        {
+            return NOBODY;
+        }
+
+        return !node.isDirect() ?
+            ackTimeoutNs : Math.min(ackTimeoutNs, REPEAT_DEADLINES * node.ackDeadlineNs(node.roundTripNs()));
+    }
+
+    /** Time since a record was appended, in whole milliseconds. Its timestamp wraps. */
+    long ageNs(final int record)
+    {
+        final int appendedMs = node.log.buffer().getInt(record + RecordDescriptor.TIME_OFFSET);
+        return ((int)(node.nowNs / NodeState.MS_NS) - appendedMs) * NodeState.MS_NS;
+    }
+}

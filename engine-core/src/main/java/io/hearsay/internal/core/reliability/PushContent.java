@@ -1,0 +1,96 @@
+package io.hearsay.internal.core.reliability;
+
+import java.util.Arrays;
+
+/**
+ * The runs in the push packet that is being assembled, in order. Reused for every packet, and grows to the most runs
+ * that a datagram can hold.
+ */
+public final class PushContent
+{
+    private int[] origins = new int[32];
+    private long[] firsts = new long[32];
+    private int[] counts = new int[32];
+    private int size;
+    private int messageCount;
+    private int ownLength;
+    private int bodyLength;
+    private boolean isRepeated;
+
+    public void clear()
+    {
+        bodyLength = 0;
+        isRepeated = false;
+        size = 0;
+        messageCount = 0;
+        ownLength = 0;
+    }
+
+    public void add(final int originIndex, final long first, final int count, final int ownBytes)
+    {
+        if (size == origins.length)
+        {
+            origins = Arrays.copyOf(origins, size * 2);
+            firsts = Arrays.copyOf(firsts, size * 2);
+            counts = Arrays.copyOf(counts, size * 2);
+        }
+        origins[size] = originIndex;
+        firsts[size] = first;
+        counts[size] = count;
+        size++;
+        messageCount += count;
+        ownLength += ownBytes;
+    }
+
+    /** Everything in the packet was pushed before, to more peers. */
+    public void markRepeated()
+    {
+        isRepeated = true;
+    }
+
+    public boolean isRepeated()
+    {
+        return isRepeated;
+    }
+
+    public void bodyLength(final int length)
+    {
+        bodyLength = length;
+    }
+
+    public int bodyLength()
+    {
+        return bodyLength;
+    }
+
+    public int size()
+    {
+        return size;
+    }
+
+    public int messageCount()
+    {
+        return messageCount;
+    }
+
+    /** Bytes of own messages in the packet. */
+    public int ownLength()
+    {
+        return ownLength;
+    }
+
+    int origin(final int i)
+    {
+        return origins[i];
+    }
+
+    long first(final int i)
+    {
+        return firsts[i];
+    }
+
+    int count(final int i)
+    {
+        return counts[i];
+    }
+}

@@ -1,0 +1,212 @@
+package io.hearsay.internal.core.replication;
+
+import java.nio.ByteOrder;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.pull.SyncWriter;
+import io.hearsay.internal.core.table.TableStore;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.core.wire.RangeFlyweight;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Finds entries of the table that a push missed, by digests of ranges of buckets. An idle sync names the digest of all.
+ * A node that has another one asks for the range, and gets the digests of its parts, then of their buckets, then the
+ * entries of those that differ ({@link TablePublisher}). It asks one peer at a time, so a new node gets the table once.
+ */
+public final class TableSync
+{
+    private static final int PART_COUNT = 16;
+    private static final int LAST_BUCKET = TableStore.BUCKET_COUNT - 1;
+
+    /** Silence after which the peer that was asked is done, or gone. */
+    private static final long SILENCE_NS = 200 * NodeState.MS_NS;
+
+    /**
+     * A bucket is compared once it was equal to that of a peer. If it still differs after it was asked for twice, it
+     * changes all the time.
+     */
+    private static final int COMPARED = 3;
+
+    private final NodeState node;
+    private final SyncWriter writer;
+    private final TablePublisher answers;
+    private final UnsafeBuffer wanted = new UnsafeBuffer(new byte[PART_COUNT * RangeFlyweight.LENGTH]);
+    private int wantedLength;
+    private long askedId;
+
+    /** When that peer was asked, or was last seen to have sent entries. */
+    private long activeNs;
+    private long answeredCount;
+
+    /** Comparisons of each bucket, up to {@link #COMPARED}; null unless this node is new and others write. */
+    private byte[] comparisons;
+    private int comparedCount;
+
+    public TableSync(final NodeState node, final SyncWriter writer, final TablePublisher answers)
+    {
+        this.node = node;
+        this.writer = writer;
+        this.answers = answers;
+    }
+
+    /** A peer names a digest. */
+    public void onDigest(final Peer peer, final DirectBuffer buffer, final int at)
+    {
+        node.table.correctFutureVersions(node.nodeId, node.nowUs);
+        final int first = bucket(RangeFlyweight.first(buffer, at));
+        final int last = bucket(RangeFlyweight.last(buffer, at));
+        if (!isDifferent(buffer, at, first, last))
+        {
+            onCompared(peer, first, last, COMPARED);
+        }
+        else if (wantedLength < wanted.capacity() && !(peer.isNew && node.table.isComplete()) &&
+            mayAsk(peer, first, last))
+        {
+            if ((first == last || node.table.digest(first, last) == 0) && !node.table.isFull())
+            {
+                // all of it will come
+                onCompared(peer, first, last, 1);
+            }
+            RangeFlyweight.put(
+                wanted,
+                wantedLength,
+                node.table.digest(first, last),
+                RangeFlyweight.first(buffer, at),
+                RangeFlyweight.last(buffer, at));
+            wantedLength += RangeFlyweight.LENGTH;
+        }
+    }
+
+    /** Notes what a peer has, until each bucket was compared: not all at the same time, since others may write. */
+    private void onCompared(final Peer peer, final int first, final int last, final int weight)
+    {
+        if (node.table.isComplete() || peer.isNew && isAnybodyElse())
+        {
+            return;
+        }
+
+        comparisons = comparisons == null ? new byte[TableStore.BUCKET_COUNT] : comparisons;
+        for (int i = first; i <= last; i++)
+        {
+            comparedCount += comparisons[i] < COMPARED && comparisons[i] + weight >= COMPARED ? 1 : 0;
+            comparisons[i] = (byte)Math.min(COMPARED, comparisons[i] + weight);
+        }
+        if (comparedCount == TableStore.BUCKET_COUNT)
+        {
+            comparisons = null;
+            node.onTableComplete();
+        }
+    }
+
+    /** Whether a node that is not new is there, or may be. */
+    private boolean isAnybodyElse()
+    {
+        for (int i = 0; i < node.peers.candidateCount(); i++)
+        {
+            final Peer peer = node.peers.candidatePeer(i);
+            if (peer == null || !peer.isNew)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /** While a peer answers, only its answers are compared. */
+    private boolean mayAsk(final Peer peer, final int first, final int last)
+    {
+        if (node.entryReceiver.answeredCount() != answeredCount)
+        {
+            answeredCount = node.entryReceiver.answeredCount();
+            activeNs = node.nowNs;
+        }
+
+        return node.nowNs - activeNs >= SILENCE_NS || peer.id() == askedId && last - first < LAST_BUCKET;
+    }
+
+    /** A PullSync was read: asks its sender for what differs. */
+    public void onSyncRead(final Peer peer)
+    {
+        if (wantedLength > 0 && sendRequest(peer, wantedLength))
+        {
+            askedId = peer.id();
+            activeNs = node.nowNs;
+        }
+        wantedLength = 0;
+    }
+
+    /** Requests the entries of one bucket from a peer, without waiting for its next digest. */
+    public void request(final Peer peer, final int bucket)
+    {
+        final long sequence = RangeFlyweight.FIRST_BUCKET + bucket;
+        RangeFlyweight.put(wanted, 0, node.table.digest(bucket, bucket), sequence, sequence);
+        sendRequest(peer, RangeFlyweight.LENGTH);
+    }
+
+    private boolean sendRequest(final Peer peer, final int length)
+    {
+        if (!node.sender.isReady(node.nowNs))
+        {
+            return false;
+        }
+
+        final MutableDirectBuffer packet = node.sender.packet();
+        packet.putLong(PacketFlyweight.BODY_OFFSET, peer.id(), ByteOrder.BIG_ENDIAN);
+        packet.putBytes(PacketFlyweight.BODY_OFFSET + RangeFlyweight.TO_LENGTH, wanted, 0, length);
+        node.sender.seal(PacketFlyweight.PULL_REQUEST, RangeFlyweight.TO_LENGTH + length, node.nowUs);
+        node.sender.sendTo(peer.address(), node.nowNs);
+        node.counters.increment(CounterDescriptor.REQUESTS_SENT);
+        return true;
+    }
+
+    /** A peer asks for ranges, each with its own digest. */
+    public void onRequest(final Peer peer, final DirectBuffer buffer, final int offset, final int length)
+    {
+        node.table.correctFutureVersions(node.nodeId, node.nowUs);
+        for (int at = offset; at < offset + length && RangeFlyweight.isTable(buffer, at); at += RangeFlyweight.LENGTH)
+        {
+            final int first = bucket(RangeFlyweight.first(buffer, at));
+            final int last = bucket(RangeFlyweight.last(buffer, at));
+            if (isDifferent(buffer, at, first, last))
+            {
+                if (first == last || RangeFlyweight.origin(buffer, at) == 0)
+                {
+                    answers.add(peer, first, last);
+                }
+                else if (node.sender.isReady(node.nowNs))
+                {
+                    sendParts(peer, first, last);
+                }
+            }
+        }
+    }
+
+    /** Whether the digest in a record is not the one of this node. */
+    private boolean isDifferent(final DirectBuffer buffer, final int at, final int first, final int last)
+    {
+        return RangeFlyweight.origin(buffer, at) != node.table.digest(first, last);
+    }
+
+    private void sendParts(final Peer peer, final int first, final int last)
+    {
+        final int partLength = (last - first + PART_COUNT) / PART_COUNT;
+        writer.begin();
+        for (int i = first; i <= last; i += partLength)
+        {
+            writer.addBuckets(i, Math.min(last, i + partLength - 1));
+        }
+        writer.seal();
+        writer.sendTo(peer.address());
+    }
+
+    private static int bucket(final long sequence)
+    {
+        return (int)(sequence - RangeFlyweight.FIRST_BUCKET);
+    }
+}

@@ -1,0 +1,233 @@
+package io.hearsay.internal.core.wire;
+
+import static java.nio.ByteOrder.BIG_ENDIAN;
+
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * Run: consecutive messages of one origin, topic, hop count and time of publication. The bytes are the same on the wire
+ * (a message group of PROTOCOL.md), in the message log and in a delivery ring. Big-endian.
+ * <pre>
+ *   0                   1                   2                   3
+ *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
+ *  +---------------------------------------------------------------+
+ *  |                           origin (8)                          |
+ *  +---------------------------------------------------------------+
+ *  |                       first sequence (8)                      |
+ *  +---------------------------------------------------------------+
+ *  |     hops      |     flags     |   published at, milliseconds  |
+ *  +---------------+---------------+                               |
+ *  |                        since 1970 (6)                         |
+ *  +---------------------------------------------------------------+
+ *  |                             topic                             |
+ *  +-------------------------------+-+-----------------------------+
+ *  |             count             |P|            length           |
+ *  +-------------------------------+-+-----------------------------+
+ *  |                            payload                           ...
+ *  +-+-----------------------------+-------------------------------+
+ *  |P|            length           |            payload           ...
+ *  +-+-----------------------------+-------------------------------+
+ *  |        length of proof        |  proof, if a flag says so    ...
+ * </pre>
+ * P: the payload is a {@link FragmentFlyweight}.
+ */
+public final class BatchFlyweight
+{
+    public static final int ORIGIN_OFFSET = 0;
+    public static final int FIRST_SEQUENCE_OFFSET = ORIGIN_OFFSET + Long.BYTES;
+    public static final int HOPS_OFFSET = FIRST_SEQUENCE_OFFSET + Long.BYTES;
+    public static final int FLAGS_OFFSET = HOPS_OFFSET + Byte.BYTES;
+    public static final int PUBLISHED_OFFSET = FLAGS_OFFSET + Byte.BYTES;
+    public static final int TOPIC_OFFSET = HOPS_OFFSET + Long.BYTES;
+    public static final int COUNT_OFFSET = TOPIC_OFFSET + Integer.BYTES;
+    public static final int HEADER_LENGTH = COUNT_OFFSET + Short.BYTES;
+    public static final int ENTRY_HEADER_LENGTH = Short.BYTES;
+    public static final int PROOF_HEADER_LENGTH = Short.BYTES;
+
+    /**
+     * Longest payload. With it a datagram has {@link PacketFlyweight#BASE_PACKET_LENGTH} bytes under every algorithm,
+     * so each message fits into every path. Longer ones are published in parts.
+     */
+    public static final int MAX_PAYLOAD_LENGTH = PacketFlyweight.BASE_PACKET_LENGTH - PacketFlyweight.BODY_OFFSET -
+        PacketFlyweight.MAX_OVERHEAD_LENGTH - HEADER_LENGTH - ENTRY_HEADER_LENGTH;
+
+    /** Longest run with a proof: it is never cut, so it fits into every path. */
+    public static final int MAX_PROVEN_LENGTH = HEADER_LENGTH + ENTRY_HEADER_LENGTH + MAX_PAYLOAD_LENGTH;
+
+    public static final int MAX_COUNT = 0xFFFF;
+
+    /**
+     * Highest sequence of a message to everyone. Those above it are of messages to one node, whose id then replaces
+     * that of the origin.
+     */
+    public static final long MAX_BROADCAST_SEQUENCE = 1L << 62;
+
+    /** Topic of entries of the table, to everyone and to one node. Clients do not get them as messages. */
+    public static final int TABLE_TOPIC = Integer.MIN_VALUE + 2;
+
+    /** Flag: an {@link io.hearsay.internal.core.spi.OriginAuthenticator} follows the last message. */
+    static final byte PROVEN = 0x10;
+
+    private static final int PART = 0x8000;
+    private static final long PUBLISHED_MASK = (1L << 48) - 1;
+
+    private BatchFlyweight()
+    {
+    }
+
+    /** Writes the header of a new run, without a {@link #publishedMs time}. */
+    public static void putHeader(
+        final MutableDirectBuffer buffer,
+        final int offset,
+        final long origin,
+        final long firstSequence,
+        final int topic,
+        final int hops,
+        final int count)
+    {
+        buffer.putLong(offset + ORIGIN_OFFSET, origin, BIG_ENDIAN);
+        buffer.putLong(offset + FIRST_SEQUENCE_OFFSET, firstSequence, BIG_ENDIAN);
+        buffer.putLong(offset + HOPS_OFFSET, (long)hops << 56, BIG_ENDIAN);
+        buffer.putInt(offset + TOPIC_OFFSET, topic, BIG_ENDIAN);
+        count(buffer, offset, count);
+    }
+
+    /** Writes the header of a run that passes on some messages of another one. */
+    public static void copyHeader(
+        final MutableDirectBuffer buffer,
+        final int offset,
+        final DirectBuffer source,
+        final int run,
+        final long origin,
+        final long firstSequence,
+        final int count)
+    {
+        buffer.putLong(offset + ORIGIN_OFFSET, origin, BIG_ENDIAN);
+        buffer.putLong(offset + FIRST_SEQUENCE_OFFSET, firstSequence, BIG_ENDIAN);
+        buffer.putLong(offset + HOPS_OFFSET, source.getLong(run + HOPS_OFFSET)); // hops, flags and time
+        buffer.putInt(offset + TOPIC_OFFSET, source.getInt(run + TOPIC_OFFSET));
+        count(buffer, offset, count);
+    }
+
+    public static long origin(final DirectBuffer buffer, final int offset)
+    {
+        return buffer.getLong(offset + ORIGIN_OFFSET, BIG_ENDIAN);
+    }
+
+    public static long firstSequence(final DirectBuffer buffer, final int offset)
+    {
+        return buffer.getLong(offset + FIRST_SEQUENCE_OFFSET, BIG_ENDIAN);
+    }
+
+    /** Whether a run holds messages to one node. */
+    public static boolean isDirected(final DirectBuffer buffer, final int offset)
+    {
+        return isDirected(firstSequence(buffer, offset));
+    }
+
+    /** Whether a sequence is of a message to one node. */
+    public static boolean isDirected(final long sequence)
+    {
+        return sequence > MAX_BROADCAST_SEQUENCE;
+    }
+
+    public static int topic(final DirectBuffer buffer, final int offset)
+    {
+        return buffer.getInt(offset + TOPIC_OFFSET, BIG_ENDIAN);
+    }
+
+    public static int hops(final DirectBuffer buffer, final int offset)
+    {
+        return buffer.getByte(offset + HOPS_OFFSET) & 0xFF;
+    }
+
+    public static void hops(final MutableDirectBuffer buffer, final int offset, final int hops)
+    {
+        buffer.putByte(offset + HOPS_OFFSET, (byte)hops);
+    }
+
+    public static byte flags(final DirectBuffer buffer, final int offset)
+    {
+        return buffer.getByte(offset + FLAGS_OFFSET);
+    }
+
+    /** Whether a proof follows the last message. */
+    public static boolean isProven(final DirectBuffer buffer, final int offset)
+    {
+        return (flags(buffer, offset) & PROVEN) != 0;
+    }
+
+    /** Says whether a proof follows the last message. */
+    public static void isProven(final MutableDirectBuffer buffer, final int offset, final boolean isProven)
+    {
+        final int others = flags(buffer, offset) & ~PROVEN;
+        buffer.putByte(offset + FLAGS_OFFSET, (byte)(isProven ? others | PROVEN : others));
+    }
+
+    /** Time of publication in milliseconds since 1970, by the clock of the origin: 0 … 2^48 − 1. */
+    public static long publishedMs(final DirectBuffer buffer, final int offset)
+    {
+        return buffer.getLong(offset + HOPS_OFFSET, BIG_ENDIAN) & PUBLISHED_MASK;
+    }
+
+    public static void publishedMs(final MutableDirectBuffer buffer, final int offset, final long timeMs)
+    {
+        buffer.putShort(offset + PUBLISHED_OFFSET, (short)(timeMs >>> Integer.SIZE), BIG_ENDIAN);
+        buffer.putInt(offset + PUBLISHED_OFFSET + Short.BYTES, (int)timeMs, BIG_ENDIAN);
+    }
+
+    public static int count(final DirectBuffer buffer, final int offset)
+    {
+        return buffer.getShort(offset + COUNT_OFFSET, BIG_ENDIAN) & 0xFFFF;
+    }
+
+    public static void count(final MutableDirectBuffer buffer, final int offset, final int count)
+    {
+        buffer.putShort(offset + COUNT_OFFSET, (short)count, BIG_ENDIAN);
+    }
+
+    public static int entryLength(final DirectBuffer buffer, final int entryOffset)
+    {
+        return buffer.getShort(entryOffset, BIG_ENDIAN) & ~PART & 0xFFFF;
+    }
+
+    public static void entryLength(final MutableDirectBuffer buffer, final int entryOffset, final int length)
+    {
+        buffer.putShort(entryOffset, (short)length, BIG_ENDIAN);
+    }
+
+    /** Whether the payload of an entry is a {@link FragmentFlyweight}. */
+    public static boolean isPart(final DirectBuffer buffer, final int entryOffset)
+    {
+        return buffer.getShort(entryOffset, BIG_ENDIAN) < 0;
+    }
+
+    /** Marks the payload of an entry as a {@link FragmentFlyweight}. */
+    public static void markPart(final MutableDirectBuffer buffer, final int entryOffset)
+    {
+        buffer.putShort(entryOffset, (short)(PART | entryLength(buffer, entryOffset)), BIG_ENDIAN);
+    }
+
+    public static int proofLength(final DirectBuffer buffer, final int lengthOffset)
+    {
+        return buffer.getShort(lengthOffset, BIG_ENDIAN) & 0xFFFF;
+    }
+
+    public static void proofLength(final MutableDirectBuffer buffer, final int lengthOffset, final int length)
+    {
+        buffer.putShort(lengthOffset, (short)length, BIG_ENDIAN);
+    }
+
+    /** Returns the offset behind {@code count} entries. */
+    public static int skipEntries(final DirectBuffer buffer, final int entryOffset, final int count)
+    {
+        int at = entryOffset;
+        for (int i = 0; i < count; i++)
+        {
+            at += ENTRY_HEADER_LENGTH + entryLength(buffer, at);
+        }
+
+        return at;
+    }
+}

@@ -1,0 +1,87 @@
+package io.hearsay.internal.core.wire;
+
+import static java.nio.ByteOrder.BIG_ENDIAN;
+
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * Part of a long message: the payload of an entry whose length is marked as {@link BatchFlyweight#isPart}. Parts have
+ * ascending sequences; short messages of other clients may stand in between. Big-endian.
+ * <pre>
+ *   0                   1                   2                   3
+ *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
+ *  +---------------------------------------------------------------+
+ *  |     distance: its sequence − the sequence of the first part   |
+ *  +---------------------------------------------------------------+
+ *  |                     offset in the message                     |
+ *  +---------------------------------------------------------------+
+ *  |                     length of the message                     |
+ *  +---------------------------------------------------------------+
+ *  |                             bytes                            ...
+ * </pre>
+ */
+public final class FragmentFlyweight
+{
+    public static final int DISTANCE_OFFSET = 0;
+    public static final int OFFSET_OFFSET = DISTANCE_OFFSET + Integer.BYTES;
+    public static final int MESSAGE_LENGTH_OFFSET = OFFSET_OFFSET + Integer.BYTES;
+    public static final int HEADER_LENGTH = MESSAGE_LENGTH_OFFSET + Integer.BYTES;
+
+    /** Longest message. */
+    public static final int MAX_MESSAGE_LENGTH = 16 * 1024 * 1024;
+
+    /** Bytes in each part but the last: two parts fill a datagram on Ethernet and on most tunnels over it. */
+    public static final int BYTES_LENGTH = 640;
+
+    private FragmentFlyweight()
+    {
+    }
+
+    public static void putHeader(
+        final MutableDirectBuffer buffer,
+        final int part,
+        final int distance,
+        final int offsetInMessage,
+        final int messageLength)
+    {
+        buffer.putInt(part + DISTANCE_OFFSET, distance, BIG_ENDIAN);
+        buffer.putInt(part + OFFSET_OFFSET, offsetInMessage, BIG_ENDIAN);
+        buffer.putInt(part + MESSAGE_LENGTH_OFFSET, messageLength, BIG_ENDIAN);
+    }
+
+    public static int distance(final DirectBuffer buffer, final int part)
+    {
+        return buffer.getInt(part + DISTANCE_OFFSET, BIG_ENDIAN);
+    }
+
+    public static int offsetInMessage(final DirectBuffer buffer, final int part)
+    {
+        return buffer.getInt(part + OFFSET_OFFSET, BIG_ENDIAN);
+    }
+
+    public static int messageLength(final DirectBuffer buffer, final int part)
+    {
+        return buffer.getInt(part + MESSAGE_LENGTH_OFFSET, BIG_ENDIAN);
+    }
+
+    /** Whether a part of this length, with this sequence, lies within its message and behind the first part. */
+    public static boolean isValid(final DirectBuffer buffer, final int part, final int length, final long sequence)
+    {
+        if (length <= HEADER_LENGTH)
+        {
+            return false;
+        }
+
+        final int distance = distance(buffer, part);
+        return distance >= 0 && distance < sequence && (distance == 0) == (offsetInMessage(buffer, part) == 0) &&
+            isWithin(offsetInMessage(buffer, part), length - HEADER_LENGTH, messageLength(buffer, part));
+    }
+
+    /** Whether some bytes lie within a message, are not all of it, and it is not too long. */
+    public static boolean isWithin(final int offsetInMessage, final int length, final int messageLength)
+    {
+        return offsetInMessage >= 0 && messageLength <= MAX_MESSAGE_LENGTH && length < messageLength &&
+            offsetInMessage <= messageLength - length;
+    }
+}

@@ -1,0 +1,120 @@
+package io.hearsay.internal.core.peer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PathMtuTest
+{
+    private static final int INTERFACE_LENGTH = 1_472;
+
+    private final PathMtu path = new PathMtu(INTERFACE_LENGTH, 0);
+    private long packetNumber;
+    private int probeCount;
+
+    @Test
+    void shouldBelieveTheInterfaceOnceOneProbeIsAnswered()
+    {
+        assertEquals(INTERFACE_LENGTH, path.length());
+        assertEquals(1, search(INTERFACE_LENGTH));
+        assertFalse(path.isThin());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {508, 509, 972, 1_152, 1_372, 1_470, 1_471})
+    void shouldFindWhatThePathCarriesToTheByte(final int carried)
+    {
+        final int probes = search(carried);
+
+        assertEquals(carried, path.length());
+        assertTrue(path.isThin());
+        final int baseProbes = carried < 1_152 ? 12 : 0;
+        assertTrue(probes <= 3 * 11 + baseProbes, "probes: " + probes);
+        assertEquals((carried == 508 ? 3 : 4) + baseProbes, search(carried), "nothing changed");
+    }
+
+    @Test
+    void shouldGrowAndShrinkWithThePath()
+    {
+        for (final int carried : new int[]{1_372, 1_400, 1_200, INTERFACE_LENGTH, 600, 601, INTERFACE_LENGTH - 1, 508})
+        {
+            search(carried);
+            assertEquals(carried, path.length());
+        }
+    }
+
+    @Test
+    void shouldNotTakeTwoLossesForALimit()
+    {
+        for (int i = 0; i < 2; i++)
+        {
+            assertEquals(INTERFACE_LENGTH, path.next());
+            probe(10 * i);
+            path.onAnswer(10 * i + 1);
+        }
+        assertEquals(INTERFACE_LENGTH, path.next());
+        probe(100);
+        path.onAnswer(101);
+        path.onAnswer(100); // overtaken
+
+        assertEquals(PathMtu.FOUND, path.next());
+        assertFalse(path.isThin());
+    }
+
+    @Test
+    void shouldLearnNothingFromAPeerThatDoesNotAnswerAtAll()
+    {
+        for (int i = 0; i < 100; i++)
+        {
+            assertEquals(INTERFACE_LENGTH, path.next());
+            probe(10 * i);
+            path.onAnswer(10 * i - 10);
+            assertFalse(path.isReady());
+        }
+        assertEquals(INTERFACE_LENGTH, path.length());
+    }
+
+    @Test
+    void shouldSayOnceThatThePathIsTooThin()
+    {
+        search(1_152);
+        assertFalse(path.isNewlyTooThin());
+        search(1_151);
+
+        assertTrue(path.isNewlyTooThin());
+        assertFalse(path.isNewlyTooThin());
+    }
+
+    private void probe(final long number)
+    {
+        path.onProbed(INTERFACE_LENGTH, number, 0);
+        assertTrue(path.isControlDue());
+        path.onControl(number + 1);
+        assertFalse(path.isControlDue());
+    }
+
+    /** Search to the end on a path that carries datagrams up to a length. */
+    private int search(final int carried)
+    {
+        path.begin(0);
+        probeCount = 0;
+        for (int length = path.next(); length != PathMtu.FOUND; length = path.next())
+        {
+            packetNumber += 2;
+            probeCount++;
+            path.onProbed(length, packetNumber, 0);
+            path.onControl(packetNumber + 1);
+            if (length <= carried)
+            {
+                path.onAnswer(packetNumber);
+            }
+            path.onAnswer(packetNumber + 1);
+        }
+
+        return probeCount;
+    }
+}

@@ -1,0 +1,79 @@
+package io.hearsay.internal.core.probe;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.ArrayDeque;
+
+import io.hearsay.internal.core.agent.AgentFixture;
+import io.hearsay.internal.core.agent.NodeFixture;
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.testing.Datagram;
+import io.hearsay.internal.core.testing.FakeTransport;
+import io.hearsay.internal.core.testing.PassThroughProtection;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+class PathMtuProberTest
+{
+    private static final byte PUSH = PacketFlyweight.PUSH_MESSAGE;
+    private static final int PEERS = 300;
+    private static final long ROUND_TRIP_NS = 100 * NodeFixture.MS;
+
+    private final AgentFixture fixture = new AgentFixture(new Settings().set(EngineOption.MAX_PEERS, PEERS + 1));
+    private final ArrayDeque<Answer> answers = new ArrayDeque<>();
+
+    private record Answer(long atNs, int address, long packetNumber)
+    {
+    }
+
+    /** After a pause of this node all pushes seem to be unanswered, whatever the paths carry. */
+    @Test
+    void shouldNotTakePathsForThinBecauseManyAreProbedAtATime()
+    {
+        final int[] addresses = new int[PEERS];
+        for (int i = 0; i < PEERS; i++)
+        {
+            addresses[i] = i + 1;
+        }
+        fixture.discover(addresses);
+        for (final int address : addresses)
+        {
+            fixture.node.transport.receive(address, request(address).bytes());
+            fixture.node.transport.receive(address, request(address).bytes());
+        }
+
+        final PacketSender sender = fixture.agent.state().sender;
+        for (int i = 0; i < 3_000; i++)
+        {
+            fixture.run(NodeFixture.MS);
+            fixture.node.transport.takeSent().forEach(this::answer);
+            while (!answers.isEmpty() && answers.peek().atNs <= fixture.node.nowNs)
+            {
+                final Answer answer = answers.poll();
+                fixture.node.transport.receive(answer.address, fixture.node
+                    .from(answer.address, PacketFlyweight.PUSH_ACK).to(NodeFixture.NODE_ID).ack(answer.packetNumber)
+                    .bytes());
+            }
+            assertEquals(sender.interfaceLength(), sender.shortestLength(), "after " + i + " ms");
+        }
+    }
+
+    private Datagram request(final int peer)
+    {
+        return fixture.node.from(peer, PacketFlyweight.PULL_REQUEST).to(NodeFixture.NODE_ID).range(peer, 1, 1);
+    }
+
+    private void answer(final FakeTransport.Packet packet)
+    {
+        final UnsafeBuffer buffer = new UnsafeBuffer(packet.bytes());
+        final int bodyLength = buffer.capacity() - PacketFlyweight.BODY_OFFSET - PassThroughProtection.TAG_LENGTH;
+        if (packet.bytes()[0] == PUSH && bodyLength == PacketFlyweight.padding(buffer, 0))
+        {
+            answers.add(new Answer(
+                fixture.node.nowNs + ROUND_TRIP_NS, packet.address(), PacketFlyweight.packetNumber(buffer, 0)));
+        }
+    }
+}

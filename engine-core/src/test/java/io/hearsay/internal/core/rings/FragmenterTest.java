@@ -1,0 +1,100 @@
+package io.hearsay.internal.core.rings;
+
+import java.util.SplittableRandom;
+
+import io.hearsay.internal.core.testing.TestPort;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
+import org.agrona.BitUtil;
+import org.agrona.concurrent.ControlledMessageHandler.Action;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
+import org.agrona.concurrent.ringbuffer.RecordDescriptor;
+import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class FragmenterTest
+{
+    private static final int CAPACITY = 64 * 1024;
+
+    private final ManyToOneRingBuffer ring = TestPort.newRing(CAPACITY);
+    private final RingReader reader = new RingReader(ring);
+    private final UnsafeBuffer message = new UnsafeBuffer(new byte[CAPACITY]);
+    private int next;
+    private int messageLength;
+    private int shortCount;
+
+    /** Wherever in the ring they begin, and with short ones of other threads in between. */
+    @Test
+    void shouldWriteWhatTheReaderReads()
+    {
+        final SplittableRandom random = new SplittableRandom(1);
+        random.nextBytes(message.byteArray());
+        for (int i = 0; i < 5_000; i++)
+        {
+            final int length = random.nextInt(1_057, Fragmenter.maxMessageLength(ring) + 1);
+            final long end = Fragmenter.write(ring, 7, PublicationDescriptor.BEST_EFFORT, message, 0, length);
+            assertEquals(ring.producerPosition(), end);
+            final boolean isShort = ring.write(PublicationDescriptor.MESSAGE_TYPE_ID, message, 8, random.nextInt(100));
+
+            read();
+
+            assertEquals(length, next);
+            assertEquals(length, messageLength);
+            assertEquals(isShort ? 1 : 0, shortCount);
+            assertTrue(reader.isEmpty());
+        }
+    }
+
+    @Test
+    void shouldWriteAllOrNothing()
+    {
+        assertTrue(Fragmenter.write(ring, 7, 0, message, 0, CAPACITY / 2) > 0);
+        final long position = ring.producerPosition();
+        assertEquals(Fragmenter.NO_ROOM, Fragmenter.write(ring, 7, 0, message, 0, CAPACITY / 2));
+        assertEquals(position, ring.producerPosition());
+    }
+
+    /** A client that dies leaves lengths that are negative, and then those behind them that it committed. */
+    @Test
+    void shouldShowNothingBeforeTheFirstPartIsCommitted()
+    {
+        assertTrue(Fragmenter.write(ring, 7, 0, message, 0, 20_000) > 0);
+        final int length = ring.buffer().getInt(0);
+        ring.buffer().putInt(0, -length);
+
+        assertEquals(0, reader.read((typeId, buffer, index, recordLength) -> Action.ABORT, 100));
+        assertTrue(reader.isClaimOpen());
+        assertEquals(BitUtil.align(length, RecordDescriptor.ALIGNMENT), reader.skipClaim());
+        assertFalse(reader.isClaimOpen());
+    }
+
+    private void read()
+    {
+        next = 0;
+        shortCount = 0;
+        while (!reader.isEmpty())
+        {
+            reader.read((typeId, buffer, index, length) ->
+            {
+                final int part = index + PublicationDescriptor.PAYLOAD_OFFSET;
+                if (length < 100 + 8 && (length < 8 ||
+                    buffer.getInt(index + PublicationDescriptor.FLAGS_OFFSET) != (PublicationDescriptor.PART | 1)))
+                {
+                    shortCount++;
+                    return Action.CONTINUE;
+                }
+                assertEquals(7, buffer.getInt(index + PublicationDescriptor.TOPIC_OFFSET));
+                assertEquals(next, FragmentFlyweight.offsetInMessage(buffer, part));
+                messageLength = FragmentFlyweight.messageLength(buffer, part);
+                for (int i = FragmentFlyweight.HEADER_LENGTH; i < length - PublicationDescriptor.PAYLOAD_OFFSET; i++)
+                {
+                    assertEquals(message.getByte(next++), buffer.getByte(part + i));
+                }
+                return Action.CONTINUE;
+            }, Integer.MAX_VALUE);
+        }
+    }
+}

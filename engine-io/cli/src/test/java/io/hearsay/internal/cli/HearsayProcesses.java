@@ -1,0 +1,89 @@
+package io.hearsay.internal.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+import io.hearsay.ChildJvm;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import picocli.CommandLine;
+
+/**
+ * Commands in processes of their own, which do not outlive their test.
+ */
+final class HearsayProcesses implements AfterEachCallback
+{
+    /** Exit code of a process that was asked to terminate and did not do so in good order. */
+    static final int TERMINATED = 128 + 15;
+
+    private final List<Process> processes = new ArrayList<>();
+
+    Process start(final String... args) throws IOException
+    {
+        return start(builder -> {}, args);
+    }
+
+    Process start(final Consumer<ProcessBuilder> redirection, final String... args) throws IOException
+    {
+        final List<String> command = ChildJvm.command(HearsayCommand.class, args);
+        command.remove(ChildJvm.SMALL_HEAP); // too small for a passphrase
+        command.addAll(1, ChildJvm.moduleFlags());
+        return start(command, redirection);
+    }
+
+    Process start(final List<String> command, final Consumer<ProcessBuilder> redirection) throws IOException
+    {
+        final ProcessBuilder builder = new ProcessBuilder(command);
+        redirection.accept(builder);
+        final Process process = builder.start();
+        processes.add(process);
+        return process;
+    }
+
+    /** Run a command to its end; what it printed, or what it complained of if it is to fail. */
+    String run(final int exitCode, final String... args)
+    {
+        try
+        {
+            final Process process = start(args);
+            process.getOutputStream().close();
+            final String out = new String(process.getInputStream().readAllBytes(), UTF_8);
+            final String err = new String(process.getErrorStream().readAllBytes(), UTF_8);
+            assertEquals(exitCode, process.waitFor(), out + err);
+            return exitCode == 0 ? out : err;
+        }
+        catch (final IOException | InterruptedException ex)
+        {
+            throw new AssertionError(ex);
+        }
+    }
+
+    /** The same in this JVM, in a fraction of the time: for commands that only ask an engine, or write a file. */
+    static String call(final int exitCode, final String... args)
+    {
+        final StringWriter out = new StringWriter();
+        final StringWriter err = new StringWriter();
+        final CommandLine commandLine = HearsayCommand.commandLine();
+        commandLine.setOut(new PrintWriter(out, true));
+        commandLine.setErr(new PrintWriter(err, true));
+        assertEquals(exitCode, commandLine.execute(args), () -> out + "" + err);
+        return (exitCode == 0 ? out : err).toString();
+    }
+
+    @Override
+    public void afterEach(final ExtensionContext context) throws InterruptedException
+    {
+        for (final Process process : processes)
+        {
+            process.destroyForcibly().waitFor();
+        }
+        processes.clear();
+    }
+}

@@ -1,0 +1,148 @@
+package io.hearsay.internal.cli;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.hearsay.ClientContext;
+import io.hearsay.CloseReason;
+import io.hearsay.GossipClient;
+import io.hearsay.GossipEngine;
+import io.hearsay.TestEngines;
+import io.hearsay.internal.core.testing.Await;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+@Timeout(60)
+class TableCommandTest
+{
+    @TempDir
+    Path parent;
+
+    @RegisterExtension
+    final HearsayProcesses processes = new HearsayProcesses();
+
+    private final StringWriter out = new StringWriter();
+
+    @Test
+    void shouldPutGetListAndRemove()
+    {
+        try (GossipEngine engine = GossipEngine.launch(TestEngines.context(parent.resolve("a"))))
+        {
+            final String directory = engine.directory().toString();
+            assertEquals(0, run("put", "limits", "EURUSD", "1000000", "--dir", directory));
+            Await.until(() -> run("get", "limits", "EURUSD", "--dir", directory) == 0, "the value");
+            assertEquals("1000000\n", out.toString());
+            assertEquals(1, run("get", "limits", "USDJPY", "--dir", directory));
+            assertEquals(1, run("get", "others", "EURUSD", "--dir", directory));
+
+            assertEquals(0, run("put", "limits", "\"a\"\n", "5", "--dir", directory));
+            Await.until(() -> run("get", "limits", "\"a\"\n", "--dir", directory) == 0, "the value");
+            assertEquals(0, run("list", "limits", "--json", "--dir", directory));
+            assertEquals("{\"key\":\"\\\"a\\\"\\n\",\"value\":\"5\"}\n{\"key\":\"EURUSD\",\"value\":\"1000000\"}\n",
+                out.toString());
+
+            assertEquals(0, run("remove", "limits", "EURUSD", "--dir", directory));
+            Await.until(() -> run("get", "limits", "EURUSD", "--dir", directory) == 1, "the removal");
+            assertEquals(0, run("list", "limits", "--dir", directory));
+            assertEquals("\"a\"\\n = 5\n", out.toString());
+            assertEquals(1, run("put", "limits", "k".repeat(300), "", "--dir", directory));
+        }
+    }
+
+    @Test
+    void shouldFailIfTheEngineRejectsTheWrite()
+    {
+        try (GossipEngine engine =
+            GossipEngine.launch(TestEngines.context(parent.resolve("a")).option("hearsay.tableLength", "64k"));
+            GossipClient client = engine.newClient(new ClientContext()))
+        {
+            // Clients do not check the capacity for tombstones, so only the engine can reject them.
+            for (int i = 0; i < 1_000; i++)
+            {
+                final String key = "key" + i;
+                Await.until(() -> client.table("limits").remove(key) > 0, "the end of back pressure");
+            }
+            Await.until(() -> engine.counter("table-refused") > 0, "a full table");
+
+            assertEquals(1, run("remove", "limits", "another key", "--dir", engine.directory().toString()));
+        }
+    }
+
+    @Test
+    void shouldWatchUntilItIsStoppedOrTheEngineEnds() throws IOException, InterruptedException
+    {
+        final Process text;
+        final GossipEngine engine = GossipEngine.launch(TestEngines.context(parent.resolve("a")));
+        try
+        {
+            final String directory = engine.directory().toString();
+            assertEquals(0, run("put", "limits", "a", "-1", "--dir", directory));
+            final Process json = processes.start("table", "watch", "limits", "--json", "--dir", directory);
+            text = processes.start("table", "watch", "limits", "--dir", directory);
+            assertEquals("{\"key\":\"a\",\"value\":\"-1\"}", json.inputReader(UTF_8).readLine());
+            assertEquals("a = -1", text.inputReader(UTF_8).readLine());
+
+            assertEquals(0, run("put", "others", "b", "2", "--dir", directory));
+            assertEquals(0, run("remove", "limits", "a", "--dir", directory));
+            assertEquals("{\"key\":\"a\",\"value\":null}", json.inputReader(UTF_8).readLine());
+            assertEquals("a removed", text.inputReader(UTF_8).readLine());
+
+            json.destroy();
+            assertEquals(HearsayProcesses.TERMINATED, json.waitFor());
+        }
+        finally
+        {
+            engine.close();
+        }
+
+        assertEquals(1, text.waitFor());
+        assertEquals("hearsay: " + CloseReason.ENGINE_CLOSED.explanation(), text.errorReader(UTF_8).readLine());
+    }
+
+    /** The only node is killed, so nobody else can give the values back. */
+    @Test
+    void shouldKeepTheTableThroughAKillWithAJournal() throws IOException, InterruptedException
+    {
+        final String directory = parent.resolve("a").toString();
+        final String[] node = {"node", "--bind", "127.0.0.1:0", "--insecure", "--dir", directory,
+            "--journal", parent.resolve("journal").toString()};
+        final Process first = processes.start(node);
+        assertTrue(first.errorReader(UTF_8).readLine().contains(" ready at "));
+        for (int i = 0; i < 10; i++)
+        {
+            assertEquals(0, run("put", "limits", "key " + i, "value " + i, "--dir", directory));
+        }
+        Await.until(() -> run("get", "limits", "key 9", "--dir", directory) == 0, "the last value");
+        first.destroyForcibly().waitFor();
+
+        final Process second = processes.start(node);
+        assertTrue(second.errorReader(UTF_8).readLine().contains(" ready at "));
+        for (int i = 0; i < 10; i++)
+        {
+            assertEquals(0, run("get", "limits", "key " + i, "--dir", directory));
+            assertEquals("value " + i + "\n", out.toString());
+        }
+    }
+
+    private int run(final String... args)
+    {
+        final List<String> all = new ArrayList<>(List.of("table"));
+        all.addAll(List.of(args));
+        out.getBuffer().setLength(0);
+        final CommandLine commandLine = HearsayCommand.commandLine();
+        commandLine.setOut(new PrintWriter(out));
+        commandLine.setErr(new PrintWriter(new StringWriter()));
+        return commandLine.execute(all.toArray(new String[0]));
+    }
+}

@@ -1,0 +1,78 @@
+package io.hearsay.internal.cli;
+
+import static io.hearsay.internal.cli.HearsayProcesses.call;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+import io.hearsay.GossipClient;
+import io.hearsay.GossipEngine;
+import io.hearsay.TestEngines;
+import io.hearsay.internal.core.testing.Await;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** No report is wider than a terminal, however long names are. Messages, and values of tables, are shown whole. */
+@Timeout(60)
+class WidthTest
+{
+    private static final int COLUMNS = 80;
+    private static final Set<String> OTHERS =
+        Set.of("dump", "keygen", "metrics", "node", "publish", "send", "table", "tail", "trust");
+
+    @TempDir
+    Path directory;
+
+    private static void assertFits(final String command, final String text)
+    {
+        text.lines().forEach(line -> assertTrue(line.length() <= COLUMNS, command + ": " + line));
+    }
+
+    @Test
+    void shouldFitTheTerminal()
+    {
+        final String journal = directory.resolve("journal").toString();
+        final Path a = directory.resolve("a");
+        try (GossipEngine engine = GossipEngine.launch(TestEngines.context(a).journal(Path.of(journal)));
+            GossipEngine other = GossipEngine.launch(TestEngines.context(directory.resolve("b"))
+                .nodeName("n".repeat(100)).discovery(engine.localAddress()));
+            GossipClient client = GossipClient.connect(a))
+        {
+            other.metadata("zone=" + "m".repeat(1_000));
+            assertTrue(engine.awaitMembers(2, TimeUnit.SECONDS.toNanos(30)));
+            assertTrue(client.offer(new UnsafeBuffer(new byte[]{'x'}), 0, 1) > 0);
+            Await.until(() -> call(0, "members", "--dir", a.toString()).contains("zone=m"), "the long name");
+
+            for (final String name : HearsayCommand.commandLine().getSubcommands().keySet())
+            {
+                if (!OTHERS.contains(name))
+                {
+                    assertFits(name, switch (name)
+                    {
+                        case "journal" -> call(0, name, "list", journal);
+                        case "keys", "algorithms" -> call(0, name, "list", "--dir", a.toString());
+                        case "stat" -> call(0, name, "--zero", "--dir", a.toString());
+                        default -> call(0, name, "--dir", a.toString());
+                    });
+                }
+            }
+        }
+    }
+
+    @Test
+    void shouldExplainEachCommandWithinTheTerminal()
+    {
+        explain(HearsayCommand.commandLine());
+    }
+
+    private static void explain(final CommandLine command)
+    {
+        assertFits(command.getCommandSpec().qualifiedName(), command.getUsageMessage());
+        command.getSubcommands().values().forEach(WidthTest::explain);
+    }
+}

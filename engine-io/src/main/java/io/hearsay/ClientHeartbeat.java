@@ -1,0 +1,115 @@
+package io.hearsay;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/** Daemon thread that sends heartbeats and reattaches for all clients of this process. No error ends it. */
+final class ClientHeartbeat implements Runnable
+{
+    private static final Object LOCK = new Object();
+    private static final long END_TIMEOUT_MS = 1_000;
+    private static final long MAX_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static ClientHeartbeat instance;
+
+    private final List<Attachment> clients = new CopyOnWriteArrayList<>();
+    private final Thread thread;
+
+    private ClientHeartbeat()
+    {
+        thread = new Thread(this, "hearsay-client");
+        thread.setDaemon(true);
+    }
+
+    static void add(final Attachment client)
+    {
+        synchronized (LOCK)
+        {
+            if (instance == null)
+            {
+                instance = new ClientHeartbeat();
+                instance.clients.add(client);
+                instance.thread.start();
+            }
+            else
+            {
+                instance.clients.add(client);
+                LockSupport.unpark(instance.thread);
+            }
+        }
+    }
+
+    /** After the last client this waits a moment for the end of the thread. */
+    static void remove(final Attachment client)
+    {
+        final Thread ended;
+        synchronized (LOCK)
+        {
+            if (instance == null || !instance.clients.remove(client) || !instance.clients.isEmpty())
+            {
+                return;
+            }
+
+            ended = instance.thread;
+            instance = null;
+        }
+
+        LockSupport.unpark(ended);
+        if (ended != Thread.currentThread())
+        {
+            try
+            {
+                ended.join(END_TIMEOUT_MS);
+            }
+            catch (final InterruptedException ignore)
+            {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    @Override
+    public void run()
+    {
+        while (!clients.isEmpty())
+        {
+            long intervalNs = MAX_INTERVAL_NS;
+            for (final Attachment client : clients)
+            {
+                intervalNs = Math.min(intervalNs, keep(client));
+            }
+            // An interrupted thread cannot park.
+            Thread.interrupted();
+            LockSupport.parkNanos(this, intervalNs);
+        }
+    }
+
+    /** Returns the time until the next call. */
+    private long keep(final Attachment client)
+    {
+        try
+        {
+            client.keep(System.nanoTime());
+            return client.current().beatIntervalNs;
+        }
+        catch (final Throwable ex)
+        {
+            tell(ex);
+            return MAX_INTERVAL_NS;
+        }
+    }
+
+    /** The other clients need the thread, so whatever a client throws is reported as if it had ended the thread. */
+    private void tell(final Throwable error)
+    {
+        try
+        {
+            thread.getUncaughtExceptionHandler().uncaughtException(thread, error);
+        }
+        catch (final Throwable ignore)
+        {
+            // The JVM ignores it, too.
+        }
+    }
+}

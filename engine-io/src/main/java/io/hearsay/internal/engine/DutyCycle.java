@@ -1,0 +1,42 @@
+package io.hearsay.internal.engine;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+
+/** Measures duty cycles from start to start, so pauses of the JVM and time without a core count too. */
+final class DutyCycle
+{
+    private final EngineCounters counters;
+    private final long thresholdNs;
+    private long lastNs;
+    private long maxNs;
+    private boolean isStarted;
+
+    DutyCycle(final EngineCounters counters, final long thresholdNs)
+    {
+        this.counters = counters;
+        this.thresholdNs = thresholdNs;
+    }
+
+    void onCycle(final long nowNs)
+    {
+        counters.increment(CounterDescriptor.DUTY_CYCLES);
+        final long cycleNs = nowNs - lastNs;
+        lastNs = nowNs;
+        if (!isStarted)
+        {
+            isStarted = true;
+            return;
+        }
+
+        if (cycleNs > thresholdNs)
+        {
+            counters.increment(CounterDescriptor.DUTY_CYCLES_SLOW);
+        }
+        if (cycleNs > maxNs)
+        {
+            maxNs = cycleNs;
+            counters.set(CounterDescriptor.DUTY_CYCLE_MAX, maxNs);
+        }
+    }
+}

@@ -1,0 +1,383 @@
+package io.hearsay.internal.journal;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+
+import io.hearsay.internal.shm.FileFailure;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.Agent;
+
+/**
+ * Slow work of a journal: prepares the next segment, registers what was appended, forces, indexes, removes, and answers
+ * questions. While it blocks in the file system, the agent has room in the prepared segment only. Each step can be
+ * repeated after an OutOfMemoryError; a second one, or any other error, fails the journal.
+ */
+final class JournalMaintenance implements Agent
+{
+    /** Segments that the disk may lag behind before the agent has to wait. */
+    private static final int MAX_PENDING = 6;
+
+    private final SegmentWriter writer;
+    private final SegmentCatalog catalog;
+    private final SegmentTail tail;
+    private final JournalSync sync;
+    private final Lookup lookup;
+    private final SegmentPreparation preparation;
+    private final JournalContext context;
+    private final ArrayList<StoredSegment> pending;
+    private final Runnable cycle = this::cycle;
+    private int workCount;
+    private long nextFirst;
+    private long askedPosition;
+    private long retryNs;
+    private long indexNs;
+    private boolean isIndexPending = true;
+    private boolean isIndexFailing;
+    private boolean isShortOfMemory;
+    private long memoryNs;
+    private volatile boolean isDiskFull;
+
+    JournalMaintenance(
+        final JournalContext context,
+        final SegmentWriter writer,
+        final SegmentCatalog catalog,
+        final SegmentTail tail,
+        final JournalSync sync,
+        final Lookup lookup,
+        final long nextFirst)
+    {
+        this.writer = writer;
+        this.catalog = catalog;
+        pending = catalog.pending;
+        this.tail = tail;
+        this.sync = sync;
+        this.lookup = lookup;
+        this.nextFirst = nextFirst;
+        preparation = new SegmentPreparation(context, catalog.spare);
+        this.context = context;
+        retryNs = context.nanoClock.nanoTime();
+    }
+
+    /** Whether the last attempt to create a segment failed. Any thread. */
+    boolean isDiskFull()
+    {
+        return isDiskFull;
+    }
+
+    @Override
+    public String roleName()
+    {
+        return "hearsay-journal";
+    }
+
+    /** An interrupt would close files that are being written, so it is deferred. */
+    @Override
+    public int doWork()
+    {
+        uninterrupted(cycle);
+        return workCount;
+    }
+
+    private void cycle()
+    {
+        workCount = 0;
+        try
+        {
+            final long nowNs = context.nanoClock.nanoTime();
+            if (isShortOfMemory && memoryNs - nowNs > 0)
+            {
+                return;
+            }
+            checkLengths();
+            workCount = prepare(nowNs) + follow() + releaseAll() + sync.sync(pending, nowNs) + complete() +
+                index(nowNs) + retain() + answer();
+            isShortOfMemory = false;
+        }
+        catch (final OutOfMemoryError ex)
+        {
+            onOutOfMemory(ex);
+        }
+    }
+
+    private void onOutOfMemory(final OutOfMemoryError error)
+    {
+        if (isShortOfMemory)
+        {
+            throw error;
+        }
+
+        isShortOfMemory = true;
+        memoryNs = context.nanoClock.nanoTime() + context.retryIntervalNs;
+        lookup.leaveSegment();
+        tail.release();
+        context.errorHandler.onError(new IllegalStateException(
+            "the journal found no memory and tries again soon, if there is none then it fails: give the JVM more" +
+            " (-Xmx)",
+            error));
+    }
+
+    private static void uninterrupted(final Runnable work)
+    {
+        final boolean isInterrupted = Thread.interrupted();
+        try
+        {
+            work.run();
+        }
+        finally
+        {
+            if (isInterrupted)
+            {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** Give up segments whose file was truncated before their memory is accessed, which would be a fault. */
+    private void checkLengths()
+    {
+        for (int i = 0; i < pending.size(); i++)
+        {
+            final StoredSegment segment = pending.get(i);
+            if (segment.active != null && tail.isCut(segment) && lookup.isIn(segment))
+            {
+                lookup.leaveSegment();
+            }
+        }
+    }
+
+    private int prepare(final long nowNs)
+    {
+        if (!writer.wantsNext() || isDiskFull && retryNs - nowNs > 0 || pending.size() >= MAX_PENDING)
+        {
+            return 0;
+        }
+
+        try
+        {
+            if (!preparation.isUnderWay())
+            {
+                preparation.begin(nextFirst, context.epochClock.time());
+            }
+            final ActiveSegment segment = preparation.step();
+            if (segment != null)
+            {
+                catalog.add(segment);
+                nextFirst = segment.firstPosition + segment.length;
+                isDiskFull = false;
+                writer.offer(segment);
+            }
+        }
+        catch (final IOException ex)
+        {
+            retryNs = nowNs + context.retryIntervalNs;
+            if (!isDiskFull)
+            {
+                isDiskFull = true;
+                context.errorHandler.onError(new IOException(
+                    "journal " + context.directory() + " cannot create its next segment, retrying: " +
+                    FileFailure.describe(ex) + ". Messages are journaled only while the current segment has room", ex));
+            }
+            return 0;
+        }
+
+        return 1;
+    }
+
+    private int follow()
+    {
+        int workCount = 0;
+        for (int i = 0; i < pending.size(); i++)
+        {
+            final StoredSegment segment = pending.get(i);
+            if (segment.active != null && !segment.isTakenIn())
+            {
+                workCount += tail.follow(segment);
+                if (!segment.isTakenIn())
+                {
+                    return workCount;
+                }
+            }
+        }
+
+        return workCount;
+    }
+
+    /** Close the memory of segments that are full and registered. */
+    private int releaseAll()
+    {
+        int count = 0;
+        for (int i = 0; i < pending.size(); i++)
+        {
+            final StoredSegment segment = pending.get(i);
+            // Check isFull first: after that the end no longer moves.
+            if (segment.active != null && segment.active.isFull() && segment.isTakenIn() && !lookup.isIn(segment))
+            {
+                tail.release();
+                segment.close(sync.isToBeForced(segment.active));
+                count++;
+            }
+        }
+
+        return count;
+    }
+
+    /** Complete segments that have no memory any longer, and are forced if they have to be. */
+    private int complete()
+    {
+        int count = 0;
+        while (!pending.isEmpty() && pending.get(0).active == null && pending.get(0).unforcedEnd == 0)
+        {
+            pending.remove(0);
+            isIndexPending = true;
+            count++;
+        }
+
+        return count;
+    }
+
+    private int index(final long nowNs)
+    {
+        if (!isIndexPending || isIndexFailing && indexNs - nowNs > 0)
+        {
+            return 0;
+        }
+
+        isIndexFailing = !catalog.index();
+        isIndexPending = isIndexFailing;
+        indexNs = nowNs + context.retryIntervalNs;
+        return isIndexFailing ? 0 : 1;
+    }
+
+    private int retain()
+    {
+        final StoredSegment removed = catalog.retain(context.epochClock.time());
+        if (removed == null)
+        {
+            return 0;
+        }
+
+        lookup.onRemoved(removed);
+        return 1;
+    }
+
+    /** Everything that was appended before a question is registered before its answer. */
+    private int answer()
+    {
+        if (!lookup.isOpen())
+        {
+            if (!lookup.take())
+            {
+                return 0;
+            }
+            askedPosition = appendedPosition();
+        }
+
+        return isTakenIn(askedPosition) ? lookup.step() : follow();
+    }
+
+    private long appendedPosition()
+    {
+        for (int i = pending.size() - 1; i >= 0; i--)
+        {
+            final ActiveSegment active = pending.get(i).active;
+            if (active != null && active.endOffset() > SegmentDescriptor.HEADER_LENGTH)
+            {
+                return active.endPosition();
+            }
+        }
+
+        return 0;
+    }
+
+    private boolean isTakenIn(final long position)
+    {
+        for (int i = 0; i < pending.size(); i++)
+        {
+            final StoredSegment segment = pending.get(i);
+            if (segment.active != null && !segment.isTakenIn() &&
+                segment.firstPosition + segment.takenInOffset < position)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    /** Call it after the agent's thread has ended. */
+    @Override
+    public void onClose()
+    {
+        uninterrupted(this::end);
+    }
+
+    /** After an error: force what was appended and release all memory. The next start scans the segments. */
+    void abandon()
+    {
+        uninterrupted(() ->
+        {
+            try
+            {
+                lookup.leaveSegment();
+                lookup.unmap();
+                tail.release();
+                for (final StoredSegment segment : pending)
+                {
+                    segment.takenInOffset = segment.active == null ? segment.takenInOffset : segment.active.endOffset();
+                }
+                sync.syncAll(pending, context.nanoClock.nanoTime());
+            }
+            finally
+            {
+                closeActive();
+            }
+        });
+    }
+
+    private void closeActive()
+    {
+        for (final StoredSegment segment : pending)
+        {
+            CloseHelper.close(segment.active);
+        }
+    }
+
+    private void end()
+    {
+        checkLengths();
+        preparation.close();
+        removeUnused();
+        while (!isTakenIn(Long.MAX_VALUE) && follow() > 0)
+        {
+            // register everything
+        }
+        lookup.leaveSegment();
+        lookup.unmap();
+        releaseAll();
+        sync.syncAll(pending, context.nanoClock.nanoTime());
+        complete();
+        tail.release();
+        closeActive();
+        catalog.index();
+        CloseHelper.close(context.errorHandler, catalog.spare);
+    }
+
+    private void removeUnused()
+    {
+        final ActiveSegment unused = writer.takeBack();
+        if (unused != null)
+        {
+            catalog.removeLast();
+            unused.close();
+            try
+            {
+                Files.deleteIfExists(unused.path);
+            }
+            catch (final IOException ex)
+            {
+                context.errorHandler.onError(ex);
+            }
+        }
+    }
+}

@@ -1,0 +1,364 @@
+package io.hearsay.internal.shm;
+
+import java.io.IOException;
+import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Objects;
+
+import org.agrona.IoUtil;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
+import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
+
+import static io.hearsay.internal.shm.ClientFileDescriptor.ALL_TOPICS;
+import static io.hearsay.internal.shm.ClientFileDescriptor.ASKS_FOR_LIVE_OFFSET;
+import static io.hearsay.internal.shm.ClientFileDescriptor.CLIENT_ID_OFFSET;
+import static io.hearsay.internal.shm.ClientFileDescriptor.CONFIRMED_OFFSET;
+import static io.hearsay.internal.shm.ClientFileDescriptor.DELIVERY_RING_LENGTH_OFFSET;
+import static io.hearsay.internal.shm.ClientFileDescriptor.DROPPED_OFFSET;
+import static io.hearsay.internal.shm.ClientFileDescriptor.FLAGS_OFFSET;
+import static io.hearsay.internal.shm.ClientFileDescriptor.GIVEN_UP_OFFSET;
+import static io.hearsay.internal.shm.ClientFileDescriptor.HEARTBEAT_OFFSET;
+import static io.hearsay.internal.shm.ClientFileDescriptor.LAYOUT_VERSION;
+import static io.hearsay.internal.shm.ClientFileDescriptor.LIVE_POSITION_OFFSET;
+import static io.hearsay.internal.shm.ClientFileDescriptor.MAGIC;
+import static io.hearsay.internal.shm.ClientFileDescriptor.MAX_TOPICS;
+import static io.hearsay.internal.shm.ClientFileDescriptor.PID_OFFSET;
+import static io.hearsay.internal.shm.ClientFileDescriptor.PUBLICATION_RING_LENGTH_OFFSET;
+import static io.hearsay.internal.shm.ClientFileDescriptor.PUBLICATION_RING_OFFSET;
+import static io.hearsay.internal.shm.ClientFileDescriptor.REASON_OFFSET;
+import static io.hearsay.internal.shm.ClientFileDescriptor.REFUSED_INVALID;
+import static io.hearsay.internal.shm.ClientFileDescriptor.STATE_OFFSET;
+import static io.hearsay.internal.shm.ClientFileDescriptor.STATE_REFUSED;
+import static io.hearsay.internal.shm.ClientFileDescriptor.TOPIC_COUNT_OFFSET;
+import static io.hearsay.internal.shm.ClientFileDescriptor.fileName;
+import static io.hearsay.internal.shm.ClientFileDescriptor.isRingLength;
+import static io.hearsay.internal.shm.ClientFileDescriptor.paddedLength;
+import static java.nio.channels.FileChannel.MapMode.READ_WRITE;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+/** The mapped <code>client-&lt;id&gt;.dat</code>, see {@link ClientFileDescriptor}. Each side closes its own. */
+public final class ClientFile implements AutoCloseable
+{
+    private final Path path;
+    private final ClientInfo facts;
+    private final Object key;
+    private final MappedByteBuffer head;
+    private final MappedByteBuffer tail;
+    private final UnsafeBuffer header;
+    private final ManyToOneRingBuffer publication;
+    private final ManyToOneRingBuffer delivery;
+    private boolean isClosed;
+
+    private ClientFile(
+        final Path path,
+        final ClientInfo facts,
+        final Object key,
+        final MappedByteBuffer head,
+        final MappedByteBuffer tail)
+    {
+        this.path = path;
+        this.key = key;
+        this.head = head;
+        this.tail = tail;
+        this.facts = facts;
+        header = new UnsafeBuffer(head, 0, Pages.LENGTH);
+        publication = new ManyToOneRingBuffer(new UnsafeBuffer(
+            head, PUBLICATION_RING_OFFSET, facts.publicationRingLength() + RingBufferDescriptor.TRAILER_LENGTH));
+        delivery = new ManyToOneRingBuffer(new UnsafeBuffer(
+            tail, 0, facts.deliveryRingLength() + RingBufferDescriptor.TRAILER_LENGTH));
+    }
+
+    public static ClientFile create(final Path directory, final ClientInfo facts) throws IOException
+    {
+        final Path path = directory.resolve(fileName(facts.id()));
+        final ClientFile file;
+        try (FileChannel channel = MappedFiles.create(path, length(facts)))
+        {
+            file = mapNew(path, channel, facts);
+        }
+
+        ClientFileDescriptor.initialise(file.header, facts);
+        return file;
+    }
+
+    /** Open the file of a client that wants to attach, and check everything in it before it is used. */
+    public static ClientFile open(final Path directory, final long clientId) throws IOException
+    {
+        final Path path = directory.resolve(fileName(clientId));
+        try (FileChannel channel = MappedFiles.open(path))
+        {
+            if (channel.size() < Pages.LENGTH)
+            {
+                throw new InvalidFileException(path + " is truncated: it has " + channel.size() + " bytes");
+            }
+
+            final ClientFile file = map(path, channel, validated(path, channel, clientId));
+            if (file.delivery.producerPosition() != 0 || file.delivery.consumerPosition() != 0 ||
+                file.publication.producerPosition() != 0 || file.publication.consumerPosition() != 0)
+            {
+                file.close();
+                throw new InvalidFileException(path + " is not new: its rings were used before");
+            }
+
+            return file;
+        }
+    }
+
+    private static ClientInfo validated(final Path path, final FileChannel channel, final long clientId)
+        throws IOException
+    {
+        final MappedByteBuffer mapped = channel.map(READ_WRITE, 0, Pages.LENGTH);
+        try
+        {
+            final UnsafeBuffer header = new UnsafeBuffer(mapped);
+            MappedFiles.requireLayout(path, "client file", header, MAGIC, LAYOUT_VERSION);
+            final ClientInfo facts = new ClientInfo(
+                header.getLong(CLIENT_ID_OFFSET),
+                header.getLong(PID_OFFSET),
+                header.getInt(PUBLICATION_RING_LENGTH_OFFSET),
+                header.getInt(DELIVERY_RING_LENGTH_OFFSET),
+                header.getInt(FLAGS_OFFSET),
+                null);
+            final int topicCount = header.getInt(TOPIC_COUNT_OFFSET);
+            if (facts.id() != clientId || !isRingLength(facts.publicationRingLength()) ||
+                !isRingLength(facts.deliveryRingLength()) || length(facts) != channel.size())
+            {
+                throw new InvalidFileException(path + " is truncated or corrupt: " + facts);
+            }
+            if (topicCount < ALL_TOPICS || topicCount > MAX_TOPICS)
+            {
+                throw new InvalidFileException(path + " is corrupt: it names " + topicCount + " topics");
+            }
+
+            return new ClientInfo(
+                facts.id(),
+                facts.pid(),
+                facts.publicationRingLength(),
+                facts.deliveryRingLength(),
+                facts.flags(),
+                ClientFileDescriptor.topics(header, topicCount));
+        }
+        finally
+        {
+            IoUtil.unmap(mapped);
+        }
+    }
+
+    /** Tell a client that its file is invalid, if the file has a header at all. */
+    public static void refuse(final Path directory, final long clientId) throws IOException
+    {
+        try (FileChannel channel = MappedFiles.open(directory.resolve(fileName(clientId))))
+        {
+            if (channel.size() < Pages.LENGTH)
+            {
+                return;
+            }
+
+            final MappedByteBuffer mapped = channel.map(READ_WRITE, 0, Pages.LENGTH);
+            try
+            {
+                final UnsafeBuffer header = new UnsafeBuffer(mapped);
+                header.putInt(REASON_OFFSET, REFUSED_INVALID);
+                header.putIntRelease(STATE_OFFSET, STATE_REFUSED);
+            }
+            finally
+            {
+                IoUtil.unmap(mapped);
+            }
+        }
+    }
+
+    private static ClientFile mapNew(final Path path, final FileChannel channel, final ClientInfo facts)
+        throws IOException
+    {
+        try
+        {
+            return map(path, channel, facts);
+        }
+        catch (final IOException ex)
+        {
+            Files.deleteIfExists(path);
+            throw ex;
+        }
+    }
+
+    private static ClientFile map(final Path path, final FileChannel channel, final ClientInfo facts)
+        throws IOException
+    {
+        final long headLength = PUBLICATION_RING_OFFSET + paddedLength(facts.publicationRingLength());
+        final MappedByteBuffer head = channel.map(READ_WRITE, 0, headLength);
+        try
+        {
+            return new ClientFile(
+                path,
+                facts,
+                keyOf(path),
+                head,
+                channel.map(READ_WRITE, headLength, paddedLength(facts.deliveryRingLength())));
+        }
+        catch (final IOException ex)
+        {
+            IoUtil.unmap(head);
+            throw ex;
+        }
+    }
+
+    private static Object keyOf(final Path path) throws IOException
+    {
+        return Files.readAttributes(path, BasicFileAttributes.class, NOFOLLOW_LINKS).fileKey();
+    }
+
+    private static long length(final ClientInfo facts)
+    {
+        return PUBLICATION_RING_OFFSET +
+            paddedLength(facts.publicationRingLength()) + paddedLength(facts.deliveryRingLength());
+    }
+
+    public long id()
+    {
+        return facts.id();
+    }
+
+    /** As the client says. */
+    public long pid()
+    {
+        return facts.pid();
+    }
+
+    public boolean has(final int flag)
+    {
+        return (facts.flags() & flag) != 0;
+    }
+
+    /** Not to be changed; null for all messages, empty for a client that publishes only. */
+    public int[] topics()
+    {
+        return facts.topics();
+    }
+
+    public ManyToOneRingBuffer publication()
+    {
+        return publication;
+    }
+
+    public ManyToOneRingBuffer delivery()
+    {
+        return delivery;
+    }
+
+    public int state()
+    {
+        return header.getIntVolatile(STATE_OFFSET);
+    }
+
+    public int reason()
+    {
+        return header.getInt(REASON_OFFSET);
+    }
+
+    public void state(final int state, final int reason)
+    {
+        header.putInt(REASON_OFFSET, reason);
+        header.putIntRelease(STATE_OFFSET, state);
+    }
+
+    /** As the client says: compare it only with earlier values. */
+    public long heartbeatMs()
+    {
+        return header.getLongVolatile(HEARTBEAT_OFFSET);
+    }
+
+    public void heartbeatMs(final long nowMs)
+    {
+        header.putLongRelease(HEARTBEAT_OFFSET, nowMs);
+    }
+
+    /** Position in the journal from which the engine delivers to a client that replays; -1 if it is not decided. */
+    public long livePosition()
+    {
+        return header.getLongVolatile(LIVE_POSITION_OFFSET) - 1;
+    }
+
+    public void livePosition(final long position)
+    {
+        header.putLongRelease(LIVE_POSITION_OFFSET, position + 1);
+    }
+
+    /** Whether the client has read the journal and waits for the engine to deliver. */
+    public boolean asksForLive()
+    {
+        return header.getIntVolatile(ASKS_FOR_LIVE_OFFSET) != 0;
+    }
+
+    public void askForLive()
+    {
+        header.putIntRelease(ASKS_FOR_LIVE_OFFSET, 1);
+    }
+
+    /** Position in the publication ring up to which every live node has the client's messages. */
+    public long confirmed()
+    {
+        return header.getLongVolatile(CONFIRMED_OFFSET);
+    }
+
+    /** Position in the publication ring up to which a live node may lack messages. Read {@link #confirmed()} before. */
+    public long givenUp()
+    {
+        return header.getLongVolatile(GIVEN_UP_OFFSET);
+    }
+
+    /** What is given up is written first, so that nobody takes it for confirmed. */
+    public void settled(final long confirmed, final long givenUp)
+    {
+        header.putLongRelease(GIVEN_UP_OFFSET, givenUp);
+        header.putLongRelease(CONFIRMED_OFFSET, confirmed);
+    }
+
+    public long dropped()
+    {
+        return header.getLongVolatile(DROPPED_OFFSET);
+    }
+
+    public void countDropped()
+    {
+        header.getAndAddLong(DROPPED_OFFSET, 1);
+    }
+
+    /** Delete the file, unless a client of the next engine in the directory has taken its name. */
+    public void delete() throws IOException
+    {
+        try
+        {
+            if (Objects.equals(key, keyOf(path)))
+            {
+                Files.deleteIfExists(path);
+            }
+        }
+        catch (final NoSuchFileException ignore)
+        {
+            // It is deleted already.
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        if (!isClosed)
+        {
+            isClosed = true;
+            IoUtil.unmap(head);
+            IoUtil.unmap(tail);
+        }
+    }
+
+    @Override
+    public String toString()
+    {
+        return path.toString();
+    }
+}

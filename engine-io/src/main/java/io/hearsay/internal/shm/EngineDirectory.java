@@ -1,0 +1,279 @@
+package io.hearsay.internal.shm;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+import io.hearsay.internal.crypto.PathCheck;
+
+/** The directory of one live engine, locked until its agent ends. That of a dead engine is taken over at once. */
+public final class EngineDirectory implements AutoCloseable
+{
+    private static final String JOURNAL_PATH_FILE_NAME = "journal.path";
+    private static final int MAX_PATH_LENGTH = 4_096;
+    private static final String LOCK_FILE_NAME = "engine.lock";
+    private static final Path SHARED_MEMORY = Path.of("/dev/shm");
+    private static final int LOCK_ATTEMPTS = 100;
+
+    private final Path path;
+    private final DirectoryLock lock;
+    /** File keys (inodes) by path. A key is null if the file system has none. Not modified after the launch. */
+    private final Map<Path, Object> trackedFiles = new LinkedHashMap<>();
+    private volatile boolean isClosed;
+
+    private EngineDirectory(final Path path, final DirectoryLock lock)
+    {
+        this.path = path;
+        this.lock = lock;
+    }
+
+    /** Default directory of an engine: in shared memory if the system has it. */
+    public static Path defaultPath(final String nodeName)
+    {
+        final Path base = Files.isDirectory(SHARED_MEMORY) && Files.isWritable(SHARED_MEMORY) ?
+            SHARED_MEMORY : Path.of(System.getProperty("java.io.tmpdir"));
+        return base.resolve("hearsay-" + PathCheck.ofProcess().userName()).resolve(nodeName);
+    }
+
+    /** Lock a directory, create it if there is none, and delete what a dead engine left. Only one engine holds it. */
+    public static EngineDirectory claim(final Path path) throws IOException
+    {
+        PathCheck.ofProcess().createDirectory(path);
+        final EngineDirectory directory = new EngineDirectory(path, lock(path));
+        try
+        {
+            markOldClosed(path);
+            directory.deleteFiles();
+            return directory;
+        }
+        catch (final IOException ex)
+        {
+            directory.lock.close();
+            throw ex;
+        }
+    }
+
+    /** Open the file of a running engine, if nobody else can change its directory. */
+    public static EngineFile openEngine(final Path path) throws IOException
+    {
+        if (Files.notExists(path))
+        {
+            throw new NoSuchFileException(path.toString(), null, "there is no such directory");
+        }
+
+        PathCheck.ofProcess().requireDirectory(path);
+        return EngineFile.open(path);
+    }
+
+    private static DirectoryLock lock(final Path path) throws IOException
+    {
+        for (int i = 0; i < LOCK_ATTEMPTS; i++)
+        {
+            try
+            {
+                final DirectoryLock lock = DirectoryLock.tryAcquire(path, LOCK_FILE_NAME);
+                if (lock == null)
+                {
+                    throw inUse(path);
+                }
+                boolean isNamed = false;
+                try
+                {
+                    isNamed = lock.isNamed();
+                }
+                finally
+                {
+                    if (!isNamed)
+                    {
+                        lock.close();
+                    }
+                }
+                if (isNamed)
+                {
+                    return lock;
+                }
+            }
+            catch (final NoSuchFileException ignore)
+            {
+                PathCheck.ofProcess().createDirectory(path); // an engine that was closing deleted it
+            }
+        }
+
+        throw new FileSystemException(path.resolve(LOCK_FILE_NAME).toString(), null, "is removed again and again");
+    }
+
+    private static IllegalStateException inUse(final Path path)
+    {
+        String holder = "";
+        try (EngineFile file = EngineFile.open(path))
+        {
+            holder = " with process id " + file.facts().pid();
+        }
+        catch (final IOException ignore)
+        {
+            // It is starting or closing.
+        }
+
+        return new IllegalStateException("directory " + path + " is in use by a live engine" + holder);
+    }
+
+    private static void markOldClosed(final Path path)
+    {
+        try (EngineFile file = EngineFile.open(path))
+        {
+            file.activityMs(EngineFileDescriptor.ACTIVITY_CLOSED);
+        }
+        catch (final IOException ignore)
+        {
+            // There was no valid file, so no client uses it.
+        }
+    }
+
+    private void deleteFiles() throws IOException
+    {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(path))
+        {
+            for (final Path file : files)
+            {
+                final String name = file.getFileName().toString();
+                if (name.startsWith(EngineFileDescriptor.FILE_NAME) || name.equals(LogFile.FILE_NAME) ||
+                    name.startsWith(TableFile.FILE_NAME) ||
+                    name.equals(JOURNAL_PATH_FILE_NAME) ||
+                    ClientFileDescriptor.isFileName(name))
+                {
+                    Files.deleteIfExists(file);
+                }
+            }
+        }
+    }
+
+    /** Write down where the engine's journal is, for clients. */
+    public void journal(final Path journal) throws IOException
+    {
+        final Path file = path.resolve(JOURNAL_PATH_FILE_NAME);
+        Files.createFile(file, MappedFiles.ownerOnly(file, "rw-------"));
+        Files.writeString(file, journal.toAbsolutePath().toString());
+    }
+
+    /** Directory of the journal of an engine; null if it has none. */
+    public static Path journalOf(final Path directory) throws IOException
+    {
+        try (InputStream in = Files.newInputStream(directory.resolve(JOURNAL_PATH_FILE_NAME), NOFOLLOW_LINKS))
+        {
+            return Path.of(new String(in.readNBytes(MAX_PATH_LENGTH), StandardCharsets.UTF_8));
+        }
+        catch (final NoSuchFileException ignore)
+        {
+            return null;
+        }
+        catch (final InvalidPathException ex)
+        {
+            throw new IOException(JOURNAL_PATH_FILE_NAME + " holds no path", ex);
+        }
+    }
+
+    /** Records the identity of the engine's files for {@link #findLostFile()}. Call once, after creating them. */
+    public void trackFiles() throws IOException
+    {
+        for (final String name : List.of(
+            EngineFileDescriptor.FILE_NAME,
+            LOCK_FILE_NAME,
+            TableFile.FILE_NAME,
+            LogFile.FILE_NAME,
+            JOURNAL_PATH_FILE_NAME))
+        {
+            final Path file = path.resolve(name);
+            if (Files.exists(file, NOFOLLOW_LINKS))
+            {
+                trackedFiles.put(file, fileKey(file));
+            }
+        }
+    }
+
+    /** Returns a tracked file that was deleted or replaced, or null if there is none. Thread-safe; performs I/O. */
+    public Path findLostFile()
+    {
+        for (final Path file : trackedFiles.keySet())
+        {
+            if (isLost(file))
+            {
+                return isClosed ? null : file; // checked last, because a concurrent close deletes the files
+            }
+        }
+        return null;
+    }
+
+    private boolean isLost(final Path file)
+    {
+        try
+        {
+            return trackedFiles.containsKey(file) && !Objects.equals(trackedFiles.get(file), fileKey(file));
+        }
+        catch (final IOException ex)
+        {
+            return true;
+        }
+    }
+
+    private static Object fileKey(final Path file) throws IOException
+    {
+        return Files.readAttributes(file, BasicFileAttributes.class, NOFOLLOW_LINKS).fileKey();
+    }
+
+    public Path path()
+    {
+        return path;
+    }
+
+    /** Delete the engine's files, and the directory if it is empty then, and release the lock. Idempotent. */
+    @Override
+    public void close() throws IOException
+    {
+        if (isClosed)
+        {
+            return;
+        }
+
+        isClosed = true;
+        try
+        {
+            final Path lockFile = path.resolve(LOCK_FILE_NAME);
+            final boolean hasNewOwner = isLost(lockFile) && Files.exists(lockFile);
+            if (!hasNewOwner && Files.isDirectory(path))
+            {
+                deleteFiles();
+                Files.deleteIfExists(lockFile);
+                deleteDirectory();
+            }
+        }
+        finally
+        {
+            lock.close();
+        }
+    }
+
+    private void deleteDirectory()
+    {
+        try
+        {
+            Files.deleteIfExists(path);
+        }
+        catch (final IOException ignore)
+        {
+            // It holds other files, the next engine owns it already, or it is the root of a volume.
+        }
+    }
+}

@@ -1,0 +1,282 @@
+package io.hearsay.internal.shm;
+
+import java.io.IOException;
+import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+
+import io.hearsay.internal.core.counters.StatusDescriptor;
+import org.agrona.IoUtil;
+import org.agrona.concurrent.AtomicBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.broadcast.BroadcastBufferDescriptor;
+import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
+import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
+
+import static io.hearsay.internal.shm.EngineFileDescriptor.ACTIVITY_OFFSET;
+import static io.hearsay.internal.shm.EngineFileDescriptor.ADDRESS_LENGTH_OFFSET;
+import static io.hearsay.internal.shm.EngineFileDescriptor.ADDRESS_OFFSET;
+import static io.hearsay.internal.shm.EngineFileDescriptor.ANSWERS_LENGTH;
+import static io.hearsay.internal.shm.EngineFileDescriptor.ANSWERS_LENGTH_OFFSET;
+import static io.hearsay.internal.shm.EngineFileDescriptor.COMMAND_RING_LENGTH;
+import static io.hearsay.internal.shm.EngineFileDescriptor.COMMAND_RING_LENGTH_OFFSET;
+import static io.hearsay.internal.shm.EngineFileDescriptor.COMMAND_RING_OFFSET;
+import static io.hearsay.internal.shm.EngineFileDescriptor.DELIVERY_RING_LENGTH_OFFSET;
+import static io.hearsay.internal.shm.EngineFileDescriptor.ERROR_LOG_LENGTH;
+import static io.hearsay.internal.shm.EngineFileDescriptor.ERROR_LOG_LENGTH_OFFSET;
+import static io.hearsay.internal.shm.EngineFileDescriptor.FILE_NAME;
+import static io.hearsay.internal.shm.EngineFileDescriptor.LAYOUT_VERSION;
+import static io.hearsay.internal.shm.EngineFileDescriptor.LIVENESS_TIMEOUT_OFFSET;
+import static io.hearsay.internal.shm.EngineFileDescriptor.MAGIC;
+import static io.hearsay.internal.shm.EngineFileDescriptor.MAX_ADDRESS_LENGTH;
+import static io.hearsay.internal.shm.EngineFileDescriptor.METADATA_LENGTH;
+import static io.hearsay.internal.shm.EngineFileDescriptor.METADATA_LENGTH_OFFSET;
+import static io.hearsay.internal.shm.EngineFileDescriptor.NODE_ID_OFFSET;
+import static io.hearsay.internal.shm.EngineFileDescriptor.PUBLICATION_RING_LENGTH_OFFSET;
+import static io.hearsay.internal.shm.EngineFileDescriptor.VALUES_LENGTH;
+import static io.hearsay.internal.shm.EngineFileDescriptor.VALUES_LENGTH_OFFSET;
+import static io.hearsay.internal.shm.EngineFileDescriptor.answersOffset;
+import static io.hearsay.internal.shm.EngineFileDescriptor.metadataOffset;
+import static java.nio.channels.FileChannel.MapMode.READ_ONLY;
+import static java.nio.channels.FileChannel.MapMode.READ_WRITE;
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+
+/** The mapped <code>engine.dat</code>, see {@link EngineFileDescriptor}. Each process closes its own mapping. */
+public final class EngineFile implements AutoCloseable
+{
+    private static final String DRAFT_SUFFIX = ".new";
+
+    private final MappedByteBuffer mapped;
+    private final UnsafeBuffer header;
+    private final ManyToOneRingBuffer commands;
+    private final AtomicBuffer answers;
+    private final AtomicBuffer metadata;
+    private final AtomicBuffer values;
+    private final AtomicBuffer errorLog;
+    private final AtomicBuffer status;
+    private boolean isClosed;
+
+    private EngineFile(
+        final MappedByteBuffer mapped,
+        final int commandLength,
+        final int answersLength,
+        final int metadataLength,
+        final int valuesLength,
+        final int errorLogLength,
+        final int statusLength)
+    {
+        final int metadataOffset = (int)metadataOffset(commandLength, answersLength);
+        this.mapped = mapped;
+        header = new UnsafeBuffer(mapped, 0, Pages.LENGTH);
+        commands = new ManyToOneRingBuffer(
+            new UnsafeBuffer(mapped, COMMAND_RING_OFFSET, commandLength + RingBufferDescriptor.TRAILER_LENGTH));
+        answers = new UnsafeBuffer(
+            mapped, (int)answersOffset(commandLength), answersLength + BroadcastBufferDescriptor.TRAILER_LENGTH);
+        metadata = new UnsafeBuffer(mapped, metadataOffset, metadataLength);
+        values = new UnsafeBuffer(mapped, metadataOffset + metadataLength, valuesLength);
+        errorLog = new UnsafeBuffer(mapped, metadataOffset + metadataLength + valuesLength, errorLogLength);
+        status = new UnsafeBuffer(
+            mapped, metadataOffset + metadataLength + valuesLength + errorLogLength, statusLength);
+    }
+
+    /** Create the file of a new engine. It gets its name only when it is complete. */
+    public static EngineFile create(final Path directory, final EngineInfo facts) throws IOException
+    {
+        final Path draft = directory.resolve(FILE_NAME + DRAFT_SUFFIX);
+        Files.deleteIfExists(draft);
+        final int statusLength = StatusDescriptor.length(facts.statusRows(), facts.clientRows());
+        final long length = metadataOffset(COMMAND_RING_LENGTH, ANSWERS_LENGTH) +
+            METADATA_LENGTH + VALUES_LENGTH + ERROR_LOG_LENGTH + statusLength;
+        final EngineFile file;
+        try (FileChannel channel = MappedFiles.create(draft, length))
+        {
+            file = new EngineFile(
+                channel.map(READ_WRITE, 0, length),
+                COMMAND_RING_LENGTH,
+                ANSWERS_LENGTH,
+                METADATA_LENGTH,
+                VALUES_LENGTH,
+                ERROR_LOG_LENGTH,
+                statusLength);
+        }
+
+        EngineFileDescriptor.initialise(file.header, facts);
+        try
+        {
+            Files.move(draft, directory.resolve(FILE_NAME), ATOMIC_MOVE);
+        }
+        catch (final IOException ex)
+        {
+            file.close();
+            Files.deleteIfExists(draft);
+            throw ex;
+        }
+
+        return file;
+    }
+
+    /** Open the file of a running engine; an IOException if there is none, or this version does not understand it. */
+    public static EngineFile open(final Path directory) throws IOException
+    {
+        final Path path = directory.resolve(FILE_NAME);
+        try (FileChannel channel = MappedFiles.open(path))
+        {
+            return map(path, channel, READ_WRITE);
+        }
+    }
+
+    /** Open the file of an engine, running or dead. Nothing in it may be written. */
+    public static EngineFile openReadOnly(final Path directory) throws IOException
+    {
+        final Path path = directory.resolve(FILE_NAME);
+        try (FileChannel channel = MappedFiles.openForeign(path))
+        {
+            return map(path, channel, READ_ONLY);
+        }
+    }
+
+    private static EngineFile map(final Path path, final FileChannel channel, final FileChannel.MapMode mode)
+        throws IOException
+    {
+        final long length = channel.size();
+        if (length < Pages.LENGTH || length > Integer.MAX_VALUE)
+        {
+            throw new InvalidFileException(path + " is no engine file: it has " + length + " bytes");
+        }
+
+        final MappedByteBuffer mapped = channel.map(mode, 0, length);
+        try
+        {
+            return validated(path, mapped);
+        }
+        catch (final InvalidFileException ex)
+        {
+            IoUtil.unmap(mapped);
+            throw ex;
+        }
+    }
+
+    private static EngineFile validated(final Path path, final MappedByteBuffer mapped) throws InvalidFileException
+    {
+        final UnsafeBuffer header = new UnsafeBuffer(mapped, 0, Pages.LENGTH);
+        MappedFiles.requireLayout(path, "engine file", header, MAGIC, LAYOUT_VERSION);
+        final int commandLength = header.getInt(COMMAND_RING_LENGTH_OFFSET);
+        final int answersLength = header.getInt(ANSWERS_LENGTH_OFFSET);
+        final int metadataLength = header.getInt(METADATA_LENGTH_OFFSET);
+        final int valuesLength = header.getInt(VALUES_LENGTH_OFFSET);
+        final int errorLogLength = header.getInt(ERROR_LOG_LENGTH_OFFSET);
+        final boolean isSized = metadataLength > 0 && valuesLength > 0 && errorLogLength > 0 &&
+            isPowerOfTwo(commandLength) && isPowerOfTwo(answersLength);
+        // the rest is for tables and histograms: other releases have more or fewer of them
+        final long statusLength = !isSized ? 0 : mapped.capacity() - metadataOffset(commandLength, answersLength) -
+            metadataLength - valuesLength - errorLogLength;
+        if (statusLength <= 0 ||
+            !ClientFileDescriptor.isRingLength(header.getInt(PUBLICATION_RING_LENGTH_OFFSET)) ||
+            !ClientFileDescriptor.isRingLength(header.getInt(DELIVERY_RING_LENGTH_OFFSET)))
+        {
+            throw new InvalidFileException(path + " is truncated or corrupt");
+        }
+
+        return new EngineFile(
+            mapped, commandLength, answersLength, metadataLength, valuesLength, errorLogLength, (int)statusLength);
+    }
+
+    private static boolean isPowerOfTwo(final int length)
+    {
+        return length >= Pages.LENGTH && Integer.bitCount(length) == 1;
+    }
+
+    /** As of the start of the engine. */
+    public EngineInfo facts()
+    {
+        return EngineFileDescriptor.facts(header);
+    }
+
+    public long nodeId()
+    {
+        return header.getLongVolatile(NODE_ID_OFFSET);
+    }
+
+    public void nodeId(final long id)
+    {
+        header.putLongRelease(NODE_ID_OFFSET, id);
+    }
+
+    /** Host and port that the node receives at; empty until the engine has written them. */
+    public String address()
+    {
+        final int length = header.getIntVolatile(ADDRESS_LENGTH_OFFSET);
+        return header.getStringWithoutLengthAscii(ADDRESS_OFFSET, Math.max(0, Math.min(length, MAX_ADDRESS_LENGTH)));
+    }
+
+    /** Long addresses are cut off. */
+    public void address(final String address)
+    {
+        final int length = Math.min(address.length(), MAX_ADDRESS_LENGTH);
+        header.putStringWithoutLengthAscii(ADDRESS_OFFSET, address, 0, length);
+        header.putIntRelease(ADDRESS_LENGTH_OFFSET, length);
+    }
+
+    /** Time of the last heartbeat in milliseconds since the epoch, or {@link EngineFileDescriptor#ACTIVITY_CLOSED}. */
+    public long activityMs()
+    {
+        return header.getLongVolatile(ACTIVITY_OFFSET);
+    }
+
+    public void activityMs(final long activityMs)
+    {
+        header.putLongRelease(ACTIVITY_OFFSET, activityMs);
+    }
+
+    public boolean isAlive(final long nowMs)
+    {
+        final long lastMs = activityMs();
+        return lastMs != EngineFileDescriptor.ACTIVITY_CLOSED &&
+            nowMs - lastMs <= TimeUnit.NANOSECONDS.toMillis(header.getLong(LIVENESS_TIMEOUT_OFFSET));
+    }
+
+    /** See {@link CommandDescriptor}. */
+    public ManyToOneRingBuffer commands()
+    {
+        return commands;
+    }
+
+    /** Broadcast buffer of answers to commands, with its trailer. */
+    public AtomicBuffer answers()
+    {
+        return answers;
+    }
+
+    public AtomicBuffer metadata()
+    {
+        return metadata;
+    }
+
+    public AtomicBuffer values()
+    {
+        return values;
+    }
+
+    public AtomicBuffer errorLog()
+    {
+        return errorLog;
+    }
+
+    /** Tables and histograms. */
+    public AtomicBuffer status()
+    {
+        return status;
+    }
+
+    @Override
+    public void close()
+    {
+        if (!isClosed)
+        {
+            isClosed = true;
+            IoUtil.unmap(mapped);
+        }
+    }
+}

@@ -1,0 +1,16 @@
+package io.hearsay.internal.shm;
+
+/** Rounds to whole pages: parts of a file start at a page, so that each can be mapped by itself. */
+final class Pages
+{
+    static final int LENGTH = 4_096;
+
+    private Pages()
+    {
+    }
+
+    static long align(final long length)
+    {
+        return length + LENGTH - 1 & -LENGTH;
+    }
+}

@@ -1,0 +1,197 @@
+package io.hearsay.internal.shm;
+
+import static java.nio.channels.FileChannel.MapMode.READ_ONLY;
+import static java.nio.channels.FileChannel.MapMode.READ_WRITE;
+
+import java.io.IOException;
+import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.table.TableStore;
+import org.agrona.ErrorHandler;
+import org.agrona.IoUtil;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * The mapped <code>table.dat</code>: the engine's table, which clients read. It is in the engine's directory or, if
+ * there is a journal, beside that, and then outlives the engine. Native byte order.
+ * <pre>
+ *   0                   1                   2                   3
+ *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
+ *  +---------------------------------------------------------------+
+ *  |                             magic                             |
+ *  |                                                               |
+ *  +---------------------------------------------------------------+
+ *  |                        layout version                         |
+ *  +---------------------------------------------------------------+
+ *  |                  tableLength                                  |
+ *  +---------------------------------------------------------------+
+ *  |                              ...  to offset 4 096             |
+ *  +---------------------------------------------------------------+
+ *  |   memory of a {@link TableStore}                             ...
+ *  +---------------------------------------------------------------+
+ * </pre>
+ */
+public final class TableFile implements AutoCloseable
+{
+    public static final String FILE_NAME = "table.dat";
+
+    private static final long MAGIC = 0x4845_4152_5341_5954L; // "HEARSAYT" read as a number
+    private static final int LAYOUT_VERSION = 1;
+    private static final int MAGIC_OFFSET = 0;
+    private static final int VERSION_OFFSET = MAGIC_OFFSET + Long.BYTES;
+    private static final int LENGTH_OFFSET = VERSION_OFFSET + Integer.BYTES;
+    private static final int MEMORY_OFFSET = Pages.LENGTH;
+
+    private final MappedByteBuffer mapped;
+    private final UnsafeBuffer memory;
+    private final int tableLength;
+    private boolean isClosed;
+
+    private TableFile(final MappedByteBuffer mapped, final int tableLength)
+    {
+        this.mapped = mapped;
+        this.tableLength = tableLength;
+        memory = new UnsafeBuffer(mapped, MEMORY_OFFSET, TableStore.memoryLength(tableLength));
+    }
+
+    /**
+     * Create the table of an engine, or go on with the one that its former life left beside the journal. Its entries
+     * are copied to a new file if <code>tableLength</code> is larger now.
+     */
+    public static TableFile open(
+        final Path directory, final int tableLength, final EngineCounters counters, final ErrorHandler errorHandler)
+        throws IOException
+    {
+        final Path path = directory.resolve(FILE_NAME);
+        final TableFile known = Files.notExists(path, LinkOption.NOFOLLOW_LINKS) ? null : openToWrite(path);
+        if (known != null && known.tableLength == tableLength)
+        {
+            return known;
+        }
+
+        try (known)
+        {
+            if (known != null && known.tableLength > tableLength)
+            {
+                throw new InvalidFileException(path + " has a larger hearsay.tableLength: set that back to " +
+                    known.tableLength + ", or delete the file if another node has the table");
+            }
+            return create(path, known, tableLength, counters, errorHandler);
+        }
+    }
+
+    private static TableFile openToWrite(final Path path) throws IOException
+    {
+        try (FileChannel channel = MappedFiles.open(path))
+        {
+            return wrap(path, map(path, channel, READ_WRITE).load());
+        }
+    }
+
+    /** The file gets its name once it is whole, whenever the engine dies. */
+    private static TableFile create(
+        final Path path,
+        final TableFile known,
+        final int tableLength,
+        final EngineCounters counters,
+        final ErrorHandler errorHandler) throws IOException
+    {
+        final Path unfinished = path.resolveSibling(FILE_NAME + ".new");
+        Files.deleteIfExists(unfinished);
+        try (FileChannel channel = MappedFiles.create(unfinished, fileLength(tableLength)))
+        {
+            final TableFile file = new TableFile(map(path, channel, READ_WRITE).load(), tableLength);
+            final UnsafeBuffer header = new UnsafeBuffer(file.mapped, 0, MEMORY_OFFSET);
+            header.putLong(MAGIC_OFFSET, MAGIC);
+            header.putInt(VERSION_OFFSET, LAYOUT_VERSION);
+            header.putInt(LENGTH_OFFSET, tableLength);
+            if (known != null)
+            {
+                new TableStore(tableLength, file.memory, counters, errorHandler).copy(known.memory, known.tableLength);
+                file.mapped.force();
+            }
+            Files.move(unfinished, path, StandardCopyOption.ATOMIC_MOVE);
+            return file;
+        }
+    }
+
+    /** Open the table of the engine in a directory. */
+    public static TableFile ofEngine(final Path directory) throws IOException
+    {
+        final Path journal = EngineDirectory.journalOf(directory);
+        return openReadOnly(journal == null ? directory : journal);
+    }
+
+    /** Open the table in a directory. */
+    public static TableFile openReadOnly(final Path directory) throws IOException
+    {
+        final Path path = directory.resolve(FILE_NAME);
+        try (FileChannel channel = MappedFiles.openReadOnly(path))
+        {
+            return wrap(path, map(path, channel, READ_ONLY));
+        }
+    }
+
+    private static MappedByteBuffer map(final Path path, final FileChannel channel, final FileChannel.MapMode mode)
+        throws IOException
+    {
+        if (channel.size() < MEMORY_OFFSET || channel.size() > Integer.MAX_VALUE)
+        {
+            throw new InvalidFileException(path + " is no table: it has " + channel.size() + " bytes");
+        }
+
+        return channel.map(mode, 0, channel.size());
+    }
+
+    private static TableFile wrap(final Path path, final MappedByteBuffer mapped) throws InvalidFileException
+    {
+        try
+        {
+            final UnsafeBuffer header = new UnsafeBuffer(mapped, 0, MEMORY_OFFSET);
+            MappedFiles.requireLayout(path, "table", header, MAGIC, LAYOUT_VERSION);
+            final int length = header.getInt(LENGTH_OFFSET);
+            if (Integer.bitCount(length) != 1 || length < 0 || fileLength(length) != mapped.capacity())
+            {
+                throw new InvalidFileException(path + " is truncated or corrupt");
+            }
+
+            return new TableFile(mapped, length);
+        }
+        catch (final InvalidFileException ex)
+        {
+            IoUtil.unmap(mapped);
+            throw ex;
+        }
+    }
+
+    private static long fileLength(final int tableLength)
+    {
+        return MEMORY_OFFSET + Pages.align(TableStore.memoryLength(tableLength));
+    }
+
+    public UnsafeBuffer memory()
+    {
+        return memory;
+    }
+
+    public int tableLength()
+    {
+        return tableLength;
+    }
+
+    @Override
+    public void close()
+    {
+        if (!isClosed)
+        {
+            isClosed = true;
+            IoUtil.unmap(mapped);
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package io.hearsay.internal.engine;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+
+import io.hearsay.GossipEngine;
+import io.hearsay.TestEngines;
+import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.host.ErrorLogger;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.errors.ErrorLogReader;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class EngineErrorsTest
+{
+    private final UnsafeBuffer buffer = new UnsafeBuffer(ByteBuffer.allocateDirect(64 * 1024));
+    private final List<String> logged = new CopyOnWriteArrayList<>();
+    private final Logger logger = Logger.getLogger(ErrorLogger.NAME);
+    private final Handler handler = new Handler()
+    {
+        @Override
+        public void publish(final LogRecord record)
+        {
+            logged.add(record.getMessage());
+        }
+
+        @Override
+        public void flush()
+        {
+        }
+
+        @Override
+        public void close()
+        {
+        }
+    };
+
+    @BeforeEach
+    void listen()
+    {
+        logger.setUseParentHandlers(false);
+        logger.addHandler(handler);
+    }
+
+    @AfterEach
+    void stopListening()
+    {
+        logger.removeHandler(handler);
+        logger.setUseParentHandlers(true);
+    }
+
+    private static IOException here()
+    {
+        return new IOException("no route to 10.0.0.5:7400");
+    }
+
+    private static IOException elsewhere()
+    {
+        return new IOException("no route to 10.0.0.5:7400");
+    }
+
+    private List<String> entries()
+    {
+        final List<String> entries = new ArrayList<>();
+        ErrorLogReader.read(buffer, (count, firstMs, lastMs, text) ->
+            entries.add(count + " " + text.lines().findFirst().orElse("")));
+        return entries;
+    }
+
+    @Test
+    void shouldListOneCauseOnceWhereverItShows()
+    {
+        final EngineErrors errors = new EngineErrors(buffer, null, error -> {});
+        for (int i = 0; i < 4; i++)
+        {
+            errors.onError(here());
+            errors.onError(elsewhere());
+        }
+        errors.onError(new IOException("another"));
+
+        assertEquals(
+            List.of("8 java.io.IOException: no route to 10.0.0.5:7400", "1 java.io.IOException: another"), entries());
+        assertEquals(List.of(), logged, "the embedder has a handler");
+    }
+
+    @Test
+    void shouldTellTheApplicationsLogOnceOfEachError()
+    {
+        final EngineErrors errors = new EngineErrors(buffer, null, null);
+        errors.onError(here());
+        errors.onError(elsewhere());
+        errors.close();
+        errors.onError(here());
+        errors.onError(new IOException("late"));
+
+        assertEquals(List.of("no route to 10.0.0.5:7400", "late"), logged);
+    }
+
+    @Test
+    void shouldTellTheApplicationsLogWhatDiscoveryCanNotFindOut(@TempDir final Path directory)
+    {
+        try (GossipEngine engine = GossipEngine.launch(TestEngines.context(directory.resolve("engine"))
+            .discovery("file:" + directory.resolve("peers")).discovery(() -> List.of("limits"))))
+        {
+            engine.discover();
+            Await.until(() -> logged.size() == 2, "both errors");
+        }
+        assertTrue(logged.stream().anyMatch(text -> text.contains("peers cannot be read")), logged::toString);
+        assertTrue(
+            logged.stream().anyMatch(text -> text.startsWith("discovery names limits, which is left out: ")),
+            logged::toString);
+    }
+}

@@ -1,0 +1,154 @@
+package io.hearsay.internal.shm;
+
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+import io.hearsay.internal.core.testing.FuzzBytes;
+
+/**
+ * A valid file that a fuzzer corrupts and that is repaired for the next input by writing only what was changed. Its
+ * directory is deleted with the process. One thread.
+ */
+public final class FuzzedFile
+{
+    private static final int MAX_CHANGES = 64;
+
+    private final Path directory;
+    private final FileChannel channel;
+    private final byte[] good;
+    private final int[] places;
+    private final List<int[]> changes = new ArrayList<>();
+
+    /** Creates a valid file. */
+    @FunctionalInterface
+    public interface Maker
+    {
+        /**
+         * Make it.
+         *
+         * @param directory to make it in.
+         * @return the file.
+         * @throws IOException if that fails.
+         */
+        Path make(Path directory) throws IOException;
+    }
+
+    /** The places are the starts of the file's parts: a change names one of them and an offset. */
+    public FuzzedFile(final Maker maker, final int... places)
+    {
+        this.places = places;
+        try
+        {
+            directory = newDirectory();
+            final Path file = maker.make(directory);
+            good = Files.readAllBytes(file);
+            channel = FileChannel.open(file, READ, WRITE);
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    /** Create a directory that is deleted with its contents when the process ends. */
+    public static Path newDirectory() throws IOException
+    {
+        final Path directory = Files.createTempDirectory("hearsay-fuzz");
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(directory)));
+        return directory;
+    }
+
+    /**
+     * Where the file is.
+     *
+     * @return its directory.
+     */
+    public Path directory()
+    {
+        return directory;
+    }
+
+    /**
+     * Corrupt the file. A change: the place (1 byte; one more than there are changes the file's length), the offset
+     * (2), the number of bytes (1), the bytes.
+     */
+    public void spoil(final FuzzBytes bytes)
+    {
+        try
+        {
+            long length = good.length;
+            for (int i = 0; i < MAX_CHANGES && !bytes.isEmpty(); i++)
+            {
+                final int place = bytes.below(places.length + 1);
+                final int behind = bytes.nextShort();
+                final byte[] change = bytes.next(1 + bytes.below(32));
+                if (place == places.length)
+                {
+                    length = behind < 256 ? good.length - 128 + behind : (long)good.length * behind >> 15;
+                    continue;
+                }
+
+                final int offset = Math.min(places[place] + behind, good.length - change.length);
+                channel.write(ByteBuffer.wrap(change), offset);
+                changes.add(new int[]{offset, change.length});
+            }
+            if (length < good.length)
+            {
+                channel.truncate(length);
+                changes.add(new int[]{(int)length, good.length - (int)length});
+            }
+            else if (length > good.length)
+            {
+                channel.write(ByteBuffer.allocate(1), length - 1);
+            }
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    /** Repair the file. */
+    public void restore()
+    {
+        try
+        {
+            channel.truncate(good.length);
+            for (final int[] change : changes)
+            {
+                channel.write(ByteBuffer.wrap(good, change[0], change[1]), change[0]);
+            }
+            changes.clear();
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    private static void delete(final Path directory)
+    {
+        try (Stream<Path> files = Files.walk(directory))
+        {
+            for (final Path file : files.sorted(Comparator.reverseOrder()).toList())
+            {
+                Files.delete(file);
+            }
+        }
+        catch (final IOException ignore)
+        {
+            // Somebody else tidied up.
+        }
+    }
+}

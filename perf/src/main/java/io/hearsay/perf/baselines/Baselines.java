@@ -1,0 +1,56 @@
+package io.hearsay.perf.baselines;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The systems that are compared, by name.
+ */
+public final class Baselines
+{
+    private static final String HEARSAY = "hearsay";
+    private static final String NIO = "nio";
+
+    private static final Map<String, List<String>> VARIANTS = Map.of(
+        HEARSAY, List.of("OCB 8192", "NONE 8192", "OCB 1408", "NONE 1408"),
+        "aeron-mdc", List.of("MTU 8192", "MTU 1408"),
+        "jgroups", List.of("UDP"),
+        "scalecube", List.of("100 ms", "1 ms"),
+        NIO, List.of("8192", "1408"));
+
+    private Baselines()
+    {
+    }
+
+    /** Variants of a system that are compared by default. */
+    public static List<String> variants(final String system)
+    {
+        final List<String> variants = VARIANTS.get(system);
+        if (variants == null)
+        {
+            throw new IllegalArgumentException("systems=" + system + ": use some of " + VARIANTS.keySet());
+        }
+
+        return variants;
+    }
+
+    /** Start the nodes of a cluster that belong into this process, and wait until they know all others. */
+    public static LoadSystem start(final LoadSpec spec, final Site site, final Deliveries deliveries)
+    {
+        return switch (spec.system())
+        {
+            case HEARSAY -> new HearsaySystem(spec, site, deliveries);
+            case "aeron-mdc" -> new AeronSystem(spec, site, deliveries);
+            case "jgroups" -> new JGroupsSystem(spec, site, deliveries);
+            case "scalecube" -> new ScalecubeSystem(spec, site, deliveries);
+            case NIO -> new NioSystem(spec, site, deliveries);
+            default -> throw new IllegalArgumentException("there is no system called " + spec.system());
+        };
+    }
+
+    /** Different UDP ports of the loopback interface that are free now. */
+    public static int[] freePorts(final int count)
+    {
+        return Loopback.freePorts(count);
+    }
+}

@@ -1,0 +1,232 @@
+package io.hearsay.perf.baselines;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+import io.hearsay.ClientContext;
+import io.hearsay.GossipClient;
+import io.hearsay.GossipEngine;
+import io.hearsay.MemberFiles;
+import io.hearsay.MessageHandler;
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.EngineProperty;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.IoUtil;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.AgentInvoker;
+
+/**
+ * Hearsay: an engine and a client per node, with default options. A variant names the algorithm, <code>OCB</code> or
+ * <code>NONE</code>, and the longest datagram that messages share. A third word, <code>journal</code>, adds a journal
+ * in the default directory for temporary files, <code>multicast</code> a multicast group, <code>thread</code> lets each
+ * engine run as it does by default: in a thread of its own, with the default idle strategy, and
+ * <code>identities</code> gives each node a key of its own, if all run in one process. System properties
+ * <code>hearsay.*</code> change other options.
+ */
+final class HearsaySystem implements LoadSystem
+{
+    private static final long JOURNAL_LENGTH = 512L * 1024 * 1024;
+    private static final int POLL_LIMIT = 256;
+    private static final int KEEP_ALIVE_MASK = 63;
+
+    private final List<Node> here = new ArrayList<>();
+    private final Node[] nodes;
+    private final Site site;
+    private final MemoryDirectory directory = MemoryDirectory.create();
+    private final boolean isEncrypted;
+    private final boolean hasThreads;
+    private final int batchLength;
+    /** Null without journals. */
+    private final Path journals;
+    /** Null if the cluster's key serves all nodes. */
+    private final MemberFiles members;
+    private final String group;
+
+    HearsaySystem(final LoadSpec spec, final Site site, final Deliveries deliveries)
+    {
+        this.site = site;
+        nodes = new Node[spec.nodes()];
+        final String[] words = spec.variant().split(" ");
+        isEncrypted = !"NONE".equals(words[0]);
+        batchLength = Integer.parseInt(words[1]);
+        final String extra = words.length > 2 ? words[2] : "";
+        hasThreads = extra.equals("thread");
+        journals = extra.equals("journal") ? newJournals() : null;
+        members = extra.equals("identities") ? new MemberFiles(directory.path(), spec.nodes()) : null;
+        final InetSocketAddress address = Loopback.group(site);
+        group = extra.equals(Loopback.MULTICAST) ? address.getHostString() + ':' + address.getPort() : "";
+        try
+        {
+            for (int i = 0; i < spec.nodes(); i++)
+            {
+                if (site.has(i))
+                {
+                    final boolean isReceiver = i >= spec.publishers() || spec.publishers() > 1;
+                    nodes[i] = new Node(i, isReceiver, deliveries);
+                    here.add(nodes[i]);
+                }
+            }
+            here.forEach((node) -> node.engine.discover());
+            Patience.await(this::meet, "all nodes met all others");
+        }
+        catch (final RuntimeException ex)
+        {
+            close();
+            throw ex;
+        }
+    }
+
+    private GossipEngine.Context context(final int number)
+    {
+        final GossipEngine.Context context = new GossipEngine.Context()
+            .bind(Loopback.HOST + ':' + site.port(number))
+            .directory(directory.path().resolve("node-" + number))
+            .discovery(() -> List.of(addresses()))
+            .batchLength(batchLength)
+            .errorHandler(Throwable::printStackTrace)
+            .externalAgent(!hasThreads)
+            .option(EngineProperty.MULTICAST.key(), group);
+        if (journals != null)
+        {
+            context.journal(journals.resolve("node-" + number))
+                .option(EngineOption.JOURNAL_LENGTH.key(), JOURNAL_LENGTH);
+        }
+        if (members != null)
+        {
+            return members.addTo(context, number);
+        }
+        return isEncrypted ? context.passphrase("what everybody at the loopback knows") : context.insecure();
+    }
+
+    private static Path newJournals()
+    {
+        try
+        {
+            return Files.createTempDirectory("hearsay-journals-");
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    private String[] addresses()
+    {
+        return site.isOneProcess() ?
+            here.stream().map((node) -> node.engine.localAddress()).toArray(String[]::new) :
+            Arrays.stream(site.ports()).mapToObj((port) -> Loopback.HOST + ':' + port).toArray(String[]::new);
+    }
+
+    private boolean meet()
+    {
+        here.forEach(Node::doWork);
+        return here.stream().allMatch(
+            (node) -> node.engine.counter("peers-live") == nodes.length - 1);
+    }
+
+    /** An engine and its only client. */
+    private final class Node implements Agent, AutoCloseable
+    {
+        private final GossipEngine engine;
+        /** Null if the engine has a thread. */
+        private final AgentInvoker invoker;
+        private final GossipClient client;
+        private final MessageHandler handler;
+        private int cycle;
+
+        Node(final int number, final boolean isReceiver, final Deliveries deliveries)
+        {
+            engine = GossipEngine.launch(context(number));
+            final ClientContext context = new ClientContext().externalKeeper(true);
+            invoker = hasThreads ? null : new AgentInvoker(Throwable::printStackTrace, null, engine.agent());
+            if (!hasThreads)
+            {
+                invoker.start();
+                context.engineInvoker(invoker);
+            }
+            client = GossipClient.connect(engine.directory(), isReceiver ? context : context.publishOnly());
+            handler = (payload, offset, length, header) -> deliveries.onMessage(number, payload, offset);
+        }
+
+        @Override
+        public int doWork()
+        {
+            // No other thread may run beside those of the rig.
+            return (hasThreads ? 0 : invoker.invoke()) + ((cycle++ & KEEP_ALIVE_MASK) == 0 ? client.keepAlive() : 0);
+        }
+
+        @Override
+        public String roleName()
+        {
+            return "engine";
+        }
+
+        @Override
+        public void close()
+        {
+            CloseHelper.closeAll(client, invoker, engine);
+        }
+    }
+
+    @Override
+    public Agent engine(final int node)
+    {
+        return nodes[node];
+    }
+
+    @Override
+    public boolean offer(final int publisher, final DirectBuffer buffer, final int length)
+    {
+        final long result = nodes[publisher].client.offer(buffer, 0, length);
+        if (result == GossipClient.CLOSED || result == GossipClient.TOO_LONG)
+        {
+            throw new IllegalStateException(
+                "offer gave " + result + ", close reason " + nodes[publisher].client.closeReason());
+        }
+
+        return result > 0;
+    }
+
+    @Override
+    public int poll(final int node)
+    {
+        final Node polled = nodes[node];
+        return polled.client.poll(polled.handler, POLL_LIMIT);
+    }
+
+    @Override
+    public double datagrams()
+    {
+        return sum(CounterDescriptor.PACKETS_SENT);
+    }
+
+    @Override
+    public double bytes()
+    {
+        return sum(CounterDescriptor.BYTES_SENT);
+    }
+
+    private long sum(final CounterDescriptor counter)
+    {
+        return here.stream().mapToLong((node) -> node.engine.counter(counter.label())).sum();
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.closeAll(here);
+        if (journals != null)
+        {
+            IoUtil.delete(journals.toFile(), true);
+        }
+        directory.close();
+    }
+}

@@ -1,0 +1,125 @@
+package io.hearsay.perf.baselines;
+
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.status.Position;
+
+/**
+ * The floor: bare datagrams from each publisher to every other node, packed as Hearsay packs a flood, and nothing else:
+ * no encryption, no hand-over between application and socket, no repair. Sender and receivers share a window in memory
+ * instead of acknowledgements. The variant names the longest datagram: <code>8192</code>. With
+ * <code>multicast</code> behind it, the only publisher sends to a multicast group.
+ */
+final class NioSystem implements LoadSystem
+{
+    private final NioReceiver[] receivers;
+    private final NioSender[] senders;
+    private final NioWindow window;
+    /** Null without multicast. */
+    private final InetSocketAddress group;
+
+    NioSystem(final LoadSpec spec, final Site site, final Deliveries deliveries)
+    {
+        receivers = new NioReceiver[spec.nodes()];
+        senders = new NioSender[spec.publishers()];
+        window = new NioWindow(spec, site);
+        group = spec.variant().endsWith(Loopback.MULTICAST) ? Loopback.group(site) : null;
+        if (group != null && spec.publishers() > 1)
+        {
+            throw new IllegalArgumentException("variants=" + spec.variant() + " has one publisher");
+        }
+        try
+        {
+            for (int node = 0; node < spec.nodes(); node++)
+            {
+                final boolean isReceiver = node >= spec.publishers() || spec.publishers() > 1;
+                receivers[node] = isReceiver && site.has(node) ? receiver(spec, site, node, deliveries) : null;
+            }
+            for (int publisher = 0; publisher < spec.publishers(); publisher++)
+            {
+                senders[publisher] = site.has(publisher) ? sender(spec, site, publisher) : null;
+            }
+        }
+        catch (final RuntimeException ex)
+        {
+            close();
+            throw ex;
+        }
+    }
+
+    private NioReceiver receiver(final LoadSpec spec, final Site site, final int node, final Deliveries deliveries)
+    {
+        final List<Position> reads =
+            IntStream.range(0, spec.publishers()).mapToObj((publisher) -> window.read(node, publisher)).toList();
+        return new NioReceiver(
+            node, group == null ? Loopback.address(site.port(node)) : group, spec.size(), reads, deliveries);
+    }
+
+    private NioSender sender(final LoadSpec spec, final Site site, final int publisher)
+    {
+        final List<NioSender.Target> targets = new ArrayList<>();
+        for (int node = 0; node < spec.nodes(); node++)
+        {
+            if (node != publisher)
+            {
+                final InetSocketAddress address = group != null ? group :
+                    site.has(node) ? receivers[node].address() : Loopback.address(site.port(node));
+                final boolean isReached = group != null && !targets.isEmpty();
+                targets.add(new NioSender.Target(isReached ? null : address, window.read(node, publisher)));
+            }
+        }
+
+        return new NioSender(publisher, spec.size(), Integer.parseInt(spec.variant().split(" ")[0]), targets);
+    }
+
+    @Override
+    public Agent engine(final int node)
+    {
+        return receivers[node];
+    }
+
+    @Override
+    public boolean offer(final int publisher, final DirectBuffer buffer, final int length)
+    {
+        return senders[publisher].offer(buffer, length);
+    }
+
+    @Override
+    public boolean flush(final int publisher)
+    {
+        return senders[publisher].flush();
+    }
+
+    @Override
+    public double datagrams()
+    {
+        return senders().mapToLong(NioSender::datagrams).sum();
+    }
+
+    @Override
+    public double bytes()
+    {
+        return senders().mapToLong(NioSender::bytes).sum();
+    }
+
+    private Stream<NioSender> senders()
+    {
+        return Stream.of(senders).filter(Objects::nonNull);
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.closeAll(senders);
+        CloseHelper.closeAll(receivers);
+        window.close();
+    }
+}

@@ -1,0 +1,24 @@
+package io.hearsay.perf.baselines;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import org.junit.jupiter.api.Test;
+
+class LoadSpecTest
+{
+    @Test
+    void shouldRefuseValuesOutOfRange()
+    {
+        assertThrows(IllegalArgumentException.class, () -> spec(1, 1, 64));
+        assertThrows(IllegalArgumentException.class, () -> spec(3, 4, 64));
+        assertThrows(IllegalArgumentException.class, () -> spec(3, 1, 15));
+        assertThrows(IllegalArgumentException.class, () -> Placement.named("nowhere"));
+        assertThrows(IllegalArgumentException.class, () -> Idling.named("dreaming"));
+        assertThrows(IllegalArgumentException.class, () -> Baselines.variants("carrier-pigeon"));
+    }
+
+    private static LoadSpec spec(final int nodes, final int publishers, final int size)
+    {
+        return new LoadSpec("one", "two", nodes, publishers, size, Placement.ALL, Idling.SPINNING, 1);
+    }
+}
