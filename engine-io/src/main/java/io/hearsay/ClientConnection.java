@@ -93,7 +93,7 @@ final class ClientConnection
         walker.header.members = members;
         reattaches = context.reattaches;
         nodeId = engine.nodeId();
-        final long timeoutNs = engine.facts().livenessTimeoutNs();
+        final long timeoutNs = engine.info().livenessTimeoutNs();
         beatIntervalNs =
             Math.min(MAX_BEAT_INTERVAL_NS, Math.max(MIN_BEAT_INTERVAL_NS, timeoutNs / BEATS_PER_TIMEOUT));
         engineLife =
@@ -213,16 +213,16 @@ final class ClientConnection
         if (wholeLength > GossipClient.MAX_CLAIM_LENGTH)
         {
             final long end = Fragmenter.writeTo(publication, to, topic, header, buffer, offset, length);
-            return onWritten(end, PublicationDescriptor.DIRECTED);
+            return onWritten(end, PublicationDescriptor.POINT_TO_POINT);
         }
 
-        final long index = claim(wholeLength, topic, PublicationDescriptor.DIRECTED);
+        final long index = claim(wholeLength, topic, PublicationDescriptor.POINT_TO_POINT);
         if (index < 0)
         {
             return index;
         }
 
-        final int at = (int)index + PublicationDescriptor.payloadOffset(PublicationDescriptor.DIRECTED);
+        final int at = (int)index + PublicationDescriptor.payloadOffset(PublicationDescriptor.POINT_TO_POINT);
         publication.buffer().putLong(at - PublicationDescriptor.TO_LENGTH, to);
         publication.buffer().putBytes(at, header, 0, headerLength);
         publication.buffer().putBytes(at + headerLength, buffer, offset, length);
@@ -281,7 +281,7 @@ final class ClientConnection
     }
 
     /** Position up to which a live node may lack messages: at least all that went to previous engines. */
-    long givenUpPosition()
+    long unconfirmedPosition()
     {
         return firstPosition + ask(ClientFile::givenUp, 0);
     }

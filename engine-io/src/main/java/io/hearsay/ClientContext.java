@@ -88,8 +88,8 @@ public final class ClientContext
     /**
      * Never make anybody wait for this client, however slowly it polls: for tools, monitors and logs. What leaves the
      * engine's log before the client got it becomes one gap with the number of missed messages, cause
-     * {@link GapCause#OVERTAKEN}. Other clients miss nothing, but hold up the cluster's publishers while they do not
-     * poll, until they are cut off.
+     * {@link GapCause#SLOW_CONSUMER}. Other clients miss nothing, but hold up the cluster's publishers while they do
+     * not poll, until they are cut off.
      */
     public ClientContext observer(final boolean isObserver)
     {
@@ -146,7 +146,7 @@ public final class ClientContext
      * Whether the application calls {@link GossipClient#keepAlive()}. Otherwise a daemon thread, one for all clients of
      * the process, sends the heartbeats and reattaches.
      */
-    public ClientContext externalKeeper(final boolean isExternal)
+    public ClientContext manualKeepAlive(final boolean isExternal)
     {
         isExternallyKept = isExternal;
         return this;
@@ -221,7 +221,7 @@ public final class ClientContext
     }
 
     /**
-     * Handler of requests from clients of other nodes ({@link GossipClient#request}), to {@link GossipClient#answer}
+     * Handler of requests from clients of other nodes ({@link GossipClient#request}), to {@link GossipClient#respond}
      * them. Called within <code>poll</code>, for requests on any topic. If the handler throws, the request fails.
      * It should {@linkplain GossipClient#declineRequest decline} requests on topics that it does not serve.
      */

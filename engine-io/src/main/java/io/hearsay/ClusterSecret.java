@@ -83,7 +83,7 @@ final class ClusterSecret
         }
         if (accepted.contains(Algorithm.NONE) || isInsecure && !accepted.isEmpty())
         {
-            throw new IllegalArgumentException(EngineProperty.ACCEPT.key() + "=" + labels(accepted) +
+            throw new IllegalArgumentException(EngineProperty.ACCEPTED_ALGORITHMS.key() + "=" + labels(accepted) +
                 ": clear text cannot be combined with another algorithm: anybody could send in it; allowed are " +
                 labels(isInsecure ? Set.of() : EnumSet.complementOf(EnumSet.of(Algorithm.NONE))));
         }

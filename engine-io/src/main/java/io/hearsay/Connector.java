@@ -49,7 +49,7 @@ final class Connector
         final EngineFile engine = openEngine();
         if (!isAlive(engine))
         {
-            final long pid = engine.facts().pid();
+            final long pid = engine.info().pid();
             engine.close();
             throw new IllegalStateException(
                 "the engine in " + directory + ", process id " + pid + ", is no longer running");
@@ -126,7 +126,7 @@ final class Connector
         // Without an earlier heartbeat to compare with, the engine's time is compared with this process's clock.
         final long activityMs = engine.activityMs();
         final long silenceNs =
-            Math.max(ClientConnection.MIN_ENGINE_SILENCE_NS, engine.facts().livenessTimeoutNs());
+            Math.max(ClientConnection.MIN_ENGINE_SILENCE_NS, engine.info().livenessTimeoutNs());
         return activityMs != EngineFileDescriptor.ACTIVITY_CLOSED &&
             host.time() - activityMs <= TimeUnit.NANOSECONDS.toMillis(silenceNs);
     }
@@ -185,7 +185,7 @@ final class Connector
 
     private ClientFile createFile(final EngineFile engine, final int flags) throws IOException
     {
-        final EngineInfo facts = engine.facts();
+        final EngineInfo facts = engine.info();
         while (true)
         {
             try

@@ -19,7 +19,7 @@ import static io.hearsay.internal.core.rings.DeliveryDescriptor.GAP_LAST_OFFSET;
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.GAP_LENGTH;
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.GAP_ORIGIN_OFFSET;
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.GAP_TYPE_ID;
-import static io.hearsay.internal.core.rings.DeliveryDescriptor.isRun;
+import static io.hearsay.internal.core.rings.DeliveryDescriptor.isBatch;
 
 /**
  * Reads a delivery ring message by message, long ones once all their parts are there. If a poll ends within a run of
@@ -166,9 +166,9 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
             return Action.ABORT;
         }
 
-        if (isRun(typeId))
+        if (isBatch(typeId))
         {
-            header.isOwn = (typeId & DeliveryDescriptor.OWN) != 0;
+            header.isOwn = (typeId & DeliveryDescriptor.LOCAL) != 0;
             header.isHistory = (typeId & DeliveryDescriptor.HISTORY) != 0;
             return onRun(buffer, index, length);
         }
@@ -209,7 +209,7 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
                     return corrupt();
                 }
 
-                final boolean isPart = BatchFlyweight.isPart(buffer, at);
+                final boolean isPart = BatchFlyweight.isFragment(buffer, at);
                 final boolean isWhole =
                     !isPart || assembler.add(header.origin, firstSequence + i, buffer, payloadAt, payloadLength);
                 at = payloadAt + payloadLength;

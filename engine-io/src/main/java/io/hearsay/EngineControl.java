@@ -57,7 +57,7 @@ public final class EngineControl implements AutoCloseable
         this.engine = engine;
         this.invoker = invoker;
         this.offered = offered;
-        answers = new ResponseReceiver(engine.answers());
+        answers = new ResponseReceiver(engine.responses());
     }
 
     /**
@@ -283,7 +283,7 @@ public final class EngineControl implements AutoCloseable
     {
         if (!engine.isAlive(host.time()))
         {
-            throw new IllegalStateException("the engine in " + directory + ", process id " + engine.facts().pid() +
+            throw new IllegalStateException("the engine in " + directory + ", process id " + engine.info().pid() +
                 ", is no longer running");
         }
     }

@@ -148,7 +148,7 @@ final class EngineInputs
         }
         advertised = parse(EngineProperty.ADVERTISE, get(EngineProperty.ADVERTISE), Discoveries::parseAdvertised);
         isLogMapped = flag(EngineProperty.LOG_FILE);
-        hasOriginProof = flag(EngineProperty.ORIGIN_PROOF);
+        hasOriginProof = flag(EngineProperty.ORIGIN_AUTHENTICATION);
         concludeDirectory();
         concludeJournal();
         isConcluded = true;
@@ -194,9 +194,9 @@ final class EngineInputs
     private void concludeAccepted()
     {
         accepted = EnumSet.noneOf(Algorithm.class);
-        for (final String name : list(get(EngineProperty.ACCEPT)))
+        for (final String name : list(get(EngineProperty.ACCEPTED_ALGORITHMS)))
         {
-            accepted.add(parse(EngineProperty.ACCEPT, name, Algorithm::named));
+            accepted.add(parse(EngineProperty.ACCEPTED_ALGORITHMS, name, Algorithm::named));
         }
     }
 

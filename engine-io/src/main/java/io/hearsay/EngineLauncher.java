@@ -130,7 +130,7 @@ final class EngineLauncher
         resources.file().address(port.address());
 
         final OriginAuthenticator proof =
-            membership != null && inputs.hasOriginProof ? membership.originProof(cluster) : null;
+            membership != null && inputs.hasOriginProof ? membership.originAuthentication(cluster) : null;
         if (membership != null)
         {
             membership.start(resources.errors());
@@ -151,7 +151,7 @@ final class EngineLauncher
             resources.journal(),
             proof), self);
         final KeyringCommands keys = new KeyringCommands(
-            protection, inputs.secret.origin(cluster), resources.file().answers(), resources.errors());
+            protection, inputs.secret.origin(cluster), resources.file().responses(), resources.errors());
         final EngineAgent agent = new EngineAgent(resources, gossip, keys, "hearsay-" + inputs.nodeName);
         undo.clear();
         undo.push(agent::onClose);
@@ -208,7 +208,7 @@ final class EngineLauncher
 
     private PacketTransport lossy(final UdpTransport udp, final long seed, final EngineCounters counters)
     {
-        final int percentage = inputs.settings.getInt(EngineOption.LOSS);
+        final int percentage = inputs.settings.getInt(EngineOption.INJECTED_LOSS_PERCENT);
         return percentage == 0 ?
             udp : new LossyTransport(udp, LossGenerator.uniform(percentage / 100.0, seed), counters);
     }
@@ -258,8 +258,8 @@ final class EngineLauncher
         final EngineCounters counters = new EngineCounters(
             new CountersManager(file.metadata(), file.values()),
             file.status(),
-            file.facts().statusRows(),
-            file.facts().clientRows());
+            file.info().statusRows(),
+            file.info().clientRows());
         final CounterReader counterReader = new CounterReader(counters, EngineStatus.of(file));
         final EngineErrors errors = undoable(inputs.errorQueue == null ?
             new EngineErrors(file.errorLog(), counterReader, inputs.errorHandler) :

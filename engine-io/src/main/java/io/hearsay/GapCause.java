@@ -21,7 +21,7 @@ public enum GapCause
     JOURNAL_CORRUPT(DeliveryDescriptor.GAP_CAUSE_JOURNAL_CORRUPT, "this part of the journal is corrupt"),
 
     /** Only for observers. The last sequence is the number of messages missed, from all origins: the origin is 0. */
-    OVERTAKEN(DeliveryDescriptor.GAP_CAUSE_OVERTAKEN, "messages arrived faster than this observer read them"),
+    SLOW_CONSUMER(DeliveryDescriptor.GAP_CAUSE_SLOW_CONSUMER, "messages arrived faster than this observer read them"),
 
     /** The origin is the node that they were for, and the last sequence their number. */
     UNDELIVERABLE(DeliveryDescriptor.GAP_CAUSE_UNDELIVERABLE, "the node that the messages were for did not get them"),

@@ -48,7 +48,7 @@ public final class GossipClient implements AutoCloseable
     public static final int MAX_CLAIM_LENGTH = BatchFlyweight.MAX_PAYLOAD_LENGTH;
 
     /** Flags of a message that waits for room and is held until enough nodes have it. */
-    public static final int MUST_DELIVER = PublicationDescriptor.MUST_DELIVER;
+    public static final int RELIABLE = PublicationDescriptor.RELIABLE;
 
     /** Flag of a message that is dropped and counted if there is no room for it. */
     public static final int BEST_EFFORT = PublicationDescriptor.BEST_EFFORT;
@@ -99,23 +99,23 @@ public final class GossipClient implements AutoCloseable
         return client;
     }
 
-    /** Publish a message on topic 0, must-deliver. Returns the position behind it or a negative code of this class. */
+    /** Publish a message on topic 0, reliable. Returns the position behind it or a negative code of this class. */
     public long offer(final DirectBuffer buffer, final int offset, final int length)
     {
-        return offer(buffer, offset, length, 0, MUST_DELIVER);
+        return offer(buffer, offset, length, 0, RELIABLE);
     }
 
-    /** Publish a message on a topic, must-deliver. Returns the position behind it or a negative code of this class. */
+    /** Publish a message on a topic, reliable. Returns the position behind it or a negative code of this class. */
     public long offer(final DirectBuffer buffer, final int offset, final int length, final int topic)
     {
-        return offer(buffer, offset, length, topic, MUST_DELIVER);
+        return offer(buffer, offset, length, topic, RELIABLE);
     }
 
     /**
      * Publish a message.
      *
      * @param length in bytes, at most {@link #maxMessageLength()}.
-     * @param flags {@link #MUST_DELIVER} or {@link #BEST_EFFORT}.
+     * @param flags {@link #RELIABLE} or {@link #BEST_EFFORT}.
      * @return the position behind the message, or a negative code of this class.
      */
     public long offer(final DirectBuffer buffer, final int offset, final int length, final int topic, final int flags)
@@ -158,17 +158,17 @@ public final class GossipClient implements AutoCloseable
         return attachment.current().maxMessageLength();
     }
 
-    /** Claim room for a message on topic 0, must-deliver, to write it in place. See the other method of this name. */
+    /** Claim room for a message on topic 0, reliable, to write it in place. See the other method of this name. */
     public long tryClaim(final int length, final MessageClaim claim)
     {
-        return tryClaim(length, 0, MUST_DELIVER, claim);
+        return tryClaim(length, 0, RELIABLE, claim);
     }
 
     /**
      * Claim room for a message, to write it in place.
      *
      * @param length in bytes, at most {@link #MAX_CLAIM_LENGTH}.
-     * @param flags {@link #MUST_DELIVER} or {@link #BEST_EFFORT}.
+     * @param flags {@link #RELIABLE} or {@link #BEST_EFFORT}.
      * @param claim gives access to the room; it must be committed or aborted.
      * @return the position behind the message, or a negative code of this class if nothing is claimed.
      */
@@ -183,35 +183,35 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Wait until every live node has all must-deliver messages that were offered up to a position, which an offer of
-     * this client returned. If the application calls {@link #keepAlive()}, this is for the same thread, and does so
-     * while it waits.
+     * Wait until every live node has all reliable messages that were offered up to a position, which an offer of this
+     * client returned. If the application calls {@link #keepAlive()}, this is for the same thread, and does so while it
+     * waits.
      * <p>
      * Every live node: those that the engine heard from when it published the message, unless they died or left since.
-     * In clusters of more than <code>directPeers</code> other nodes a message is confirmed by a majority of those that
-     * it was sent to, and reaches the others through them.
+     * In clusters of more than <code>fullMeshMaxPeers</code> other nodes a message is confirmed by a majority of those
+     * that it was sent to, and reaches the others through them.
      *
-     * @return false after <code>timeoutNs</code>; if a live node may lack one of them ({@link #givenUpPosition()} is
-     * not less than the position); if the engine is gone or this client is closed; or if the thread is interrupted,
-     * which it stays.
+     * @return false after <code>timeoutNs</code>; if a live node may lack one of them ({@link #unconfirmedPosition()}
+     *     is not less than the position); if the engine is gone or this client is closed; or if the thread is
+     *     interrupted, which it stays.
      */
     public boolean awaitConfirmed(final long position, final long timeoutNs)
     {
         wait.await(position, timeoutNs, settledPosition);
-        return confirmedPosition() >= position && givenUpPosition() < position;
+        return confirmedPosition() >= position && unconfirmedPosition() < position;
     }
 
     private long settledPosition()
     {
         attachment.keepAlive();
-        return attachment.isOver() ? Wait.CLOSED : Math.max(confirmedPosition(), givenUpPosition());
+        return attachment.isOver() ? Wait.CLOSED : Math.max(confirmedPosition(), unconfirmedPosition());
     }
 
     /**
-     * Position up to which every live node has the must-deliver messages of this client, except for those up to
-     * {@link #givenUpPosition()}: see {@link #awaitConfirmed}. So a message is confirmed if
-     * <code>confirmedPosition() &gt;= position &amp;&amp; givenUpPosition() &lt; position</code>, asked in this order.
-     * 0 once this client is closed.
+     * Position up to which every live node has the reliable messages of this client, except for those up to
+     * {@link #unconfirmedPosition()}: see {@link #awaitConfirmed}. So a message is confirmed if
+     * <code>confirmedPosition() &gt;= position &amp;&amp; unconfirmedPosition() &lt; position</code>, asked in this
+     * order. 0 once this client is closed.
      */
     public long confirmedPosition()
     {
@@ -220,12 +220,12 @@ public final class GossipClient implements AutoCloseable
 
     /**
      * Position up to which a live node may lack messages of this client: no other node was there, or one did not
-     * confirm them within <code>holdTimeout</code>. After a reattachment, everything offered before. 0 if nothing was
-     * given up.
+     * confirm them within <code>deliveryTimeout</code>. After a reattachment, everything offered before. 0 if nothing
+     * was given up.
      */
-    public long givenUpPosition()
+    public long unconfirmedPosition()
     {
-        return attachment.current().givenUpPosition();
+        return attachment.current().unconfirmedPosition();
     }
 
     /**
@@ -245,13 +245,13 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Publish a message for the clients of one node alone: must-deliver, once, and in the order of all messages from
+     * Publish a message for the clients of one node alone: reliable, once, and in the order of all messages from
      * this node to that one. It goes from engine to engine, so it costs no third node anything. But whoever has the
      * cluster's key could read it on the wire.
      * <p>
      * What that node does not get is reported to this client's gap handler, with the node's id and the number of
      * messages (cause {@link GapCause#UNDELIVERABLE}): if it ended or left, or was never heard from, at once; if it
-     * does not respond, after <code>hearsay.holdTimeout</code>.
+     * does not respond, after <code>hearsay.deliveryTimeout</code>.
      *
      * @param nodeId as in {@link #members()}, or the origin of a message.
      * @param length in bytes, at most {@link #maxMessageLength()}.
@@ -307,7 +307,7 @@ public final class GossipClient implements AutoCloseable
      * @param length  in bytes, 9 less than {@link #maxMessageLength()} at most.
      * @return more than 0 if it is accepted, else a negative code of this class. Receipts do not cover it.
      */
-    public long answer(final MessageHeader request, final DirectBuffer buffer, final int offset, final int length)
+    public long respond(final MessageHeader request, final DirectBuffer buffer, final int offset, final int length)
     {
         return requests.respond(request, Requests.STATUS_OK, buffer, offset, length);
     }
@@ -315,9 +315,9 @@ public final class GossipClient implements AutoCloseable
     /**
      * Ends a request with {@link ResponseHandler.Outcome#FAILED}.
      *
-     * @param request as for {@link #answer}.
+     * @param request as for {@link #respond}.
      * @param reason  for the requester, truncated to 300 characters.
-     * @return as {@link #answer}.
+     * @return as {@link #respond}.
      */
     public long failRequest(final MessageHeader request, final String reason)
     {
@@ -328,8 +328,8 @@ public final class GossipClient implements AutoCloseable
      * Reports that this client does not serve a request's topic. The request ends with
      * {@link ResponseHandler.Outcome#NO_RESPONDER} once every request handler on this engine has declined it.
      *
-     * @param request as for {@link #answer}.
-     * @return as {@link #answer}.
+     * @param request as for {@link #respond}.
+     * @return as {@link #respond}.
      */
     public long declineRequest(final MessageHeader request)
     {
@@ -401,13 +401,13 @@ public final class GossipClient implements AutoCloseable
      * times per timeout, and only reads a clock otherwise. It does not block, but creates a file to reattach. Returns 1
      * if it acted, else 0.
      *
-     * @throws IllegalStateException without {@link ClientContext#externalKeeper}: a thread of this process does it.
+     * @throws IllegalStateException without {@link ClientContext#manualKeepAlive}: a thread of this process does it.
      */
     public int keepAlive()
     {
         if (!attachment.isExternallyKept)
         {
-            throw new IllegalStateException("this client is kept alive by a thread: set externalKeeper(true)");
+            throw new IllegalStateException("this client is kept alive by a thread: set manualKeepAlive(true)");
         }
 
         return attachment.keepAlive();

@@ -435,9 +435,9 @@ public final class GossipEngine implements AutoCloseable
         }
 
         /** Longest datagram with several messages, in bytes; 0 = from the interface's MTU. */
-        public Context batchLength(final int bytes)
+        public Context maxDatagramLength(final int bytes)
         {
-            return option(EngineOption.BATCH_LENGTH.key(), bytes);
+            return option(EngineOption.MAX_DATAGRAM_LENGTH.key(), bytes);
         }
 
         /** Idle strategy of the engine's own thread, for this engine only. */

@@ -52,7 +52,7 @@ final class HealthMonitor
     {
         isPollFailing = hasPollFailed;
         isEngineStuck = !engineProgress.isAlive(counters.get(CounterDescriptor.DUTY_CYCLES), nowNs);
-        final long rejected = counters.get(CounterDescriptor.TABLE_REFUSED);
+        final long rejected = counters.get(CounterDescriptor.TABLE_ENTRIES_REJECTED);
         if (rejected != rejectedEntries)
         {
             rejectedEntries = rejected;

@@ -96,8 +96,9 @@ public final class Hearsay implements AutoCloseable
      * @param topic the topic name.
      * @param text  the message.
      * @return a stage that completes when every live member has the message, see {@link GossipClient#awaitConfirmed}.
-     * Otherwise it fails with an {@link IllegalStateException}, at the latest after <code>hearsay.holdTimeout</code> +
-     * <code>hearsay.gapTimeout</code> + 10 s (30 s by default). The message may be delivered despite a failure.
+     *     Otherwise it fails with an {@link IllegalStateException}, at the latest after
+     *     <code>hearsay.deliveryTimeout</code> + <code>hearsay.gapTimeout</code> + 10 s (30 s by default). The message
+     *     may be delivered despite a failure.
      * @throws IllegalArgumentException if the name has the same hash as another topic name.
      */
     public CompletionStage<Void> publish(final String topic, final String text)
@@ -190,14 +191,14 @@ public final class Hearsay implements AutoCloseable
     }
 
     /**
-     * Waits for the initial sync of all tables, see {@link SharedTable#awaitComplete}.
+     * Waits for the initial sync of all tables, see {@link SharedTable#awaitInitialSync}.
      *
      * @param timeout the maximum time to wait.
      * @return false on timeout, close or interrupt.
      */
-    public boolean awaitComplete(final Duration timeout)
+    public boolean awaitInitialSync(final Duration timeout)
     {
-        return client.table(TopicNames.TABLE_NAME).awaitComplete(timeout.toNanos());
+        return client.table(TopicNames.TABLE_NAME).awaitInitialSync(timeout.toNanos());
     }
 
     /**

@@ -194,7 +194,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
         {
             write(
                 position,
-                DeliveryDescriptor.RUN_TYPE_ID | (isOwn ? DeliveryDescriptor.OWN : 0) |
+                DeliveryDescriptor.BATCH_TYPE_ID | (isOwn ? DeliveryDescriptor.LOCAL : 0) |
                     (position < historyEnd ? DeliveryDescriptor.HISTORY : 0),
                 buffer,
                 offset,

@@ -113,7 +113,7 @@ public record Member(
             case MemberEntry.STATE_FAILED -> State.FAILED;
             default -> State.SILENT;
         };
-        return of(status.nodeId(), status.entry(), state, status.lastHeardMs());
+        return of(status.nodeId(), status.entry(), state, status.lastSeenMs());
     }
 
     static Member of(final long nodeId, final MemberEntry entry, final State state, final long lastHeardMs)

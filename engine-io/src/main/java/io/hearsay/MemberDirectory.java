@@ -92,7 +92,7 @@ final class MemberDirectory
             MemberEntry.read(buffer, offset + entryOffset, length - entryOffset),
             event == DeliveryDescriptor.MEMBER_LEFT ? Member.State.LEFT :
                 event == DeliveryDescriptor.MEMBER_FAILED ? Member.State.FAILED : Member.State.ALIVE,
-            buffer.getLong(offset + DeliveryDescriptor.MEMBER_LAST_HEARD_OFFSET)));
+            buffer.getLong(offset + DeliveryDescriptor.MEMBER_LAST_SEEN_OFFSET)));
     }
 
     private void evictReplayed()

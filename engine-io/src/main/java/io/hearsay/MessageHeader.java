@@ -100,12 +100,12 @@ public final class MessageHeader
     }
 
     /** Whether it is for the clients of this node alone, see {@link GossipClient#offerTo}. */
-    public boolean isDirected()
+    public boolean isPointToPoint()
     {
-        return BatchFlyweight.isDirected(sequence);
+        return BatchFlyweight.isPointToPoint(sequence);
     }
 
-    /** A copy that stays valid, for example to {@linkplain GossipClient#answer answer} a request later. */
+    /** A copy that stays valid, for example to {@linkplain GossipClient#respond answer} a request later. */
     public MessageHeader copy()
     {
         final MessageHeader copy = new MessageHeader();

@@ -49,7 +49,7 @@ final class Operations
         this.completer = completer;
         wait = new Wait(host, null);
         receiptTimeoutNs =
-            settings.get(EngineOption.HOLD_TIMEOUT) + settings.get(EngineOption.GAP_TIMEOUT) + QUEUEING_TIMEOUT_NS;
+            settings.get(EngineOption.DELIVERY_TIMEOUT) + settings.get(EngineOption.GAP_TIMEOUT) + QUEUEING_TIMEOUT_NS;
     }
 
     /** Offers a message or table write, and returns the future of its receipt. */
@@ -78,7 +78,7 @@ final class Operations
         final ResponseHandler handler = (outcome, payload, offset, length) ->
         {
             final String text = length == 0 ? "" : payload.getStringWithoutLengthUtf8(offset, length);
-            if (outcome == ResponseHandler.Outcome.ANSWERED)
+            if (outcome == ResponseHandler.Outcome.OK)
             {
                 completer.complete(future, text);
             }
@@ -130,7 +130,7 @@ final class Operations
         }
 
         final long confirmed = client.confirmedPosition(); // must be read first
-        final long unconfirmed = client.givenUpPosition();
+        final long unconfirmed = client.unconfirmedPosition();
         int work = 0;
         for (Receipt receipt = receipts.peek(); receipt != null; receipt = receipts.peek())
         {

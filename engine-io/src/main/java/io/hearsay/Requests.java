@@ -161,7 +161,7 @@ final class Requests
     /** Whether a message is a request or an answer, and not for the application's handler. */
     static boolean isReserved(final MessageHeader header)
     {
-        return header.topic <= ANSWER_TOPIC && header.isDirected();
+        return header.topic <= ANSWER_TOPIC && header.isPointToPoint();
     }
 
     /** A request or an answer arrived. What is too short, or answers nothing that is open, is ignored. */
@@ -192,14 +192,14 @@ final class Requests
                 request.declineCount.incrementAndGet() >= payload.getInt(offset, BIG_ENDIAN) &&
                 open.remove(request.id, request))
             {
-                request.handler.onEnd(ResponseHandler.Outcome.NO_RESPONDER, NOTHING, 0, 0);
+                request.handler.onResponse(ResponseHandler.Outcome.NO_RESPONDER, NOTHING, 0, 0);
             }
         }
         else if (open.remove(request.id, request))
         {
             final ResponseHandler.Outcome outcome =
-                status == STATUS_OK ? ResponseHandler.Outcome.ANSWERED : ResponseHandler.Outcome.FAILED;
-            request.handler.onEnd(outcome, payload, offset, length);
+                status == STATUS_OK ? ResponseHandler.Outcome.OK : ResponseHandler.Outcome.FAILED;
+            request.handler.onResponse(outcome, payload, offset, length);
         }
     }
 
@@ -261,7 +261,7 @@ final class Requests
             if (condition.test(request))
             {
                 requests.remove();
-                request.handler.onEnd(outcome, NOTHING, 0, 0);
+                request.handler.onResponse(outcome, NOTHING, 0, 0);
             }
         }
     }

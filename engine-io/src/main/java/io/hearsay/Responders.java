@@ -111,7 +111,7 @@ final class Responders implements MessageHandler
 
         Thread.interrupted(); // an interrupt flag left by the responder would end the wait for capacity
         final DirectBuffer bytes = Message.encode(response);
-        final long result = operations.offer(() -> client.answer(request, bytes, 0, bytes.capacity()));
+        final long result = operations.offer(() -> client.respond(request, bytes, 0, bytes.capacity()));
         if (result < 0)
         {
             fail(request, "the response of " + bytes.capacity() + " bytes could not be sent: " +

@@ -10,7 +10,7 @@ public interface ResponseHandler
     enum Outcome
     {
         /** The other node answered. */
-        ANSWERED,
+        OK,
         /** No answer came in time. The other node may have got the request. */
         TIMED_OUT,
         /** The other node is gone or does not respond. It may have got the request before. */
@@ -29,5 +29,5 @@ public interface ResponseHandler
      * @param payload the response or the reason for {@link Outcome#FAILED}, else empty. Valid only during the call.
      * @param length  in bytes.
      */
-    void onEnd(Outcome outcome, DirectBuffer payload, int offset, int length);
+    void onResponse(Outcome outcome, DirectBuffer payload, int offset, int length);
 }

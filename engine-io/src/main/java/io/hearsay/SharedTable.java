@@ -14,7 +14,7 @@ import static io.hearsay.internal.core.table.EntryFlyweight.HEADER_LENGTH;
 
 /**
  * Values that every node has, even one that starts tomorrow: see {@link GossipClient#table}. One thread at a time; each
- * thread can have a table of its own. Only {@link #awaitComplete} blocks, and calls with buffers allocate nothing.
+ * thread can have a table of its own. Only {@link #awaitInitialSync} blocks, and calls with buffers allocate nothing.
  * <p>
  * The last writer wins, by the nodes' clocks. If two nodes put a value for one key at the same time, all nodes end up
  * with the same one of them, and the other is gone. So this is no place for counters, locks, or anything else that two
@@ -109,7 +109,7 @@ public final class SharedTable
             }
 
             final long result =
-                attachment.offer(entry, 0, length, BatchFlyweight.TABLE_TOPIC, GossipClient.MUST_DELIVER);
+                attachment.offer(entry, 0, length, BatchFlyweight.TABLE_TOPIC, GossipClient.RELIABLE);
             if (result > 0)
             {
                 connection.pendingWrites.onOffered(TableReader.storedLength(length));
@@ -209,7 +209,7 @@ public final class SharedTable
      * it just looks. False after <code>timeoutNs</code>, for example if no node that discovery names answers, if the
      * client is closed, or if the thread is interrupted, which it stays.
      */
-    public boolean awaitComplete(final long timeoutNs)
+    public boolean awaitInitialSync(final long timeoutNs)
     {
         return wait.await(1, timeoutNs, this::completeness);
     }

@@ -154,7 +154,7 @@ class ClientDeathTest
             () -> counter(CounterDescriptor.CLIENTS) == 2,
             "the dead clients to be let go of");
         await(() -> clientFiles() == 2, "the files of the dead clients to vanish");
-        assertEquals(silentBefore + count, counter(CounterDescriptor.CLIENTS_SILENT));
+        assertEquals(silentBefore + count, counter(CounterDescriptor.CLIENT_TIMEOUTS));
     }
 
     private ClientLedger ledger(final int tag)
@@ -172,7 +172,7 @@ class ClientDeathTest
 
     private void killOneOfEach(final SplittableRandom random)
     {
-        final long silentBefore = counter(CounterDescriptor.CLIENTS_SILENT);
+        final long silentBefore = counter(CounterDescriptor.CLIENT_TIMEOUTS);
         final long abandonedBefore = counter(CounterDescriptor.PUBLICATIONS_ABANDONED);
         final Mode[] modes = {Mode.IDLE, Mode.CLAIM, Mode.POLL, Mode.TRAFFIC};
         final int firstTag = lastTag + 1;

@@ -87,7 +87,7 @@ class DeliveryFuzzer
             BatchFlyweight.entryLength(RECORD, at, payloadLength);
             at += BatchFlyweight.ENTRY_HEADER_LENGTH + payloadLength;
         }
-        if (write(DeliveryDescriptor.RUN_TYPE_ID, at))
+        if (write(DeliveryDescriptor.BATCH_TYPE_ID, at))
         {
             for (int i = 0; i < count; i++)
             {

@@ -217,8 +217,8 @@ class DeliveryWalkerTest
     {
         BatchFlyweight.putHeader(scratch, 0, ORIGIN, 1, 0, 0, 3);
         BatchFlyweight.entryLength(scratch, BatchFlyweight.HEADER_LENGTH, 60_000);
-        ring.write(DeliveryDescriptor.RUN_TYPE_ID, scratch, 0, BatchFlyweight.HEADER_LENGTH + 10);
-        ring.write(DeliveryDescriptor.RUN_TYPE_ID, scratch, 0, 3);
+        ring.write(DeliveryDescriptor.BATCH_TYPE_ID, scratch, 0, BatchFlyweight.HEADER_LENGTH + 10);
+        ring.write(DeliveryDescriptor.BATCH_TYPE_ID, scratch, 0, 3);
         ring.write(DeliveryDescriptor.GAP_TYPE_ID, scratch, 0, 3);
         ring.write(99, scratch, 0, 3);
         run(9, 0, "good");
@@ -252,7 +252,7 @@ class DeliveryWalkerTest
             scratch.putStringWithoutLengthAscii(at + BatchFlyweight.ENTRY_HEADER_LENGTH, payload);
             at += BatchFlyweight.ENTRY_HEADER_LENGTH + payload.length();
         }
-        assertTrue(ring.write(DeliveryDescriptor.RUN_TYPE_ID, scratch, 0, at));
+        assertTrue(ring.write(DeliveryDescriptor.BATCH_TYPE_ID, scratch, 0, at));
     }
 
     /** A part of a message that is cut at 300 and 600. */
@@ -263,11 +263,11 @@ class DeliveryWalkerTest
         final int payload = entry + BatchFlyweight.ENTRY_HEADER_LENGTH;
         BatchFlyweight.putHeader(scratch, 0, ORIGIN, sequence, 0, 0, 1);
         BatchFlyweight.entryLength(scratch, entry, FragmentFlyweight.HEADER_LENGTH + bytes.length());
-        BatchFlyweight.markPart(scratch, entry);
+        BatchFlyweight.markFragment(scratch, entry);
         FragmentFlyweight.putHeader(scratch, payload, (int)(sequence - first), offset, message.length());
         scratch.putStringWithoutLengthAscii(payload + FragmentFlyweight.HEADER_LENGTH, bytes);
         assertTrue(ring.write(
-            DeliveryDescriptor.RUN_TYPE_ID, scratch, 0, payload + FragmentFlyweight.HEADER_LENGTH + bytes.length()));
+            DeliveryDescriptor.BATCH_TYPE_ID, scratch, 0, payload + FragmentFlyweight.HEADER_LENGTH + bytes.length()));
     }
 
     private void gap(final long first, final long last, final int cause)

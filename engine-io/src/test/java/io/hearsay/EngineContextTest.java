@@ -156,21 +156,23 @@ class EngineContextTest
     {
         assertEquals(
             Set.of(Algorithm.AES_256_OCB),
-            context(Map.of("hearsay.keyFile", "a", "hearsay.accept", " aes-256-ocb ,")).conclude().inputs().accepted);
+            context(Map.of("hearsay.keyFile", "a", "hearsay.acceptedAlgorithms", " aes-256-ocb ,")).conclude().inputs()
+                .accepted);
         assertEquals(
             Set.of(Algorithm.AES_256_OCB),
-            context(Map.of("hearsay.accept", "NONE")).keyFile(Path.of("a")).option("hearsay.accept", "AES-256-OCB")
+            context(Map.of("hearsay.acceptedAlgorithms", "NONE")).keyFile(Path.of("a"))
+                .option("hearsay.acceptedAlgorithms", "AES-256-OCB")
                 .conclude().inputs().accepted);
         assertEquals(Set.of(), context(Map.of()).keyFile(Path.of("a")).conclude().inputs().accepted);
         assertRefused(
-            context(Map.of("hearsay.accept", "AES-256-OCB,ROT13")).keyFile(Path.of("a")),
-            "hearsay.accept=ROT13", "AES-256-OCB");
+            context(Map.of("hearsay.acceptedAlgorithms", "AES-256-OCB,ROT13")).keyFile(Path.of("a")),
+            "hearsay.acceptedAlgorithms=ROT13", "AES-256-OCB");
         assertRefused(
-            context(Map.of()).keyFile(Path.of("a")).option("hearsay.accept", "NONE"),
-            "hearsay.accept=NONE", "clear text", "AES-256-OCB");
+            context(Map.of()).keyFile(Path.of("a")).option("hearsay.acceptedAlgorithms", "NONE"),
+            "hearsay.acceptedAlgorithms=NONE", "clear text", "AES-256-OCB");
         assertRefused(
-            context(Map.of()).insecure().option("hearsay.accept", "AES-256-OCB"),
-            "hearsay.accept=AES-256-OCB", "are none");
+            context(Map.of()).insecure().option("hearsay.acceptedAlgorithms", "AES-256-OCB"),
+            "hearsay.acceptedAlgorithms=AES-256-OCB", "are none");
     }
 
     @Test

@@ -314,7 +314,7 @@ class EngineControlTest
     {
         final FakeEngine engine = new FakeEngine(parent.resolve("a"));
         final AgentInvoker invoker = invoker(engine.agent);
-        final UnsafeBuffer answers = new UnsafeBuffer(engine.file.answers());
+        final UnsafeBuffer answers = new UnsafeBuffer(engine.file.responses());
         Seeded.run(300, random ->
         {
             final AgentInvoker vandal = new AgentInvoker(errors::add, null, new StepAgent(() ->
@@ -357,7 +357,7 @@ class EngineControlTest
     {
         final FakeEngine engine = new FakeEngine(parent.resolve("a"));
         final AgentInvoker invoker = invoker(engine.agent);
-        final BroadcastTransmitter others = new BroadcastTransmitter(engine.file.answers());
+        final BroadcastTransmitter others = new BroadcastTransmitter(engine.file.responses());
         final UnsafeBuffer answer = new UnsafeBuffer(new byte[KeyringResponse.MAX_LENGTH]);
         answer.putLong(0, -1);
         try (EngineControl control = EngineControl.connect(parent.resolve("a"), invoker))

@@ -19,9 +19,9 @@ abstract class ForwardingTransport implements PacketTransport
     abstract void onPoll();
 
     @Override
-    public int batchLength()
+    public int maxDatagramLength()
     {
-        return delegate.batchLength();
+        return delegate.maxDatagramLength();
     }
 
     @Override

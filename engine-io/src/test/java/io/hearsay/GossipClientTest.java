@@ -112,7 +112,7 @@ class GossipClientTest
             claim.buffer().putStringWithoutLengthAscii(0, "gone");
             claim.abort();
             assertThrows(IllegalStateException.class, claim::commit);
-            assertTrue(client.tryClaim(4, 3, GossipClient.MUST_DELIVER, claim) > 0);
+            assertTrue(client.tryClaim(4, 3, GossipClient.RELIABLE, claim) > 0);
             claim.buffer().putStringWithoutLengthAscii(0, "kept");
             claim.commit();
             invoker.invoke();
@@ -286,7 +286,7 @@ class GossipClientTest
     @Test
     void shouldKnowThatTheEngineIsDead()
     {
-        try (GossipClient client = connect(new ClientContext().externalKeeper(true)))
+        try (GossipClient client = connect(new ClientContext().manualKeepAlive(true)))
         {
             assertTrue(client.offer(message, 0, 1) > 0);
             invoker.invoke();
@@ -317,7 +317,7 @@ class GossipClientTest
     @Test
     void shouldKeepItselfAliveOnlyIfItWasAskedTo()
     {
-        try (GossipClient client = connect(new ClientContext().externalKeeper(true));
+        try (GossipClient client = connect(new ClientContext().manualKeepAlive(true));
             GossipClient kept = connect(new ClientContext()))
         {
             assertEquals(1, client.keepAlive());

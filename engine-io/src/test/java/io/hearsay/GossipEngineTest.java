@@ -240,7 +240,7 @@ class GossipEngineTest
                 .engineInvoker(invoker).deliverOwn(true).observer(true).deliveryRingLength(1 << 16)
                 .gapHandler((origin, first, last, cause) ->
                 {
-                    assertEquals(GapCause.OVERTAKEN, cause);
+                    assertEquals(GapCause.SLOW_CONSUMER, cause);
                     missed.add(last);
                 });
             try (GossipClient observer = GossipClient.connect(engine.directory(), context);

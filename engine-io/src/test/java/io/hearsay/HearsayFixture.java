@@ -62,7 +62,7 @@ abstract class HearsayFixture
         }
         final Hearsay node = Hearsay.join(options.apply(context));
         nodes.add(node);
-        nodes.forEach(each -> assertTrue(each.awaitMembers(nodes.size(), LONG) && each.awaitComplete(LONG)));
+        nodes.forEach(each -> assertTrue(each.awaitMembers(nodes.size(), LONG) && each.awaitInitialSync(LONG)));
         return node;
     }
 

@@ -119,7 +119,7 @@ class HearsayLifecycleTest extends HearsayFixture
 
         synchronized (b.engine().counters) // suspends the conductor at its next health update
         {
-            Await.until(() -> b.engine().counter("clients-silent") == 1, "the disconnection");
+            Await.until(() -> b.engine().counter("client-timeouts") == 1, "the disconnection");
             awaitProblem(b, "SILENT");
             c.close();
             nodes.remove(c);
@@ -144,7 +144,7 @@ class HearsayLifecycleTest extends HearsayFixture
     void shouldExpireFuturesWhileEngineIsStuck()
     {
         final Hearsay a = join("a", context ->
-            freezable(context).option("hearsay.holdTimeout", "500ms").option("hearsay.gapTimeout", "500ms"));
+            freezable(context).option("hearsay.deliveryTimeout", "500ms").option("hearsay.gapTimeout", "500ms"));
         freeze();
 
         assertFails("TIMED_OUT", a.request("a", "x", "", Duration.ofMillis(10)));

@@ -91,7 +91,7 @@ class HearsayTest
         assertEquals("EURUSD=1", heard.take());
         try (Hearsay late = join("late", a.engine().localAddress()))
         {
-            assertTrue(late.awaitComplete(LONG));
+            assertTrue(late.awaitInitialSync(LONG));
             assertEquals("1", late.table("limits").get("EURUSD"));
         }
 

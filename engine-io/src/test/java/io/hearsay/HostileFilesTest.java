@@ -111,7 +111,7 @@ class HostileFilesTest
             },
             "messages after the nonsense");
         assertEquals(1, engine.counter("clients"));
-        final long refused = engine.counter("clients-refused");
+        final long refused = engine.counter("clients-rejected");
         final long corrupt = engine.counter("clients-corrupt");
         assertTrue(refused > 10 && corrupt > 10, refused + " refused, " + corrupt + " corrupt");
         assertTrue(client.isConnected());

@@ -73,7 +73,7 @@ public final class JournalProcess
             System.out.flush();
             while (sequence <= last)
             {
-                if (journal.append(run, 0, putRun(run, sequence), true, sequence) != MessageJournal.NO_ROOM)
+                if (journal.append(run, 0, putRun(run, sequence), true, sequence) != MessageJournal.FULL)
                 {
                     ledger.accepted(0, sequence);
                     ledger.accepted(1, journal.position());

@@ -54,14 +54,14 @@ class ManyOriginsTest
             .segmentLength(SEGMENT_LENGTH)
             .syncPolicy(SyncPolicy.NONE)
             .errorHandler(ManyOriginsTest::fail)
-            .externalKeeper(true)))
+            .manualKeepAlive(true)))
         {
             for (long origin = first; origin < first + ORIGINS; origin++)
             {
                 BatchFlyweight.putHeader(run, 0, origin, 1, 1, 1, 1);
                 BatchFlyweight.entryLength(run, BatchFlyweight.HEADER_LENGTH, 0);
                 final int length = BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH;
-                while (journal.append(run, 0, length, false, 1) == MessageJournal.NO_ROOM)
+                while (journal.append(run, 0, length, false, 1) == MessageJournal.FULL)
                 {
                     journal.keeper().doWork();
                 }

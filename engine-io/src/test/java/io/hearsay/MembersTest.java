@@ -226,7 +226,7 @@ class MembersTest
         final GossipEngine a = launch("a", true, b.localAddress());
         final AgentInvoker invoker = opened(new AgentInvoker(Throwable::printStackTrace, null, a.agent()));
         invoker.start();
-        final GossipClient client = connect(a, new ClientContext().engineInvoker(invoker).externalKeeper(true));
+        final GossipClient client = connect(a, new ClientContext().engineInvoker(invoker).manualKeepAlive(true));
 
         assertTrue(client.awaitMembers(2, EVER_NS));
     }

@@ -166,7 +166,7 @@ class MulticastBridgeTest
         try (EngineStatus status = EngineStatus.open(parent.resolve("node-0")))
         {
             return status.rows(CounterScope.PEER).stream()
-                .filter((peer) -> peer.is(CounterDescriptor.PEER_HEARS_GROUP)).count();
+                .filter((peer) -> peer.is(CounterDescriptor.PEER_MULTICAST_REACHABLE)).count();
         }
         catch (final IOException ex)
         {

@@ -74,7 +74,7 @@ class ReattachTest
     private ClientContext context()
     {
         return new ClientContext()
-            .reattach(true).externalKeeper(true).engineInvoker(invoker).errorHandler(failures::add);
+            .reattach(true).manualKeepAlive(true).engineInvoker(invoker).errorHandler(failures::add);
     }
 
     private GossipClient connect(final ClientContext context)
@@ -166,8 +166,8 @@ class ReattachTest
                 assertFalse(client.isClosed());
 
                 keep(client);
-                assertTrue(offer(client, "b") > client.givenUpPosition());
-                assertTrue(client.givenUpPosition() >= before);
+                assertTrue(offer(client, "b") > client.unconfirmedPosition());
+                assertTrue(client.unconfirmedPosition() >= before);
                 invoker.invoke();
                 pollAll(client);
                 assertEquals(List.of("1/a", "DISCONNECTED", "1/b"), received);
@@ -470,7 +470,7 @@ class ReattachTest
     {
         Seeded.run(20, random ->
         {
-            final GossipClient client = connect(context().externalKeeper(false).engineInvoker(invoker));
+            final GossipClient client = connect(context().manualKeepAlive(false).engineInvoker(invoker));
             final CountDownLatch closed = new CountDownLatch(1);
             endEngine();
             try

@@ -66,7 +66,7 @@ class ReceiptTest
 
     private long offer(final GossipClient client, final int length)
     {
-        return client.offer(message, 0, length, 0, GossipClient.MUST_DELIVER, EVER_NS);
+        return client.offer(message, 0, length, 0, GossipClient.RELIABLE, EVER_NS);
     }
 
     @Test
@@ -96,7 +96,7 @@ class ReceiptTest
         final long last = all[all.length - 1];
         assertTrue(client.awaitConfirmed(last, EVER_NS));
         assertEquals(last, client.confirmedPosition());
-        assertEquals(0, client.givenUpPosition());
+        assertEquals(0, client.unconfirmedPosition());
         assertTrue(a.counter("messages-by-push") + a.counter("messages-by-pull") >= 40_000);
     }
 
@@ -107,7 +107,7 @@ class ReceiptTest
         final long position = offer(client, 10);
 
         assertTrue(client.awaitConfirmed(position, EVER_NS));
-        assertEquals(0, client.givenUpPosition());
+        assertEquals(0, client.unconfirmedPosition());
         assertEquals(position, client.confirmedPosition());
     }
 
@@ -139,9 +139,9 @@ class ReceiptTest
         Await.until(client::isConnected, "the next engine");
 
         assertEquals(before, client.confirmedPosition());
-        assertTrue(client.givenUpPosition() >= before, "the first engine may have taken messages with it");
+        assertTrue(client.unconfirmedPosition() >= before, "the first engine may have taken messages with it");
         final long after = offer(client, 100);
-        assertTrue(after > client.givenUpPosition());
+        assertTrue(after > client.unconfirmedPosition());
         assertTrue(client.awaitConfirmed(after, EVER_NS));
         assertTrue(client.confirmedPosition() >= after);
     }

@@ -267,7 +267,7 @@ class ReplayTest
     {
         writeSegments(directory.resolve("journal"));
         launch();
-        final GossipClient client = connect(following().externalKeeper(true).gapHandler(this::onGap));
+        final GossipClient client = connect(following().manualKeepAlive(true).gapHandler(this::onGap));
         final List<Long> sequences = new ArrayList<>();
         Await.until(() ->
         {

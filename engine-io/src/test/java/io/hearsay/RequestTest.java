@@ -80,7 +80,7 @@ class RequestTest
             {
                 final int answerLength = answer.putStringWithoutLengthAscii(
                     0, engine + "/" + header.topic() + "/" + text(payload, offset, length));
-                assertTrue(server[0].answer(header, answer, 0, answerLength) > 0);
+                assertTrue(server[0].respond(header, answer, 0, answerLength) > 0);
             }));
     }
 
@@ -107,7 +107,7 @@ class RequestTest
                 clients.forEach((client) -> client.poll(
                     (payload, offset, length, header) -> events.add(
                         clients.indexOf(client) + " got " + text(payload, offset, length) +
-                            (header.isDirected() ? " alone" : "")),
+                            (header.isPointToPoint() ? " alone" : "")),
                     64));
                 return condition.getAsBoolean();
             },
@@ -169,12 +169,12 @@ class RequestTest
         ask(asking, 1, "second", LONG_NS);
         await(() -> copies.size() == 2);
 
-        assertThrows(IllegalArgumentException.class, () -> server.answer(headers.get(0), message, 0, 0));
+        assertThrows(IllegalArgumentException.class, () -> server.respond(headers.get(0), message, 0, 0));
         for (final MessageHeader copy : copies)
         {
             assertEquals(7, copy.topic());
             final int length = message.putLongAscii(0, copy.sequence() - copies.get(0).sequence());
-            assertTrue(server.answer(copy, message, 0, length) > 0);
+            assertTrue(server.respond(copy, message, 0, length) > 0);
         }
         await(() -> events.equals(List.of("ANSWERED 0", "ANSWERED 1")));
     }
@@ -184,7 +184,7 @@ class RequestTest
     {
         final GossipClient[] server = new GossipClient[1];
         server[0] = connect(1, new ClientContext().requestHandler((payload, offset, length, header) ->
-            assertTrue(server[0].answer(header, payload, offset, length) > 0)));
+            assertTrue(server[0].respond(header, payload, offset, length) > 0)));
         final GossipClient asking = connect(0, new ClientContext());
         final long to = engines.get(1).nodeId();
         final int most = asking.maxMessageLength() - Requests.REQUEST_HEADER_LENGTH;

@@ -29,7 +29,7 @@ class RotationTest
     private static final List<CounterDescriptor> LOSSES = List.of(
         CounterDescriptor.REJECTED_UNKNOWN_KEY, CounterDescriptor.REJECTED_ALGORITHM,
         CounterDescriptor.REJECTED_NOT_AUTHENTIC, CounterDescriptor.GAPS_DECLARED, CounterDescriptor.GAPS_ORDER,
-        CounterDescriptor.HOLD_EXPIRED);
+        CounterDescriptor.DELIVERY_TIMEOUTS);
 
     @TempDir
     Path parent;
@@ -119,10 +119,10 @@ class RotationTest
 
         cluster.tellAll(control -> control.addAlgorithm(next));
         cluster.restart(2, context -> context.keyFile(key).option("hearsay.algorithm", before)
-            .option("hearsay.accept", next));
+            .option("hearsay.acceptedAlgorithms", next));
         cluster.tellAll(control -> control.useAlgorithm(next));
         cluster.restart(2, context -> context.keyFile(key).option("hearsay.algorithm", next)
-            .option("hearsay.accept", before));
+            .option("hearsay.acceptedAlgorithms", before));
         cluster.tellAll(control -> control.removeAlgorithm(before));
         cluster.restart(2, context -> context.keyFile(key).option("hearsay.algorithm", next));
         cluster.tellAll(control -> assertEquals(

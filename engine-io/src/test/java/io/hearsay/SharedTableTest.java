@@ -69,7 +69,7 @@ class SharedTableTest
         final SharedTable atB = table(b, "limits");
         Await.until(() -> "1000000".equals(atB.get("EURUSD")), "the table");
         final SharedTable atC = table(launch("c", a.localAddress()), "limits");
-        assertTrue(atC.awaitComplete(10_000_000_000L));
+        assertTrue(atC.awaitInitialSync(10_000_000_000L));
         assertEquals("1000000", atC.get("EURUSD"));
         assertEquals("x".repeat(SharedTable.MAX_VALUE_LENGTH), atC.get("long"));
 

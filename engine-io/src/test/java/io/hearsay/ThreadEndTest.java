@@ -104,7 +104,7 @@ class ThreadEndTest
             await(engine, CounterDescriptor.JOURNAL_SKIPPED, MESSAGES);
 
             assertEquals(MESSAGES + TestEngines.OWN_MESSAGES, engine.counter("journal-appended"));
-            assertEquals(1, engine.counter("threads-ended"));
+            assertEquals(1, engine.counter("threads-failed"));
             assertTold("thread hearsay-journal ended by java.lang.AssertionError: no more: ", ": start it again");
             fault = null;
         }
@@ -180,7 +180,7 @@ class ThreadEndTest
 
             assertEquals(CloseReason.ENGINE_CLOSED, client.closeReason());
             Await.until(engine::isClosed, "the engine's end");
-            assertEquals(1, engine.counter("threads-ended"));
+            assertEquals(1, engine.counter("threads-failed"));
             assertTold("thread hearsay-a ended by java.lang.StackOverflowError: ", ": start it again");
         }
     }
@@ -208,7 +208,7 @@ class ThreadEndTest
         };
         try (GossipEngine engine = GossipEngine.launch(context().discovery(discovery)))
         {
-            await(engine, CounterDescriptor.THREADS_ENDED, 1);
+            await(engine, CounterDescriptor.THREADS_FAILED, 1);
             assertTold("thread hearsay-discovery ended by java.lang.NoClassDefFoundError: a/b/C: ", " or restart");
             publish(engine, 1);
             assertFalse(engine.isClosed());
@@ -263,7 +263,7 @@ class ThreadEndTest
         {
             Await.until(() -> !errors.isEmpty(), "an error");
             publish(engine, 1);
-            assertEquals(0, engine.counter("threads-ended"));
+            assertEquals(0, engine.counter("threads-failed"));
         }
     }
 

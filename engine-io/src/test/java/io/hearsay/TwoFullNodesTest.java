@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two nodes with the smallest logs and rings send each other must-deliver messages, to everyone and to the other one
+ * Two nodes with the smallest logs and rings send each other reliable messages, to everyone and to the other one
  * alone, and receive only when they can send no more. Each waits for room at the other, and both complete.
  */
 @Timeout(60)
@@ -69,7 +69,7 @@ class TwoFullNodesTest
 
             client.poll((payload, offset, length, header) ->
             {
-                received[header.isDirected() ? 1 : 0]++;
+                received[header.isPointToPoint() ? 1 : 0]++;
                 assertEquals(length(payload.getInt(offset)), length);
             }, 8);
         }

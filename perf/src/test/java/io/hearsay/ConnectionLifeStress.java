@@ -94,7 +94,7 @@ public final class ConnectionLifeStress
             boolean isPublished = false;
             while (connection.enter())
             {
-                final long index = connection.claim(SMALL, 0, GossipClient.MUST_DELIVER);
+                final long index = connection.claim(SMALL, 0, GossipClient.RELIABLE);
                 if (index < 0)
                 {
                     connection.exit();
@@ -272,7 +272,7 @@ public final class ConnectionLifeStress
         {
             if (connection.enter())
             {
-                final long index = connection.claim(SMALL, 0, GossipClient.MUST_DELIVER);
+                final long index = connection.claim(SMALL, 0, GossipClient.RELIABLE);
                 connection.wrap(claim, (int)index, SMALL);
             }
         }

@@ -113,7 +113,7 @@ final class StressedConnection implements ControlledMessageHandler
 
         try
         {
-            final long index = connection.claim(message.capacity(), 0, GossipClient.MUST_DELIVER);
+            final long index = connection.claim(message.capacity(), 0, GossipClient.RELIABLE);
             return index < 0 ? index : connection.putAndCommit((int)index, message, 0, message.capacity());
         }
         finally

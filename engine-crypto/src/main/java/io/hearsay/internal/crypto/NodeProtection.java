@@ -93,10 +93,10 @@ final class NodeProtection implements Keyring
     public String explain(final int code, final DirectBuffer packet, final int offset)
     {
         final SuiteProtection protection = protection(packet, offset);
-        final boolean hasCodes = (PacketFlyweight.flags(packet, offset) & PacketFlyweight.CODED) != 0;
+        final boolean hasCodes = (PacketFlyweight.flags(packet, offset) & PacketFlyweight.HAS_MACS) != 0;
         if (isOriginProven && code == NOT_AUTHENTIC && !hasCodes)
         {
-            return "does not prove what it sends: set hearsay.originProof to the same value on all nodes";
+            return "does not prove what it sends: set hearsay.originAuthentication to the same value on all nodes";
         }
         if (protection == exchange || code != UNKNOWN_KEY && code != ALGORITHM_NOT_ACCEPTED)
         {

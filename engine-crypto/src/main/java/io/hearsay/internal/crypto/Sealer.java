@@ -7,17 +7,17 @@ package io.hearsay.internal.crypto;
  */
 final class Sealer
 {
-    private final int windowWidth;
+    private final int receiveWindow;
     private CipherSuite suite;
     private PacketCipher cipher;
     private ReplayWindow sealed;
     private long sender;
     private int epoch;
 
-    /** @param windowWidth packet numbers further back than this are not sealed. */
-    Sealer(final int windowWidth)
+    /** @param receiveWindow packet numbers further back than this are not sealed. */
+    Sealer(final int receiveWindow)
     {
-        this.windowWidth = windowWidth;
+        this.receiveWindow = receiveWindow;
     }
 
     /**
@@ -30,7 +30,7 @@ final class Sealer
         if (sealed == null || sender != nodeId)
         {
             wipe();
-            sealed = new ReplayWindow(windowWidth);
+            sealed = new ReplayWindow(receiveWindow);
             sender = nodeId;
         }
         if (sealed.check(packetNumber) < 0)

@@ -33,11 +33,11 @@ final class Sender
     Sender previous;
     Sender next;
 
-    Sender(final long id, final int windowWidth, final long metAtUs)
+    Sender(final long id, final int receiveWindow, final long metAtUs)
     {
         this.id = id;
         this.metAtUs = metAtUs;
-        this.window = new ReplayWindow(windowWidth);
+        this.window = new ReplayWindow(receiveWindow);
     }
 
     /** Key epoch of a packet. */

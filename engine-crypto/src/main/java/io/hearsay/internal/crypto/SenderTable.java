@@ -31,17 +31,17 @@ final class SenderTable implements AutoCloseable
 
     private final Long2ObjectHashMap<Sender> senders;
     private final int maxSenders;
-    private final int windowWidth;
+    private final int receiveWindow;
     private final long maxClockSkewNs;
     private Sender first;
     private Sender last;
     private Sender sweep;
     private int strangerCount;
 
-    SenderTable(final int maxSenders, final int windowWidth, final long maxClockSkewNs)
+    SenderTable(final int maxSenders, final int receiveWindow, final long maxClockSkewNs)
     {
         this.maxSenders = maxSenders;
-        this.windowWidth = windowWidth;
+        this.receiveWindow = receiveWindow;
         this.maxClockSkewNs = maxClockSkewNs;
         final int initialCapacity = (int)(Math.min(maxSenders, MAX_INITIAL_CAPACITY) / LOAD_FACTOR) + 1;
         this.senders = new Long2ObjectHashMap<>(initialCapacity, LOAD_FACTOR);
@@ -72,7 +72,7 @@ final class SenderTable implements AutoCloseable
     /** Adds a sender. {@link #heard} follows. */
     Sender add(final long id, final long nowUs)
     {
-        final Sender sender = new Sender(id, windowWidth, nowUs);
+        final Sender sender = new Sender(id, receiveWindow, nowUs);
         senders.put(SecretHash.mix(id), sender);
         strangerCount++;
         append(sender);

@@ -127,7 +127,7 @@ final class SuiteRing implements AutoCloseable
             .distinct().collect(Collectors.joining(", "));
         return hasKey(keyId) ?
             "sends in algorithm number " + algorithm + ", accepted are " + accepted +
-                ": compare hearsay.algorithm and hearsay.accept" :
+                ": compare hearsay.algorithm and hearsay.acceptedAlgorithms" :
             "uses key " + ClusterKey.format(keyId) + ", accepted are " + accepted +
                 ": compare the key files ('keys id FILE' shows their ids) and the clusters' names";
     }

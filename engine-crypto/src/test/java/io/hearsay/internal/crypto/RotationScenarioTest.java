@@ -153,7 +153,7 @@ class RotationScenarioTest
         {
             final byte[] payload = new byte[random.nextInt(200)];
             random.nextBytes(payload);
-            node.client().offer(0, PublicationDescriptor.MUST_DELIVER, payload);
+            node.client().offer(0, PublicationDescriptor.RELIABLE, payload);
             cluster.network().schedule(cluster.nodes().size() * OFFER_INTERVAL_NS, () -> publish(node));
         }
     }

@@ -288,7 +288,7 @@ public final class AeronBridge implements Agent, AutoCloseable
 
         /**
          * How to attach to the engine: history, rings, gap handler, reattachment (on by default) and so on. The bridge
-         * sets the topics, and whether own messages are delivered. With {@link ClientContext#externalKeeper}, the duty
+         * sets the topics, and whether own messages are delivered. With {@link ClientContext#manualKeepAlive}, the duty
          * cycle of the bridge keeps the client alive. This context needs its own error handler.
          */
         public Context client(final ClientContext context)

@@ -408,7 +408,7 @@ class BridgeFaultsTest
             () ->
             {
                 rig.engineInvoker(0).invoke();
-                return rig.engines.get(0).counter("clients-silent") == 1;
+                return rig.engines.get(0).counter("client-timeouts") == 1;
             },
             "the engine to close a client that shows no life");
 

@@ -216,7 +216,7 @@ final class BridgeRig implements AutoCloseable
     {
         return new AeronBridge.Context()
             .engine(engineDirectory(node))
-            .client(client.externalKeeper(true).engineInvoker(engineInvoker(node)).errorHandler(errors::add))
+            .client(client.manualKeepAlive(true).engineInvoker(engineInvoker(node)).errorHandler(errors::add))
             .aeronContexts(() -> new Aeron.Context()
                 .aeronDirectoryName(aeronDirectory())
                 .driverTimeoutMs(driverTimeoutMs))

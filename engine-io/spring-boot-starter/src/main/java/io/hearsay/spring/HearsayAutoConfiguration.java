@@ -54,7 +54,7 @@ public final class HearsayAutoConfiguration
         HealthIndicator hearsayHealthIndicator(final Hearsay node)
         {
             return () -> health(
-                node.members(), node.engine().nodeId(), node.awaitComplete(Duration.ZERO), node.health().problems());
+                node.members(), node.engine().nodeId(), node.awaitInitialSync(Duration.ZERO), node.health().problems());
         }
 
         /**

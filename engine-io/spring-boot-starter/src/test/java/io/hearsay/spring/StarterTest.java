@@ -100,7 +100,7 @@ class StarterTest
         final ConfigurableApplicationContext other =
             start("other", "--hearsay.discovery[0]=" + node(one).engine().localAddress()); // a list in YAML
         assertTrue(node(one).awaitMembers(2, LONG) && node(other).awaitMembers(2, LONG));
-        assertTrue(node(other).awaitComplete(LONG));
+        assertTrue(node(other).awaitInitialSync(LONG));
 
         final Health health = other.getBean("hearsayHealthIndicator", HealthIndicator.class).health();
         assertEquals(Status.UP, health.getStatus(), health::toString);
@@ -126,7 +126,7 @@ class StarterTest
         final ConfigurableApplicationContext one = start("one", discovery);
         final ConfigurableApplicationContext other = start("other", discovery);
         assertTrue(node(one).awaitMembers(3, LONG) && node(other).awaitMembers(3, LONG));
-        assertTrue(node(other).awaitComplete(LONG));
+        assertTrue(node(other).awaitInitialSync(LONG));
 
         node(seed).close();
         node(one).publish("limits.changed", "1");
@@ -141,7 +141,7 @@ class StarterTest
     {
         final ConfigurableApplicationContext one = start("one", "--hearsay.delivery-ring-length=64k");
         final Application application = one.getBean(Application.class);
-        assertTrue(node(one).awaitComplete(LONG));
+        assertTrue(node(one).awaitInitialSync(LONG));
         try
         {
             for (int i = 0; i < 2_000; i++)

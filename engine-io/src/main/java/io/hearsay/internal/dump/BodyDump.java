@@ -124,18 +124,18 @@ record BodyDump(DirectBuffer packet, AnnotatedHex hex, int end)
         }
 
         final String violation = messages(first, count);
-        return violation == null && BatchFlyweight.isProven(packet, offset) ? proof() : violation;
+        return violation == null && BatchFlyweight.hasAuthenticator(packet, offset) ? proof() : violation;
     }
 
     private String proof()
     {
-        if (left() < BatchFlyweight.PROOF_HEADER_LENGTH)
+        if (left() < BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH)
         {
-            return cutOff("the length of the proof", BatchFlyweight.PROOF_HEADER_LENGTH);
+            return cutOff("the length of the proof", BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH);
         }
 
-        final int length = BatchFlyweight.proofLength(packet, hex.offset());
-        hex.field(BatchFlyweight.PROOF_HEADER_LENGTH, "proof of " + length + " bytes");
+        final int length = BatchFlyweight.authenticatorLength(packet, hex.offset());
+        hex.field(BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH, "proof of " + length + " bytes");
         if (length > left())
         {
             return cutOff("the proof", length);
@@ -175,7 +175,7 @@ record BodyDump(DirectBuffer packet, AnnotatedHex hex, int end)
         {
             return at(offset, "no payload is longer than " + BatchFlyweight.MAX_PAYLOAD_LENGTH + " bytes");
         }
-        if (BatchFlyweight.isPart(packet, offset))
+        if (BatchFlyweight.isFragment(packet, offset))
         {
             return part(hex.offset(), length, sequence);
         }
@@ -216,7 +216,7 @@ record BodyDump(DirectBuffer packet, AnnotatedHex hex, int end)
             final int offset = hex.offset();
             final int newCount = AckFlyweight.newCount(packet, offset);
             hex.field(Long.BYTES, "packet " + Long.toUnsignedString(AckFlyweight.packetNumber(packet, offset)));
-            hex.field(Short.BYTES, newCount == AckFlyweight.NO_ROOM ? "no room" :
+            hex.field(Short.BYTES, newCount == AckFlyweight.BACK_PRESSURE ? "no room" :
                 newCount == AckFlyweight.PROBE ? "a probe" : newCount + " new");
         }
 

@@ -34,7 +34,7 @@ public final class DatagramDump
         this.packet = packet;
         hex = new AnnotatedHex(packet);
         final int end = packet.capacity();
-        final int codesLength = end < BODY_OFFSET ? 0 : PacketFlyweight.codesLength(packet, 0, end);
+        final int codesLength = end < BODY_OFFSET ? 0 : PacketFlyweight.macsLength(packet, 0, end);
         length = Math.max(end - codesLength, Math.min(end, BODY_OFFSET));
         violation = dump();
     }

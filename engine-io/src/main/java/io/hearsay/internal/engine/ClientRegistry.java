@@ -26,7 +26,7 @@ final class ClientRegistry implements MessageHandler
         "a process sent this engine a command that it does not know: is it of another version of Hearsay?";
 
     private static final IOException MORE_REFUSED =
-        new IOException("more clients are refused for what is in their files: see clients-refused");
+        new IOException("more clients are refused for what is in their files: see clients-rejected");
 
     private final ArrayList<AttachedClient> clients = new ArrayList<>();
     private final Path directory;
@@ -47,7 +47,7 @@ final class ClientRegistry implements MessageHandler
         counters = resources.counters();
         errorHandler = resources.errors();
         clock = resources.clock();
-        livenessTimeoutNs = resources.file().facts().livenessTimeoutNs();
+        livenessTimeoutNs = resources.file().info().livenessTimeoutNs();
         journal = resources.journal();
     }
 
@@ -78,7 +78,7 @@ final class ClientRegistry implements MessageHandler
 
     private void refuse(final String cause)
     {
-        counters.increment(CounterDescriptor.COMMANDS_REFUSED);
+        counters.increment(CounterDescriptor.COMMANDS_REJECTED);
         errorHandler.onError(new IllegalArgumentException(cause));
     }
 
@@ -105,7 +105,7 @@ final class ClientRegistry implements MessageHandler
         }
         else
         {
-            counters.increment(CounterDescriptor.CLIENTS_REFUSED);
+            counters.increment(CounterDescriptor.CLIENTS_REJECTED);
             final boolean isReadable = journal != null && !journal.isFailed();
             file.state(ClientFileDescriptor.STATE_REFUSED, isLeaving ? ClientFileDescriptor.REFUSED_CLOSING :
                 client.replays() && !isReadable ? ClientFileDescriptor.REFUSED_NO_JOURNAL :
@@ -130,7 +130,7 @@ final class ClientRegistry implements MessageHandler
         }
         catch (final IOException ex)
         {
-            counters.increment(CounterDescriptor.CLIENTS_REFUSED);
+            counters.increment(CounterDescriptor.CLIENTS_REJECTED);
             errorHandler.onError(detailedCount < MAX_DETAILED ? ex : MORE_REFUSED);
             detailedCount = Math.min(detailedCount + 1, MAX_DETAILED);
             tellRefused(clientId);

@@ -146,7 +146,7 @@ public final class EngineAgent implements Agent
             counters.set(CounterDescriptor.JOURNAL_DAMAGED, journal.damageCount());
             counters.set(CounterDescriptor.JOURNAL_SYNC_FAILURES, journal.syncFailureCount());
             counters.set(CounterDescriptor.JOURNAL_SEGMENTS_REMOVED, journal.removedSegmentCount());
-            counters.set(CounterDescriptor.JOURNAL_ORIGINS_FORGOTTEN, journal.forgottenOriginCount());
+            counters.set(CounterDescriptor.JOURNAL_ORIGINS_EVICTED, journal.forgottenOriginCount());
             counters.set(CounterDescriptor.JOURNAL_HOLES_CLOSED, journal.closedHoleCount());
         }
     }

@@ -48,7 +48,7 @@ public final class EngineErrors implements ErrorHandler, AutoCloseable
     {
         if (throwable instanceof ThreadEndedException)
         {
-            counters.increment(CounterDescriptor.THREADS_ENDED);
+            counters.increment(CounterDescriptor.THREADS_FAILED);
         }
 
         final boolean isNew = log(throwable);

@@ -133,7 +133,7 @@ public final class Journal implements MessageJournal, AutoCloseable
         keeper.onClose();
     }
 
-    /** The work of the journal's thread, see {@link JournalContext#externalKeeper}. */
+    /** The work of the journal's thread, see {@link JournalContext#manualKeepAlive}. */
     public Agent keeper()
     {
         return keeper;
@@ -156,12 +156,12 @@ public final class Journal implements MessageJournal, AutoCloseable
 
         if (isFailed)
         {
-            return NO_ROOM;
+            return FULL;
         }
 
         final long position = writer.append(
             RecordDescriptor.RUN, isOwn ? RecordDescriptor.OWN : 0, timeMs, buffer, offset, length);
-        if (position != NO_ROOM)
+        if (position != FULL)
         {
             final long first = BatchFlyweight.firstSequence(buffer, offset);
             stored.onStored(
@@ -176,7 +176,7 @@ public final class Journal implements MessageJournal, AutoCloseable
     {
         if (isFailed)
         {
-            return NO_ROOM;
+            return FULL;
         }
 
         gap.putLong(0, count);
@@ -210,7 +210,7 @@ public final class Journal implements MessageJournal, AutoCloseable
     }
 
     @Override
-    public int poll(final AnswerHandler handler, final int limit)
+    public int poll(final ReadHandler handler, final int limit)
     {
         notices.listen();
         return questions.poll(handler, limit);

@@ -170,7 +170,7 @@ public final class JournalContext
     }
 
     /** Whether the caller runs {@link Journal#keeper()} instead of a thread of the journal. */
-    public JournalContext externalKeeper(final boolean isExternal)
+    public JournalContext manualKeepAlive(final boolean isExternal)
     {
         isExternalKeeper = isExternal;
         return this;

@@ -2,7 +2,7 @@ package io.hearsay.internal.journal;
 
 import java.nio.ByteBuffer;
 
-import io.hearsay.internal.core.spi.MessageJournal.AnswerHandler;
+import io.hearsay.internal.core.spi.MessageJournal.ReadHandler;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.ControlledMessageHandler;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -36,7 +36,7 @@ final class ReadRequests
     final OneToOneRingBuffer answerRing = ring(ANSWER_RING_LENGTH);
     private final UnsafeBuffer question = new UnsafeBuffer(new byte[QUESTION_LENGTH]);
     private final ControlledMessageHandler answerHandler = this::onAnswer;
-    private AnswerHandler handler;
+    private ReadHandler handler;
     private int openCount;
     private boolean isAborted;
 
@@ -66,7 +66,7 @@ final class ReadRequests
         return true;
     }
 
-    int poll(final AnswerHandler answers, final int limit)
+    int poll(final ReadHandler answers, final int limit)
     {
         if (limit <= 0 || openCount == 0)
         {
@@ -98,7 +98,7 @@ final class ReadRequests
             openCount--;
             handler.onEnd(token);
         }
-        else if (!handler.onRun(token, buffer, offset + RUN_OFFSET, length - RUN_OFFSET))
+        else if (!handler.onBatch(token, buffer, offset + RUN_OFFSET, length - RUN_OFFSET))
         {
             isAborted = true;
             return ControlledMessageHandler.Action.ABORT;

@@ -159,7 +159,7 @@ final class RecordCursor
         switch (kind())
         {
             case RecordDescriptor.RUN:
-                final int end = PacketValidator.endOfRun(record, RecordDescriptor.BODY_OFFSET, length, length);
+                final int end = PacketValidator.endOfBatch(record, RecordDescriptor.BODY_OFFSET, length, length);
                 return end == length ? RECORD : CORRUPT;
 
             case RecordDescriptor.GAP:

@@ -76,7 +76,7 @@ final class SegmentWriter
         if ((active == null || active.length - active.endOffset() < alignedLength) && !roll(timeMs))
         {
             noRoomCount++;
-            return MessageJournal.NO_ROOM;
+            return MessageJournal.FULL;
         }
 
         image.buffer.putBytes(RecordDescriptor.BODY_OFFSET, body, bodyOffset, bodyLength);

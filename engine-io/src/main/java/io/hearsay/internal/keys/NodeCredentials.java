@@ -78,7 +78,7 @@ public final class NodeCredentials implements Handshakes.Worker
     }
 
     /** Makes what proves where messages come from. Called once, before the list can change. */
-    public OriginAuthenticator originProof(final String clusterName)
+    public OriginAuthenticator originAuthentication(final String clusterName)
     {
         proof = new MacVector(identity, list, clusterName);
         return proof;

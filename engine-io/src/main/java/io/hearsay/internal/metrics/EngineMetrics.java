@@ -56,9 +56,9 @@ final class EngineMetrics
     {
         final MetricSnapshots.Builder snapshots = MetricSnapshots.builder()
             .metricSnapshot(gauge(UP, status.state(nowMs) == EngineState.RUNNING ? 1 : 0))
-            .metricSnapshot(gauge(START, status.facts().startMs() / MS_PER_S))
+            .metricSnapshot(gauge(START, status.info().startMs() / MS_PER_S))
             .metricSnapshot(new InfoSnapshot(INFO, List.of(new InfoDataPointSnapshot(
-                Labels.of("address", status.address(), "node", HEX.toHexDigits(status.facts().nodeId()))))));
+                Labels.of("address", status.address(), "node", HEX.toHexDigits(status.info().nodeId()))))));
         for (final CounterScope scope : CounterScope.values())
         {
             addCounters(snapshots, status, scope);

@@ -20,11 +20,11 @@ final class DatagramBatch
     private int socketLength;
 
     /** The limit of datagrams is in [2, {@link UdpSegmentation#MAX_SEGMENTS}]; the channel is connected. */
-    DatagramBatch(final DatagramChannel channel, final int limit, final int batchLength)
+    DatagramBatch(final DatagramChannel channel, final int limit, final int maxDatagramLength)
     {
         this.channel = channel;
         this.limit = limit;
-        bytes = ByteBuffer.allocateDirect(Math.min(limit * batchLength, UdpSegmentation.MAX_LENGTH));
+        bytes = ByteBuffer.allocateDirect(Math.min(limit * maxDatagramLength, UdpSegmentation.MAX_LENGTH));
         descriptor = UdpSegmentation.descriptor(channel);
     }
 

@@ -36,9 +36,9 @@ public final class LossyTransport implements PacketTransport
     }
 
     @Override
-    public int batchLength()
+    public int maxDatagramLength()
     {
-        return delegate.batchLength();
+        return delegate.maxDatagramLength();
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.hearsay.internal.net;
 
 import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_ADDRESSES_FULL;
-import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_MERGED;
+import static io.hearsay.internal.core.counters.CounterDescriptor.GRO_DATAGRAMS;
 import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_TRUNCATED;
 import static io.hearsay.internal.core.spi.PacketTransport.NULL_ADDRESS;
 
@@ -151,7 +151,7 @@ final class UdpReceiver
             at += length;
         }
         while (at < end && channel.isOpen()); // the handler may have closed it
-        counters.add(TRANSPORT_MERGED, count > 1 ? count : 0);
+        counters.add(GRO_DATAGRAMS, count > 1 ? count : 0);
         return count;
     }
 

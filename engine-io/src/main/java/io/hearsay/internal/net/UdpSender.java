@@ -1,6 +1,6 @@
 package io.hearsay.internal.net;
 
-import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_SEGMENTED;
+import static io.hearsay.internal.core.counters.CounterDescriptor.GSO_DATAGRAMS;
 import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_UNSENT;
 import static io.hearsay.internal.core.spi.PacketTransport.BACK_PRESSURED;
 import static io.hearsay.internal.core.spi.PacketTransport.FAILED;
@@ -20,34 +20,34 @@ final class UdpSender
     private final UdpChannel unconnected;
     private final ChannelErrors errors;
     private final EngineCounters counters;
-    private final int batchLength;
-    private final int sendLimit;
+    private final int maxDatagramLength;
+    private final int maxGsoSegments;
     private final PacketView packetView = new PacketView();
     private UdpChannel[] keeping = new UdpChannel[8];
     private int keepingCount;
 
     /**
-     * @param batchLength longest datagram that may wait, in bytes: what the interface carries.
-     * @param sendLimit datagrams per call, at most {@link UdpSegmentation#MAX_SEGMENTS}.
+     * @param maxDatagramLength longest datagram that may wait, in bytes: what the interface carries.
+     * @param maxGsoSegments datagrams per call, at most {@link UdpSegmentation#MAX_SEGMENTS}.
      */
     UdpSender(
         final UdpChannel unconnected,
         final ChannelErrors errors,
         final EngineCounters counters,
-        final int batchLength,
-        final int sendLimit)
+        final int maxDatagramLength,
+        final int maxGsoSegments)
     {
         this.unconnected = unconnected;
         this.errors = errors;
         this.counters = counters;
-        this.batchLength = batchLength;
-        this.sendLimit = UdpSegmentation.isAvailable() ? sendLimit : 1;
+        this.maxDatagramLength = maxDatagramLength;
+        this.maxGsoSegments = UdpSegmentation.isAvailable() ? maxGsoSegments : 1;
     }
 
     /** Send to a connected peer, now or at {@link #flush()}. */
     int send(final UdpChannel channel, final DirectBuffer packet, final int offset, final int length)
     {
-        if (sendLimit == 1 || length > batchLength || length == 0)
+        if (maxGsoSegments == 1 || length > maxDatagramLength || length == 0)
         {
             return write(channel, null, packetView.of(packet, offset, length));
         }
@@ -137,7 +137,7 @@ final class UdpSender
     {
         if (channel.batch == null)
         {
-            channel.batch = new DatagramBatch(channel.channel, sendLimit, batchLength);
+            channel.batch = new DatagramBatch(channel.channel, maxGsoSegments, maxDatagramLength);
         }
 
         return channel.batch;
@@ -165,7 +165,7 @@ final class UdpSender
         try
         {
             final boolean isWritten = batch.write();
-            counters.add(TRANSPORT_SEGMENTED, isWritten && count > 1 ? count : 0);
+            counters.add(GSO_DATAGRAMS, isWritten && count > 1 ? count : 0);
             return isWritten;
         }
         catch (final PortUnreachableException ex)

@@ -36,7 +36,7 @@ public final class UdpTransport implements PacketTransport
 
     private final UdpChannels channels;
     private final LocalAddress local;
-    private final int batchLength;
+    private final int maxDatagramLength;
     private final EngineCounters counters;
     private final ErrorReporter errorReporter;
     private final AddressTable addresses;
@@ -60,8 +60,8 @@ public final class UdpTransport implements PacketTransport
         errorReporter = new ErrorReporter(errorHandler, local);
         addresses = new AddressTable(2 * settings.getInt(EngineOption.MAX_PEERS));
 
-        batchLength = MaxDatagramLength.of(local.address.getAddress());
-        isMerging = settings.getInt(EngineOption.SEND_LIMIT) > 1;
+        maxDatagramLength = MaxDatagramLength.of(local.address.getAddress());
+        isMerging = settings.getInt(EngineOption.MAX_GSO_SEGMENTS) > 1;
         if (isMerging)
         {
             channels.unconnected.merge();
@@ -69,7 +69,7 @@ public final class UdpTransport implements PacketTransport
         final ChannelErrors errors = new Errors();
         receiver = new UdpReceiver(channels, addresses, ranking, errors, counters);
         sender = new UdpSender(
-            channels.unconnected, errors, counters, batchLength, settings.getInt(EngineOption.SEND_LIMIT));
+            channels.unconnected, errors, counters, maxDatagramLength, settings.getInt(EngineOption.MAX_GSO_SEGMENTS));
     }
 
     /**
@@ -139,9 +139,9 @@ public final class UdpTransport implements PacketTransport
 
     /** From the MTU of the bound interface, see {@link MaxDatagramLength}. */
     @Override
-    public int batchLength()
+    public int maxDatagramLength()
     {
-        return batchLength;
+        return maxDatagramLength;
     }
 
     /** Refuses names, port 0, and wildcard, multicast, broadcast and unreachable addresses. */

@@ -120,7 +120,7 @@ public final class EngineDirectory implements AutoCloseable
         String holder = "";
         try (EngineFile file = EngineFile.open(path))
         {
-            holder = " with process id " + file.facts().pid();
+            holder = " with process id " + file.info().pid();
         }
         catch (final IOException ignore)
         {

@@ -51,7 +51,7 @@ public final class EngineFile implements AutoCloseable
     private final MappedByteBuffer mapped;
     private final UnsafeBuffer header;
     private final ManyToOneRingBuffer commands;
-    private final AtomicBuffer answers;
+    private final AtomicBuffer responses;
     private final AtomicBuffer metadata;
     private final AtomicBuffer values;
     private final AtomicBuffer errorLog;
@@ -72,7 +72,7 @@ public final class EngineFile implements AutoCloseable
         header = new UnsafeBuffer(mapped, 0, Pages.LENGTH);
         commands = new ManyToOneRingBuffer(
             new UnsafeBuffer(mapped, COMMAND_RING_OFFSET, commandLength + RingBufferDescriptor.TRAILER_LENGTH));
-        answers = new UnsafeBuffer(
+        responses = new UnsafeBuffer(
             mapped, (int)answersOffset(commandLength), answersLength + BroadcastBufferDescriptor.TRAILER_LENGTH);
         metadata = new UnsafeBuffer(mapped, metadataOffset, metadataLength);
         values = new UnsafeBuffer(mapped, metadataOffset + metadataLength, valuesLength);
@@ -82,11 +82,11 @@ public final class EngineFile implements AutoCloseable
     }
 
     /** Create the file of a new engine. It gets its name only when it is complete. */
-    public static EngineFile create(final Path directory, final EngineInfo facts) throws IOException
+    public static EngineFile create(final Path directory, final EngineInfo info) throws IOException
     {
         final Path draft = directory.resolve(FILE_NAME + DRAFT_SUFFIX);
         Files.deleteIfExists(draft);
-        final int statusLength = StatusDescriptor.length(facts.statusRows(), facts.clientRows());
+        final int statusLength = StatusDescriptor.length(info.statusRows(), info.clientRows());
         final long length = metadataOffset(COMMAND_RING_LENGTH, ANSWERS_LENGTH) +
             METADATA_LENGTH + VALUES_LENGTH + ERROR_LOG_LENGTH + statusLength;
         final EngineFile file;
@@ -102,7 +102,7 @@ public final class EngineFile implements AutoCloseable
                 statusLength);
         }
 
-        EngineFileDescriptor.initialise(file.header, facts);
+        EngineFileDescriptor.initialise(file.header, info);
         try
         {
             Files.move(draft, directory.resolve(FILE_NAME), ATOMIC_MOVE);
@@ -189,7 +189,7 @@ public final class EngineFile implements AutoCloseable
     }
 
     /** As of the start of the engine. */
-    public EngineInfo facts()
+    public EngineInfo info()
     {
         return EngineFileDescriptor.facts(header);
     }
@@ -244,9 +244,9 @@ public final class EngineFile implements AutoCloseable
     }
 
     /** Broadcast buffer of answers to commands, with its trailer. */
-    public AtomicBuffer answers()
+    public AtomicBuffer responses()
     {
-        return answers;
+        return responses;
     }
 
     public AtomicBuffer metadata()

@@ -10,7 +10,7 @@ public record EngineHeadline(EngineInfo facts, String address, EngineState state
 {
     public static EngineHeadline of(final EngineStatus status, final long nowMs)
     {
-        return new EngineHeadline(status.facts(), status.address(), status.state(nowMs), status.activityMs(), nowMs);
+        return new EngineHeadline(status.info(), status.address(), status.state(nowMs), status.activityMs(), nowMs);
     }
 
     public boolean isRunning()

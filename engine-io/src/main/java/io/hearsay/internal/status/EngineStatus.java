@@ -33,7 +33,7 @@ public final class EngineStatus implements AutoCloseable
 
     private final EngineFile file;
     private final Path directory;
-    private final EngineInfo facts;
+    private final EngineInfo info;
     private final Map<CounterDescriptor, Integer> counterIds = new EnumMap<>(CounterDescriptor.class);
     private final Map<CounterScope, StatusTableReader> tables = new EnumMap<>(CounterScope.class);
     private final int histogramsOffset;
@@ -42,7 +42,7 @@ public final class EngineStatus implements AutoCloseable
     {
         this.file = file;
         this.directory = directory;
-        facts = file.facts();
+        info = file.info();
         findCounters();
         int offset = 0;
         for (final CounterScope scope : StatusDescriptor.TABLES)
@@ -50,7 +50,7 @@ public final class EngineStatus implements AutoCloseable
             final StatusTableReader table = new StatusTableReader(
                 new UnsafeBuffer(file.status(), offset, file.status().capacity() - offset),
                 scope,
-                scope == CounterScope.CLIENT ? facts.clientRows() : facts.statusRows());
+                scope == CounterScope.CLIENT ? info.clientRows() : info.statusRows());
             tables.put(scope, table);
             offset += table.length();
         }
@@ -91,9 +91,9 @@ public final class EngineStatus implements AutoCloseable
         }
     }
 
-    public EngineInfo facts()
+    public EngineInfo info()
     {
-        return facts;
+        return info;
     }
 
     /** Address where the node receives, printable characters only. */
@@ -123,8 +123,8 @@ public final class EngineStatus implements AutoCloseable
         }
 
         // A process of another container cannot be seen from here: then only its silence counts.
-        final boolean isThere = ProcessHandle.of(facts.pid()).map(ProcessHandle::isAlive).orElse(false);
-        return isThere && silentMs <= TimeUnit.NANOSECONDS.toMillis(facts.livenessTimeoutNs()) ?
+        final boolean isThere = ProcessHandle.of(info.pid()).map(ProcessHandle::isAlive).orElse(false);
+        return isThere && silentMs <= TimeUnit.NANOSECONDS.toMillis(info.livenessTimeoutNs()) ?
             EngineState.STALLED : EngineState.DEAD;
     }
 

@@ -94,7 +94,7 @@ public final class HealthLine
 
     private static String silence(final StatusRow row, final long nowMs)
     {
-        return row.label() + (row.is(CounterDescriptor.MEMBER_LAST_HEARD) ? " silent for " +
-            Amounts.duration(Math.max(0, nowMs - row.get(CounterDescriptor.MEMBER_LAST_HEARD))) : " never heard");
+        return row.label() + (row.is(CounterDescriptor.MEMBER_LAST_SEEN) ? " silent for " +
+            Amounts.duration(Math.max(0, nowMs - row.get(CounterDescriptor.MEMBER_LAST_SEEN))) : " never heard");
     }
 }

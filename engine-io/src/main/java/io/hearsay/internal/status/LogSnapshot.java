@@ -87,7 +87,7 @@ public record LogSnapshot(long tail, long head, int capacity, List<LogRecord> re
         return switch (kind)
         {
             case RecordDescriptor.PADDING -> true;
-            case RecordDescriptor.RUN ->
+            case RecordDescriptor.BATCH ->
                 bodyLength >= BatchFlyweight.HEADER_LENGTH && length <= MessageLog.MAX_RECORD_LENGTH;
             case RecordDescriptor.GAP -> bodyLength == DeliveryDescriptor.GAP_LENGTH;
             default -> false;

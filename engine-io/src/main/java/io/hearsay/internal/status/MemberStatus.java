@@ -17,8 +17,8 @@ public record MemberStatus(StatusRow row, MemberEntry entry)
         return (int)row.get(CounterDescriptor.MEMBER_STATE);
     }
 
-    public long lastHeardMs()
+    public long lastSeenMs()
     {
-        return row.get(CounterDescriptor.MEMBER_LAST_HEARD);
+        return row.get(CounterDescriptor.MEMBER_LAST_SEEN);
     }
 }

@@ -141,7 +141,7 @@ class EngineAllocationTest
             }
         });
 
-        assertTrue(engines.get(0).counter("pushes-repeated") > 0);
+        assertTrue(engines.get(0).counter("retransmits") > 0);
     }
 
     private void assertNoAllocation(final Runnable traffic)
@@ -221,7 +221,7 @@ class EngineAllocationTest
             final AgentInvoker invoker = new AgentInvoker(errors::add, null, engine.agent());
             invokers.add(invoker);
             invoker.start();
-            clients.add(engine.newClient(new ClientContext().engineInvoker(invoker).externalKeeper(true)));
+            clients.add(engine.newClient(new ClientContext().engineInvoker(invoker).manualKeepAlive(true)));
         }
 
         for (final GossipEngine engine : engines)

@@ -26,7 +26,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * The agent's calls of a journal, while the journal's own thread creates and removes segments.
  */
 @Timeout(120)
-class JournalAllocationTest implements MessageJournal.AnswerHandler
+class JournalAllocationTest implements MessageJournal.ReadHandler
 {
     private static final int RUNS = 20_000;
     private static final int ORIGINS = 100;
@@ -70,7 +70,7 @@ class JournalAllocationTest implements MessageJournal.AnswerHandler
         {
             sequence++;
             final int length = putRun(sequence);
-            while (journal.append(run, 0, length, false, sequence) == MessageJournal.NO_ROOM)
+            while (journal.append(run, 0, length, false, sequence) == MessageJournal.FULL)
             {
                 journal.poll(this, 16);
             }
@@ -99,7 +99,7 @@ class JournalAllocationTest implements MessageJournal.AnswerHandler
     }
 
     @Override
-    public boolean onRun(final long token, final DirectBuffer buffer, final int offset, final int length)
+    public boolean onBatch(final long token, final DirectBuffer buffer, final int offset, final int length)
     {
         answered++;
         return answered % 5 != 0;

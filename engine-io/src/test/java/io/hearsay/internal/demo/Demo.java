@@ -79,7 +79,7 @@ public final class Demo
         {
             final GossipEngine.Context context = cluster.newContext(i)
                 .option("hearsay.algorithm", ALGORITHM)
-                .option("hearsay.loss", loss);
+                .option("hearsay.injectedLossPercent", loss);
             if (i > 0)
             {
                 context.discovery(seedAddress());

@@ -97,7 +97,7 @@ class LogDumpFuzzer
                     file.log().setMemory(at, payloadLength, (byte)'x');
                     at += payloadLength;
                 }
-                log.append(offset, length, RecordDescriptor.RUN, RecordDescriptor.OWN, 0, 0);
+                log.append(offset, length, RecordDescriptor.BATCH, RecordDescriptor.LOCAL, 0, 0);
             }
             final int length = RecordDescriptor.BODY_OFFSET + DeliveryDescriptor.GAP_LENGTH;
             final int offset = log.claim(length, 0);

@@ -43,7 +43,7 @@ class LogDumpTest
             4_096,
             65_536,
             List.of(new LogRecord(
-                1_024, RecordDescriptor.RUN, RecordDescriptor.BY_PULL | RecordDescriptor.FROM_ORIGIN, run("a", "b"))),
+                1_024, RecordDescriptor.BATCH, RecordDescriptor.BY_PULL | RecordDescriptor.FROM_ORIGIN, run("a", "b"))),
             false));
 
         assertEquals(
@@ -103,7 +103,7 @@ class LogDumpTest
         run[BatchFlyweight.HEADER_LENGTH] = (byte)0xFF;
 
         final String text = LogDump.text(new LogSnapshot(
-            0, 64, 65_536, List.of(new LogRecord(0, RecordDescriptor.RUN, RecordDescriptor.OWN, run)), false));
+            0, 64, 65_536, List.of(new LogRecord(0, RecordDescriptor.BATCH, RecordDescriptor.LOCAL, run)), false));
 
         assertTrue(text.contains("offset 0x0020"), text);
         assertTrue(text.contains("not decoded"), text);

@@ -105,7 +105,7 @@ class ClientRegistryTest
             assertEquals(ClientFileDescriptor.STATE_CLOSED, file.state());
             assertEquals(ClientPort.CLOSED_SILENT, file.reason());
             assertEquals(1, engine.published.size());
-            assertEquals(1, engine.counters.get(CounterDescriptor.CLIENTS_SILENT));
+            assertEquals(1, engine.counters.get(CounterDescriptor.CLIENT_TIMEOUTS));
             assertFalse(Files.exists(directory.resolve("client-1.dat")));
             assertEquals(ClientFileDescriptor.STATE_ATTACHED, other.state());
         }
@@ -136,7 +136,7 @@ class ClientRegistryTest
             registry.checkSilence(nowNs + STEP_NS);
 
             assertEquals(ClientFileDescriptor.STATE_ATTACHED, file.state());
-            assertEquals(0, engine.counters.get(CounterDescriptor.CLIENTS_SILENT));
+            assertEquals(0, engine.counters.get(CounterDescriptor.CLIENT_TIMEOUTS));
         }
     }
 
@@ -167,7 +167,7 @@ class ClientRegistryTest
             assertEquals(ClientFileDescriptor.STATE_ATTACHED, leaving.state(), "the protocol closes it, not we");
             other.close();
         }
-        assertEquals(0, engine.counters.get(CounterDescriptor.CLIENTS_SILENT));
+        assertEquals(0, engine.counters.get(CounterDescriptor.CLIENT_TIMEOUTS));
     }
 
     @Test
@@ -180,8 +180,8 @@ class ClientRegistryTest
             registry.onMessage(CommandDescriptor.ATTACH_TYPE_ID, command, 0, CommandDescriptor.LENGTH - 1);
             command(CommandDescriptor.DETACH_TYPE_ID, 99);
 
-            assertEquals(3, engine.counters.get(CounterDescriptor.COMMANDS_REFUSED));
-            assertEquals(0, engine.counters.get(CounterDescriptor.CLIENTS_REFUSED));
+            assertEquals(3, engine.counters.get(CounterDescriptor.COMMANDS_REJECTED));
+            assertEquals(0, engine.counters.get(CounterDescriptor.CLIENTS_REJECTED));
             assertEquals(3, engine.errors.size());
             assertEquals(ClientFileDescriptor.STATE_ATTACHED, file.state());
         }
@@ -221,7 +221,7 @@ class ClientRegistryTest
         command(CommandDescriptor.ATTACH_TYPE_ID, 2);
         command(CommandDescriptor.ATTACH_TYPE_ID, 3);
         assertEquals(100, Files.size(directory.resolve("client-2.dat")));
-        assertEquals(3, engine.counters.get(CounterDescriptor.CLIENTS_REFUSED));
+        assertEquals(3, engine.counters.get(CounterDescriptor.CLIENTS_REJECTED));
         assertEquals(3, engine.errors.size());
 
         engine.maxClients = 0;
@@ -235,7 +235,7 @@ class ClientRegistryTest
         {
             assertEquals(ClientFileDescriptor.REFUSED_CLOSING, late.reason());
         }
-        assertEquals(5, engine.counters.get(CounterDescriptor.CLIENTS_REFUSED));
+        assertEquals(5, engine.counters.get(CounterDescriptor.CLIENTS_REJECTED));
     }
 
     @Test
@@ -271,7 +271,7 @@ class ClientRegistryTest
         });
 
         assertTrue(engine.errors.size() > 100, "refused " + engine.errors.size());
-        assertEquals(engine.errors.size(), engine.counters.get(CounterDescriptor.CLIENTS_REFUSED));
+        assertEquals(engine.errors.size(), engine.counters.get(CounterDescriptor.CLIENTS_REJECTED));
         assertTrue(engine.errors.size() < 300, "none was taken");
     }
 

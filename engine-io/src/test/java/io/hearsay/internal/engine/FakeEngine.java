@@ -92,7 +92,7 @@ public final class FakeEngine implements Agent
         final CounterReader counterReader = new CounterReader(counters, EngineStatus.of(file));
         final EngineErrors log = new EngineErrors(file.errorLog(), counterReader, errors::add);
         final KeyringCommands keys = new KeyringCommands(
-            keyring, new KeyOrigin("", Map.of()), file.answers(), log);
+            keyring, new KeyOrigin("", Map.of()), file.responses(), log);
         offeredKeys = keys.offered();
         resources = new EngineResources(
             directory,
@@ -138,7 +138,7 @@ public final class FakeEngine implements Agent
         {
             if (port.id() == clientId)
             {
-                counters.increment(CounterDescriptor.CLIENTS_SILENT);
+                counters.increment(CounterDescriptor.CLIENT_TIMEOUTS);
                 drain(port);
                 cutOff(port, ClientPort.CLOSED_SILENT);
                 return true;
@@ -194,7 +194,7 @@ public final class FakeEngine implements Agent
             {
                 continue;
             }
-            port.delivery().write(DeliveryDescriptor.RUN_TYPE_ID, run, 0, at + payload.length);
+            port.delivery().write(DeliveryDescriptor.BATCH_TYPE_ID, run, 0, at + payload.length);
         }
     }
 

@@ -80,7 +80,7 @@ final class FuzzedEngine
                 counters, log), TestMembers.LOCAL);
             final KeyringCommands keys = new KeyringCommands(
                 new ClusterProtection().key(ClusterKey.take(new byte[ClusterKey.LENGTH])).build(),
-                new KeyOrigin("", Map.of()), file.answers(), log);
+                new KeyOrigin("", Map.of()), file.responses(), log);
             agent = new EngineAgent(
                 new EngineResources(
                     claimed, file, counters, counterReader, log, clock, null, null, null, Long.MAX_VALUE, 0),
@@ -121,7 +121,8 @@ final class FuzzedEngine
         {
             throw new AssertionError("the engine's agent threw", ex);
         }
-        honest.delivery().read((typeId, buffer, index, length) -> received += DeliveryDescriptor.isRun(typeId) ? 1 : 0);
+        honest.delivery().read(
+            (typeId, buffer, index, length) -> received += DeliveryDescriptor.isBatch(typeId) ? 1 : 0);
         assertEquals(ClientFileDescriptor.STATE_ATTACHED, honest.state(), "the honest client was closed");
         for (final Throwable error : errors)
         {
@@ -167,7 +168,7 @@ final class FuzzedEngine
     /** The hostile client is released, the honest one is served, and so is a new one. */
     void checkServes()
     {
-        file.answers().setMemory(0, file.answers().capacity(), (byte)0);
+        file.responses().setMemory(0, file.responses().capacity(), (byte)0);
         for (int i = 0; i < 2_000 && (i < 3 || counters.get(CounterDescriptor.CLIENTS) != 1); i++)
         {
             step(LIVENESS_NS / 8);

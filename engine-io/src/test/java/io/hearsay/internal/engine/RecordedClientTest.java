@@ -115,7 +115,7 @@ class RecordedClientTest
         Files.write(directory.resolve("engine.dat"), Recording.read(recording).get("engine.dat"));
         try (EngineFile file = EngineFile.open(directory))
         {
-            assertEquals(ENGINE, file.facts());
+            assertEquals(ENGINE, file.info());
         }
     }
 
@@ -123,12 +123,12 @@ class RecordedClientTest
     {
         final UnsafeBuffer message = new UnsafeBuffer(new byte[PublicationDescriptor.PAYLOAD_OFFSET + 5]);
         message.putInt(PublicationDescriptor.TOPIC_OFFSET, 7);
-        message.putInt(PublicationDescriptor.FLAGS_OFFSET, PublicationDescriptor.MUST_DELIVER);
+        message.putInt(PublicationDescriptor.FLAGS_OFFSET, PublicationDescriptor.RELIABLE);
         message.putStringWithoutLengthAscii(PublicationDescriptor.PAYLOAD_OFFSET, "hello");
         assertTrue(file.publication().write(PublicationDescriptor.MESSAGE_TYPE_ID, message, 0, message.capacity()));
         final UnsafeBuffer longOne = new UnsafeBuffer(new byte[1_900]);
         assertTrue(Fragmenter.write(
-            file.publication(), 8, PublicationDescriptor.MUST_DELIVER, longOne, 0, longOne.capacity()) > 0);
+            file.publication(), 8, PublicationDescriptor.RELIABLE, longOne, 0, longOne.capacity()) > 0);
     }
 
     private static void deliver(final RingBuffer ring)
@@ -139,8 +139,8 @@ class RecordedClientTest
         BatchFlyweight.entryLength(record, BatchFlyweight.HEADER_LENGTH, 2);
         record.putStringWithoutLengthAscii(BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH, "hi");
         final int length = BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH + 2;
-        assertTrue(ring.write(DeliveryDescriptor.RUN_TYPE_ID, record, 0, length));
-        assertTrue(ring.write(DeliveryDescriptor.RUN_TYPE_ID | DeliveryDescriptor.OWN, record, 0, length));
+        assertTrue(ring.write(DeliveryDescriptor.BATCH_TYPE_ID, record, 0, length));
+        assertTrue(ring.write(DeliveryDescriptor.BATCH_TYPE_ID | DeliveryDescriptor.LOCAL, record, 0, length));
         record.putLong(DeliveryDescriptor.GAP_ORIGIN_OFFSET, 42);
         record.putLong(DeliveryDescriptor.GAP_FIRST_OFFSET, 2);
         record.putLong(DeliveryDescriptor.GAP_LAST_OFFSET, 3);
@@ -148,7 +148,7 @@ class RecordedClientTest
         assertTrue(ring.write(DeliveryDescriptor.GAP_TYPE_ID, record, 0, DeliveryDescriptor.GAP_LENGTH));
         final byte[] entry = TestMembers.entry("a", "10.0.0.1:7400").value();
         record.putLong(DeliveryDescriptor.MEMBER_ID_OFFSET, 42);
-        record.putLong(DeliveryDescriptor.MEMBER_LAST_HEARD_OFFSET, 1_700_000_000_000L);
+        record.putLong(DeliveryDescriptor.MEMBER_LAST_SEEN_OFFSET, 1_700_000_000_000L);
         record.putInt(DeliveryDescriptor.MEMBER_EVENT_OFFSET, DeliveryDescriptor.MEMBER_LEFT);
         record.putBytes(DeliveryDescriptor.MEMBER_ENTRY_OFFSET, entry);
         assertTrue(ring.write(

@@ -186,8 +186,8 @@ class SharedMemoryFuzzer
     private void spoilAnswers()
     {
         final byte[] some = bytes.next(1 + bytes.below(32));
-        final int at = bytes.nextByte() < 128 ? bytes.nextShort() : engine.file.answers().capacity() - 128;
-        engine.file.answers().putBytes(Math.min(at, engine.file.answers().capacity() - some.length), some);
+        final int at = bytes.nextByte() < 128 ? bytes.nextShort() : engine.file.responses().capacity() - 128;
+        engine.file.responses().putBytes(Math.min(at, engine.file.responses().capacity() - some.length), some);
     }
 
     private int number(final int capacity)

@@ -65,7 +65,7 @@ class DiskFullTest
     private long fillUp(final long firstSequence)
     {
         long sequence = firstSequence;
-        while (fixture.tryAppend(2, sequence, 1, 8_000) != MessageJournal.NO_ROOM)
+        while (fixture.tryAppend(2, sequence, 1, 8_000) != MessageJournal.FULL)
         {
             sequence++;
             fixture.keep();
@@ -103,7 +103,7 @@ class DiskFullTest
                 fixture.keep();
                 assertEquals(before + 1, attempts);
                 assertEquals(episode, fixture.errors.size());
-                assertEquals(MessageJournal.NO_ROOM, fixture.tryAppend(2, sequence, 1, 8_000));
+                assertEquals(MessageJournal.FULL, fixture.tryAppend(2, sequence, 1, 8_000));
 
                 isFull = false;
                 fixture.keep();

@@ -48,7 +48,7 @@ final class JournalFixture implements AutoCloseable
             .epochClock(() -> nowMs)
             .nanoClock(() -> nowNs)
             .errorHandler(errors::add)
-            .externalKeeper(true);
+            .manualKeepAlive(true);
     }
 
     Journal open()
@@ -111,7 +111,7 @@ final class JournalFixture implements AutoCloseable
     long append(final long origin, final long first, final int count, final int payloadLength)
     {
         long position = tryAppend(origin, first, count, payloadLength);
-        if (position == MessageJournal.NO_ROOM)
+        if (position == MessageJournal.FULL)
         {
             keep();
             position = tryAppend(origin, first, count, payloadLength);
@@ -165,10 +165,10 @@ final class JournalFixture implements AutoCloseable
             assertTrue(i < 100_000, "no end of the answer");
             keep();
             journal.poll(
-                new MessageJournal.AnswerHandler()
+                new MessageJournal.ReadHandler()
                 {
                     @Override
-                    public boolean onRun(
+                    public boolean onBatch(
                         final long token, final DirectBuffer buffer, final int offset, final int length)
                     {
                         assertEquals(99, token);

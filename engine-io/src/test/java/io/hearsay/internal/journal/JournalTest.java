@@ -165,10 +165,10 @@ class JournalTest
         fixture.keep();
         final List<String> taken = new ArrayList<>();
         final int[] refusals = new int[1];
-        final MessageJournal.AnswerHandler handler = new MessageJournal.AnswerHandler()
+        final MessageJournal.ReadHandler handler = new MessageJournal.ReadHandler()
         {
             @Override
-            public boolean onRun(final long token, final DirectBuffer buffer, final int offset, final int length)
+            public boolean onBatch(final long token, final DirectBuffer buffer, final int offset, final int length)
             {
                 if (refusals[0]++ % 3 != 2)
                 {
@@ -212,10 +212,10 @@ class JournalTest
         assertEquals(64, count);
         fixture.keep();
         final List<Long> ends = new ArrayList<>();
-        final MessageJournal.AnswerHandler handler = new MessageJournal.AnswerHandler()
+        final MessageJournal.ReadHandler handler = new MessageJournal.ReadHandler()
         {
             @Override
-            public boolean onRun(final long token, final DirectBuffer buffer, final int offset, final int length)
+            public boolean onBatch(final long token, final DirectBuffer buffer, final int offset, final int length)
             {
                 throw new AssertionError();
             }
@@ -235,13 +235,13 @@ class JournalTest
     void shouldHaveNoRoomUntilASegmentIsPrepared() throws Exception
     {
         fixture.journal = Journal.open(fixture.context());
-        assertEquals(MessageJournal.NO_ROOM, fixture.tryAppend(1, 1, 1, 10));
-        assertEquals(MessageJournal.NO_ROOM, fixture.journal.appendGap(1, 1));
+        assertEquals(MessageJournal.FULL, fixture.tryAppend(1, 1, 1, 10));
+        assertEquals(MessageJournal.FULL, fixture.journal.appendGap(1, 1));
         assertEquals(2, fixture.journal.noRoomCount());
         assertEquals(Long.MAX_VALUE, fixture.journal.storedFrom(1));
         fixture.keep();
         long sequence = 1;
-        while (fixture.tryAppend(1, sequence, 1, 8_000) != MessageJournal.NO_ROOM)
+        while (fixture.tryAppend(1, sequence, 1, 8_000) != MessageJournal.FULL)
         {
             sequence++;
         }
@@ -458,8 +458,8 @@ class JournalTest
         Await.until(() -> Thread.getAllStackTraces().keySet().stream()
             .noneMatch(thread -> thread.getName().equals("hearsay-journal")), "the end of the thread");
 
-        assertEquals(MessageJournal.NO_ROOM, fixture.tryAppend(1, 2, 1, 100));
-        assertEquals(MessageJournal.NO_ROOM, fixture.journal.appendGap(1, 1));
+        assertEquals(MessageJournal.FULL, fixture.tryAppend(1, 2, 1, 100));
+        assertEquals(MessageJournal.FULL, fixture.journal.appendGap(1, 1));
         assertEquals(JournalFixture.NONE, fixture.journal.storedFrom(1));
         assertFalse(fixture.journal.ask(1, 1, 1, 1));
         assertEquals(1, fixture.errors.size());

@@ -83,7 +83,7 @@ class EngineMetricsTest
         engine.counters.add(CounterDescriptor.BYTES_RECEIVED, 3_456);
         engine.counters.set(CounterDescriptor.PEERS_LIVE, 2);
         engine.counters.set(CounterDescriptor.LOG_LENGTH, 65_536);
-        engine.counters.set(CounterDescriptor.ROUND_TRIP, 250_000);
+        engine.counters.set(CounterDescriptor.RTT, 250_000);
 
         assertEquals("""
             # HELP hearsay_info id of this incarnation of the node and the address where it receives
@@ -101,9 +101,9 @@ class EngineMetricsTest
             # HELP hearsay_received_bytes_total bytes in datagrams received
             # TYPE hearsay_received_bytes_total counter
             hearsay_received_bytes_total 3456.0
-            # HELP hearsay_round_trip_seconds seconds smoothed over the peers' smallest recent ones
-            # TYPE hearsay_round_trip_seconds gauge
-            hearsay_round_trip_seconds 2.5E-4
+            # HELP hearsay_rtt_seconds seconds smoothed over the peers' smallest recent ones
+            # TYPE hearsay_rtt_seconds gauge
+            hearsay_rtt_seconds 2.5E-4
             # HELP hearsay_start_timestamp_seconds seconds since the epoch when the engine started
             # TYPE hearsay_start_timestamp_seconds gauge
             hearsay_start_timestamp_seconds 1.7E9
@@ -115,7 +115,7 @@ class EngineMetricsTest
                 text(snapshots(ShownEngine.START_MS + 1_000)),
                 "hearsay_info", "hearsay_up", "hearsay_start_timestamp_seconds", "hearsay_packets_received_total",
                 "hearsay_received_bytes_total", "hearsay_peers_live", "hearsay_log_length_bytes",
-                "hearsay_round_trip_seconds"));
+                "hearsay_rtt_seconds"));
     }
 
     @Test
@@ -123,7 +123,7 @@ class EngineMetricsTest
     {
         engine.row(CounterScope.PEER, 0, 0x11, "10.0.0.2:7400", Map.of(
             CounterDescriptor.PEER_LIVE, 1L,
-            CounterDescriptor.PEER_LAST_HEARD, ShownEngine.START_MS + 1_500,
+            CounterDescriptor.PEER_LAST_SEEN, ShownEngine.START_MS + 1_500,
             CounterDescriptor.PEER_BYTES_SENT, 99L));
         engine.row(CounterScope.PEER, 2, 0, "[fe80::1%eth0]:7400", Map.of());
         engine.row(CounterScope.ORIGIN, 1, -1, "own", Map.of(CounterDescriptor.ORIGIN_LOST, 3L));
@@ -137,11 +137,11 @@ class EngineMetricsTest
             # HELP hearsay_origin_lost_total messages declared lost
             # TYPE hearsay_origin_lost_total counter
             hearsay_origin_lost_total{origin="ffffffffffffffff"} 3.0
-            # HELP hearsay_peer_last_heard_timestamp_seconds seconds since the epoch when its last packet came; \
+            # HELP hearsay_peer_last_seen_timestamp_seconds seconds since the epoch when its last packet came; \
             0 = never
-            # TYPE hearsay_peer_last_heard_timestamp_seconds gauge
-            hearsay_peer_last_heard_timestamp_seconds{id="0000000000000000",peer="[fe80::1%eth0]:7400"} 0.0
-            hearsay_peer_last_heard_timestamp_seconds{id="0000000000000011",peer="10.0.0.2:7400"} 1.7000000015E9
+            # TYPE hearsay_peer_last_seen_timestamp_seconds gauge
+            hearsay_peer_last_seen_timestamp_seconds{id="0000000000000000",peer="[fe80::1%eth0]:7400"} 0.0
+            hearsay_peer_last_seen_timestamp_seconds{id="0000000000000011",peer="10.0.0.2:7400"} 1.7000000015E9
             # HELP hearsay_peer_live 1 if it is, else 0: heard from, and not silent since
             # TYPE hearsay_peer_live gauge
             hearsay_peer_live{id="0000000000000000",peer="[fe80::1%eth0]:7400"} 0.0
@@ -153,7 +153,7 @@ class EngineMetricsTest
             """,
             family(
                 text(snapshots(ShownEngine.START_MS)),
-                "hearsay_peer_live", "hearsay_peer_last_heard_timestamp_seconds", "hearsay_peer_sent_bytes_total",
+                "hearsay_peer_live", "hearsay_peer_last_seen_timestamp_seconds", "hearsay_peer_sent_bytes_total",
                 "hearsay_origin_lost_total", "hearsay_client_stalled_seconds"));
     }
 

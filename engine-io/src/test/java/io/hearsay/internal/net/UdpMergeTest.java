@@ -1,6 +1,6 @@
 package io.hearsay.internal.net;
 
-import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_MERGED;
+import static io.hearsay.internal.core.counters.CounterDescriptor.GRO_DATAGRAMS;
 import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_TRUNCATED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -69,7 +69,7 @@ class UdpMergeTest
         send(64, 64);
 
         awaitLengths(200, 200, 200, 90, 64, 64, 64);
-        assertEquals(6, net.count(TRANSPORT_MERGED));
+        assertEquals(6, net.count(GRO_DATAGRAMS));
     }
 
     @Test
@@ -79,7 +79,7 @@ class UdpMergeTest
         send(8_000, 8_000, 8_000, 8_000, 8_000, 8_000, 8_000, 100);
 
         awaitLengths(8_000, 8_000, 8_000, 8_000, 8_000, 8_000, 8_000, 100);
-        assertEquals(8, net.count(TRANSPORT_MERGED));
+        assertEquals(8, net.count(GRO_DATAGRAMS));
     }
 
     @Test
@@ -179,12 +179,12 @@ class UdpMergeTest
     @Test
     void shouldReceiveEachWithACallOfItsOwnIfThatIsAskedFor() throws IOException
     {
-        net.settings.set(EngineOption.SEND_LIMIT, 1);
+        net.settings.set(EngineOption.MAX_GSO_SEGMENTS, 1);
         open();
         send(100, 100, 100);
 
         awaitLengths(100, 100, 100);
-        assertEquals(0, net.count(TRANSPORT_MERGED));
+        assertEquals(0, net.count(GRO_DATAGRAMS));
     }
 
     private void open() throws IOException

@@ -1,6 +1,6 @@
 package io.hearsay.internal.net;
 
-import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_SEGMENTED;
+import static io.hearsay.internal.core.counters.CounterDescriptor.GSO_DATAGRAMS;
 import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_UNSENT;
 import static io.hearsay.internal.core.spi.PacketTransport.FAILED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -35,7 +35,7 @@ class UdpSenderTest
     private static final int SOL_SOCKET = 1;
     private static final int SO_NO_CHECK = 11;
 
-    private static final int SEND_LIMIT = 4;
+    private static final int MAX_GSO_SEGMENTS = 4;
     private static final int BATCH_LENGTH = 1_408;
 
     private final EngineCounters counters = NetFixture.newCounters();
@@ -67,7 +67,7 @@ class UdpSenderTest
         final InetSocketAddress address = AddressLiteral.parse(NetFixture.addressOf(peer), 1);
         channel = UdpChannel.connect(unconnected.localAddress(), address, 0, 1 << 20, selector);
         open.add(channel.channel);
-        sender = new UdpSender(unconnected, new Recorder(), counters, BATCH_LENGTH, SEND_LIMIT);
+        sender = new UdpSender(unconnected, new Recorder(), counters, BATCH_LENGTH, MAX_GSO_SEGMENTS);
     }
 
     @AfterEach
@@ -84,7 +84,7 @@ class UdpSenderTest
 
         sender.flush();
         awaitLengths(100, 100, 100);
-        assertEquals(3, count(TRANSPORT_SEGMENTED));
+        assertEquals(3, count(GSO_DATAGRAMS));
     }
 
     @Test
@@ -95,7 +95,7 @@ class UdpSenderTest
         sender.flush();
 
         awaitLengths(BATCH_LENGTH);
-        assertEquals(0, count(TRANSPORT_SEGMENTED));
+        assertEquals(0, count(GSO_DATAGRAMS));
     }
 
     @Test
@@ -105,7 +105,7 @@ class UdpSenderTest
         sender.flush();
 
         awaitLengths(100, 100, 60, 60, 100);
-        assertEquals(3, count(TRANSPORT_SEGMENTED)); // 60 and 100 alone: the first must be the longest
+        assertEquals(3, count(GSO_DATAGRAMS)); // 60 and 100 alone: the first must be the longest
     }
 
     @Test
@@ -121,7 +121,7 @@ class UdpSenderTest
         sender.flush();
 
         awaitLengths(64, 64, 1_000, 64, 64, 8_000, 1_000);
-        assertEquals(4, count(TRANSPORT_SEGMENTED));
+        assertEquals(4, count(GSO_DATAGRAMS));
     }
 
     @Test
@@ -149,7 +149,7 @@ class UdpSenderTest
 
         awaitLengths(100, 100, 70, 100, 100, 100);
         assertEquals(1, errors.size());
-        assertEquals(0, count(TRANSPORT_SEGMENTED));
+        assertEquals(0, count(GSO_DATAGRAMS));
         assertEquals(0, count(TRANSPORT_UNSENT));
     }
 

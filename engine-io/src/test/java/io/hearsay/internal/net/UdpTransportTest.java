@@ -128,10 +128,10 @@ class UdpTransportTest
     @Test
     void shouldSayWhatTheInterfaceCarriesWhateverTheOptionIs()
     {
-        net.settings.set(EngineOption.BATCH_LENGTH, 1_200);
+        net.settings.set(EngineOption.MAX_DATAGRAM_LENGTH, 1_200);
         try (UdpTransport transport = net.bind(NetFixture.V4))
         {
-            assertEquals(MaxDatagramLength.of(NetFixture.host("127.0.0.1")), transport.batchLength());
+            assertEquals(MaxDatagramLength.of(NetFixture.host("127.0.0.1")), transport.maxDatagramLength());
         }
     }
 

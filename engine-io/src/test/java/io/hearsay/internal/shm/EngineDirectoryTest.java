@@ -30,7 +30,7 @@ class EngineDirectoryTest
             ClientFile client = ClientFile.create(path, new ClientInfo(1, 1, 64 * 1024, 64 * 1024, 0, null)))
         {
             assertEquals(path, directory.path());
-            assertEquals(FACTS, file.facts());
+            assertEquals(FACTS, file.info());
             assertEquals(1, client.id());
             assertEquals("rwx------", permissions(path));
             assertEquals("rw-------", permissions(path.resolve("engine.dat")));
@@ -48,7 +48,7 @@ class EngineDirectoryTest
         try (EngineDirectory first = EngineDirectory.claim(path); EngineFile file = EngineFile.create(path, FACTS))
         {
             assertEquals(path, first.path());
-            assertEquals(4_711, file.facts().pid());
+            assertEquals(4_711, file.info().pid());
             final IllegalStateException refusal =
                 assertThrows(IllegalStateException.class, () -> EngineDirectory.claim(path));
             assertTrue(refusal.getMessage().contains("process id 4711"), refusal.getMessage());

@@ -82,7 +82,7 @@ class MappedFilesTest
     {
         try (EngineFile file = EngineFile.open(directory))
         {
-            assertEquals(ENGINE, file.facts());
+            assertEquals(ENGINE, file.info());
             assertEquals(1_000, file.activityMs());
         }
     }

@@ -65,7 +65,7 @@ class EngineStatusTest
 
         try (EngineStatus status = EngineStatus.open(directory))
         {
-            assertEquals(42, status.facts().nodeId());
+            assertEquals(42, status.info().nodeId());
             assertEquals("10.0.0.1:7400", status.address());
             assertEquals(17, status.get(CounterDescriptor.GAPS_DECLARED));
             assertEquals(0, status.get(CounterDescriptor.PACKETS_SENT));

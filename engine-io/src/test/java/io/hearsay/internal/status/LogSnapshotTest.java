@@ -46,7 +46,7 @@ class LogSnapshotTest
         BatchFlyweight.entryLength(memory, body + BatchFlyweight.HEADER_LENGTH, payloadLength);
         memory.setMemory(
             body + BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH, payloadLength, (byte)sequence);
-        log.append(offset, length, RecordDescriptor.RUN, RecordDescriptor.OWN, 0, 0);
+        log.append(offset, length, RecordDescriptor.BATCH, RecordDescriptor.LOCAL, 0, 0);
     }
 
     private static void assertWhole(final LogRecord record)
@@ -78,7 +78,7 @@ class LogSnapshotTest
         {
             final LogRecord record = snapshot.records().get(i);
             assertEquals(4_991 + i, BatchFlyweight.firstSequence(new UnsafeBuffer(record.body()), 0));
-            assertEquals(RecordDescriptor.OWN, record.flags());
+            assertEquals(RecordDescriptor.LOCAL, record.flags());
             assertWhole(record);
         }
     }

@@ -96,14 +96,14 @@ class StatusScenarioTest
         assertEquals(cluster.node(0).nodeId(), peer.key());
         assertTrue(peer.is(CounterDescriptor.PEER_LIVE));
         assertTrue(peer.is(CounterDescriptor.PEER_DISCOVERED));
-        assertTrue(peer.is(CounterDescriptor.PEER_ASKED));
-        assertTrue(peer.get(CounterDescriptor.PEER_LAST_HEARD) > 0);
+        assertTrue(peer.is(CounterDescriptor.PEER_ACK_EXPECTED));
+        assertTrue(peer.get(CounterDescriptor.PEER_LAST_SEEN) > 0);
         assertEquals(entries + 10, peer.get(CounterDescriptor.PEER_MESSAGES_NEW));
         assertTrue(peer.get(CounterDescriptor.PEER_MESSAGES_RECEIVED) >= 10);
         assertTrue(peer.get(CounterDescriptor.PEER_PACKETS_RECEIVED) >= 10);
         assertTrue(peer.get(CounterDescriptor.PEER_BYTES_RECEIVED) >= 10 * 46);
         assertTrue(peer.get(CounterDescriptor.PEER_PACKETS_SENT) > 0);
-        assertTrue(peer(cluster.node(0), cluster.node(1)).get(CounterDescriptor.PEER_ROUND_TRIP) > 0);
+        assertTrue(peer(cluster.node(0), cluster.node(1)).get(CounterDescriptor.PEER_RTT) > 0);
     }
 
     @Test
@@ -120,18 +120,18 @@ class StatusScenarioTest
 
         final StatusRow dead = peer(cluster.node(0), cluster.node(2));
         assertFalse(dead.is(CounterDescriptor.PEER_LIVE));
-        assertFalse(dead.is(CounterDescriptor.PEER_ASKED));
-        assertTrue(dead.get(CounterDescriptor.PEER_PUSHES_UNANSWERED) > 0);
-        assertTrue(dead.get(CounterDescriptor.PEER_PROBES_UNANSWERED) > 0);
+        assertFalse(dead.is(CounterDescriptor.PEER_ACK_EXPECTED));
+        assertTrue(dead.get(CounterDescriptor.PEER_ACK_TIMEOUTS) > 0);
+        assertTrue(dead.get(CounterDescriptor.PEER_PROBES_UNACKED) > 0);
         final StatusRow alive = peer(cluster.node(0), cluster.node(1));
-        assertTrue(alive.get(CounterDescriptor.PEER_LAST_HEARD) - dead.get(CounterDescriptor.PEER_LAST_HEARD) > 5_000);
+        assertTrue(alive.get(CounterDescriptor.PEER_LAST_SEEN) - dead.get(CounterDescriptor.PEER_LAST_SEEN) > 5_000);
 
         final SimulatedNode late = cluster.add();
         late.agent().discovered(new String[]{cluster.node(0).address(), cluster.node(2).address(), "10.9.9.9:1"});
         cluster.run(3_000 * MS_NS);
         assertEquals(0, peer(late, cluster.node(2)).key(), "never heard from");
         assertTrue(rows(late, CounterScope.PEER).stream().anyMatch(row -> row.label().equals("10.9.9.9:1")));
-        assertEquals(0, peer(late, cluster.node(2)).get(CounterDescriptor.PEER_LAST_HEARD));
+        assertEquals(0, peer(late, cluster.node(2)).get(CounterDescriptor.PEER_LAST_SEEN));
         late.agent().discovered(new String[]{cluster.node(0).address()});
         cluster.run(100 * MS_NS);
         assertTrue(rows(late, CounterScope.PEER).stream()

@@ -73,7 +73,7 @@ class StatusTableReaderTest
         assertEquals(2, rows.size());
         assertEquals("10.0.0.1:7400", rows.get(0).label());
         assertEquals(11, rows.get(0).key());
-        assertEquals(11, rows.get(0).get(CounterDescriptor.PEER_ROUND_TRIP));
+        assertEquals(11, rows.get(0).get(CounterDescriptor.PEER_RTT));
         assertEquals("[fe80::1%eth0]:7400", rows.get(1).label());
         assertTrue(rows.get(1).is(CounterDescriptor.PEER_LIVE));
         assertEquals(0, rows.get(1).get(CounterDescriptor.PEER_BYTES_SENT));
@@ -85,7 +85,7 @@ class StatusTableReaderTest
 
         table.take(1, "x".repeat(100));
         assertEquals("x".repeat(CounterTableDescriptor.MAX_LABEL_LENGTH), reader().read().get(0).label());
-        assertEquals(0, reader().read().get(0).get(CounterDescriptor.PEER_ROUND_TRIP), "nothing of who had it before");
+        assertEquals(0, reader().read().get(0).get(CounterDescriptor.PEER_RTT), "nothing of who had it before");
     }
 
     @Test
@@ -152,7 +152,7 @@ class StatusTableReaderTest
         newer.putInt(CounterTableDescriptor.COLUMN_COUNT_OFFSET, columnCount);
         newer.putInt(CounterTableDescriptor.COLUMN_IDS_OFFSET, 9_999);
         newer.putInt(
-            CounterTableDescriptor.COLUMN_IDS_OFFSET + Integer.BYTES, CounterDescriptor.PEER_ROUND_TRIP.id());
+            CounterTableDescriptor.COLUMN_IDS_OFFSET + Integer.BYTES, CounterDescriptor.PEER_RTT.id());
         newer.putInt(
             CounterTableDescriptor.ROWS_OFFSET + CounterTableDescriptor.LABEL_LENGTH_OFFSET,
             CounterTableDescriptor.FREE);
@@ -164,7 +164,7 @@ class StatusTableReaderTest
         assertEquals(length, reader.length(), "the next table begins there");
         assertEquals(1, rows.size());
         assertEquals(5, rows.get(0).key());
-        assertEquals(Map.of(CounterDescriptor.PEER_ROUND_TRIP, 77L), rows.get(0).values());
+        assertEquals(Map.of(CounterDescriptor.PEER_RTT, 77L), rows.get(0).values());
     }
 
     @Test

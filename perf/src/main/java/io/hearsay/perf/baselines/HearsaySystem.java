@@ -43,7 +43,7 @@ final class HearsaySystem implements LoadSystem
     private final MemoryDirectory directory = MemoryDirectory.create();
     private final boolean isEncrypted;
     private final boolean hasThreads;
-    private final int batchLength;
+    private final int maxDatagramLength;
     /** Null without journals. */
     private final Path journals;
     /** Null if the cluster's key serves all nodes. */
@@ -56,7 +56,7 @@ final class HearsaySystem implements LoadSystem
         nodes = new Node[spec.nodes()];
         final String[] words = spec.variant().split(" ");
         isEncrypted = !"NONE".equals(words[0]);
-        batchLength = Integer.parseInt(words[1]);
+        maxDatagramLength = Integer.parseInt(words[1]);
         final String extra = words.length > 2 ? words[2] : "";
         hasThreads = extra.equals("thread");
         journals = extra.equals("journal") ? newJournals() : null;
@@ -90,7 +90,7 @@ final class HearsaySystem implements LoadSystem
             .bind(Loopback.HOST + ':' + site.port(number))
             .directory(directory.path().resolve("node-" + number))
             .discovery(() -> List.of(addresses()))
-            .batchLength(batchLength)
+            .maxDatagramLength(maxDatagramLength)
             .errorHandler(Throwable::printStackTrace)
             .externalAgent(!hasThreads)
             .option(EngineProperty.MULTICAST.key(), group);
@@ -145,7 +145,7 @@ final class HearsaySystem implements LoadSystem
         Node(final int number, final boolean isReceiver, final Deliveries deliveries)
         {
             engine = GossipEngine.launch(context(number));
-            final ClientContext context = new ClientContext().externalKeeper(true);
+            final ClientContext context = new ClientContext().manualKeepAlive(true);
             invoker = hasThreads ? null : new AgentInvoker(Throwable::printStackTrace, null, engine.agent());
             if (!hasThreads)
             {

@@ -34,16 +34,16 @@ final class DrivenAgent
         CounterDescriptor.DUPLICATES_DROPPED,
         CounterDescriptor.BELOW_BASE,
         CounterDescriptor.MALFORMED_BODY,
-        CounterDescriptor.REFUSED_NO_ROOM,
-        CounterDescriptor.REFUSED_TOO_FAR,
-        CounterDescriptor.REFUSED_ORIGINS_FULL,
-        CounterDescriptor.REFUSED_HOLES_FULL,
+        CounterDescriptor.REJECTED_LOG_FULL,
+        CounterDescriptor.REJECTED_BEYOND_WINDOW,
+        CounterDescriptor.REJECTED_ORIGINS_FULL,
+        CounterDescriptor.REJECTED_HOLES_FULL,
         CounterDescriptor.ACKS_UNSOLICITED,
         CounterDescriptor.ACKS_DROPPED,
-        CounterDescriptor.PUSHES_MISSED,
-        CounterDescriptor.PUSHES_REPEATED,
+        CounterDescriptor.PUSHES_WITHOUT_MAJORITY,
+        CounterDescriptor.RETRANSMITS,
         CounterDescriptor.SEND_ABANDONED,
-        CounterDescriptor.CLIENTS_CUT_OFF);
+        CounterDescriptor.SLOW_CLIENTS_DISCONNECTED);
 
     private final EngineCounters counters = TestCounters.create(STATUS_ROWS);
     private final RingClient client = new RingClient(MESSAGE_LENGTH);

@@ -254,7 +254,7 @@ final class FakeWire implements PacketTransport
     }
 
     @Override
-    public int batchLength()
+    public int maxDatagramLength()
     {
         return PacketFlyweight.MAX_PACKET_LENGTH;
     }

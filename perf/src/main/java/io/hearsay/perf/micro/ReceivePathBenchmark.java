@@ -70,7 +70,7 @@ public class ReceivePathBenchmark
         @Setup
         public void setUp()
         {
-            inbound = new Inbound(peers, new Settings().set(EngineOption.DIRECT_PEERS, 0));
+            inbound = new Inbound(peers, new Settings().set(EngineOption.FULL_MESH_MAX_PEERS, 0));
             inbound.agent().fillLog(DrivenAgent.PACKED, inbound::receivePacked);
         }
 

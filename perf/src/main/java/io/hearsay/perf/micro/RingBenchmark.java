@@ -131,7 +131,7 @@ public class RingBenchmark
         @Override
         public void onMessage(final int typeId, final MutableDirectBuffer buffer, final int index, final int length)
         {
-            taken += typeId == DeliveryDescriptor.RUN_TYPE_ID ? BatchFlyweight.count(buffer, index) : 0;
+            taken += typeId == DeliveryDescriptor.BATCH_TYPE_ID ? BatchFlyweight.count(buffer, index) : 0;
         }
     }
 

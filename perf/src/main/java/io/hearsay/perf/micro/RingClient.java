@@ -60,7 +60,7 @@ final class RingClient implements MessageHandler
         }
 
         ring.buffer().putInt(at + PublicationDescriptor.TOPIC_OFFSET, 0);
-        ring.buffer().putInt(at + PublicationDescriptor.FLAGS_OFFSET, PublicationDescriptor.MUST_DELIVER);
+        ring.buffer().putInt(at + PublicationDescriptor.FLAGS_OFFSET, PublicationDescriptor.RELIABLE);
         ring.buffer().putBytes(at + PublicationDescriptor.PAYLOAD_OFFSET, message, 0, length);
         ring.commit(at);
     }

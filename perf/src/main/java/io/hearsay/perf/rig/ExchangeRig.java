@@ -104,10 +104,10 @@ public final class ExchangeRig implements Rig
                     invokers[i] = new AgentInvoker(Throwable::printStackTrace, null, engines[i].agent());
                     invokers[i].start();
                     clients[i] = engines[i].newClient(new ClientContext()
-                        .externalKeeper(true)
+                        .manualKeepAlive(true)
                         .engineInvoker(invokers[i])
                         .requestHandler((payload, offset, length, header) ->
-                            clients[1].answer(header, payload, offset, length)));
+                            clients[1].respond(header, payload, offset, length)));
                 }
                 until(() -> List.of(clients).stream().allMatch((client) -> client.awaitMembers(2, 0)));
             }

@@ -161,6 +161,6 @@ final class Infection implements AutoCloseable
     private long datagrams()
     {
         return cluster.sum(CounterDescriptor.PACKETS_SENT) -
-            cluster.sum(CounterDescriptor.IDLE_SYNCS_SENT) - cluster.sum(CounterDescriptor.PROBES_SENT);
+            cluster.sum(CounterDescriptor.PERIODIC_SYNCS_SENT) - cluster.sum(CounterDescriptor.PROBES_SENT);
     }
 }

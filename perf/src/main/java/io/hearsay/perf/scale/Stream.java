@@ -123,7 +123,7 @@ final class Stream
 
         final byte[] message = new byte[messageLength];
         ByteBuffer.wrap(message).putLong(nowNs);
-        if (publisher.offer(0, PublicationDescriptor.MUST_DELIVER, message))
+        if (publisher.offer(0, PublicationDescriptor.RELIABLE, message))
         {
             offered++;
         }

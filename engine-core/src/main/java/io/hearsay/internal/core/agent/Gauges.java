@@ -57,11 +57,11 @@ final class Gauges
         node.counters.set(CounterDescriptor.ORIGINS, node.origins.count());
         node.counters.set(CounterDescriptor.LOG_USED, node.log.head() - node.log.tail());
         node.counters.set(CounterDescriptor.LOG_LENGTH, node.log.capacity());
-        node.counters.set(CounterDescriptor.LOG_HELD, node.log.heldLength());
+        node.counters.set(CounterDescriptor.UNACKED_BYTES, node.log.unackedLength());
         node.counters.set(CounterDescriptor.ACK_WINDOWS_OPEN, ackWindows.openCount());
         node.counters.set(CounterDescriptor.CLIENTS, clients.count());
-        node.counters.set(CounterDescriptor.ROUND_TRIP, node.roundTripNs());
-        node.counters.set(CounterDescriptor.PUSH_LIMIT, pushLimit.limit());
+        node.counters.set(CounterDescriptor.RTT, node.roundTripNs());
+        node.counters.set(CounterDescriptor.CONGESTION_WINDOW, pushLimit.limit());
         if (journalCursor != null)
         {
             node.counters.set(CounterDescriptor.JOURNAL_LAG, journalCursor.lag());

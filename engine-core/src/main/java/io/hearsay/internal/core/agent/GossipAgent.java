@@ -109,7 +109,7 @@ public final class GossipAgent implements Agent
         pathProber = new PathMtuProber(node, transport, prober);
         groupProber = new MulticastProber(node, prober, transport.hasGroup());
         pushLimit = new CongestionWindow(
-            node.sender.batchLength(),
+            node.sender.maxDatagramLength(),
             node.log.capacity() / 2,
             node.settings.get(EngineOption.SOCKET_BUFFER_LENGTH) / 4);
         final AdvertisedRanges claims =
@@ -126,7 +126,7 @@ public final class GossipAgent implements Agent
         ackWindows = new AckWindows(
             node.settings.getInt(EngineOption.ACK_WINDOWS),
             node.maxFanout(),
-            node.sender.bodyLength(node.sender.batchLength()),
+            node.sender.bodyLength(node.sender.maxDatagramLength()),
             node.settings.get(EngineOption.ACK_TIMEOUT),
             new PushOutcome(node, hotOrigins, heldMessages, pushLimit, pathProber),
             node.counters);
@@ -384,7 +384,7 @@ public final class GossipAgent implements Agent
     private int onTimers()
     {
         int work = ackWindows.onCycle(node.nowNs);
-        pushLimit.onCycle(node.nowNs, node.roundTripNs(), node.isDirect() ? Long.MAX_VALUE : pullBudget);
+        pushLimit.onCycle(node.nowNs, node.roundTripNs(), node.isFullMesh() ? Long.MAX_VALUE : pullBudget);
         work += heldMessages.onCycle();
         work += lifecycle.onCycle();
         if (keyExchange != null)

@@ -130,7 +130,7 @@ public final class JournalRestore
         }
         else
         {
-            node.counters.increment(CounterDescriptor.ORIGINS_FORGOTTEN);
+            node.counters.increment(CounterDescriptor.ORIGINS_EVICTED);
         }
         forgettableCount = Math.max(0, forgettableCount - 1);
     }

@@ -73,7 +73,7 @@ final class StatusTables
         if (peer != null)
         {
             peer.show(peers, address, node.nowNs, node.nowMs);
-            peers.set(address, CounterDescriptor.PEER_PATH_LENGTH, node.sender.pathLength(peer));
+            peers.set(address, CounterDescriptor.PEER_PATH_MTU, node.sender.pathLength(peer));
         }
         peers.end(address);
     }
@@ -89,7 +89,7 @@ final class StatusTables
         if (!origins.isTaken(index))
         {
             origins.take(index, origin == node.own ? OWN_LABEL :
-                origin.isOutbound() ? OUTBOUND_LABEL : origin.isDirected() ? INBOUND_LABEL : "");
+                origin.isOutbound() ? OUTBOUND_LABEL : origin.isPointToPoint() ? INBOUND_LABEL : "");
         }
 
         origins.begin(index, origin.isOutbound() ? origin.wireId() : origin.publisher());

@@ -73,7 +73,7 @@ final class ArrivalDelivery implements Delivery
 
             final int record = node.log.offset(cursor.position());
             final byte kind = RecordDescriptor.kind(log, record);
-            if (kind == RecordDescriptor.RUN && isWanted(log, record))
+            if (kind == RecordDescriptor.BATCH && isWanted(log, record))
             {
                 final int written = members.introduce(record) ?
                     ring.writeRecord(log, record, passedCount, cursor.position() < attachedAt) : 0;

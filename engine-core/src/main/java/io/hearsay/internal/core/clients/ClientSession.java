@@ -160,7 +160,7 @@ final class ClientSession implements ControlledMessageHandler
         // read once: the client may change it after the check
         final int flags = length < PublicationDescriptor.PAYLOAD_OFFSET ?
             0 : buffer.getInt(index + PublicationDescriptor.FLAGS_OFFSET);
-        final boolean isDirected = (flags & PublicationDescriptor.DIRECTED) != 0;
+        final boolean isPointToPoint = (flags & PublicationDescriptor.POINT_TO_POINT) != 0;
         final int payload = index + PublicationDescriptor.payloadOffset(flags);
         final int payloadLength = index + length - payload;
         if (msgTypeId != PublicationDescriptor.MESSAGE_TYPE_ID || payloadLength < 0 ||
@@ -169,23 +169,23 @@ final class ClientSession implements ControlledMessageHandler
             return refuse();
         }
 
-        to = isDirected ? buffer.getLong(payload - PublicationDescriptor.TO_LENGTH) : node.nodeId;
-        if ((flags & PublicationDescriptor.PART) != 0)
+        to = isPointToPoint ? buffer.getLong(payload - PublicationDescriptor.TO_LENGTH) : node.nodeId;
+        if ((flags & PublicationDescriptor.FRAGMENT) != 0)
         {
             return onPart(buffer, index, payload, payloadLength, flags);
         }
-        if (payloadLength > BatchFlyweight.MAX_PAYLOAD_LENGTH - node.proofLength())
+        if (payloadLength > BatchFlyweight.MAX_PAYLOAD_LENGTH - node.authenticatorLength())
         {
             return onUnprovable(buffer, index, payload, payloadLength, flags);
         }
 
-        if (isDirected && node.isGone(to))
+        if (isPointToPoint && node.isGone(to))
         {
             return publisher.refuse(port.id(), to) ? skip() : onNoRoom(false);
         }
 
-        final Origin stream = isDirected ? publisher.streamTo(node.nodeId, to) : node.own;
-        final boolean isBestEffort = !isDirected && (flags & PublicationDescriptor.BEST_EFFORT) != 0;
+        final Origin stream = isPointToPoint ? publisher.streamTo(node.nodeId, to) : node.own;
+        final boolean isBestEffort = !isPointToPoint && (flags & PublicationDescriptor.BEST_EFFORT) != 0;
         return append(stream, buffer, index, payload, payloadLength, isBestEffort) ?
             onAppended(payloadLength, true) : onNoRoom(isBestEffort);
     }
@@ -229,19 +229,19 @@ final class ClientSession implements ControlledMessageHandler
         final int offset,
         final int messageLength)
     {
-        final boolean isDirected = (flags & PublicationDescriptor.DIRECTED) != 0;
-        final boolean isBestEffort = !isDirected && (flags & PublicationDescriptor.BEST_EFFORT) != 0;
+        final boolean isPointToPoint = (flags & PublicationDescriptor.POINT_TO_POINT) != 0;
+        final boolean isBestEffort = !isPointToPoint && (flags & PublicationDescriptor.BEST_EFFORT) != 0;
         if (!longMessage.isNext(offset, length, messageLength))
         {
             longMessage.end();
             return isBestEffort ? drop() : refuse();
         }
 
-        if (offset == 0 && !longMessage.begin(isDirected, to) || publisher.isQueueLong())
+        if (offset == 0 && !longMessage.begin(isPointToPoint, to) || publisher.isQueueLong())
         {
             return Action.ABORT;
         }
-        if (longMessage.isRefused() || isDirected && offset == 0 && node.isGone(to))
+        if (longMessage.isRefused() || isPointToPoint && offset == 0 && node.isGone(to))
         {
             if (offset == 0 && !publisher.refuse(port.id(), to))
             {
@@ -272,7 +272,7 @@ final class ClientSession implements ControlledMessageHandler
         final boolean isAppended = stream != null && !publisher.isLimited() &&
             publisher.append(stream, port.id(), topic, isBestEffort, buffer, payload, payloadLength);
         published += isAppended ? 1 : 0;
-        isTableWrite = isAppended && topic == BatchFlyweight.TABLE_TOPIC && !stream.isDirected();
+        isTableWrite = isAppended && topic == BatchFlyweight.TABLE_TOPIC && !stream.isPointToPoint();
         return isAppended;
     }
 
@@ -303,7 +303,7 @@ final class ClientSession implements ControlledMessageHandler
     /** The client was told that the message is undeliverable. */
     private Action skip()
     {
-        node.counters.add(CounterDescriptor.MESSAGES_DIRECTED, port.id() == TablePublisher.ID ? 0 : 1);
+        node.counters.add(CounterDescriptor.MESSAGES_POINT_TO_POINT, port.id() == TablePublisher.ID ? 0 : 1);
         published++;
         return Action.CONTINUE;
     }
@@ -329,7 +329,7 @@ final class ClientSession implements ControlledMessageHandler
 
     private Action refuse()
     {
-        node.counters.increment(CounterDescriptor.PUBLICATION_REFUSED);
+        node.counters.increment(CounterDescriptor.PUBLICATIONS_REJECTED);
         refused++;
         isReceiptFailed = true;
         return Action.CONTINUE;
@@ -440,7 +440,7 @@ final class ClientSession implements ControlledMessageHandler
     {
         if (!isDetaching)
         {
-            node.counters.increment(CounterDescriptor.CLIENTS_SILENT);
+            node.counters.increment(CounterDescriptor.CLIENT_TIMEOUTS);
         }
         detach(ClientPort.CLOSED_SILENT);
         passClaims();
@@ -484,7 +484,7 @@ final class ClientSession implements ControlledMessageHandler
         table.begin(row, port.id());
         table.set(row, CounterDescriptor.CLIENT_PUBLISHED, published);
         table.set(row, CounterDescriptor.CLIENT_DELIVERED, delivered);
-        table.set(row, CounterDescriptor.CLIENT_REFUSED, refused);
+        table.set(row, CounterDescriptor.CLIENT_REJECTED, refused);
         table.set(row, CounterDescriptor.CLIENT_DROPPED, dropped);
         table.set(row, CounterDescriptor.CLIENT_PUBLISH_BACK_PRESSURED, publishBackPressured);
         table.set(row, CounterDescriptor.CLIENT_DELIVERY_BACK_PRESSURED, deliveryBackPressured);
@@ -577,7 +577,7 @@ final class ClientSession implements ControlledMessageHandler
         if (stall.onCycle(isBlocking, position, node.nowNs))
         {
             closeReason = ClientPort.CLOSED_TOO_SLOW;
-            node.counters.increment(CounterDescriptor.CLIENTS_CUT_OFF);
+            node.counters.increment(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED);
         }
     }
 
@@ -598,7 +598,7 @@ final class ClientSession implements ControlledMessageHandler
         {
             // while the engine leaves, a client still hears which of its messages every node has
             final boolean isWaiting = detachReason == ClientPort.CLOSED_BY_ENGINE && receipts.isAnyOpen() &&
-                node.log.heldLength() > 0 && node.peers.livePeerCount() > 0;
+                node.log.unackedLength() > 0 && node.peers.livePeerCount() > 0;
             closeReason = isWaiting ? OPEN : detachReason;
             return 0;
         }

@@ -54,7 +54,7 @@ interface Delivery extends OriginHandler
      */
     static boolean isForOthers(final DirectBuffer log, final int record, final boolean deliversOwn)
     {
-        return RecordDescriptor.is(log, record, RecordDescriptor.OWN) &&
-            (!deliversOwn || BatchFlyweight.isDirected(log, record + RecordDescriptor.BODY_OFFSET));
+        return RecordDescriptor.is(log, record, RecordDescriptor.LOCAL) &&
+            (!deliversOwn || BatchFlyweight.isPointToPoint(log, record + RecordDescriptor.BODY_OFFSET));
     }
 }

@@ -85,8 +85,8 @@ final class DeliveryRing
     int writeRecord(final UnsafeBuffer log, final int record, final int skipped, final boolean isHistory)
     {
         return writeRun(
-            DeliveryDescriptor.RUN_TYPE_ID |
-                (RecordDescriptor.is(log, record, RecordDescriptor.OWN) ? DeliveryDescriptor.OWN : 0) |
+            DeliveryDescriptor.BATCH_TYPE_ID |
+                (RecordDescriptor.is(log, record, RecordDescriptor.LOCAL) ? DeliveryDescriptor.LOCAL : 0) |
                 (isHistory ? DeliveryDescriptor.HISTORY : 0),
             log,
             record + RecordDescriptor.BODY_OFFSET,
@@ -156,7 +156,7 @@ final class DeliveryRing
         final int length = Math.min(value.length, maxMemberLength() - DeliveryDescriptor.MEMBER_ENTRY_OFFSET);
         final int at = tryClaim(DeliveryDescriptor.MEMBER_TYPE_ID, DeliveryDescriptor.MEMBER_ENTRY_OFFSET + length);
         buffer.putLong(at + DeliveryDescriptor.MEMBER_ID_OFFSET, nodeId);
-        buffer.putLong(at + DeliveryDescriptor.MEMBER_LAST_HEARD_OFFSET, lastHeardMs);
+        buffer.putLong(at + DeliveryDescriptor.MEMBER_LAST_SEEN_OFFSET, lastHeardMs);
         buffer.putInt(at + DeliveryDescriptor.MEMBER_EVENT_OFFSET, event);
         buffer.putBytes(at + DeliveryDescriptor.MEMBER_ENTRY_OFFSET, value, 0, length);
         commit();

@@ -26,7 +26,7 @@ final class FragmentedPublication
     /** Id of this node when the message began. */
     private long from;
     private long to;
-    private boolean isDirected;
+    private boolean isPointToPoint;
 
     /** The client was told that the message is undeliverable: the rest is skipped. */
     private boolean isRefused;
@@ -50,13 +50,13 @@ final class FragmentedPublication
     {
         return FragmentFlyweight.isWithin(offset, bytesLength, messageLength) && bytesLength > 0 &&
             (offset == 0 || offset == publishedLength && messageLength == length &&
-                (isDirected || from == node.nodeId));
+                (isPointToPoint || from == node.nodeId));
     }
 
     /** Begin a message to one node or, if it is not directed, to everyone. Returns false if another one goes first. */
     boolean begin(final boolean isToOne, final long receiver)
     {
-        isDirected = isToOne;
+        isPointToPoint = isToOne;
         to = isToOne ? receiver : 0;
         from = node.nodeId;
         isRefused = false;
@@ -64,7 +64,8 @@ final class FragmentedPublication
         for (int i = 0; i < all.size(); i++)
         {
             final FragmentedPublication other = all.get(i);
-            if (other != this && other.isDirected == isDirected && other.to == to && !other.client.isDrained() &&
+            if (other != this && other.isPointToPoint == isPointToPoint && other.to == to &&
+                !other.client.isDrained() &&
                 (other.isOpen() || other.waitsSinceNs < waitsSinceNs))
             {
                 waitsSinceNs = Math.min(waitsSinceNs, node.nowNs);
@@ -83,7 +84,7 @@ final class FragmentedPublication
     /** Null if there is no room for another stream. */
     Origin stream()
     {
-        return isDirected ? publisher.streamTo(from, to) : node.own;
+        return isPointToPoint ? publisher.streamTo(from, to) : node.own;
     }
 
     boolean isRefused()
@@ -117,7 +118,7 @@ final class FragmentedPublication
     /** Number of the last message to everyone before the one that the client publishes now or next. */
     long numberBefore()
     {
-        return isOpen() && !isDirected ? firstNumber - 1 : publisher.lastNumber();
+        return isOpen() && !isPointToPoint ? firstNumber - 1 : publisher.lastNumber();
     }
 
     /** The client publishes no more parts of this message. */

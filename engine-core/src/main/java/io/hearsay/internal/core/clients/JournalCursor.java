@@ -49,7 +49,7 @@ public final class JournalCursor
         if (stall.onCycle(isBlocking, cursor.position(), node.nowNs) && isBlocking)
         {
             isCutOff = true;
-            node.counters.increment(CounterDescriptor.JOURNAL_CUT_OFF);
+            node.counters.increment(CounterDescriptor.JOURNAL_TIMEOUTS);
             return work + skip();
         }
 
@@ -95,7 +95,7 @@ public final class JournalCursor
         final int run = record + RecordDescriptor.BODY_OFFSET;
         final int length = RecordDescriptor.length(log, record) - RecordDescriptor.BODY_OFFSET;
         final int flags = RecordDescriptor.flags(log, record);
-        final long position = journal.append(log, run, length, (flags & RecordDescriptor.OWN) != 0, node.nowMs);
+        final long position = journal.append(log, run, length, (flags & RecordDescriptor.LOCAL) != 0, node.nowMs);
         if (position < 0)
         {
             return false;
@@ -112,9 +112,9 @@ public final class JournalCursor
      */
     private static boolean isToAppend(final UnsafeBuffer log, final int record)
     {
-        return RecordDescriptor.kind(log, record) == RecordDescriptor.RUN &&
+        return RecordDescriptor.kind(log, record) == RecordDescriptor.BATCH &&
             !RecordDescriptor.is(log, record, RecordDescriptor.JOURNALED) &&
-            !BatchFlyweight.isDirected(log, record + RecordDescriptor.BODY_OFFSET);
+            !BatchFlyweight.isPointToPoint(log, record + RecordDescriptor.BODY_OFFSET);
     }
 
     /** Appends a gap for the messages passed over. Returns false if there is no room for that. */

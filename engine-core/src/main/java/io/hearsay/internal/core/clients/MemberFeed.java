@@ -195,7 +195,7 @@ final class MemberFeed
 
     private boolean tryExpire(final long id)
     {
-        if (node.origins.find(id) != null || node.origins.findDirected(id, node.nodeId) != null ||
+        if (node.origins.find(id) != null || node.origins.findPointToPoint(id, node.nodeId) != null ||
             !ring.writeMember(id, MEMBER_EXPIRED, MemberEntry.UNKNOWN, 0))
         {
             return false;

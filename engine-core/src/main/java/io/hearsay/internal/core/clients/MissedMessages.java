@@ -40,7 +40,7 @@ final class MissedMessages
     boolean report()
     {
         if (count > 0 && ring.isHalfFree() &&
-            ring.writeGap(NO_ORIGIN, 1, count, DeliveryDescriptor.GAP_CAUSE_OVERTAKEN))
+            ring.writeGap(NO_ORIGIN, 1, count, DeliveryDescriptor.GAP_CAUSE_SLOW_CONSUMER))
         {
             count = 0;
         }

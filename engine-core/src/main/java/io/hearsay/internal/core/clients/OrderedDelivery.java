@@ -381,7 +381,7 @@ final class OrderedDelivery implements Delivery
     /** Next sequence of an origin, not counting history. */
     private static long contiguousEnd(final Origin origin)
     {
-        return origin.window.nextLacking(origin.window.begin());
+        return origin.window.nextMissing(origin.window.begin());
     }
 
     private void wake(final int originIndex)

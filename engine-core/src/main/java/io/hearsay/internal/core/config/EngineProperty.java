@@ -41,8 +41,8 @@ public enum EngineProperty
 
     ALGORITHM("algorithm", "AES-256-OCB", "how packets are protected"),
 
-    ACCEPT(
-        "accept",
+    ACCEPTED_ALGORITHMS(
+        "acceptedAlgorithms",
         "",
         "algorithms accepted beside hearsay.algorithm, separated by commas, while the cluster changes it"),
 
@@ -63,8 +63,8 @@ public enum EngineProperty
 
     TRUST("trust", "", "file with the list of members that the operator signed; goes with hearsay.identity"),
 
-    ORIGIN_PROOF(
-        "originProof",
+    ORIGIN_AUTHENTICATION(
+        "originAuthentication",
         "true",
         "false = members trust each other not to publish in another's name; the same on all of them"),
 

@@ -80,10 +80,10 @@ public final class Settings
         requirePowerOfTwo(EngineOption.REPLAY_WINDOW);
         requirePowerOfTwo(EngineOption.PUBLICATION_RING_LENGTH);
         requirePowerOfTwo(EngineOption.DELIVERY_RING_LENGTH);
-        final long batchLength = get(EngineOption.BATCH_LENGTH);
-        if (batchLength != 0 && batchLength < PacketFlyweight.BASE_PACKET_LENGTH)
+        final long maxDatagramLength = get(EngineOption.MAX_DATAGRAM_LENGTH);
+        if (maxDatagramLength != 0 && maxDatagramLength < PacketFlyweight.BASE_PACKET_LENGTH)
         {
-            throw outOfRange(EngineOption.BATCH_LENGTH, Long.toString(batchLength));
+            throw outOfRange(EngineOption.MAX_DATAGRAM_LENGTH, Long.toString(maxDatagramLength));
         }
 
         isConcluded = true;

@@ -143,7 +143,7 @@ public final class KeyExchange
     {
         if (stepCount >= (node.peers.isKept(address) ? MAX_STEPS : MAX_STEPS / 2))
         {
-            node.counters.increment(CounterDescriptor.HANDSHAKES_REFUSED);
+            node.counters.increment(CounterDescriptor.HANDSHAKES_REJECTED);
         }
         else if (step.getAsBoolean())
         {
@@ -157,7 +157,7 @@ public final class KeyExchange
         stepCount--;
         if (kind == 0)
         {
-            node.counters.increment(CounterDescriptor.HANDSHAKES_REFUSED);
+            node.counters.increment(CounterDescriptor.HANDSHAKES_REJECTED);
         }
         else if (nodeId == node.nodeId && kind != KeyFlyweight.ASK)
         {

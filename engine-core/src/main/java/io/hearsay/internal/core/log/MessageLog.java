@@ -1,6 +1,6 @@
 package io.hearsay.internal.core.log;
 
-import static io.hearsay.internal.core.log.RecordDescriptor.HELD;
+import static io.hearsay.internal.core.log.RecordDescriptor.UNACKED;
 import static io.hearsay.internal.core.log.RecordDescriptor.PADDING;
 import static io.hearsay.internal.core.log.RecordDescriptor.aligned;
 
@@ -14,8 +14,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Circular, off-heap log of the messages that this node holds. The oldest records ({@link RecordDescriptor}) leave when
- * room is needed and all cursors have passed them. A {@link RecordDescriptor#HELD} record does not leave: when the tail
- * reaches it, it is moved to the head. So held records, at most half of the log, never keep new ones out.
+ * room is needed and all cursors have passed them. A {@link RecordDescriptor#UNACKED} record does not leave: when the
+ * tail reaches it, it is moved to the head. So held records, at most half of the log, never keep new ones out.
  * <p>
  * A position counts the bytes ever appended; an offset is its place in the buffer.
  * <p>
@@ -25,7 +25,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class MessageLog
 {
     /** Result of {@link #claim}: there is no room, and the tail cannot move. */
-    public static final int NO_ROOM = -1;
+    public static final int FULL = -1;
 
     /** Largest record: the longest run of a datagram. */
     public static final int MAX_RECORD_LENGTH =
@@ -51,7 +51,7 @@ public final class MessageLog
     private LogCursor[] cursors = new LogCursor[0];
     private long head;
     private long tail;
-    private long heldLength;
+    private long unackedLength;
 
     public MessageLog(final int capacity, final EvictionHandler evictionHandler)
     {
@@ -105,9 +105,9 @@ public final class MessageLog
     }
 
     /** Sum of the aligned lengths of the records that are held now. */
-    public long heldLength()
+    public long unackedLength()
     {
-        return heldLength;
+        return unackedLength;
     }
 
     public int offset(final long position)
@@ -161,16 +161,16 @@ public final class MessageLog
 
     /**
      * Makes room at the head for a record, and for {@code spare} bytes behind it: the oldest records leave, as far as
-     * the cursors allow. Returns the offset to write the record to, or {@link #NO_ROOM}. Nothing is appended until
+     * the cursors allow. Returns the offset to write the record to, or {@link #FULL}. Nothing is appended until
      * {@link #append}.
      */
     public int claim(final int length, final int spare)
     {
-        return hasRoom(length, spare) ? pad(aligned(length)) : NO_ROOM;
+        return hasCapacity(length, spare) ? pad(aligned(length)) : FULL;
     }
 
     /** Makes room as {@link #claim} does, and returns whether there is enough. */
-    public boolean hasRoom(final int length, final int spare)
+    public boolean hasCapacity(final int length, final int spare)
     {
         final int alignedLength = aligned(length);
         final long lapEnd = head; // a full lap without enough room means that nearly all of the log is held
@@ -229,15 +229,15 @@ public final class MessageLog
         buffer.putInt(offset + RecordDescriptor.LENGTH_OFFSET, length);
         buffer.putByte(offset + RecordDescriptor.KIND_OFFSET, kind);
         buffer.putByte(offset + RecordDescriptor.FLAGS_OFFSET, (byte)flags);
-        buffer.putShort(offset + RecordDescriptor.ASKED_OFFSET, (short)0);
+        buffer.putShort(offset + RecordDescriptor.EXPECTED_ACKS_OFFSET, (short)0);
         buffer.putInt(offset + RecordDescriptor.ORIGIN_INDEX_OFFSET, originIndex);
         buffer.putInt(offset + RecordDescriptor.SOURCE_OFFSET, sourceOrTime);
         buffer.putLong(offset + RecordDescriptor.HOLDERS_OFFSET, holders);
         final long position = head;
         moveHead(aligned(length));
-        if ((flags & HELD) != 0)
+        if ((flags & UNACKED) != 0)
         {
-            heldLength += aligned(length);
+            unackedLength += aligned(length);
         }
 
         return position;
@@ -275,9 +275,9 @@ public final class MessageLog
         final int growth = aligned(oldLength + extra) - aligned(oldLength);
         buffer.putInt(offset + RecordDescriptor.LENGTH_OFFSET, oldLength + extra);
         moveHead(growth);
-        if (RecordDescriptor.is(buffer, offset, HELD))
+        if (RecordDescriptor.is(buffer, offset, UNACKED))
         {
-            heldLength += growth;
+            unackedLength += growth;
         }
 
         return true;
@@ -287,10 +287,10 @@ public final class MessageLog
     public void unhold(final int offset)
     {
         final int flags = RecordDescriptor.flags(buffer, offset);
-        if ((flags & HELD) != 0)
+        if ((flags & UNACKED) != 0)
         {
-            RecordDescriptor.flags(buffer, offset, flags & ~HELD);
-            heldLength -= aligned(RecordDescriptor.length(buffer, offset));
+            RecordDescriptor.flags(buffer, offset, flags & ~UNACKED);
+            unackedLength -= aligned(RecordDescriptor.length(buffer, offset));
         }
     }
 
@@ -324,7 +324,7 @@ public final class MessageLog
     {
         final int offset = offset(tail);
         return RecordDescriptor.kind(buffer, offset) != PADDING &&
-            (RecordDescriptor.is(buffer, offset, HELD) || evictionHandler.isKept(offset));
+            (RecordDescriptor.is(buffer, offset, UNACKED) || evictionHandler.isKept(offset));
     }
 
     private boolean dropOldest()

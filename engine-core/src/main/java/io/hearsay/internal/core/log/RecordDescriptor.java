@@ -32,7 +32,7 @@ public final class RecordDescriptor
     public static final byte PADDING = 0;
 
     /** Kind: the body is a {@link BatchFlyweight}. */
-    public static final byte RUN = 1;
+    public static final byte BATCH = 1;
 
     /** Kind: the body is a gap as in {@link DeliveryDescriptor}. */
     public static final byte GAP = 2;
@@ -41,10 +41,10 @@ public final class RecordDescriptor
     public static final byte ENTRY = 3;
 
     /** Flag: published by a client of this engine. */
-    public static final byte OWN = 1;
+    public static final byte LOCAL = 1;
 
     /** Flag: held until enough peers have it, so it is moved instead of evicted. */
-    public static final byte HELD = 2;
+    public static final byte UNACKED = 2;
 
     /** Flag: moved here, so every cursor that existed at that time has seen it. */
     public static final byte MOVED = 4;
@@ -70,8 +70,8 @@ public final class RecordDescriptor
     public static final int LENGTH_OFFSET = 0;
     public static final int KIND_OFFSET = LENGTH_OFFSET + Integer.BYTES;
     public static final int FLAGS_OFFSET = KIND_OFFSET + Byte.BYTES;
-    public static final int ASKED_OFFSET = FLAGS_OFFSET + Byte.BYTES;
-    public static final int ORIGIN_INDEX_OFFSET = ASKED_OFFSET + Short.BYTES;
+    public static final int EXPECTED_ACKS_OFFSET = FLAGS_OFFSET + Byte.BYTES;
+    public static final int ORIGIN_INDEX_OFFSET = EXPECTED_ACKS_OFFSET + Short.BYTES;
     public static final int SOURCE_OFFSET = ORIGIN_INDEX_OFFSET + Integer.BYTES;
     public static final int TIME_OFFSET = SOURCE_OFFSET;
     public static final int HOLDERS_OFFSET = SOURCE_OFFSET + Integer.BYTES;

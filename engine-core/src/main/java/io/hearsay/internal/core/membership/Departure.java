@@ -99,12 +99,12 @@ public final class Departure
     private int drain()
     {
         final boolean isPublished = clients.isPublished();
-        final boolean isHeldInVain = (!isPublished || node.log.heldLength() > 0) && isAlone();
+        final boolean isHeldInVain = (!isPublished || node.log.unackedLength() > 0) && isAlone();
         if (isHeldInVain)
         {
             heldMessages.stopHolding(); // else what clients offered might find no room
         }
-        if (isPublished && (node.log.heldLength() == 0 || isHeldInVain) || isExpired())
+        if (isPublished && (node.log.unackedLength() == 0 || isHeldInVain) || isExpired())
         {
             node.sender.leave();
             phase = PARTING;
@@ -149,7 +149,7 @@ public final class Departure
             return sent;
         }
 
-        final boolean isRoundOver = node.nowNs - roundNs >= node.ackDeadlineNs(node.roundTripNs());
+        final boolean isRoundOver = node.nowNs - roundNs >= node.rtoNs(node.roundTripNs());
         final boolean isKnown =
             roundCount > 0 && node.peers.livePeerCount() == 0 && (isRoundOver || ackCollector.isEmpty());
         if (isKnown || roundCount > 0 && isExpired() || roundCount == MAX_FAREWELLS && isRoundOver)

@@ -53,7 +53,7 @@ public final class MemberLookup implements MemberSource
     public boolean hasLeft(final long nodeId)
     {
         final Peer peer = node.peers.find(nodeId);
-        return peer != null && peer.isParted() || !entryOf(nodeId).get(MemberEntry.LEFT).isEmpty();
+        return peer != null && peer.hasDeparted() || !entryOf(nodeId).get(MemberEntry.LEFT).isEmpty();
     }
 
     @Override
@@ -64,7 +64,7 @@ public final class MemberLookup implements MemberSource
         {
             entry = entryOf(node.origins.find(nodeId));
         }
-        return entry != MemberEntry.UNKNOWN ? entry : entryOf(node.origins.findDirected(nodeId, node.nodeId));
+        return entry != MemberEntry.UNKNOWN ? entry : entryOf(node.origins.findPointToPoint(nodeId, node.nodeId));
     }
 
     private static MemberEntry entryOf(final Origin origin)
@@ -77,7 +77,7 @@ public final class MemberLookup implements MemberSource
     {
         final Peer peer = node.peers.find(nodeId);
         final long heardNs =
-            nodeId == node.nodeId ? node.nowNs : peer != null ? peer.lastHeardNs() : members.lastHeardNs(nodeId);
+            nodeId == node.nodeId ? node.nowNs : peer != null ? peer.lastSeenNs() : members.lastHeardNs(nodeId);
         final long heardMs = heardNs == 0 ? 0 : node.nowMs - (node.nowNs - heardNs) / NodeState.MS_NS;
         return new MemberChange(nodeId, event, entryOf(nodeId), heardMs, node.log.head());
     }
@@ -113,7 +113,7 @@ public final class MemberLookup implements MemberSource
 
     private void retain(final long nodeId, final MemberEntry entry)
     {
-        Stream.of(node.origins.find(nodeId), node.origins.findDirected(nodeId, node.nodeId))
+        Stream.of(node.origins.find(nodeId), node.origins.findPointToPoint(nodeId, node.nodeId))
             .filter(Objects::nonNull).forEach(origin -> origin.publisherEntry(entry));
     }
 }

@@ -38,11 +38,11 @@ public final class Members
     /** Options that nodes of a cluster should agree on. */
     private static final List<EngineOption> SHARED_OPTIONS = List.of(
         EngineOption.FANOUT,
-        EngineOption.DIRECT_PEERS,
+        EngineOption.FULL_MESH_MAX_PEERS,
         EngineOption.EAGER_HOPS,
         EngineOption.ACK_TIMEOUT,
         EngineOption.ACK_DELAY,
-        EngineOption.PULL_INTERVAL,
+        EngineOption.SYNC_INTERVAL,
         EngineOption.PEER_TIMEOUT,
         EngineOption.MAX_CLOCK_SKEW,
         EngineOption.TABLE_LENGTH);
@@ -218,9 +218,9 @@ public final class Members
             .filter(member -> member.wasPresent && !member.isPresent && !member.isRemoved && !hasLeft(member, null))
             .map(member -> member.entry.get(MemberEntry.NAME))
             .sorted().limit(MAX_UNHEARD).collect(Collectors.joining(","));
-        if (!unheard.equals(own.get(MemberEntry.UNHEARD)))
+        if (!unheard.equals(own.get(MemberEntry.UNREACHABLE)))
         {
-            own = own.with(MemberEntry.UNHEARD, unheard);
+            own = own.with(MemberEntry.UNREACHABLE, unheard);
             isOwnDue = true;
         }
     }
@@ -262,7 +262,7 @@ public final class Members
         member.entry = entry;
         member.isLeft = !entry.get(MemberEntry.LEFT).isEmpty();
         member.address = entry.get(MemberEntry.ADDRESS);
-        member.unheardCount = entry.unheard().size();
+        member.unheardCount = entry.unreachable().size();
         if (known == null) // the departure of a predecessor at the same address is reported first
         {
             members.stream().filter(old -> old.isPresent && old.address.equals(member.address)).forEach(urgent::add);
@@ -302,7 +302,7 @@ public final class Members
         {
             keep(member.id, MemberEntry.putKey(buffer, 0, member.id, EntryFlyweight.REMOVED), member.version + 1);
         }
-        else if (peer != null && peer.isParted() && !member.hasLeft())
+        else if (peer != null && peer.hasDeparted() && !member.hasLeft())
         {
             // for those who join later
             keep(member.id, member.entry.with(MemberEntry.LEFT, "1").put(buffer, 0, member.id), member.version + 1);
@@ -320,7 +320,7 @@ public final class Members
     /** Whether its entry says so, it told this node itself, or the operator removed it. */
     private boolean hasLeft(final Member member, final Peer peer)
     {
-        return member.hasLeft() || peer != null && peer.isParted() || !isAdmitted(member);
+        return member.hasLeft() || peer != null && peer.hasDeparted() || !isAdmitted(member);
     }
 
     private boolean isHeard(final Member member, final Peer peer)
@@ -340,9 +340,9 @@ public final class Members
         {
             return false;
         }
-        if (peer.isParted() || node.peers.isLive(peer))
+        if (peer.hasDeparted() || node.peers.isLive(peer))
         {
-            return !peer.isParted();
+            return !peer.hasDeparted();
         }
 
         // out of reach, but others pass on what it publishes; that of a node that failed may be older
@@ -412,7 +412,7 @@ public final class Members
             table.take(member.row, member.entry.get(MemberEntry.NAME));
         }
 
-        member.heardNs = member.id == node.nodeId ? node.nowNs : peer == null ? member.heardNs : peer.lastHeardNs();
+        member.heardNs = member.id == node.nodeId ? node.nowNs : peer == null ? member.heardNs : peer.lastSeenNs();
         final long silentNs = node.nowNs - member.heardNs;
         final boolean isSilent = silentNs >= peerTimeoutNs / 2 + peerTimeoutNs / 10;
         final boolean isExpected = !member.wasPresent && node.nowNs - member.presentNs < peerTimeoutNs;
@@ -421,9 +421,9 @@ public final class Members
         table.set(member.row, CounterDescriptor.MEMBER_STATE,
             hasLeft ? MemberEntry.STATE_LEFT : !member.isPresent && !isExpected ? MemberEntry.STATE_FAILED :
                 isSilent ? MemberEntry.STATE_SILENT : MemberEntry.STATE_ALIVE);
-        table.set(member.row, CounterDescriptor.MEMBER_LAST_HEARD,
+        table.set(member.row, CounterDescriptor.MEMBER_LAST_SEEN,
             member.heardNs == 0 ? 0 : node.nowMs - silentNs / NodeState.MS_NS);
-        table.set(member.row, CounterDescriptor.MEMBER_UNHEARD, member.unheardCount);
+        table.set(member.row, CounterDescriptor.MEMBER_UNREACHABLE_MEMBERS, member.unheardCount);
         table.end(member.row);
     }
 

@@ -29,7 +29,7 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import static io.hearsay.internal.core.config.EngineOption.DIRECT_PEERS;
+import static io.hearsay.internal.core.config.EngineOption.FULL_MESH_MAX_PEERS;
 import static io.hearsay.internal.core.config.EngineOption.EAGER_HOPS;
 import static io.hearsay.internal.core.config.EngineOption.FANOUT;
 
@@ -61,7 +61,7 @@ public final class NodeState implements EvictionHandler, PeerHandler
     /** Null without a journal. */
     public final MessageJournal journal;
     /** Null without proofs of origin. */
-    public final OriginAuthenticator proof;
+    public final OriginAuthenticator authenticator;
     public Origin own;
     public final PeerTable peers;
     public final PacketSender sender;
@@ -74,7 +74,7 @@ public final class NodeState implements EvictionHandler, PeerHandler
     private boolean isPublishingMemberEntry;
 
     private final int fanout;
-    private final int directPeers;
+    private final int fullMeshMaxPeers;
     private final int configuredEagerHops;
 
     /** Monotonic time of this cycle. */
@@ -112,7 +112,7 @@ public final class NodeState implements EvictionHandler, PeerHandler
         errorHandler = context.errorHandler();
         random = context.random();
         fanout = settings.getInt(FANOUT);
-        directPeers = settings.getInt(DIRECT_PEERS);
+        fullMeshMaxPeers = settings.getInt(FULL_MESH_MAX_PEERS);
         configuredEagerHops = settings.getInt(EAGER_HOPS);
 
         final int logLength = settings.getInt(EngineOption.LOG_LENGTH);
@@ -124,16 +124,16 @@ public final class NodeState implements EvictionHandler, PeerHandler
         entryReceiver = new EntryReceiver(table, counters, errorHandler);
         index = new RetainedIndex(RetainedIndex.pageCount(logLength, maxOrigins));
         journal = context.journal();
-        proof = context.proof();
+        authenticator = context.proof();
         ranges = new RetainedRanges(index, journal);
         origins = new OriginTable(maxOrigins, settings.getInt(EngineOption.ORIGIN_TOMBSTONES), journal != null);
         own = origins.add(nodeId, 0, START_NS);
         peers = new PeerTable(context.transport(), settings, random, counters, this);
 
-        final int configured = settings.getInt(EngineOption.BATCH_LENGTH);
-        final int batchLength = configured > 0 ? configured : context.transport().batchLength();
+        final int configured = settings.getInt(EngineOption.MAX_DATAGRAM_LENGTH);
+        final int maxDatagramLength = configured > 0 ? configured : context.transport().maxDatagramLength();
         sender = new PacketSender(
-            nodeId, context.transport(), context.protection(), proof, peers, counters, batchLength);
+            nodeId, context.transport(), context.protection(), authenticator, peers, counters, maxDatagramLength);
         gapStepNs = settings.get(EngineOption.GAP_TIMEOUT) / GAP_STEPS;
         ackDelayNs = settings.get(EngineOption.ACK_DELAY);
         ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
@@ -164,9 +164,9 @@ public final class NodeState implements EvictionHandler, PeerHandler
     }
 
     /** Bytes that the proof of an own run takes, with its header. */
-    public int proofLength()
+    public int authenticatorLength()
     {
-        return proof == null ? 0 : BatchFlyweight.PROOF_HEADER_LENGTH + proof.length();
+        return authenticator == null ? 0 : BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH + authenticator.length();
     }
 
     /** The engine published a table entry or a fragment of one. Only its member entry is retained in the log. */
@@ -217,7 +217,7 @@ public final class NodeState implements EvictionHandler, PeerHandler
     /** Number of peers that a push goes to. */
     public int fanout()
     {
-        return isDirect() ? Math.max(fanout, peers.candidateCount()) : fanout;
+        return isFullMesh() ? Math.max(fanout, peers.candidateCount()) : fanout;
     }
 
     /** Number of peers that a fresh sync goes to. */
@@ -229,13 +229,13 @@ public final class NodeState implements EvictionHandler, PeerHandler
     /** Most peers that a push may go to, whatever the size of the cluster. */
     public int maxFanout()
     {
-        return Math.max(fanout, directPeers);
+        return Math.max(fanout, fullMeshMaxPeers);
     }
 
     /** Whether every push goes to all peers. */
-    public boolean isDirect()
+    public boolean isFullMesh()
     {
-        return Math.max(clusterSize - 1, peers.candidateCount()) <= Math.max(fanout, directPeers);
+        return Math.max(clusterSize - 1, peers.candidateCount()) <= Math.max(fanout, fullMeshMaxPeers);
     }
 
     /** Smoothed round trip; 0 if unknown. */
@@ -256,7 +256,7 @@ public final class NodeState implements EvictionHandler, PeerHandler
      *
      * @param slowestNs round trip to the slowest asked peer, 0 if unknown.
      */
-    public long ackDeadlineNs(final long slowestNs)
+    public long rtoNs(final long slowestNs)
     {
         return Math.max(
             Formulas.ackDeadlineNs(slowestNs, ackDelayNs, ackTimeoutNs),
@@ -294,7 +294,7 @@ public final class NodeState implements EvictionHandler, PeerHandler
      */
     public void onDelivered(final int record, final long attachedAt)
     {
-        final int others = RecordDescriptor.OWN | RecordDescriptor.BY_PULL | RecordDescriptor.MOVED;
+        final int others = RecordDescriptor.LOCAL | RecordDescriptor.BY_PULL | RecordDescriptor.MOVED;
         final int flags = RecordDescriptor.flags(log.buffer(), record);
         if ((flags & (RecordDescriptor.FROM_ORIGIN | others)) == RecordDescriptor.FROM_ORIGIN &&
             log.position(record) >= attachedAt)
@@ -304,7 +304,7 @@ public final class NodeState implements EvictionHandler, PeerHandler
         }
     }
 
-    /** Claim room for a record of messages in log and index. Returns its offset, or {@link MessageLog#NO_ROOM}. */
+    /** Claim room for a record of messages in log and index. Returns its offset, or {@link MessageLog#FULL}. */
     public int claim(final int recordLength, final int sequenceCount)
     {
         return claim(recordLength, sequenceCount, 0);
@@ -313,8 +313,8 @@ public final class NodeState implements EvictionHandler, PeerHandler
     /** Like {@link #claim(int, int)}, but <code>spare</code> bytes must stay free for others. */
     public int claim(final int recordLength, final int sequenceCount, final int spare)
     {
-        final int offset = makeIndexRoom(sequenceCount) ? log.claim(recordLength, spare) : MessageLog.NO_ROOM;
-        if (offset == MessageLog.NO_ROOM)
+        final int offset = makeIndexRoom(sequenceCount) ? log.claim(recordLength, spare) : MessageLog.FULL;
+        if (offset == MessageLog.FULL)
         {
             onRefused(spare);
         }
@@ -380,7 +380,7 @@ public final class NodeState implements EvictionHandler, PeerHandler
     public boolean isForgettable(final Origin origin)
     {
         return origin != own && origin.retainedCount() == 0 && origin.gapCount == 0 &&
-            origin.window.firstHole() == null && origin.claims.next == null && origin.session < 0;
+            origin.window.firstHole() == null && origin.advertisedRanges.next == null && origin.session < 0;
     }
 
     /** Continue under a new id. It needs no room: a silent node would wait for ever for what it cannot ask for. */
@@ -403,7 +403,7 @@ public final class NodeState implements EvictionHandler, PeerHandler
     {
         origin.isHot = false;
         counters.add(CounterDescriptor.TOMBSTONES_EVICTED, origins.forget(origin));
-        counters.increment(CounterDescriptor.ORIGINS_FORGOTTEN);
+        counters.increment(CounterDescriptor.ORIGINS_EVICTED);
     }
 
     /**
@@ -415,7 +415,7 @@ public final class NodeState implements EvictionHandler, PeerHandler
     {
         final int length = RecordDescriptor.BODY_OFFSET + DeliveryDescriptor.GAP_LENGTH;
         final int offset = claim(length, 0);
-        if (offset == MessageLog.NO_ROOM)
+        if (offset == MessageLog.FULL)
         {
             return false;
         }
@@ -429,7 +429,7 @@ public final class NodeState implements EvictionHandler, PeerHandler
     public boolean isGone(final long id)
     {
         final Peer peer = peers.find(id);
-        return id != nodeId && (peer == null || peer.isParted());
+        return id != nodeId && (peer == null || peer.hasDeparted());
     }
 
     /** Address of the peer with a node id, or {@link PacketTransport#NULL_ADDRESS}. */
@@ -451,7 +451,7 @@ public final class NodeState implements EvictionHandler, PeerHandler
     public boolean isKept(final int offset)
     {
         final UnsafeBuffer buffer = log.buffer();
-        if (!RecordDescriptor.is(buffer, offset, RecordDescriptor.OWN) ||
+        if (!RecordDescriptor.is(buffer, offset, RecordDescriptor.LOCAL) ||
             RecordDescriptor.originIndex(buffer, offset) != own.index())
         {
             return false;
@@ -466,7 +466,7 @@ public final class NodeState implements EvictionHandler, PeerHandler
     private boolean isUnacknowledged(final long sequence)
     {
         final int record = index.get(own.index(), sequence);
-        return record >= 0 && RecordDescriptor.is(log.buffer(), record, RecordDescriptor.HELD);
+        return record >= 0 && RecordDescriptor.is(log.buffer(), record, RecordDescriptor.UNACKED);
     }
 
     @Override
@@ -571,7 +571,7 @@ public final class NodeState implements EvictionHandler, PeerHandler
     {
         clusterSize = peers.clusterSize();
         // a push that goes to all peers needs one hop, however small the fan-out is
-        final int automatic = isDirect() ? 1 : Formulas.eagerHops(clusterSize, fanout);
+        final int automatic = isFullMesh() ? 1 : Formulas.eagerHops(clusterSize, fanout);
         eagerHops = configuredEagerHops >= 0 ? configuredEagerHops : automatic;
         rounds = Formulas.rounds(clusterSize);
     }

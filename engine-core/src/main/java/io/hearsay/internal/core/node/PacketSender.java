@@ -39,7 +39,7 @@ public final class PacketSender
     private final PeerTable peers;
     private final EngineCounters counters;
     private final int interfaceLength;
-    private final int batchLength;
+    private final int maxDatagramLength;
     private int sharedLength;
     private int shortestLength;
     private int waitingCount;
@@ -60,7 +60,7 @@ public final class PacketSender
         final OriginAuthenticator proof,
         final PeerTable peers,
         final EngineCounters counters,
-        final int batchLength)
+        final int maxDatagramLength)
     {
         this.nodeId = nodeId;
         this.transport = transport;
@@ -68,8 +68,8 @@ public final class PacketSender
         this.proof = proof;
         this.peers = peers;
         this.counters = counters;
-        this.interfaceLength = transport.batchLength();
-        this.batchLength = batchLength;
+        this.interfaceLength = transport.maxDatagramLength();
+        this.maxDatagramLength = maxDatagramLength;
         pathLengths(interfaceLength, interfaceLength);
     }
 
@@ -111,7 +111,7 @@ public final class PacketSender
 
     private int capacity(final int pathLength)
     {
-        return bodyLength(Math.min(pathLength, batchLength)) - codesLength(transport.hasGroup() ? 0 : 1);
+        return bodyLength(Math.min(pathLength, maxDatagramLength)) - codesLength(transport.hasGroup() ? 0 : 1);
     }
 
     /** Longest body that fits into a datagram of this length. */
@@ -132,9 +132,9 @@ public final class PacketSender
         return proof == null ? 0 : (id == 0 ? proof.length() : Long.BYTES) + Byte.BYTES;
     }
 
-    public int batchLength()
+    public int maxDatagramLength()
     {
-        return batchLength;
+        return maxDatagramLength;
     }
 
     /** Longest datagram that leaves the interface in one piece. */
@@ -274,7 +274,7 @@ public final class PacketSender
         PacketFlyweight.flags(packet, 0, (byte)(
             (isFarewell(packetNumber) ? PacketFlyweight.LEAVING : 0) |
                 (isNew ? PacketFlyweight.NEW : 0) |
-                (hasCodes ? PacketFlyweight.CODED : 0)));
+                (hasCodes ? PacketFlyweight.HAS_MACS : 0)));
         if (paddingLength > 0)
         {
             PacketFlyweight.padding(packet, 0, paddingLength);
@@ -365,7 +365,7 @@ public final class PacketSender
         int at = packetLength;
         for (int i = 0; i < count; i++, at += Long.BYTES)
         {
-            packet.putLong(at, proof.code(id == 0 ? i : id, hash), BIG_ENDIAN);
+            packet.putLong(at, proof.mac(id == 0 ? i : id, hash), BIG_ENDIAN);
         }
         packet.putByte(at++, (byte)count);
         PacketFlyweight.size(packet, 0, at - PacketFlyweight.LABEL_LENGTH);

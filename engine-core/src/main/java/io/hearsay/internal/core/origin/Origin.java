@@ -24,7 +24,7 @@ public final class Origin
     public static final long MAX_SEQUENCE = BatchFlyweight.MAX_BROADCAST_SEQUENCE;
 
     /** Highest sequence that the window of a directed stream admits. */
-    public static final long MAX_DIRECTED_SEQUENCE = MAX_SEQUENCE + MAX_SEQUENCE / 2;
+    public static final long MAX_POINT_TO_POINT_SEQUENCE = MAX_SEQUENCE + MAX_SEQUENCE / 2;
 
     public final ReceiveWindow window;
 
@@ -41,13 +41,13 @@ public final class Origin
     /** Address of the peer that sent the latest news. */
     public int newsSource;
     /** Sentinel of the list of claims on lacking messages, latest first. */
-    public final AdvertisedRange claims = new AdvertisedRange();
+    public final AdvertisedRange advertisedRanges = new AdvertisedRange();
     /** Whether this origin is in the queue of those to be pulled. */
     public boolean isPulled;
     /** Pull session that asks for this origin. */
     public byte session;
     /** When a message of this origin was last accepted or named by a peer. */
-    public long lastHeardNs;
+    public long lastSeenNs;
     /** Gap records in the log. */
     public int gapCount;
     /** Messages that arrived again. */
@@ -60,7 +60,7 @@ public final class Origin
     private final int index;
     private long wireId;
     private long publisher;
-    private boolean isDirected;
+    private boolean isPointToPoint;
     private boolean isOutbound;
     private long lowestRetained;
     private long retainedFloor;
@@ -86,9 +86,9 @@ public final class Origin
         }
         wireId = originId;
         publisher = originId;
-        isDirected = false;
+        isPointToPoint = false;
         isOutbound = false;
-        lastHeardNs = nowNs;
+        lastSeenNs = nowNs;
         lowestRetained = base + 1;
         retainedFloor = base;
         retainedCount = 0;
@@ -103,7 +103,7 @@ public final class Origin
         isChanged = false;
         syncFrom = 0;
         newsSource = NONE;
-        claims.next = null;
+        advertisedRanges.next = null;
         isPulled = false;
         session = NONE;
     }
@@ -118,14 +118,14 @@ public final class Origin
     {
         publisher = from;
         wireId = to;
-        isDirected = true;
+        isPointToPoint = true;
         isOutbound = isToOther;
     }
 
     /** Node id; of a directed stream, a number that only this node knows. */
     public long id()
     {
-        return isDirected ? OriginTable.directedId(publisher, wireId) : publisher;
+        return isPointToPoint ? OriginTable.pointToPointId(publisher, wireId) : publisher;
     }
 
     /** What stands for this origin on the wire: the publisher's id, or that of the one node that it is for. */
@@ -165,9 +165,9 @@ public final class Origin
     }
 
     /** Whether its messages are for one node alone. */
-    public boolean isDirected()
+    public boolean isPointToPoint()
     {
-        return isDirected;
+        return isPointToPoint;
     }
 
     /** Whether its messages are for one other node, so that no client here gets them. */
@@ -187,7 +187,7 @@ public final class Origin
         table.set(row, CounterDescriptor.ORIGIN_LOST, window.lostCount());
         table.set(row, CounterDescriptor.ORIGIN_DUPLICATES, duplicateCount);
         table.set(row, CounterDescriptor.ORIGIN_HOT, isHot);
-        table.set(row, CounterDescriptor.ORIGIN_LAST_HEARD, nowMs - (nowNs - lastHeardNs) / 1_000_000);
+        table.set(row, CounterDescriptor.ORIGIN_LAST_SEEN, nowMs - (nowNs - lastSeenNs) / 1_000_000);
     }
 
     /** Lowest sequence in the log; undefined if there is none. */
@@ -281,7 +281,7 @@ public final class Origin
      */
     public void accept(final long first, final long last, final long nowNs)
     {
-        lastHeardNs = nowNs;
+        lastSeenNs = nowNs;
         firstAcceptedMs = firstAcceptedMs == 0 ? (int)(nowNs / 1_000_000) - 1 | 1 : firstAcceptedMs;
         window.accept(first, last, nowNs);
     }
@@ -295,7 +295,7 @@ public final class Origin
      */
     public long restore(final long first, final long last, final int spare, final long nowNs)
     {
-        lastHeardNs = nowNs;
+        lastSeenNs = nowNs;
         journal.restoredEnd = last;
         return window.restore(first, last, spare, nowNs);
     }

@@ -113,21 +113,21 @@ public final class OriginTable
     }
 
     /** The stream of messages from one node to another, or null. */
-    public Origin findDirected(final long from, final long to)
+    public Origin findPointToPoint(final long from, final long to)
     {
-        return find(directedId(from, to));
+        return find(pointToPointId(from, to));
     }
 
     /** Add the stream of messages from one node to another, which is not in the table. */
     public Origin addDirected(final long from, final long to, final boolean isOutbound, final long nowNs)
     {
-        final Origin stream = add(directedId(from, to), Origin.MAX_SEQUENCE, nowNs);
+        final Origin stream = add(pointToPointId(from, to), Origin.MAX_SEQUENCE, nowNs);
         stream.direct(from, to, isOutbound);
         return stream;
     }
 
     /** Key of a directed stream in this table. Nobody outside can choose a node id that collides with it. */
-    public static long directedId(final long from, final long to)
+    public static long pointToPointId(final long from, final long to)
     {
         return SecretHash.mix(SecretHash.mix(from) + to);
     }

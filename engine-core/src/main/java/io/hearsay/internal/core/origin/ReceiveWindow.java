@@ -311,7 +311,7 @@ public final class ReceiveWindow
     /** Where the width is measured from. */
     public long start()
     {
-        return Math.max(nextLacking(begin()) - 1, measuredFrom);
+        return Math.max(nextMissing(begin()) - 1, measuredFrom);
     }
 
     /** Whether peers named this origin and nothing of it ever arrived: the claim may be false. */
@@ -462,7 +462,7 @@ public final class ReceiveWindow
     }
 
     /** Lowest sequence from this one on, above the base, that was neither accepted nor declared lost. */
-    public long nextLacking(final long from)
+    public long nextMissing(final long from)
     {
         final Hole hole = holeFrom(from);
         return Math.max(from, hole == null ? highest + 1 : hole.first);

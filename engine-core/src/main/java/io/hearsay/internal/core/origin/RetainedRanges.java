@@ -182,7 +182,7 @@ public final class RetainedRanges
         long sequence = from;
         while (sequence <= origin.window.highest())
         {
-            if (origin.window.nextLacking(sequence) == sequence)
+            if (origin.window.nextMissing(sequence) == sequence)
             {
                 sequence = origin.window.endOfLacking(sequence) + 1;
             }
@@ -202,6 +202,6 @@ public final class RetainedRanges
     /** Lowest sequence from one above the floor on that is not here. */
     private static long nextNotHere(final Origin origin, final long from)
     {
-        return Math.min(origin.window.nextLacking(from), origin.nextLost(from));
+        return Math.min(origin.window.nextMissing(from), origin.nextLost(from));
     }
 }

@@ -42,7 +42,7 @@ final class IdlePeerReaper
             next = (next > 0 ? Math.min(next, addresses.peerCount()) : addresses.peerCount()) - 1;
             final Peer peer = addresses.peerAtIndex(next);
             if (!addresses.isDiscovered(peer.address) &&
-                !probes.isLive(peer) && nowNs - peer.lastHeardNs >= peerTimeoutNs)
+                !probes.isLive(peer) && nowNs - peer.lastSeenNs >= peerTimeoutNs)
             {
                 return peer;
             }

@@ -21,14 +21,14 @@ public final class Peer
     int address;
     /** In {@link KnownAddresses}. */
     int index;
-    long lastHeardNs;
+    long lastSeenNs;
     byte unansweredProbes;
     /** How long this node waited for answers to these probes. */
     int unansweredUs;
     long probedNs;
     long verificationNs;
     boolean isVerified;
-    boolean isParted;
+    boolean hasDeparted;
     /** Bytes that may be sent to its address while that is not verified. */
     long credit;
     PeerList list;
@@ -67,7 +67,7 @@ public final class Peer
     /** Whether this peer's table may lack values. */
     public boolean isNew;
     /** Whether this peer receives what goes to the multicast group. */
-    public boolean hearsGroup;
+    public boolean isMulticastReachable;
     /** Length that the path to this peer carries; null until a long datagram seems to be lost. */
     public PathMtu path;
 
@@ -108,9 +108,9 @@ public final class Peer
     }
 
     /** Whether this peer left, or knows that this node did. It is not live, whatever still arrives from it. */
-    public boolean isParted()
+    public boolean hasDeparted()
     {
-        return isParted;
+        return hasDeparted;
     }
 
     /**
@@ -133,16 +133,16 @@ public final class Peer
         return unansweredForNs < timeoutNs ? Integer.MAX_VALUE : askedLength();
     }
 
-    public long lastHeardNs()
+    public long lastSeenNs()
     {
-        return lastHeardNs;
+        return lastSeenNs;
     }
 
     /**
      * A push was not acknowledged in time. A path may carry short datagrams and drop long ones, so lengths count.
      * Pushes that were under way at the same time count as one: timeouts matter, not the datagrams of a burst.
      */
-    public void onPushUnanswered(final int length, final long sentNs, final long nowNs)
+    public void onAckTimeout(final int length, final long sentNs, final long nowNs)
     {
         pushesUnanswered++;
         final int sentMs = (int)(sentNs / MS_NS);
@@ -162,15 +162,15 @@ public final class Peer
         }
         unansweredPushes++;
         unansweredMs = (int)(nowNs / MS_NS);
-        if (hearsGroup && unansweredPushes == MAX_GROUP_UNANSWERED)
+        if (isMulticastReachable && unansweredPushes == MAX_GROUP_UNANSWERED)
         {
-            hearsGroup = false; // it may be the group that is silent: ask the peer by itself
+            isMulticastReachable = false; // it may be the group that is silent: ask the peer by itself
             unansweredPushes = 0;
         }
     }
 
     /** A push was acknowledged, in time or late. No other packet shows that pushes arrive. */
-    public void onPushAnswered(final int length)
+    public void onPushAck(final int length)
     {
         unansweredPushes = length >= shortestUnanswered ? 0 : (byte)Math.min(unansweredPushes, MAX_UNANSWERED);
     }
@@ -180,11 +180,11 @@ public final class Peer
         packetsReceived++;
         bytesReceived += length;
         credit += length;
-        lastHeardNs = nowNs;
+        lastSeenNs = nowNs;
         if (unansweredProbes > 0)
         {
             // it was gone and starts afresh; whether it still hears the group has to be seen
-            hearsGroup &= unansweredPushes == 0;
+            isMulticastReachable &= unansweredPushes == 0;
             unansweredPushes = 0;
             unansweredProbes = 0;
             unansweredUs = 0;
@@ -207,19 +207,19 @@ public final class Peer
     /** Write this peer's row of the status table. */
     public void show(final CounterTable table, final int row, final long nowNs, final long nowMs)
     {
-        table.set(row, CounterDescriptor.PEER_ASKED, askedLength() == Integer.MAX_VALUE);
-        table.set(row, CounterDescriptor.PEER_HEARS_GROUP, hearsGroup);
-        table.set(row, CounterDescriptor.PEER_LAST_HEARD, nowMs - (nowNs - lastHeardNs) / 1_000_000);
-        table.set(row, CounterDescriptor.PEER_ROUND_TRIP, roundTripNs());
+        table.set(row, CounterDescriptor.PEER_ACK_EXPECTED, askedLength() == Integer.MAX_VALUE);
+        table.set(row, CounterDescriptor.PEER_MULTICAST_REACHABLE, isMulticastReachable);
+        table.set(row, CounterDescriptor.PEER_LAST_SEEN, nowMs - (nowNs - lastSeenNs) / 1_000_000);
+        table.set(row, CounterDescriptor.PEER_RTT, roundTripNs());
         table.set(row, CounterDescriptor.PEER_PACKETS_RECEIVED, packetsReceived);
         table.set(row, CounterDescriptor.PEER_BYTES_RECEIVED, bytesReceived);
         table.set(row, CounterDescriptor.PEER_PACKETS_SENT, packetsSent);
         table.set(row, CounterDescriptor.PEER_BYTES_SENT, bytesSent);
         table.set(row, CounterDescriptor.PEER_MESSAGES_RECEIVED, messagesReceived);
         table.set(row, CounterDescriptor.PEER_MESSAGES_NEW, messagesNew);
-        table.set(row, CounterDescriptor.PEER_PUSHES_UNANSWERED, pushesUnanswered);
-        table.set(row, CounterDescriptor.PEER_NO_ROOM, noRoomCount);
-        table.set(row, CounterDescriptor.PEER_PROBES_UNANSWERED, unansweredProbes);
+        table.set(row, CounterDescriptor.PEER_ACK_TIMEOUTS, pushesUnanswered);
+        table.set(row, CounterDescriptor.PEER_BACK_PRESSURE, noRoomCount);
+        table.set(row, CounterDescriptor.PEER_PROBES_UNACKED, unansweredProbes);
     }
 
     /** Whether discovery names this peer's address, or a probe was acknowledged from there. */

@@ -121,7 +121,7 @@ public final class PeerTable
         for (int i = 0; i < addresses.peerCount(); i++)
         {
             final Peer peer = addresses.peerAtIndex(i);
-            if (!peer.isParted())
+            if (!peer.hasDeparted())
             {
                 return true;
             }
@@ -129,7 +129,7 @@ public final class PeerTable
         }
         for (final Peer peer : addresses.aliases.values())
         {
-            hasSeedLeft |= peer.isParted();
+            hasSeedLeft |= peer.hasDeparted();
         }
 
         return !isDiscoveryAnswered || !hasSeedLeft && addresses.discovered.cardinality() > own.count();
@@ -301,7 +301,7 @@ public final class PeerTable
         {
             own.remove(address);
             release(address);
-            counters.increment(CounterDescriptor.PEERS_FORGOTTEN);
+            counters.increment(CounterDescriptor.PEERS_EVICTED);
         }
     }
 
@@ -354,7 +354,7 @@ public final class PeerTable
     private void onHeard(final Peer peer, final int length, final long nowNs)
     {
         peer.onHeard(length, nowNs);
-        if (!peer.isParted) // else the packet was late, or only an answer
+        if (!peer.hasDeparted) // else the packet was late, or only an answer
         {
             probes.onHeard(peer);
             addresses.addCandidate(peer.address);
@@ -365,12 +365,12 @@ public final class PeerTable
     public boolean onParted(final long id, final long nowNs)
     {
         final Peer peer = find(id);
-        if (peer == null || peer.isParted)
+        if (peer == null || peer.hasDeparted)
         {
             return false;
         }
 
-        peer.isParted = true;
+        peer.hasDeparted = true;
         probes.onParted(peer, nowNs);
         return true;
     }
@@ -417,7 +417,7 @@ public final class PeerTable
                 peer = place(address, sender);
                 onHeard(peer, 0, nowNs);
             }
-            if (peer.isParted)
+            if (peer.hasDeparted)
             {
                 return LATE;
             }
@@ -518,7 +518,7 @@ public final class PeerTable
         {
             forget(peer);
             release(peer.address);
-            counters.increment(CounterDescriptor.PEERS_FORGOTTEN);
+            counters.increment(CounterDescriptor.PEERS_EVICTED);
         }
 
         return probes.next(nowNs);

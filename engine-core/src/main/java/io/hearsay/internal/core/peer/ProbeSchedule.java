@@ -171,8 +171,8 @@ final class ProbeSchedule
     private int nextQuiet(final long nowNs)
     {
         final Peer peer = quiet.first();
-        return peer == null || nowNs - peer.lastHeardNs < quietNs ?
-            PacketTransport.NULL_ADDRESS : probeLive(peer, nowNs - peer.lastHeardNs - quietNs, nowNs);
+        return peer == null || nowNs - peer.lastSeenNs < quietNs ?
+            PacketTransport.NULL_ADDRESS : probeLive(peer, nowNs - peer.lastSeenNs - quietNs, nowNs);
     }
 
     private int nextProbed(final long nowNs)

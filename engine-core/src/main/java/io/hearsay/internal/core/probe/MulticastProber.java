@@ -8,7 +8,7 @@ import io.hearsay.internal.core.spi.PacketTransport;
 /**
  * Finds out which peers hear the multicast group: those that acknowledge a probe sent there. The probe is as long as a
  * full datagram, since a network may carry only short ones. It is repeated while a live peer does not hear the group,
- * less and less often if none answers. {@link Peer#onPushUnanswered} notices a peer that stops hearing it.
+ * less and less often if none answers. {@link Peer#onAckTimeout} notices a peer that stops hearing it.
  */
 public final class MulticastProber
 {
@@ -45,7 +45,7 @@ public final class MulticastProber
             intervalNs = minIntervalNs;
             nextNs = Math.min(nextNs, node.nowNs + minIntervalNs);
         }
-        if (node.nowNs - nextNs < 0 || !node.isDirect() || !node.sender.isReady(node.nowNs))
+        if (node.nowNs - nextNs < 0 || !node.isFullMesh() || !node.sender.isReady(node.nowNs))
         {
             return 0;
         }
@@ -69,8 +69,8 @@ public final class MulticastProber
             return false;
         }
 
-        peer.hearsGroup = true;
-        peer.onPushAnswered(Integer.MAX_VALUE); // from now on it is asked again, so that a silent group shows
+        peer.isMulticastReachable = true;
+        peer.onPushAck(Integer.MAX_VALUE); // from now on it is asked again, so that a silent group shows
         intervalNs = minIntervalNs;
         return true;
     }
@@ -80,7 +80,7 @@ public final class MulticastProber
         for (int i = 0; i < node.peers.candidateCount(); i++)
         {
             final Peer peer = node.peers.candidatePeer(i);
-            if (peer != null && !peer.hearsGroup)
+            if (peer != null && !peer.isMulticastReachable)
             {
                 return true;
             }

@@ -9,7 +9,8 @@ import io.hearsay.internal.core.peer.PeerTable;
 
 /**
  * Ranges that peers claim to hold and this node lacks: a bounded pool, and a list per origin of at most
- * {@link #MAX_PER_ORIGIN}. Without room a claim is dropped (counter <code>claims-dropped</code>); peers name it again.
+ * {@link #MAX_PER_ORIGIN}. Without room a claim is dropped (counter <code>advertised-ranges-dropped</code>); peers name
+ * it again.
  * <p>
  * A peer that left three requests for a range unanswered is not asked for it until it names the range again. Its claim
  * stays while anything is missing: the peer may have paused, or not know this node yet.
@@ -40,7 +41,7 @@ public final class AdvertisedRanges
     public void add(final Origin origin, final int address, final long first, final long last)
     {
         int count = 0;
-        for (AdvertisedRange claim = origin.claims.next; claim != null; claim = claim.next)
+        for (AdvertisedRange claim = origin.advertisedRanges.next; claim != null; claim = claim.next)
         {
             if (claim.address == address && first <= claim.last + 1 && last >= claim.first - 1)
             {
@@ -54,16 +55,16 @@ public final class AdvertisedRanges
 
         if ((count >= MAX_PER_ORIGIN || !hasRoom()) && !removeUnasked(origin))
         {
-            counters.increment(CounterDescriptor.CLAIMS_DROPPED);
+            counters.increment(CounterDescriptor.ADVERTISED_RANGES_DROPPED);
             return;
         }
-        insertAfter(origin.claims, address, first, last);
+        insertAfter(origin.advertisedRanges, address, first, last);
     }
 
     /** A peer does not hold a range. */
     public void retract(final Origin origin, final int address, final long first, final long last)
     {
-        AdvertisedRange before = origin.claims;
+        AdvertisedRange before = origin.advertisedRanges;
         while (before.next != null)
         {
             final AdvertisedRange claim = before.next;
@@ -102,7 +103,7 @@ public final class AdvertisedRanges
     /** Whether a live peer that is still asked claims a message. */
     boolean isAvailable(final Origin origin, final long sequence)
     {
-        for (AdvertisedRange claim = origin.claims.next; claim != null; claim = claim.next)
+        for (AdvertisedRange claim = origin.advertisedRanges.next; claim != null; claim = claim.next)
         {
             if (claim.first <= sequence && sequence <= claim.last && claim.isAsked() &&
                 peers.isCandidate(claim.address))
@@ -117,7 +118,7 @@ public final class AdvertisedRanges
     /** Whether any peer is still asked for its claim. */
     boolean isAnyAsked(final Origin origin)
     {
-        AdvertisedRange claim = origin.claims.next;
+        AdvertisedRange claim = origin.advertisedRanges.next;
         while (claim != null && !claim.isAsked())
         {
             claim = claim.next;
@@ -128,7 +129,7 @@ public final class AdvertisedRanges
 
     private boolean removeUnasked(final Origin origin)
     {
-        AdvertisedRange before = origin.claims;
+        AdvertisedRange before = origin.advertisedRanges;
         while (before.next != null && before.next.isAsked())
         {
             before = before.next;
@@ -148,12 +149,12 @@ public final class AdvertisedRanges
      */
     void purge(final Origin origin)
     {
-        AdvertisedRange before = origin.claims;
+        AdvertisedRange before = origin.advertisedRanges;
         while (before.next != null)
         {
             final AdvertisedRange claim = before.next;
             final Peer peer = peers.at(claim.address);
-            if (origin.window.nextLacking(claim.first) > claim.last || peer == null || peer.isParted() ||
+            if (origin.window.nextMissing(claim.first) > claim.last || peer == null || peer.hasDeparted() ||
                 !claim.isAsked() && origin.window.firstHole() == null)
             {
                 removeAfter(before);
@@ -168,18 +169,18 @@ public final class AdvertisedRanges
     /** A peer left a request for messages of an origin unanswered. */
     void onUnanswered(final Origin origin, final int address)
     {
-        for (AdvertisedRange claim = origin.claims.next; claim != null; claim = claim.next)
+        for (AdvertisedRange claim = origin.advertisedRanges.next; claim != null; claim = claim.next)
         {
             if (claim.address == address && claim.isAsked() && ++claim.unanswered == AdvertisedRange.MAX_UNANSWERED)
             {
-                counters.increment(CounterDescriptor.CLAIMS_DROPPED);
+                counters.increment(CounterDescriptor.ADVERTISED_RANGES_DROPPED);
             }
         }
     }
 
     void onAnswered(final Origin origin, final int address)
     {
-        for (AdvertisedRange claim = origin.claims.next; claim != null; claim = claim.next)
+        for (AdvertisedRange claim = origin.advertisedRanges.next; claim != null; claim = claim.next)
         {
             if (claim.address == address)
             {
@@ -191,7 +192,7 @@ public final class AdvertisedRanges
     /** Whether a peer left a request unanswered for something that it still claims. */
     boolean isAnyUnanswered(final Origin origin, final int address)
     {
-        AdvertisedRange claim = origin.claims.next;
+        AdvertisedRange claim = origin.advertisedRanges.next;
         while (claim != null && (claim.address != address || claim.unanswered == 0))
         {
             claim = claim.next;
@@ -203,7 +204,7 @@ public final class AdvertisedRanges
     /** Whether a live peer claims any of a range. */
     boolean isClaimed(final Origin origin, final long first, final long last)
     {
-        for (AdvertisedRange claim = origin.claims.next; claim != null; claim = claim.next)
+        for (AdvertisedRange claim = origin.advertisedRanges.next; claim != null; claim = claim.next)
         {
             if (claim.first <= last && claim.last >= first && peers.isCandidate(claim.address))
             {
@@ -217,10 +218,10 @@ public final class AdvertisedRanges
     /** Whether a peer claims anything of a range that is lacking. */
     boolean isLackingClaimed(final Origin origin, final int address, final long first, final long last)
     {
-        for (AdvertisedRange claim = origin.claims.next; claim != null; claim = claim.next)
+        for (AdvertisedRange claim = origin.advertisedRanges.next; claim != null; claim = claim.next)
         {
             if (claim.address == address &&
-                origin.window.nextLacking(Math.max(claim.first, first)) <= Math.min(claim.last, last))
+                origin.window.nextMissing(Math.max(claim.first, first)) <= Math.min(claim.last, last))
             {
                 return true;
             }

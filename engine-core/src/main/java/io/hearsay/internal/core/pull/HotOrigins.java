@@ -52,10 +52,10 @@ public final class HotOrigins
      *
      * @param source address that sent the news, or {@link PacketTransport#NULL_ADDRESS}.
      */
-    public void onNews(final int originIndex, final int source)
+    public void onNewMessages(final int originIndex, final int source)
     {
         final Origin origin = node.origins.at(originIndex);
-        if (origin == null || origin.isDirected()) // of a directed stream no third node hears
+        if (origin == null || origin.isPointToPoint()) // of a directed stream no third node hears
         {
             return;
         }

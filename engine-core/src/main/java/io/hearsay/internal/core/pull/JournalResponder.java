@@ -14,11 +14,11 @@ import org.agrona.DirectBuffer;
  * answer has one question at a time.
  * <p>
  * Only the peer that asked waits for a slow journal. A question is given up once the journal was silent for a quarter
- * of <code>gapTimeout</code>, or ended a later question (counter <code>journal-questions-expired</code>). The peer is
+ * of <code>gapTimeout</code>, or ended a later question (counter <code>journal-reads-expired</code>). The peer is
  * then told again what is stored. If it asks again, that is a new question with a new token, and late messages for the
  * old one are ignored.
  */
-final class JournalResponder implements MessageJournal.AnswerHandler
+final class JournalResponder implements MessageJournal.ReadHandler
 {
     static final int NONE = -1;
 
@@ -71,7 +71,7 @@ final class JournalResponder implements MessageJournal.AnswerHandler
         triedNs = node.nowNs;
         if (nextToken - firstToken == MAX_QUESTIONS || !journal.ask(nextToken, origin, first, last))
         {
-            node.counters.increment(CounterDescriptor.JOURNAL_QUESTIONS_REFUSED);
+            node.counters.increment(CounterDescriptor.JOURNAL_READS_REJECTED);
             onRefused(answer, last);
             return;
         }
@@ -164,14 +164,14 @@ final class JournalResponder implements MessageJournal.AnswerHandler
         }
         else
         {
-            node.counters.increment(CounterDescriptor.JOURNAL_QUESTIONS_EXPIRED);
+            node.counters.increment(CounterDescriptor.JOURNAL_READS_EXPIRED);
         }
         closeFirst();
     }
 
     private void giveUp(final PendingResponse answer, final long last)
     {
-        node.counters.increment(CounterDescriptor.JOURNAL_QUESTIONS_EXPIRED);
+        node.counters.increment(CounterDescriptor.JOURNAL_READS_EXPIRED);
         answer.isRefused = false;
         answer.hasMissing = true;
         answer.sequence = last + 1;
@@ -185,7 +185,7 @@ final class JournalResponder implements MessageJournal.AnswerHandler
     }
 
     @Override
-    public boolean onRun(final long token, final DirectBuffer buffer, final int offset, final int length)
+    public boolean onBatch(final long token, final DirectBuffer buffer, final int offset, final int length)
     {
         onGiven();
         final Question question = find(token);
@@ -200,7 +200,7 @@ final class JournalResponder implements MessageJournal.AnswerHandler
         }
         if (!isValid(question, buffer, offset, length))
         {
-            node.counters.increment(CounterDescriptor.JOURNAL_RUNS_INVALID);
+            node.counters.increment(CounterDescriptor.JOURNAL_BATCHES_INVALID);
             return true;
         }
 
@@ -252,7 +252,7 @@ final class JournalResponder implements MessageJournal.AnswerHandler
             if (lackingCount > 0)
             {
                 answer.hasMissing = true;
-                node.counters.add(CounterDescriptor.JOURNAL_ANSWERS_LACKING, lackingCount);
+                node.counters.add(CounterDescriptor.JOURNAL_READ_MISSES, lackingCount);
             }
         }
         closeFirst();
@@ -275,7 +275,7 @@ final class JournalResponder implements MessageJournal.AnswerHandler
         final Question question, final DirectBuffer buffer, final int offset, final int length)
     {
         return length >= BatchFlyweight.HEADER_LENGTH &&
-            PacketValidator.endOfRun(buffer, offset, offset + length) == offset + length &&
+            PacketValidator.endOfBatch(buffer, offset, offset + length) == offset + length &&
             BatchFlyweight.origin(buffer, offset) == question.origin;
     }
 

@@ -134,7 +134,7 @@ public final class OrderReserve
     boolean isOnlyNextTaken(final Origin origin)
     {
         return isNextFirst(origin) || isOrdered(origin) && origin.window.firstHole() != null &&
-            !node.log.hasRoom(MessageLog.MAX_RECORD_LENGTH, node.log.reserveLength());
+            !node.log.hasCapacity(MessageLog.MAX_RECORD_LENGTH, node.log.reserveLength());
     }
 
     /** Order begins behind open history. */

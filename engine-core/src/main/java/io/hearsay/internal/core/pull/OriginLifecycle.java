@@ -55,9 +55,9 @@ public final class OriginLifecycle
         this.node = node;
         this.claims = claims;
         this.requester = requester;
-        idleSyncsNs = HEARSAY_INTERVALS * node.settings.get(EngineOption.PULL_INTERVAL);
+        idleSyncsNs = HEARSAY_INTERVALS * node.settings.get(EngineOption.SYNC_INTERVAL);
         joinHistory = node.settings.get(EngineOption.JOIN_HISTORY);
-        joinNs = JOIN_INTERVALS * node.settings.get(EngineOption.PULL_INTERVAL);
+        joinNs = JOIN_INTERVALS * node.settings.get(EngineOption.SYNC_INTERVAL);
         gapTimeoutNs = node.settings.get(EngineOption.GAP_TIMEOUT);
         ackTimeoutNs = node.settings.get(EngineOption.ACK_TIMEOUT);
         originLingerNs = node.settings.get(EngineOption.ORIGIN_LINGER);
@@ -130,10 +130,10 @@ public final class OriginLifecycle
      *
      * @return null if the messages are older than its tombstone, or there is no room for another origin.
      */
-    public Origin findOrAddDirected(final long from, final long to, final long last)
+    public Origin findOrAddPointToPoint(final long from, final long to, final long last)
     {
-        final Origin known = node.origins.findDirected(from, to);
-        if (known != null || !canAdd(OriginTable.directedId(from, to), last))
+        final Origin known = node.origins.findPointToPoint(from, to);
+        if (known != null || !canAdd(OriginTable.pointToPointId(from, to), last))
         {
             return known;
         }
@@ -175,7 +175,7 @@ public final class OriginLifecycle
     public void onRunAcrossBase(final Origin origin, final long first, final long last)
     {
         final long base = origin.window.base();
-        if (last > base && origin.window.nextLacking(base + 1) == base + 1 && node.origins.holes().freeCount() > 0)
+        if (last > base && origin.window.nextMissing(base + 1) == base + 1 && node.origins.holes().freeCount() > 0)
         {
             origin.window.addHistory(first - 1, node.nowNs);
             node.counters.add(CounterDescriptor.HISTORY_SKIPPED, first - 1 - base); // it was counted
@@ -278,7 +278,7 @@ public final class OriginLifecycle
                 claims.purge(origin);
                 askOrigin(origin);
                 work += declareGaps(origin);
-                if (node.nowNs - origin.lastHeardNs > originLingerNs && node.isForgettable(origin) &&
+                if (node.nowNs - origin.lastSeenNs > originLingerNs && node.isForgettable(origin) &&
                     !node.ranges.isStored(origin))
                 {
                     node.forget(origin);
@@ -297,10 +297,11 @@ public final class OriginLifecycle
     private void askOrigin(final Origin origin)
     {
         final Hole hole = origin.window.firstHole();
-        if (hole != null && (hole.first == origin.window.base() + 1 || origin.isDirected()) && !hole.isDeniedByOrigin &&
-            origin.claims.next == null && node.nowNs - hole.sinceNs >= LOOK_INTERVAL_NS)
+        if (hole != null && (hole.first == origin.window.base() + 1 || origin.isPointToPoint()) &&
+            !hole.isDeniedByOrigin &&
+            origin.advertisedRanges.next == null && node.nowNs - hole.sinceNs >= LOOK_INTERVAL_NS)
         {
-            askOrigin(origin, hole.first, origin.isDirected() ? origin.window.highest() : hole.last);
+            askOrigin(origin, hole.first, origin.isPointToPoint() ? origin.window.highest() : hole.last);
         }
     }
 
@@ -317,7 +318,7 @@ public final class OriginLifecycle
     /** Messages were refused for want of room. Nobody but its publisher would name those of a directed stream again. */
     public void onRefused(final Origin origin, final long first, final long last)
     {
-        if (origin.isDirected())
+        if (origin.isPointToPoint())
         {
             askOrigin(origin, first, last);
         }
@@ -332,7 +333,7 @@ public final class OriginLifecycle
             final Hole following = hole.next;
             if (isLost(origin, hole))
             {
-                if (node.proof != null && origin.window.isClaimedOnly(hole))
+                if (node.authenticator != null && origin.window.isClaimedOnly(hole))
                 {
                     // any member could claim them in the origin's name, and the genuine ones may follow
                     origin.window.retract(hole);
@@ -358,10 +359,10 @@ public final class OriginLifecycle
             return !isComing(origin, hole);
         }
 
-        if (origin.isDirected())
+        if (origin.isPointToPoint())
         {
             final Peer publisher = node.peers.find(origin.publisher());
-            final boolean isNowhere = hole.isDeniedByOrigin || publisher == null || publisher.isParted();
+            final boolean isNowhere = hole.isDeniedByOrigin || publisher == null || publisher.hasDeparted();
             return isNowhere && !claims.isClaimed(origin, hole.first, hole.last);
         }
 
@@ -375,7 +376,7 @@ public final class OriginLifecycle
         // in a direct cluster a live origin holds what not all peers have, so its own denial decides; in a larger one
         // it lets go what many have and others still pull
         final boolean isOriginLive = node.peers.isCandidate(node.addressOf(origin.publisher()));
-        if (isOriginLive && node.isDirect())
+        if (isOriginLive && node.isFullMesh())
         {
             return hole.isDeniedByOrigin;
         }
@@ -427,7 +428,7 @@ public final class OriginLifecycle
         {
             final int length = RecordDescriptor.BODY_OFFSET + DeliveryDescriptor.GAP_LENGTH;
             final int offset = node.claim(length, 1);
-            if (offset == MessageLog.NO_ROOM)
+            if (offset == MessageLog.FULL)
             {
                 return false;
             }

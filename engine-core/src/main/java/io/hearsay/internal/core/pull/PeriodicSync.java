@@ -9,7 +9,7 @@ import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.spi.PacketTransport;
 
 /**
- * Tells a random peer each <code>pullInterval</code> what this node holds: origins with missing messages first, then
+ * Tells a random peer each <code>syncInterval</code> what this node holds: origins with missing messages first, then
  * those that changed since they were last named, then the others in rotation. The digest of the table rides along. New
  * peers hear of the table and this node at once.
  */
@@ -33,7 +33,7 @@ public final class PeriodicSync
     {
         this.node = node;
         this.writer = writer;
-        intervalNs = node.settings.get(EngineOption.PULL_INTERVAL);
+        intervalNs = node.settings.get(EngineOption.SYNC_INTERVAL);
         // a random phase keeps nodes that start together apart
         dueNs = startNs + 1 + (long)(node.random.nextDouble() * intervalNs);
     }
@@ -81,7 +81,7 @@ public final class PeriodicSync
         writer.seal();
         if (writer.sendTo(target[0]))
         {
-            node.counters.increment(CounterDescriptor.IDLE_SYNCS_SENT);
+            node.counters.increment(CounterDescriptor.PERIODIC_SYNCS_SENT);
         }
         return 1;
     }
@@ -110,7 +110,7 @@ public final class PeriodicSync
         {
             index = index + 1 < limit ? index + 1 : 0;
             final Origin origin = node.origins.at(index);
-            if (origin != null && !origin.isDirected() && condition.test(origin) && !writer.contains(origin))
+            if (origin != null && !origin.isPointToPoint() && condition.test(origin) && !writer.contains(origin))
             {
                 origin.isChanged = false;
                 writer.add(origin, false, node.origins.count() == 1);

@@ -43,7 +43,7 @@ public final class PullRequester
     private final Session[] sessions = new Session[MAX_SESSIONS];
     private final long pullBudget;
     private final long ackTimeoutNs;
-    private final int windowWidth;
+    private final int receiveWindow;
     private long outstanding;
     private long roomLength;
     private int openSessions;
@@ -56,7 +56,7 @@ public final class PullRequester
         this.reserve = reserve;
         pullBudget = node.settings.get(EngineOption.PULL_BUDGET);
         ackTimeoutNs = node.settings.get(EngineOption.ACK_TIMEOUT);
-        windowWidth = node.settings.getInt(EngineOption.WINDOW_WIDTH);
+        receiveWindow = node.settings.getInt(EngineOption.RECEIVE_WINDOW);
     }
 
     /** A peer claims messages that are lacking. */
@@ -116,7 +116,7 @@ public final class PullRequester
         peer.patienceNs = Math.max(peer.patienceNs, Math.min(ackTimeoutNs, tookNs + tookNs / 2));
         peer.askedNs = 0;
         final Origin origin = node.origins.find(originId);
-        if (origin != null && origin.claims.next != null)
+        if (origin != null && origin.advertisedRanges.next != null)
         {
             claims.onAnswered(origin, peer.address());
             onClaim(origin);
@@ -234,14 +234,14 @@ public final class PullRequester
     {
         final int spare = reserve.lengthBehindNext(origin);
         roomLength = pullBudget;
-        if (node.log.hasRoom(MessageLog.MAX_RECORD_LENGTH, spare))
+        if (node.log.hasCapacity(MessageLog.MAX_RECORD_LENGTH, spare))
         {
             return true;
         }
 
         final int length = (int)Math.max(node.sender.batchCapacity(), entryLength) + RecordDescriptor.BODY_OFFSET;
         if (reserve.isOnlyNextTaken(origin) && origin.window.isWaiting() &&
-            length < MessageLog.MAX_RECORD_LENGTH && node.log.hasRoom(length, 0))
+            length < MessageLog.MAX_RECORD_LENGTH && node.log.hasCapacity(length, 0))
         {
             roomLength = node.log.freeLength();
             return true;
@@ -257,7 +257,7 @@ public final class PullRequester
         final long next = origin.window.contiguous() + 1;
         Peer best = null;
         int bestUnanswered = Integer.MAX_VALUE;
-        for (AdvertisedRange claim = origin.claims.next; claim != null; claim = claim.next)
+        for (AdvertisedRange claim = origin.advertisedRanges.next; claim != null; claim = claim.next)
         {
             final Peer peer = node.peers.at(claim.address);
             final boolean isUseful = !isOnlyNext || claim.first <= next && next <= claim.last;
@@ -282,16 +282,16 @@ public final class PullRequester
     {
         final long next = origin.window.contiguous() + 1;
         final boolean isOnlyNext = reserve.isOnlyNextTaken(origin);
-        final long windowEnd = isOnlyNext ? Math.min(origin.window.endOfLacking(next), next + windowWidth - 1) :
-            origin.window.start() + windowWidth;
-        for (AdvertisedRange claim = origin.claims.next; claim != null; claim = claim.next)
+        final long windowEnd = isOnlyNext ? Math.min(origin.window.endOfLacking(next), next + receiveWindow - 1) :
+            origin.window.start() + receiveWindow;
+        for (AdvertisedRange claim = origin.advertisedRanges.next; claim != null; claim = claim.next)
         {
             if (claim.address != peer.address() || !isAskedNow(claim, peer))
             {
                 continue;
             }
 
-            long lacking = origin.window.nextLacking(Math.max(claim.first, origin.window.base() + 1));
+            long lacking = origin.window.nextMissing(Math.max(claim.first, origin.window.base() + 1));
             if (isOnlyNext && lacking != next)
             {
                 continue;
@@ -311,7 +311,7 @@ public final class PullRequester
                 final long last =
                     Math.min(Math.min(end, origin.window.endOfLacking(lacking)), lacking + Math.max(0, room - 1));
                 session.add(origin, lacking, last, (last - lacking + 1) * entryLength);
-                lacking = origin.window.nextLacking(last + 1);
+                lacking = origin.window.nextMissing(last + 1);
             }
         }
     }
@@ -352,7 +352,7 @@ public final class PullRequester
     {
         for (int i = session.count - 1; i >= 0; i--)
         {
-            if (node.origins.at(session.origins[i]).window.nextLacking(session.firsts[i]) <= session.lasts[i])
+            if (node.origins.at(session.origins[i]).window.nextMissing(session.firsts[i]) <= session.lasts[i])
             {
                 return false;
             }
@@ -365,7 +365,7 @@ public final class PullRequester
     {
         final int end = session.count - 1;
         final Origin origin = node.origins.at(session.origins[end]);
-        return origin.window.nextLacking(session.lasts[end]) > session.lasts[end];
+        return origin.window.nextMissing(session.lasts[end]) > session.lasts[end];
     }
 
     private void expire(final Session session)

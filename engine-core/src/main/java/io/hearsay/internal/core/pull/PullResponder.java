@@ -15,7 +15,7 @@ import org.agrona.DirectBuffer;
  * Peers take turns of {@link #TURN_LENGTH} bytes, so a peer that lacks little does not wait for those that lack
  * everything. At most {@link #MAX_ANSWERS} are answered at a time. If more ask, the peer that got most gives way and
  * has to ask again, peers outside discovery first. A request for which none gives way is counted in
- * <code>requests-refused</code>.
+ * <code>requests-rejected</code>.
  */
 public final class PullResponder
 {
@@ -54,7 +54,7 @@ public final class PullResponder
         final PendingResponse answer = peer.answer != Peer.NONE ? answers[peer.answer] : open(peer);
         if (answer == null)
         {
-            node.counters.increment(CounterDescriptor.REQUESTS_REFUSED);
+            node.counters.increment(CounterDescriptor.REQUESTS_REJECTED);
             return;
         }
 
@@ -191,9 +191,9 @@ public final class PullResponder
     private Origin originOf(final PendingResponse answer, final int at)
     {
         final long id = RangeFlyweight.origin(answer.ranges, at);
-        if (RangeFlyweight.isDirected(answer.ranges, at))
+        if (RangeFlyweight.isPointToPoint(answer.ranges, at))
         {
-            return id == answer.peer.id() ? node.origins.findDirected(node.nodeId, id) : null;
+            return id == answer.peer.id() ? node.origins.findPointToPoint(node.nodeId, id) : null;
         }
 
         return node.origins.find(id);

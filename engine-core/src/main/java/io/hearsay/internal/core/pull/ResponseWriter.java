@@ -60,9 +60,9 @@ final class ResponseWriter
     {
         final int skipped = (int)(from - BatchFlyweight.firstSequence(buffer, run));
         final int available = (int)Math.min(to - from + 1, BatchFlyweight.count(buffer, run) - skipped);
-        if (BatchFlyweight.isProven(buffer, run))
+        if (BatchFlyweight.hasAuthenticator(buffer, run))
         {
-            part.selectRest(buffer, run, PacketValidator.endOfRun(buffer, run, buffer.capacity()), 0);
+            part.selectRest(buffer, run, PacketValidator.endOfBatch(buffer, run, buffer.capacity()), 0);
         }
         else
         {

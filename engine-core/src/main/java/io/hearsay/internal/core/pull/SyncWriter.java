@@ -66,7 +66,7 @@ public final class SyncWriter
         for (int i = start; i < at; i += RangeFlyweight.LENGTH)
         {
             if (RangeFlyweight.origin(buffer, i) == origin.wireId() &&
-                RangeFlyweight.isDirected(buffer, i) == origin.isDirected())
+                RangeFlyweight.isPointToPoint(buffer, i) == origin.isPointToPoint())
             {
                 return true;
             }

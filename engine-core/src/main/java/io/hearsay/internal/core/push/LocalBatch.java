@@ -43,7 +43,7 @@ final class LocalBatch
     {
         this.node = node;
         this.reserve = reserve;
-        proof = node.proof;
+        proof = node.authenticator;
     }
 
     /** Offset of the record in the log, or -1 if nothing of it is published. */
@@ -55,7 +55,8 @@ final class LocalBatch
     /** Bytes that will be pushed for messages not yet published. */
     int unpublishedLength()
     {
-        return count == publishedCount ? 0 : length - Math.max(publishedLength, ENTRIES_OFFSET) + node.proofLength();
+        return count == publishedCount ? 0 :
+            length - Math.max(publishedLength, ENTRIES_OFFSET) + node.authenticatorLength();
     }
 
     int unpublishedCount()
@@ -73,7 +74,7 @@ final class LocalBatch
      */
     boolean canAdd(final Origin messageStream, final int messageTopic, final int recordFlags, final int entryLength)
     {
-        final int newLength = length + entryLength + node.proofLength();
+        final int newLength = length + entryLength + node.authenticatorLength();
         return position != NONE && stream == messageStream && topic == messageTopic && flags == recordFlags &&
             count < BatchFlyweight.MAX_COUNT && !isProven() && (newLength <= room || newLength <= updateRoom());
     }
@@ -88,13 +89,13 @@ final class LocalBatch
     boolean open(final Origin messageStream, final int messageTopic, final int recordFlags, final int entryLength)
     {
         close();
-        final int firstLength = ENTRIES_OFFSET + entryLength + node.proofLength();
+        final int firstLength = ENTRIES_OFFSET + entryLength + node.authenticatorLength();
         final int wantedLength = Math.max(firstLength, longest());
         // moves held records out of the way now: the run could not grow past them
-        node.log.hasRoom(wantedLength, 0);
+        node.log.hasCapacity(wantedLength, 0);
         final int claimed = node.claim(
             firstLength, wantedLength / BatchFlyweight.ENTRY_HEADER_LENGTH, reserve.length());
-        if (claimed == MessageLog.NO_ROOM)
+        if (claimed == MessageLog.FULL)
         {
             return false;
         }
@@ -140,7 +141,7 @@ final class LocalBatch
     {
         final int payload = lastMessage(messageLength);
         FragmentFlyweight.putHeader(node.log.buffer(), payload, distance, offsetInMessage, wholeLength);
-        BatchFlyweight.markPart(node.log.buffer(), payload - BatchFlyweight.ENTRY_HEADER_LENGTH);
+        BatchFlyweight.markFragment(node.log.buffer(), payload - BatchFlyweight.ENTRY_HEADER_LENGTH);
     }
 
     /** Add the written messages to log, window and index. */
@@ -160,7 +161,7 @@ final class LocalBatch
             node.log.append(
                 offset,
                 length,
-                RecordDescriptor.RUN,
+                RecordDescriptor.BATCH,
                 flags,
                 stream.index(),
                 (int)(node.nowNs / NodeState.MS_NS));
@@ -184,9 +185,9 @@ final class LocalBatch
 
     private void prove(final UnsafeBuffer log, final int run)
     {
-        BatchFlyweight.isProven(log, run, true);
-        BatchFlyweight.proofLength(log, offset + length, proof.length());
-        length += BatchFlyweight.PROOF_HEADER_LENGTH;
+        BatchFlyweight.hasAuthenticator(log, run, true);
+        BatchFlyweight.authenticatorLength(log, offset + length, proof.length());
+        length += BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH;
         proof.prove(stream.publisher(), log, run, length - RecordDescriptor.BODY_OFFSET);
         length += proof.length();
     }
@@ -207,7 +208,7 @@ final class LocalBatch
     {
         if (publishedCount == 0 || timeMs != node.nowMs || position < node.log.tail() || node.log.isPassed(position) ||
             node.log.next(position) != node.log.head() ||
-            ((RecordDescriptor.flags(node.log.buffer(), offset) ^ flags) & RecordDescriptor.HELD) != 0)
+            ((RecordDescriptor.flags(node.log.buffer(), offset) ^ flags) & RecordDescriptor.UNACKED) != 0)
         {
             close();
         }
@@ -227,9 +228,9 @@ final class LocalBatch
     private int updateRoom()
     {
         int longest = longest();
-        if ((flags & RecordDescriptor.HELD) != 0)
+        if ((flags & RecordDescriptor.UNACKED) != 0)
         {
-            final long heldLength = node.log.heldLength() - publishedLength;
+            final long heldLength = node.log.unackedLength() - publishedLength;
             longest = (int)Math.min(longest, node.log.capacity() / 2 - heldLength - RecordDescriptor.ALIGNMENT);
         }
         final int spare = reserve.length();

@@ -68,14 +68,14 @@ public final class Publisher
      */
     public Origin streamTo(final long from, final long to)
     {
-        final Origin known = node.origins.findDirected(from, to);
+        final Origin known = node.origins.findPointToPoint(from, to);
         if (known != null)
         {
             return known;
         }
 
         endRun();
-        return lifecycle.findOrAddDirected(from, to, Long.MAX_VALUE);
+        return lifecycle.findOrAddPointToPoint(from, to, Long.MAX_VALUE);
     }
 
     /** Tell a client that a message is to a node that is gone. Returns false if the log has no room for that now. */
@@ -99,10 +99,10 @@ public final class Publisher
         final int length)
     {
         final boolean isHeld = !isBestEffort && heldMessages.isHeld(stream);
-        final int flags = (isHeld || !stream.isDirected() ? RecordDescriptor.OWN : 0) |
-            (isHeld ? RecordDescriptor.HELD : 0) | (isBestEffort ? RecordDescriptor.BEST_EFFORT : 0);
+        final int flags = (isHeld || !stream.isPointToPoint() ? RecordDescriptor.LOCAL : 0) |
+            (isHeld ? RecordDescriptor.UNACKED : 0) | (isBestEffort ? RecordDescriptor.BEST_EFFORT : 0);
         final int entryLength = BatchFlyweight.ENTRY_HEADER_LENGTH + length;
-        final boolean isSame = runClient == clientId || !stream.isDirected();
+        final boolean isSame = runClient == clientId || !stream.isPointToPoint();
         if (!isSame || !run.canAdd(stream, topic, flags, entryLength))
         {
             publish();
@@ -129,7 +129,8 @@ public final class Publisher
     public boolean isMemberEntry(final int length)
     {
         final int payload = run.lastMessage(length);
-        final boolean isPart = BatchFlyweight.isPart(node.log.buffer(), payload - BatchFlyweight.ENTRY_HEADER_LENGTH);
+        final boolean isPart =
+            BatchFlyweight.isFragment(node.log.buffer(), payload - BatchFlyweight.ENTRY_HEADER_LENGTH);
         return MemberEntry.isOne(node.log.buffer(), payload + (isPart ? FragmentFlyweight.HEADER_LENGTH : 0));
     }
 
@@ -162,7 +163,7 @@ public final class Publisher
     public void markPart(final int length, final int distance, final int offsetInMessage, final int messageLength)
     {
         run.markPart(length, distance, offsetInMessage, messageLength);
-        if (!run.stream().isDirected() || run.stream().isOutbound()) // Messages to this node are never pushed.
+        if (!run.stream().isPointToPoint() || run.stream().isOutbound()) // Messages to this node are never pushed.
         {
             queuedPartsLength += length;
             lengthUntilLastPart = unsentLength + run.unpublishedLength();
@@ -187,13 +188,13 @@ public final class Publisher
         {
             final int length = run.unpublishedLength();
             final boolean isToAll = run.stream() == node.own;
-            final long heldBefore = node.log.heldLength();
+            final long heldBefore = node.log.unackedLength();
             run.publish();
             final int record = run.publishedOffset();
-            heldMessages.onPublished(run.stream(), record, count, runClient, node.log.heldLength() - heldBefore);
-            unsentLength += RecordDescriptor.is(node.log.buffer(), record, RecordDescriptor.OWN) ? length : 0;
+            heldMessages.onPublished(run.stream(), record, count, runClient, node.log.unackedLength() - heldBefore);
+            unsentLength += RecordDescriptor.is(node.log.buffer(), record, RecordDescriptor.LOCAL) ? length : 0;
             node.counters.add(
-                isToAll ? CounterDescriptor.MESSAGES_PUBLISHED : CounterDescriptor.MESSAGES_DIRECTED, count);
+                isToAll ? CounterDescriptor.MESSAGES_PUBLISHED : CounterDescriptor.MESSAGES_POINT_TO_POINT, count);
         }
     }
 
@@ -220,6 +221,6 @@ public final class Publisher
     /** Whether all own messages were pushed, or need not be: nobody is there, and none is held for who may come. */
     public boolean isSent()
     {
-        return unsentLength == 0 || node.peers.livePeerCount() == 0 && node.log.heldLength() == 0;
+        return unsentLength == 0 || node.peers.livePeerCount() == 0 && node.log.unackedLength() == 0;
     }
 }

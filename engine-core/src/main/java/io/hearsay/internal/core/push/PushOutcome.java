@@ -39,7 +39,7 @@ public final class PushOutcome implements AckWindowHandler
         final Peer peer = node.peers.at(address);
         if (peer != null)
         {
-            peer.onPushAnswered(length);
+            peer.onPushAck(length);
             node.onRoundTrip(peer, roundTripNs);
             node.answerTime.onSample(roundTripNs);
         }
@@ -51,18 +51,18 @@ public final class PushOutcome implements AckWindowHandler
         final Peer peer = node.peers.at(address);
         if (peer != null)
         {
-            if (!peer.hearsGroup)
+            if (!peer.isMulticastReachable)
             {
                 pathProber.onUnanswered(peer);
             }
-            peer.onPushUnanswered(length, sentNs, node.nowNs);
+            peer.onAckTimeout(length, sentNs, node.nowNs);
         }
     }
 
     @Override
     public void onNoRoom()
     {
-        node.counters.increment(CounterDescriptor.NO_ROOM_RECEIVED);
+        node.counters.increment(CounterDescriptor.BACK_PRESSURE_RECEIVED);
         pushLimit.onNoRoom();
         heldMessages.onNoRoom();
     }
@@ -70,7 +70,7 @@ public final class PushOutcome implements AckWindowHandler
     @Override
     public void onMissed(final int originIndex)
     {
-        hotOrigins.onNews(originIndex, PacketTransport.NULL_ADDRESS);
+        hotOrigins.onNewMessages(originIndex, PacketTransport.NULL_ADDRESS);
     }
 
     @Override

@@ -129,7 +129,7 @@ public final class Pusher
             else
             {
                 push(bodyLength, count);
-                node.counters.increment(CounterDescriptor.PUSHES_REPEATED);
+                node.counters.increment(CounterDescriptor.RETRANSMITS);
                 packets++;
             }
         }
@@ -179,13 +179,13 @@ public final class Pusher
         {
             return true; // partly pushed: the rest follows, whichever peers came or went since
         }
-        if (RecordDescriptor.kind(log, record) != RecordDescriptor.RUN ||
+        if (RecordDescriptor.kind(log, record) != RecordDescriptor.BATCH ||
             RecordDescriptor.is(log, record, RecordDescriptor.MOVED))
         {
             return false;
         }
 
-        if (BatchFlyweight.isDirected(log, record + RecordDescriptor.BODY_OFFSET))
+        if (BatchFlyweight.isPointToPoint(log, record + RecordDescriptor.BODY_OFFSET))
         {
             return shouldPushDirected(log, record);
         }
@@ -193,23 +193,23 @@ public final class Pusher
         final int hops = BatchFlyweight.hops(log, record + RecordDescriptor.BODY_OFFSET);
         if (hops < node.eagerHops() && node.peers.livePeerCount() > 0)
         {
-            if (node.isDirect() && node.peers.isAnybodyExpected())
+            if (node.isFullMesh() && node.peers.isAnybodyExpected())
             {
-                hotOrigins.onNews(RecordDescriptor.originIndex(log, record), sourceOf(log, record));
+                hotOrigins.onNewMessages(RecordDescriptor.originIndex(log, record), sourceOf(log, record));
             }
             return true;
         }
 
         final int flags = RecordDescriptor.flags(log, record);
-        if ((flags & RecordDescriptor.OWN) != 0)
+        if ((flags & RecordDescriptor.LOCAL) != 0)
         {
             publisher.onSent(entriesLength(log, record));
         }
-        final boolean isCovered = node.isDirect() && hops == 1 &&
+        final boolean isCovered = node.isFullMesh() && hops == 1 &&
             (flags & (RecordDescriptor.FROM_ORIGIN | RecordDescriptor.BY_PULL)) == RecordDescriptor.FROM_ORIGIN;
         if (!isCovered)
         {
-            hotOrigins.onNews(RecordDescriptor.originIndex(log, record), sourceOf(log, record));
+            hotOrigins.onNewMessages(RecordDescriptor.originIndex(log, record), sourceOf(log, record));
         }
         return false;
     }
@@ -247,14 +247,14 @@ public final class Pusher
             {
                 return 0;
             }
-            if (!BatchFlyweight.isProven(log, run))
+            if (!BatchFlyweight.hasAuthenticator(log, run))
             {
                 part.select(log, run, passedCount, part.count(), room);
             }
         }
 
         appendPart(log, record, length);
-        if (RecordDescriptor.is(log, record, RecordDescriptor.OWN))
+        if (RecordDescriptor.is(log, record, RecordDescriptor.LOCAL))
         {
             publisher.onSent(part.length() - BatchFlyweight.HEADER_LENGTH);
         }
@@ -273,7 +273,7 @@ public final class Pusher
         final int hops = Math.min(BatchFlyweight.hops(log, record + RecordDescriptor.BODY_OFFSET) + 1, 255);
         part.copyTo(node.sender.packet(), PacketFlyweight.BODY_OFFSET + length, hops);
 
-        final boolean isOwn = RecordDescriptor.is(log, record, RecordDescriptor.OWN);
+        final boolean isOwn = RecordDescriptor.is(log, record, RecordDescriptor.LOCAL);
         final int originIndex = RecordDescriptor.originIndex(log, record);
         final int source = sourceOf(log, record);
         commonSource = content.size() == 0 || commonSource == source ? source : MIXED;
@@ -314,7 +314,7 @@ public final class Pusher
         for (int i = 0; i < count; i++)
         {
             final Peer peer = node.peers.at(targets[i]);
-            final boolean needsCopy = !isToGroup || peer == null || !peer.hearsGroup;
+            final boolean needsCopy = !isToGroup || peer == null || !peer.isMulticastReachable;
             if (needsCopy && !node.sender.sendTo(targets[i], node.nowNs))
             {
                 continue;
@@ -338,10 +338,10 @@ public final class Pusher
     private int hearingCount(final int count)
     {
         int hearing = 0;
-        for (int i = 0; i < count && node.isDirect(); i++)
+        for (int i = 0; i < count && node.isFullMesh(); i++)
         {
             final Peer peer = node.peers.at(targets[i]);
-            hearing += peer != null && peer.hearsGroup ? 1 : 0;
+            hearing += peer != null && peer.isMulticastReachable ? 1 : 0;
         }
 
         return hearing;
@@ -366,7 +366,7 @@ public final class Pusher
         for (int i = 0; i < count; i++)
         {
             final Peer peer = node.peers.at(targets[i]);
-            if (!node.isDirect() || peer != null && heldMessages.isLackedBy(peer, record))
+            if (!node.isFullMesh() || peer != null && heldMessages.isLackedBy(peer, record))
             {
                 targets[retained++] = targets[i];
             }
@@ -377,8 +377,8 @@ public final class Pusher
 
     private void openWindow(final long packetNumber, final int askedCount, final long slowestNs)
     {
-        final long timeoutNs = node.ackDeadlineNs(slowestNs);
-        final boolean isAllAsked = node.isDirect() || directed != Origin.NONE;
+        final long timeoutNs = node.rtoNs(slowestNs);
+        final boolean isAllAsked = node.isFullMesh() || directed != Origin.NONE;
         ackWindows.open(packetNumber, content, asked, askedCount, isAllAsked, node.nowNs, timeoutNs);
         if (content.ownLength() > 0)
         {
@@ -394,13 +394,13 @@ public final class Pusher
 
     private static int directedAt(final UnsafeBuffer log, final int record)
     {
-        return BatchFlyweight.isDirected(log, record + RecordDescriptor.BODY_OFFSET) ?
+        return BatchFlyweight.isPointToPoint(log, record + RecordDescriptor.BODY_OFFSET) ?
             RecordDescriptor.originIndex(log, record) : Origin.NONE;
     }
 
     private static int sourceOf(final UnsafeBuffer log, final int record)
     {
-        return RecordDescriptor.is(log, record, RecordDescriptor.OWN) ?
+        return RecordDescriptor.is(log, record, RecordDescriptor.LOCAL) ?
             PacketTransport.NULL_ADDRESS : RecordDescriptor.source(log, record);
     }
 

@@ -25,7 +25,7 @@ public final class Acceptor
     private final NodeState node;
     private final OrderReserve reserve;
     private final OriginLifecycle lifecycle;
-    private final int windowWidth;
+    private final int receiveWindow;
 
     private Packet packet;
     private boolean hasRefused;
@@ -37,10 +37,12 @@ public final class Acceptor
         this.node = node;
         this.lifecycle = lifecycle;
         this.reserve = reserve;
-        windowWidth = node.settings.getInt(EngineOption.WINDOW_WIDTH);
+        receiveWindow = node.settings.getInt(EngineOption.RECEIVE_WINDOW);
     }
 
-    /** Accept new messages of a packet. Returns their number, or {@link AckFlyweight#NO_ROOM} if any was refused. */
+    /**
+     * Accept new messages of a packet. Returns their number, or {@link AckFlyweight#BACK_PRESSURE} if any was refused.
+     */
     int accept(final Packet received)
     {
         packet = received;
@@ -52,7 +54,7 @@ public final class Acceptor
         for (int i = 0; i < packet.runCount; i++)
         {
             final boolean isFromOrigin = BatchFlyweight.origin(packet.buffer, run) == packet.sender ||
-                BatchFlyweight.isDirected(packet.buffer, run);
+                BatchFlyweight.isPointToPoint(packet.buffer, run);
             recordFlags = (isPull ? RecordDescriptor.BY_PULL : 0) | (isFromOrigin ? RecordDescriptor.FROM_ORIGIN : 0);
             acceptRun(run, packet.runEnd(i));
             run = packet.runEnd(i);
@@ -66,7 +68,7 @@ public final class Acceptor
             packet.peer.messagesReceived += packet.messageCount;
             packet.peer.messagesNew += acceptedCount;
         }
-        return hasRefused ? AckFlyweight.NO_ROOM : acceptedCount;
+        return hasRefused ? AckFlyweight.BACK_PRESSURE : acceptedCount;
     }
 
     private void acceptRun(final int run, final int runEnd)
@@ -76,36 +78,38 @@ public final class Acceptor
         final int count = BatchFlyweight.count(buffer, run);
         final long first = BatchFlyweight.firstSequence(buffer, run);
         final long last = first + count - 1;
-        final boolean isDirected = first > Origin.MAX_SEQUENCE;
-        if (id == node.nodeId && !isDirected)
+        final boolean isPointToPoint = first > Origin.MAX_SEQUENCE;
+        if (id == node.nodeId && !isPointToPoint)
         {
-            node.counters.add(CounterDescriptor.REFUSED_OWN_ORIGIN, count);
+            node.counters.add(CounterDescriptor.REJECTED_LOCAL_ORIGIN, count);
             return;
         }
 
-        if (isDirected ? id != node.nodeId || last > Origin.MAX_DIRECTED_SEQUENCE : last > Origin.MAX_SEQUENCE)
+        if (isPointToPoint ? id != node.nodeId || last > Origin.MAX_POINT_TO_POINT_SEQUENCE :
+            last > Origin.MAX_SEQUENCE)
         {
-            refuse(CounterDescriptor.REFUSED_TOO_FAR, count); // or for another node, perhaps a former life of this one
+            // or for another node, perhaps a former life of this one
+            refuse(CounterDescriptor.REJECTED_BEYOND_WINDOW, count);
             return;
         }
 
-        if (node.proof != null && !isGenuine(run, runEnd, isDirected ? packet.sender : id, first, last))
+        if (node.authenticator != null && !isGenuine(run, runEnd, isPointToPoint ? packet.sender : id, first, last))
         {
             return;
         }
 
-        final Origin origin = isDirected ?
-            lifecycle.findOrAddDirected(packet.sender, id, last) : lifecycle.findOrAdd(id, first, last);
+        final Origin origin = isPointToPoint ?
+            lifecycle.findOrAddPointToPoint(packet.sender, id, last) : lifecycle.findOrAdd(id, first, last);
         if (origin == null)
         {
             if (last <= node.origins.tombstone(
-                isDirected ? OriginTable.directedId(packet.sender, node.nodeId) : id))
+                isPointToPoint ? OriginTable.pointToPointId(packet.sender, node.nodeId) : id))
             {
                 node.counters.add(CounterDescriptor.BELOW_BASE, count);
             }
             else
             {
-                refuse(CounterDescriptor.REFUSED_ORIGINS_FULL, count);
+                refuse(CounterDescriptor.REJECTED_ORIGINS_FULL, count);
             }
             return;
         }
@@ -115,7 +119,7 @@ public final class Acceptor
         {
             lifecycle.onPushedBelow(origin, first, (recordFlags & RecordDescriptor.FROM_ORIGIN) != 0);
         }
-        if (node.proof != null && first <= origin.window.base())
+        if (node.authenticator != null && first <= origin.window.base())
         {
             lifecycle.onRunAcrossBase(origin, first, last);
         }
@@ -128,7 +132,7 @@ public final class Acceptor
                 -(Math.min(last, origin.window.base()) - sequence + 1) : origin.window.classify(sequence, last);
             final int part = (int)Math.abs(stretch);
             final boolean isRest = sequence + part - 1 == last;
-            final boolean isUpToEnd = isRest && (sequence == first || !BatchFlyweight.isProven(buffer, run));
+            final boolean isUpToEnd = isRest && (sequence == first || !BatchFlyweight.hasAuthenticator(buffer, run));
             final int partEnd = isUpToEnd ? runEnd : BatchFlyweight.skipEntries(buffer, entry, part);
             if (stretch > 0)
             {
@@ -155,8 +159,8 @@ public final class Acceptor
     private boolean isGenuine(final int run, final int runEnd, final long id, final long first, final long last)
     {
         final Origin origin = first > Origin.MAX_SEQUENCE ?
-            node.origins.findDirected(id, node.nodeId) : node.origins.find(id);
-        if (origin != null && first > origin.window.base() && origin.window.nextLacking(first) > last)
+            node.origins.findPointToPoint(id, node.nodeId) : node.origins.find(id);
+        if (origin != null && first > origin.window.base() && origin.window.nextMissing(first) > last)
         {
             return true;
         }
@@ -164,15 +168,15 @@ public final class Acceptor
         final DirectBuffer buffer = packet.buffer;
         final int count = BatchFlyweight.count(buffer, run);
         final int length = BatchFlyweight.skipEntries(buffer, run + BatchFlyweight.HEADER_LENGTH, count) - run +
-            BatchFlyweight.PROOF_HEADER_LENGTH;
-        final int result = !BatchFlyweight.isProven(buffer, run) ? OriginAuthenticator.INVALID :
-            node.proof.verify(id, buffer, run, length, runEnd - run - length);
+            BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH;
+        final int result = !BatchFlyweight.hasAuthenticator(buffer, run) ? OriginAuthenticator.INVALID :
+            node.authenticator.verify(id, buffer, run, length, runEnd - run - length);
         if (result == OriginAuthenticator.VALID)
         {
             return true;
         }
 
-        refuse(CounterDescriptor.REFUSED_UNPROVEN, count);
+        refuse(CounterDescriptor.REJECTED_ORIGIN_MAC, count);
         packet.isForged |= result == OriginAuthenticator.INVALID;
         if (origin != null && result == OriginAuthenticator.TOO_OLD)
         {
@@ -190,15 +194,15 @@ public final class Acceptor
         final int entriesLength)
     {
         final long last = first + count - 1;
-        if (origin.window.isTooFar(last, windowWidth))
+        if (origin.window.isTooFar(last, receiveWindow))
         {
             // these messages exist, so what precedes them is missing: the gap rules move the window on
-            origin.window.missingUpTo(origin.window.start() + windowWidth, node.nowNs, node.gapStepNs);
-            return refuse(CounterDescriptor.REFUSED_TOO_FAR, count);
+            origin.window.missingUpTo(origin.window.start() + receiveWindow, node.nowNs, node.gapStepNs);
+            return refuse(CounterDescriptor.REJECTED_BEYOND_WINDOW, count);
         }
         if (!origin.window.canAccept(first, last))
         {
-            return refuse(CounterDescriptor.REFUSED_HOLES_FULL, count);
+            return refuse(CounterDescriptor.REJECTED_HOLES_FULL, count);
         }
 
         final int length = RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH + entriesLength;
@@ -206,12 +210,12 @@ public final class Acceptor
         final int spare = isNext ? reserve.lengthBehindNext(origin) :
             reserve.lengthBeyond(origin, first, count, entriesLength);
         final boolean mustWait = !isNext && (spare == OrderReserve.UNREACHABLE || reserve.isNextFirst(origin));
-        final int offset = mustWait ? MessageLog.NO_ROOM : node.claim(length, count, spare);
-        if (offset == MessageLog.NO_ROOM)
+        final int offset = mustWait ? MessageLog.FULL : node.claim(length, count, spare);
+        if (offset == MessageLog.FULL)
         {
             reserve.onRefused(origin, first, last);
             lifecycle.onRefused(origin, first, last);
-            return refuse(CounterDescriptor.REFUSED_NO_ROOM, count);
+            return refuse(CounterDescriptor.REJECTED_LOG_FULL, count);
         }
 
         final UnsafeBuffer log = node.log.buffer();
@@ -220,19 +224,20 @@ public final class Acceptor
         log.putBytes(body + BatchFlyweight.HEADER_LENGTH, packet.buffer, entries, entriesLength);
         if (count < BatchFlyweight.count(packet.buffer, run))
         {
-            BatchFlyweight.isProven(log, body, false);
+            BatchFlyweight.hasAuthenticator(log, body, false);
         }
-        node.log.append(offset, length, RecordDescriptor.RUN, recordFlags, origin.index(), packet.address);
+        node.log.append(offset, length, RecordDescriptor.BATCH, recordFlags, origin.index(), packet.address);
         log.putLong(offset + RecordDescriptor.SENT_AT_OFFSET, packet.sentAtUs);
         node.index.put(origin.index(), first, count, offset);
-        origin.window.jump(first, last, windowWidth);
+        origin.window.jump(first, last, receiveWindow);
         origin.accept(first, last, node.nowNs);
         origin.retained(first, count);
         origin.isChanged = true;
         if (BatchFlyweight.topic(log, body) == BatchFlyweight.TABLE_TOPIC)
         {
             node.entryReceiver.onMessages(
-                origin.id(), first, count, log, body + BatchFlyweight.HEADER_LENGTH, origin.isDirected(), node.nowUs);
+                origin.id(), first, count, log, body + BatchFlyweight.HEADER_LENGTH, origin.isPointToPoint(),
+                node.nowUs);
         }
         return true;
     }

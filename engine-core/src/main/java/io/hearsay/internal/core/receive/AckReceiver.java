@@ -50,9 +50,9 @@ public final class AckReceiver
             if (!isProbe && !isExpected && isKnown)
             {
                 // the peer was not asked, since it left such pushes unanswered, or it answers very late
-                node.peers.at(address).onPushAnswered(Integer.MAX_VALUE);
+                node.peers.at(address).onPushAck(Integer.MAX_VALUE);
             }
-            if (newCount == AckFlyweight.NO_ROOM && isKnown)
+            if (newCount == AckFlyweight.BACK_PRESSURE && isKnown)
             {
                 node.peers.at(address).noRoomCount++;
             }

@@ -125,7 +125,7 @@ public final class IdRenewal
         node.renewId();
         lifecycle.onRenewal();
         heldMessages.onRenewal();
-        hotOrigins.onNews(before.index(), PacketTransport.NULL_ADDRESS);
+        hotOrigins.onNewMessages(before.index(), PacketTransport.NULL_ADDRESS);
         if (keyExchange != null)
         {
             keyExchange.draw();

@@ -69,7 +69,7 @@ final class Packet
         {
             return CounterDescriptor.REJECTED_FLAGS;
         }
-        if (bodyLength > 0 && PacketFlyweight.hasRuns(type))
+        if (bodyLength > 0 && PacketFlyweight.hasBatches(type))
         {
             return readRuns();
         }
@@ -97,7 +97,7 @@ final class Packet
         int at = body;
         while (at < end)
         {
-            final int runEnd = PacketValidator.endOfRun(buffer, at, end);
+            final int runEnd = PacketValidator.endOfBatch(buffer, at, end);
             if (runEnd < 0)
             {
                 return runEnd == PacketValidator.UNKNOWN_FLAG ?

@@ -58,7 +58,7 @@ public final class PacketReceiver implements PacketHandler
         this.keyExchange = keyExchange;
         this.prober = prober;
         this.hotOrigins = hotOrigins;
-        if (node.proof != null)
+        if (node.authenticator != null)
         {
             protection.senderCheck(this::isFromSender);
         }
@@ -76,7 +76,7 @@ public final class PacketReceiver implements PacketHandler
             return;
         }
 
-        final int sealedLength = length - PacketFlyweight.codesLength(buffer, offset, length);
+        final int sealedLength = length - PacketFlyweight.macsLength(buffer, offset, length);
         findCode(buffer, offset, sealedLength, length);
         final int paddedLength = sealedLength < PacketFlyweight.BODY_OFFSET ? PacketProtection.MALFORMED :
             protection.open(buffer, offset, sealedLength, node.peers.isDiscovered(address));
@@ -153,8 +153,8 @@ public final class PacketReceiver implements PacketHandler
             return false;
         }
 
-        node.proof.hash(buffer, offset, PacketFlyweight.BODY_OFFSET + bodyLength, hash);
-        final long expected = node.proof.code(PacketFlyweight.sender(buffer, offset), hash);
+        node.authenticator.hash(buffer, offset, PacketFlyweight.BODY_OFFSET + bodyLength, hash);
+        final long expected = node.authenticator.mac(PacketFlyweight.sender(buffer, offset), hash);
         return expected != 0 && expected == buffer.getLong(code, BIG_ENDIAN);
     }
 
@@ -173,7 +173,7 @@ public final class PacketReceiver implements PacketHandler
         final Origin origin = node.origins.find(originId);
         if (origin != null)
         {
-            hotOrigins.onNews(origin.index(), PacketTransport.NULL_ADDRESS);
+            hotOrigins.onNewMessages(origin.index(), PacketTransport.NULL_ADDRESS);
         }
     }
 }

@@ -27,7 +27,7 @@ public final class SyncReceiver
     private final RetransmitBuffer heldMessages;
     private final SyncWriter writer;
     private final TableSync tableSync;
-    private final int windowWidth;
+    private final int receiveWindow;
     private final IntArrayList answered = new IntArrayList(16, Origin.NONE);
 
     public SyncReceiver(
@@ -46,7 +46,7 @@ public final class SyncReceiver
         this.heldMessages = heldMessages;
         this.writer = writer;
         this.tableSync = tableSync;
-        windowWidth = node.settings.getInt(EngineOption.WINDOW_WIDTH);
+        receiveWindow = node.settings.getInt(EngineOption.RECEIVE_WINDOW);
     }
 
     void onSync(final Peer peer, final DirectBuffer buffer, final int offset, final int length)
@@ -64,13 +64,13 @@ public final class SyncReceiver
             }
 
             final long id = RangeFlyweight.origin(buffer, at);
-            final boolean isDirected = RangeFlyweight.isDirected(buffer, at);
-            final int groupEnd = endOfGroup(buffer, at, end, id, isDirected);
+            final boolean isPointToPoint = RangeFlyweight.isPointToPoint(buffer, at);
+            final int groupEnd = endOfGroup(buffer, at, end, id, isPointToPoint);
             if (!isAscending(buffer, at, groupEnd))
             {
                 ignore(at, groupEnd);
             }
-            else if (isDirected)
+            else if (isPointToPoint)
             {
                 onDirected(peer, id, buffer, at, groupEnd);
             }
@@ -113,12 +113,13 @@ public final class SyncReceiver
         final long highest = RangeFlyweight.last(buffer, to - RangeFlyweight.LENGTH);
         if (id == peer.id())
         {
-            onNamed(peer, node.origins.findDirected(node.nodeId, id), buffer, from, to);
+            onNamed(peer, node.origins.findPointToPoint(node.nodeId, id), buffer, from, to);
         }
         else
         {
-            final boolean isForThis = id == node.nodeId && highest <= Origin.MAX_DIRECTED_SEQUENCE;
-            onOrigin(peer, isForThis ? lifecycle.findOrAddDirected(peer.id(), id, highest) : null, buffer, from, to);
+            final boolean isForThis = id == node.nodeId && highest <= Origin.MAX_POINT_TO_POINT_SEQUENCE;
+            onOrigin(
+                peer, isForThis ? lifecycle.findOrAddPointToPoint(peer.id(), id, highest) : null, buffer, from, to);
         }
     }
 
@@ -135,7 +136,7 @@ public final class SyncReceiver
             return;
         }
 
-        origin.lastHeardNs = node.nowNs;
+        origin.lastSeenNs = node.nowNs;
 
         final long lowest = RangeFlyweight.first(buffer, from);
         final long highest = RangeFlyweight.last(buffer, to - RangeFlyweight.LENGTH);
@@ -144,7 +145,7 @@ public final class SyncReceiver
         {
             // only the origin itself knows what exists: claims of other peers may be wrong
             origin.window.missingUpTo(
-                Math.min(highest, origin.window.start() + windowWidth), node.nowNs, node.gapStepNs);
+                Math.min(highest, origin.window.start() + receiveWindow), node.nowNs, node.gapStepNs);
         }
         deny(origin, peer, 1, lowest - 1, isOrigin);
         long before = 0;
@@ -156,7 +157,7 @@ public final class SyncReceiver
             {
                 deny(origin, peer, before + 1, first - 1, isOrigin);
             }
-            if (origin.window.nextLacking(Math.max(first, origin.window.base() + 1)) <= last)
+            if (origin.window.nextMissing(Math.max(first, origin.window.base() + 1)) <= last)
             {
                 origin.window.claimed(first, last, peer.bit(), isOrigin);
                 claims.add(origin, peer.address(), first, last);
@@ -242,11 +243,11 @@ public final class SyncReceiver
     }
 
     private static int endOfGroup(
-        final DirectBuffer buffer, final int from, final int end, final long id, final boolean isDirected)
+        final DirectBuffer buffer, final int from, final int end, final long id, final boolean isPointToPoint)
     {
         int at = from;
         while (at < end && RangeFlyweight.origin(buffer, at) == id &&
-            RangeFlyweight.isDirected(buffer, at) == isDirected)
+            RangeFlyweight.isPointToPoint(buffer, at) == isPointToPoint)
         {
             at += RangeFlyweight.LENGTH;
         }

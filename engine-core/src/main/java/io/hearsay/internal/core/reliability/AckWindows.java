@@ -175,13 +175,13 @@ public final class AckWindows
     /**
      * A push was acknowledged.
      *
-     * @param count number of new messages, or {@link AckFlyweight#NO_ROOM}.
+     * @param count number of new messages, or {@link AckFlyweight#BACK_PRESSURE}.
      * @return false if it is ignored: no open window, a peer that was not asked, a second answer, or a wrong count.
      */
     public boolean onAck(final int address, final long packetNumber, final int count, final long nowNs)
     {
         final int slot = (int)slotByPacket.get(packetNumber);
-        final boolean isNoRoom = count == AckFlyweight.NO_ROOM;
+        final boolean isNoRoom = count == AckFlyweight.BACK_PRESSURE;
         if (slot < 0 || count > messageCount[slot] && !isNoRoom)
         {
             return false;
@@ -271,7 +271,7 @@ public final class AckWindows
         if (isAllAsked ? isAnswered && hadRoom : newCount[slot] >= majority)
         {
             end(slot, false, nowNs);
-            counters.increment(CounterDescriptor.PUSHES_ENDED);
+            counters.increment(CounterDescriptor.PUSHES_ACKNOWLEDGED);
         }
         else if (isAnswered)
         {
@@ -286,7 +286,7 @@ public final class AckWindows
             handler.onMissed(runOrigins[(int)(runStart[slot] + i) & runMask]);
         }
         end(slot, isExpired, nowNs);
-        counters.increment(CounterDescriptor.PUSHES_MISSED);
+        counters.increment(CounterDescriptor.PUSHES_WITHOUT_MAJORITY);
     }
 
     private void end(final int slot, final boolean isExpired, final long nowNs)

@@ -33,7 +33,7 @@ final class AwaitedPeers
     /** Whether own messages published now are held for all peers, because every push goes to all of them. */
     boolean includesAll()
     {
-        return node.isDirect() && node.eagerHops() > 0;
+        return node.isFullMesh() && node.eagerHops() > 0;
     }
 
     /** Live peers that were heard from; all bits if none was yet. */

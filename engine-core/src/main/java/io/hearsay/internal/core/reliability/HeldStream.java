@@ -93,7 +93,7 @@ final class HeldStream
         int count = 0;
         for (int i = 0; i < BatchFlyweight.count(log, record + RecordDescriptor.BODY_OFFSET); i++)
         {
-            if (!BatchFlyweight.isPart(log, entry))
+            if (!BatchFlyweight.isFragment(log, entry))
             {
                 count++;
             }
@@ -132,7 +132,7 @@ final class HeldStream
             }
 
             repeatFrom = RecordDescriptor.last(node.log.buffer(), record) + 1;
-            if (RecordDescriptor.is(node.log.buffer(), record, RecordDescriptor.HELD))
+            if (RecordDescriptor.is(node.log.buffer(), record, RecordDescriptor.UNACKED))
             {
                 left--;
                 return record;
@@ -169,20 +169,20 @@ final class HeldStream
     /** Longer if pushes go to random peers, since most of these do not lack the message. */
     private long repeatDelayNs()
     {
-        if (stream.isDirected())
+        if (stream.isPointToPoint())
         {
             final Peer peer = node.peers.find(stream.wireId());
             final boolean isThere =
                 peer != null && node.peers.isCandidate(peer.address()) && stream.publisher() == node.nodeId;
-            return isThere ? node.ackDeadlineNs(node.roundTripNs(peer)) : NOBODY;
+            return isThere ? node.rtoNs(node.roundTripNs(peer)) : NOBODY;
         }
         if (node.eagerHops() == 0 || node.peers.livePeerCount() == 0)
         {
             return NOBODY;
         }
 
-        return !node.isDirect() ?
-            ackTimeoutNs : Math.min(ackTimeoutNs, REPEAT_DEADLINES * node.ackDeadlineNs(node.roundTripNs()));
+        return !node.isFullMesh() ?
+            ackTimeoutNs : Math.min(ackTimeoutNs, REPEAT_DEADLINES * node.rtoNs(node.roundTripNs()));
     }
 
     /** Time since a record was appended, in whole milliseconds. Its timestamp wraps. */

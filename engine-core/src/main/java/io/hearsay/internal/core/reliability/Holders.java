@@ -36,7 +36,7 @@ final class Holders
         if (awaitedPeers.includesAll())
         {
             clearForgotten(); // else this record would lose the bits of peers that took over those of others
-            node.log.buffer().putShort(record + RecordDescriptor.ASKED_OFFSET, RecordDescriptor.EVERYBODY);
+            node.log.buffer().putShort(record + RecordDescriptor.EXPECTED_ACKS_OFFSET, RecordDescriptor.EVERYBODY);
             node.log.buffer().putLong(record + RecordDescriptor.HOLDERS_OFFSET, awaitedPeers.live());
         }
     }
@@ -119,7 +119,7 @@ final class Holders
 
     private boolean isForAll(final int record)
     {
-        return node.log.buffer().getShort(record + RecordDescriptor.ASKED_OFFSET) == RecordDescriptor.EVERYBODY;
+        return node.log.buffer().getShort(record + RecordDescriptor.EXPECTED_ACKS_OFFSET) == RecordDescriptor.EVERYBODY;
     }
 
     /** Clear the bits of forgotten peers before any is used, since another peer may have one by now. */

@@ -4,11 +4,11 @@ import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.node.NodeState;
 
 /**
- * How far own must-deliver messages got: up to which one all are settled, and the last one that was given up, so that a
+ * How far own reliable messages got: up to which one all are settled, and the last one that was given up, so that a
  * live peer may lack it. All own messages have one number each, which continues when this node takes a new id.
  * <p>
  * A peer that leaves pushes unanswered is not waited for with room in the log, but it is here: until it names what it
- * missed, is no longer live, or <code>holdTimeout</code> passed.
+ * missed, is no longer live, or <code>deliveryTimeout</code> passed.
  */
 public final class Receipts
 {
@@ -35,7 +35,7 @@ public final class Receipts
         this.node = node;
         this.awaitedPeers = awaitedPeers;
         this.everyone = everyone;
-        holdTimeoutNs = node.settings.get(EngineOption.HOLD_TIMEOUT);
+        holdTimeoutNs = node.settings.get(EngineOption.DELIVERY_TIMEOUT);
         lossTimeoutNs = node.settings.get(EngineOption.GAP_TIMEOUT) - node.gapStepNs;
     }
 

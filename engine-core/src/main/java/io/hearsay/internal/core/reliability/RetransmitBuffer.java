@@ -21,7 +21,7 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 public final class RetransmitBuffer
 {
     static final String ALONE = "no other node confirmed the last messages, which may be lost (counter " +
-        "hold-expired): check that others run, what discovery names, and the network between";
+        "delivery-timeouts): check that others run, what discovery names, and the network between";
 
     private static final int NONE = HeldStream.NONE;
     private static final int MAX_VISITED = 256;
@@ -51,14 +51,14 @@ public final class RetransmitBuffer
         awaitedPeers = new AwaitedPeers(node);
         holders = new Holders(node, awaitedPeers, everyone);
         receipts = new Receipts(node, awaitedPeers, everyone);
-        holdTimeoutNs = node.settings.get(EngineOption.HOLD_TIMEOUT);
+        holdTimeoutNs = node.settings.get(EngineOption.DELIVERY_TIMEOUT);
         ackTimeoutNs = node.settings.get(EngineOption.ACK_TIMEOUT);
     }
 
-    /** Whether must-deliver messages of a stream are held: not if nobody else will come, or is meant. */
+    /** Whether reliable messages of a stream are held: not if nobody else will come, or is meant. */
     public boolean isHeld(final Origin stream)
     {
-        return stream.isDirected() ? stream.isOutbound() :
+        return stream.isPointToPoint() ? stream.isOutbound() :
             node.peers.candidateCount() > 0 || node.peers.isFirstExpected() && !isAlone;
     }
 
@@ -71,7 +71,7 @@ public final class RetransmitBuffer
             free -= held.stream == stream ? 2 * held.length : held.length;
         }
 
-        return node.log.heldLength() + recordLength <= node.log.capacity() / 2 &&
+        return node.log.unackedLength() + recordLength <= node.log.capacity() / 2 &&
             (stream == node.own || recordLength <= free);
     }
 
@@ -89,7 +89,7 @@ public final class RetransmitBuffer
         {
             hold(stream, record).length += heldLength;
         }
-        if (stream.isDirected())
+        if (stream.isPointToPoint())
         {
             node.log.buffer().putLong(record + RecordDescriptor.CLIENT_OFFSET, clientId);
         }
@@ -124,7 +124,7 @@ public final class RetransmitBuffer
         return receipts;
     }
 
-    /** Number of own must-deliver messages that may be lost if this node ends now. Visits every held record. */
+    /** Number of own reliable messages that may be lost if this node ends now. Visits every held record. */
     public long unconfirmedCount()
     {
         long count = node.peers.isAnybodyMissed() ? unheldCount : 0;
@@ -254,7 +254,7 @@ public final class RetransmitBuffer
     {
         final long ageNs = everyone.ageNs(record);
         return (holders.lacking(record) >>> peer.bit() & 1) != 0 &&
-            (ageNs >= ackTimeoutNs || peer.lastHeardNs() >= node.nowNs - ageNs);
+            (ageNs >= ackTimeoutNs || peer.lastSeenNs() >= node.nowNs - ageNs);
     }
 
     /** Give up what took too long or has nobody to go to. Looks at one of the streams to single nodes. */
@@ -330,7 +330,7 @@ public final class RetransmitBuffer
         }
 
         held.release(record);
-        node.counters.add(CounterDescriptor.HOLD_EXPIRED, count(record));
+        node.counters.add(CounterDescriptor.DELIVERY_TIMEOUTS, count(record));
         receipts.onGivenUp(last);
         if (!holders.isAny(record) && !isAlone && node.peers.isAnybodyMissed())
         {
@@ -417,7 +417,7 @@ public final class RetransmitBuffer
 
     private boolean isHeld(final int record)
     {
-        return RecordDescriptor.is(node.log.buffer(), record, RecordDescriptor.HELD);
+        return RecordDescriptor.is(node.log.buffer(), record, RecordDescriptor.UNACKED);
     }
 
     private long last(final int record)

@@ -59,7 +59,7 @@ public final class TablePublisher implements ClientPort
         final Answer answer = isClosed ? null : find(peer.id());
         if (answer == null)
         {
-            node.counters.increment(CounterDescriptor.REQUESTS_REFUSED);
+            node.counters.increment(CounterDescriptor.REQUESTS_REJECTED);
             return;
         }
 
@@ -135,7 +135,7 @@ public final class TablePublisher implements ClientPort
     private boolean answer(final DirectBuffer buffer, final int offset, final int length)
     {
         final boolean isWritten =
-            written < ENTRIES_PER_CYCLE && write(PublicationDescriptor.DIRECTED, buffer, offset, length);
+            written < ENTRIES_PER_CYCLE && write(PublicationDescriptor.POINT_TO_POINT, buffer, offset, length);
         written += isWritten ? 1 : 0;
         return isWritten;
     }

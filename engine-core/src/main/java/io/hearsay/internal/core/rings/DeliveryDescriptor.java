@@ -25,11 +25,11 @@ import org.agrona.MutableDirectBuffer;
  */
 public final class DeliveryDescriptor
 {
-    /** Record type of a run of messages, with or without {@link #OWN} and {@link #HISTORY}. */
-    public static final int RUN_TYPE_ID = 1;
+    /** Record type of a run of messages, with or without {@link #LOCAL} and {@link #HISTORY}. */
+    public static final int BATCH_TYPE_ID = 1;
 
     /** Flag in the record type of a run that a client of the same engine published. */
-    public static final int OWN = 2;
+    public static final int LOCAL = 2;
 
     /** Flag in the record type of a run that the engine had before the client attached. */
     public static final int HISTORY = 4;
@@ -68,7 +68,7 @@ public final class DeliveryDescriptor
      * This many messages, or reports of lost ones, left the log before an observer read them. The origin is 0, the
      * sequences count from 1.
      */
-    public static final int GAP_CAUSE_OVERTAKEN = 6;
+    public static final int GAP_CAUSE_SLOW_CONSUMER = 6;
 
     /**
      * A node did not get this many of the client's own messages to it, as it ended, left, or did not answer. The origin
@@ -89,8 +89,8 @@ public final class DeliveryDescriptor
     public static final int MEMBER_TYPE_ID = 8;
 
     public static final int MEMBER_ID_OFFSET = 0;
-    public static final int MEMBER_LAST_HEARD_OFFSET = MEMBER_ID_OFFSET + Long.BYTES;
-    public static final int MEMBER_EVENT_OFFSET = MEMBER_LAST_HEARD_OFFSET + Long.BYTES;
+    public static final int MEMBER_LAST_SEEN_OFFSET = MEMBER_ID_OFFSET + Long.BYTES;
+    public static final int MEMBER_EVENT_OFFSET = MEMBER_LAST_SEEN_OFFSET + Long.BYTES;
     public static final int MEMBER_ENTRY_OFFSET = MEMBER_EVENT_OFFSET + Integer.BYTES;
 
     /** The member joined. Always precedes its first message in the ring. */
@@ -115,9 +115,9 @@ public final class DeliveryDescriptor
     {
     }
 
-    public static boolean isRun(final int typeId)
+    public static boolean isBatch(final int typeId)
     {
-        return (typeId & ~(OWN | HISTORY)) == RUN_TYPE_ID;
+        return (typeId & ~(LOCAL | HISTORY)) == BATCH_TYPE_ID;
     }
 
     public static void putGap(

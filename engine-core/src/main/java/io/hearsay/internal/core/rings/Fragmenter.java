@@ -70,10 +70,10 @@ public final class Fragmenter
         final int offset,
         final int length)
     {
-        return write(ring, topic, PublicationDescriptor.DIRECTED, to, header, source, offset, length);
+        return write(ring, topic, PublicationDescriptor.POINT_TO_POINT, to, header, source, offset, length);
     }
 
-    /** Writes to everyone, or, with {@link PublicationDescriptor#DIRECTED}, to one node. */
+    /** Writes to everyone, or, with {@link PublicationDescriptor#POINT_TO_POINT}, to one node. */
     public static long write(
         final ManyToOneRingBuffer ring,
         final int topic,
@@ -128,7 +128,7 @@ public final class Fragmenter
             final int written = i * FragmentFlyweight.BYTES_LENGTH;
             final int headerLength = i == 0 ? header.capacity() : 0;
             buffer.putInt(body + PublicationDescriptor.TOPIC_OFFSET, topic);
-            buffer.putInt(body + PublicationDescriptor.FLAGS_OFFSET, flags | PublicationDescriptor.PART);
+            buffer.putInt(body + PublicationDescriptor.FLAGS_OFFSET, flags | PublicationDescriptor.FRAGMENT);
             buffer.putLong(body + PublicationDescriptor.PAYLOAD_OFFSET, to); // overwritten if it is to everyone
             FragmentFlyweight.putHeader(buffer, record + partOffset, 0, written, length);
             buffer.putBytes(record + bytesOffset, header, 0, headerLength);

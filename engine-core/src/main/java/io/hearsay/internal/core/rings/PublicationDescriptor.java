@@ -24,13 +24,13 @@ public final class PublicationDescriptor
     public static final int PAYLOAD_OFFSET = FLAGS_OFFSET + Integer.BYTES;
 
     /** Flags of a message that waits for room and is held until enough peers have it. */
-    public static final int MUST_DELIVER = 0;
+    public static final int RELIABLE = 0;
 
     /** Flag of a message that is dropped and counted if there is no room for it. */
     public static final int BEST_EFFORT = 1;
 
     /** Flag of a message to one node, whose id (8 bytes) precedes the message in the payload. */
-    public static final int DIRECTED = 2;
+    public static final int POINT_TO_POINT = 2;
 
     /** Length of the node id before a directed message. */
     public static final int TO_LENGTH = Long.BYTES;
@@ -39,7 +39,7 @@ public final class PublicationDescriptor
      * Flag: the payload is a {@link io.hearsay.internal.core.wire.FragmentFlyweight}, whose distance the engine
      * computes.
      */
-    public static final int PART = 4;
+    public static final int FRAGMENT = 4;
 
     private PublicationDescriptor()
     {
@@ -48,6 +48,6 @@ public final class PublicationDescriptor
     /** Offset of the message, or its part, behind the id of the node that it is for. */
     public static int payloadOffset(final int flags)
     {
-        return PAYLOAD_OFFSET + ((flags & DIRECTED) != 0 ? TO_LENGTH : 0);
+        return PAYLOAD_OFFSET + ((flags & POINT_TO_POINT) != 0 ? TO_LENGTH : 0);
     }
 }

@@ -12,7 +12,7 @@ import org.agrona.DirectBuffer;
 public interface MessageJournal
 {
     /** Result of {@link #append}: nothing was written, because the disk is full or slower than the engine. */
-    long NO_ROOM = -1;
+    long FULL = -1;
 
     /**
      * Reports the messages accepted before this start, whether they are still stored or not. Called first, once. Ranges
@@ -22,7 +22,7 @@ public interface MessageJournal
 
     /**
      * Appends a run ({@link io.hearsay.internal.core.wire.BatchFlyweight}) and returns the position behind it, or
-     * {@link #NO_ROOM}.
+     * {@link #FULL}.
      *
      * @param isOwn  whether a client of this engine published it.
      * @param timeMs of the append, since the epoch.
@@ -31,7 +31,7 @@ public interface MessageJournal
 
     /**
      * Records that {@code count} accepted messages are missing here, because there was no room for too long. Returns
-     * the position behind the record, or {@link #NO_ROOM}.
+     * the position behind the record, or {@link #FULL}.
      */
     long appendGap(long count, long timeMs);
 
@@ -63,7 +63,7 @@ public interface MessageJournal
     boolean ask(long token, long origin, long first, long last);
 
     /** Delivers up to {@code limit} runs and ends of answers. Returns their number. */
-    int poll(AnswerHandler handler, int limit);
+    int poll(ReadHandler handler, int limit);
 
     /** Receives restored ranges. */
     @FunctionalInterface
@@ -74,14 +74,14 @@ public interface MessageJournal
     }
 
     /** Receives answers. */
-    interface AnswerHandler
+    interface ReadHandler
     {
         /**
          * A stored run, which may hold more than was asked for. The buffer is valid during the call.
          *
          * @return false to end this {@link #poll} and get the run again from the next one.
          */
-        boolean onRun(long token, DirectBuffer buffer, int offset, int length);
+        boolean onBatch(long token, DirectBuffer buffer, int offset, int length);
 
         /** The answer is complete. */
         void onEnd(long token);

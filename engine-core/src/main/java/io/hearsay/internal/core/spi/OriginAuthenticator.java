@@ -48,5 +48,5 @@ public interface OriginAuthenticator
     void hash(DirectBuffer packet, int offset, int length, MutableDirectBuffer hash);
 
     /** A code for a hash that only this node and another can compute, or 0 if the other is no member. */
-    long code(long nodeId, DirectBuffer hash);
+    long mac(long nodeId, DirectBuffer hash);
 }

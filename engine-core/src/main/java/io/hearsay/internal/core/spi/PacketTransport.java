@@ -30,7 +30,7 @@ public interface PacketTransport extends AutoCloseable
     }
 
     /** Longest UDP payload that the interface carries without fragmentation, at most 8 192 bytes. */
-    int batchLength();
+    int maxDatagramLength();
 
     /**
      * Parses a raw address ({@code host:port} or {@code [v6]:port}, the host being a literal) and retains its handle.

@@ -29,7 +29,7 @@ public final class EntryReceiver
         this.counters = counters;
         this.errorHandler = errorHandler;
         assembler = new MessageAssembler(REASSEMBLY_CAPACITY, length -> true, () -> nowUs * 1_000,
-            (origin, first, last) -> counters.increment(CounterDescriptor.TABLE_REFUSED));
+            (origin, first, last) -> counters.increment(CounterDescriptor.TABLE_ENTRIES_REJECTED));
     }
 
     /** Returns the number of messages received in response to this node's requests. */
@@ -44,7 +44,7 @@ public final class EntryReceiver
      * @param originId   of the stream.
      * @param first      sequence of the first message.
      * @param at         offset of the first message with its length.
-     * @param isDirected whether they are a response to a request of this node.
+     * @param isPointToPoint whether they are a response to a request of this node.
      */
     public void onMessages(
         final long originId,
@@ -52,7 +52,7 @@ public final class EntryReceiver
         final int count,
         final DirectBuffer buffer,
         final int at,
-        final boolean isDirected,
+        final boolean isPointToPoint,
         final long timeUs)
     {
         nowUs = timeUs;
@@ -62,13 +62,13 @@ public final class EntryReceiver
         {
             final int length = BatchFlyweight.entryLength(buffer, next);
             final int payload = next + BatchFlyweight.ENTRY_HEADER_LENGTH;
-            if (!BatchFlyweight.isPart(buffer, next))
+            if (!BatchFlyweight.isFragment(buffer, next))
             {
                 newCount += apply(buffer, payload, length) ? 1 : 0;
             }
             else if (FragmentFlyweight.messageLength(buffer, payload) > EntryFlyweight.MAX_LENGTH)
             {
-                counters.increment(CounterDescriptor.TABLE_REFUSED);
+                counters.increment(CounterDescriptor.TABLE_ENTRIES_REJECTED);
             }
             else if (assembler.add(originId, first + i, buffer, payload, length))
             {
@@ -78,7 +78,7 @@ public final class EntryReceiver
             next = payload + length;
         }
 
-        if (isDirected)
+        if (isPointToPoint)
         {
             answeredCount += count;
             counters.add(CounterDescriptor.TABLE_REPAIRED, newCount);
@@ -93,7 +93,7 @@ public final class EntryReceiver
             return store.apply(buffer, entry, length, nowUs);
         }
 
-        counters.increment(CounterDescriptor.TABLE_REFUSED);
+        counters.increment(CounterDescriptor.TABLE_ENTRIES_REJECTED);
         if (Math.abs(nowUs - reportedUs) >= REPORT_INTERVAL_US)
         {
             // The text is constant, so that a peer cannot fill the log of distinct errors.

@@ -33,7 +33,7 @@ public record MemberEntry(Map<String, String> facts, byte[] metadata)
     public static final String STARTED = "started";
 
     /** Names of the members that the node does not hear although they did not leave, separated by commas. */
-    public static final String UNHEARD = "unheard";
+    public static final String UNREACHABLE = "unheard";
 
     /** Fact of a node that closes, with any text. */
     public static final String LEFT = "left";
@@ -100,9 +100,9 @@ public record MemberEntry(Map<String, String> facts, byte[] metadata)
     }
 
     /** Names of the members that the node does not hear. */
-    public List<String> unheard()
+    public List<String> unreachable()
     {
-        return get(UNHEARD).isEmpty() ? List.of() : List.of(get(UNHEARD).split(","));
+        return get(UNREACHABLE).isEmpty() ? List.of() : List.of(get(UNREACHABLE).split(","));
     }
 
     /** The metadata as text. */

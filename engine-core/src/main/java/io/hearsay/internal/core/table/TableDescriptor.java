@@ -27,7 +27,7 @@ final class TableDescriptor
     /** Flag of a record: a newer entry took its place. */
     static final byte REPLACED = 1;
 
-    static final int BUCKET_OFFSET = RecordDescriptor.ASKED_OFFSET;
+    static final int BUCKET_OFFSET = RecordDescriptor.EXPECTED_ACKS_OFFSET;
     static final int NEXT_OFFSET = RecordDescriptor.ORIGIN_INDEX_OFFSET;
     static final int CHECKSUM_OFFSET = RecordDescriptor.SOURCE_OFFSET;
     static final int CHANGE_OFFSET = RecordDescriptor.HOLDERS_OFFSET;

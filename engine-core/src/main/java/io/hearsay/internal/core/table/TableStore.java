@@ -337,7 +337,7 @@ public final class TableStore implements EvictionHandler
         if (!EntryFlyweight.isValid(source, offset, length) || EntryFlyweight.version(source, offset) <= 0 ||
             EntryFlyweight.version(source, offset) >= EntryFlyweight.VERSION_LIMIT)
         {
-            counters.increment(CounterDescriptor.TABLE_REFUSED);
+            counters.increment(CounterDescriptor.TABLE_ENTRIES_REJECTED);
             return MergeResult.REJECTED;
         }
         if (MemberEntry.isOne(source, offset))
@@ -397,7 +397,7 @@ public final class TableStore implements EvictionHandler
         }
 
         final int record = log.claim(recordLength, 0);
-        if (record == MessageLog.NO_ROOM)
+        if (record == MessageLog.FULL)
         {
             return false;
         }
@@ -458,7 +458,7 @@ public final class TableStore implements EvictionHandler
 
     private void onFull()
     {
-        counters.increment(CounterDescriptor.TABLE_REFUSED);
+        counters.increment(CounterDescriptor.TABLE_ENTRIES_REJECTED);
         if (!isFull)
         {
             isFull = true;

@@ -50,7 +50,7 @@ public final class TableWriter
     {
         final int length = BatchFlyweight.entryLength(buffer, at);
         final int payload = at + BatchFlyweight.ENTRY_HEADER_LENGTH;
-        if (!BatchFlyweight.isPart(buffer, at))
+        if (!BatchFlyweight.isFragment(buffer, at))
         {
             return stamp(buffer, payload, length, nodeId, nowUs) ?
                 store(buffer, payload, length, nowUs) : Result.REJECTED;

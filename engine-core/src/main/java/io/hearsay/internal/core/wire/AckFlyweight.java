@@ -26,7 +26,7 @@ public final class AckFlyweight
     public static final int LENGTH = Long.BYTES + Short.BYTES;
 
     /** In place of a count: at least one message was refused for want of room. */
-    public static final int NO_ROOM = 0xFFFF;
+    public static final int BACK_PRESSURE = 0xFFFF;
 
     /** In place of a count: the packet was a probe. */
     public static final int PROBE = 0xFFFE;
@@ -51,7 +51,7 @@ public final class AckFlyweight
         return buffer.getLong(offset, BIG_ENDIAN);
     }
 
-    /** Messages of the packet that the receiver had not known, {@link #NO_ROOM} or {@link #PROBE}. */
+    /** Messages of the packet that the receiver had not known, {@link #BACK_PRESSURE} or {@link #PROBE}. */
     public static int newCount(final DirectBuffer buffer, final int offset)
     {
         return buffer.getShort(offset + NEW_COUNT_OFFSET, BIG_ENDIAN) & 0xFFFF;

@@ -43,7 +43,7 @@ public final class BatchFlyweight
     public static final int COUNT_OFFSET = TOPIC_OFFSET + Integer.BYTES;
     public static final int HEADER_LENGTH = COUNT_OFFSET + Short.BYTES;
     public static final int ENTRY_HEADER_LENGTH = Short.BYTES;
-    public static final int PROOF_HEADER_LENGTH = Short.BYTES;
+    public static final int AUTHENTICATOR_HEADER_LENGTH = Short.BYTES;
 
     /**
      * Longest payload. With it a datagram has {@link PacketFlyweight#BASE_PACKET_LENGTH} bytes under every algorithm,
@@ -121,13 +121,13 @@ public final class BatchFlyweight
     }
 
     /** Whether a run holds messages to one node. */
-    public static boolean isDirected(final DirectBuffer buffer, final int offset)
+    public static boolean isPointToPoint(final DirectBuffer buffer, final int offset)
     {
-        return isDirected(firstSequence(buffer, offset));
+        return isPointToPoint(firstSequence(buffer, offset));
     }
 
     /** Whether a sequence is of a message to one node. */
-    public static boolean isDirected(final long sequence)
+    public static boolean isPointToPoint(final long sequence)
     {
         return sequence > MAX_BROADCAST_SEQUENCE;
     }
@@ -153,16 +153,17 @@ public final class BatchFlyweight
     }
 
     /** Whether a proof follows the last message. */
-    public static boolean isProven(final DirectBuffer buffer, final int offset)
+    public static boolean hasAuthenticator(final DirectBuffer buffer, final int offset)
     {
         return (flags(buffer, offset) & PROVEN) != 0;
     }
 
     /** Says whether a proof follows the last message. */
-    public static void isProven(final MutableDirectBuffer buffer, final int offset, final boolean isProven)
+    public static void hasAuthenticator(
+        final MutableDirectBuffer buffer, final int offset, final boolean hasAuthenticator)
     {
         final int others = flags(buffer, offset) & ~PROVEN;
-        buffer.putByte(offset + FLAGS_OFFSET, (byte)(isProven ? others | PROVEN : others));
+        buffer.putByte(offset + FLAGS_OFFSET, (byte)(hasAuthenticator ? others | PROVEN : others));
     }
 
     /** Time of publication in milliseconds since 1970, by the clock of the origin: 0 … 2^48 − 1. */
@@ -198,23 +199,23 @@ public final class BatchFlyweight
     }
 
     /** Whether the payload of an entry is a {@link FragmentFlyweight}. */
-    public static boolean isPart(final DirectBuffer buffer, final int entryOffset)
+    public static boolean isFragment(final DirectBuffer buffer, final int entryOffset)
     {
         return buffer.getShort(entryOffset, BIG_ENDIAN) < 0;
     }
 
     /** Marks the payload of an entry as a {@link FragmentFlyweight}. */
-    public static void markPart(final MutableDirectBuffer buffer, final int entryOffset)
+    public static void markFragment(final MutableDirectBuffer buffer, final int entryOffset)
     {
         buffer.putShort(entryOffset, (short)(PART | entryLength(buffer, entryOffset)), BIG_ENDIAN);
     }
 
-    public static int proofLength(final DirectBuffer buffer, final int lengthOffset)
+    public static int authenticatorLength(final DirectBuffer buffer, final int lengthOffset)
     {
         return buffer.getShort(lengthOffset, BIG_ENDIAN) & 0xFFFF;
     }
 
-    public static void proofLength(final MutableDirectBuffer buffer, final int lengthOffset, final int length)
+    public static void authenticatorLength(final MutableDirectBuffer buffer, final int lengthOffset, final int length)
     {
         buffer.putShort(lengthOffset, (short)length, BIG_ENDIAN);
     }

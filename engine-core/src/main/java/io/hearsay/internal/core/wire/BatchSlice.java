@@ -22,8 +22,8 @@ public final class BatchSlice
     {
         wrap(source, runOffset, skippedCount);
         count = BatchFlyweight.count(source, runOffset) - skippedCount;
-        isProven = skippedCount == 0 && BatchFlyweight.isProven(source, runOffset);
-        entriesLength = isProven || !BatchFlyweight.isProven(source, runOffset) ?
+        isProven = skippedCount == 0 && BatchFlyweight.hasAuthenticator(source, runOffset);
+        entriesLength = isProven || !BatchFlyweight.hasAuthenticator(source, runOffset) ?
             runEnd - entries : BatchFlyweight.skipEntries(source, entries, count) - entries;
     }
 
@@ -61,7 +61,7 @@ public final class BatchSlice
         BatchFlyweight.copyHeader(
             target, offset, buffer, run, BatchFlyweight.origin(buffer, run), firstSequence(), count);
         BatchFlyweight.hops(target, offset, hops);
-        BatchFlyweight.isProven(target, offset, isProven);
+        BatchFlyweight.hasAuthenticator(target, offset, isProven);
         target.putBytes(offset + BatchFlyweight.HEADER_LENGTH, buffer, entries, entriesLength);
     }
 

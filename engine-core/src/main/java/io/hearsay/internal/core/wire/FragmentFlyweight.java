@@ -6,8 +6,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Part of a long message: the payload of an entry whose length is marked as {@link BatchFlyweight#isPart}. Parts have
- * ascending sequences; short messages of other clients may stand in between. Big-endian.
+ * Part of a long message: the payload of an entry whose length is marked as {@link BatchFlyweight#isFragment}. Parts
+ * have ascending sequences; short messages of other clients may stand in between. Big-endian.
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1

@@ -68,9 +68,9 @@ public final class PacketFlyweight
 
     /**
      * Flag: codes of the sender follow the tag, by which each receiver knows it
-     * ({@link io.hearsay.internal.core.spi.OriginAuthenticator#code}).
+     * ({@link io.hearsay.internal.core.spi.OriginAuthenticator#mac}).
      */
-    public static final byte CODED = 0x10;
+    public static final byte HAS_MACS = 0x10;
 
     public static final int MAX_PACKET_LENGTH = 8_192;
 
@@ -126,9 +126,9 @@ public final class PacketFlyweight
     }
 
     /** Length of the codes that follow the tag, and their number. It may be more than there is. */
-    public static int codesLength(final DirectBuffer buffer, final int offset, final int length)
+    public static int macsLength(final DirectBuffer buffer, final int offset, final int length)
     {
-        return (buffer.getByte(offset + FLAGS_OFFSET) & CODED) == 0 ? 0 :
+        return (buffer.getByte(offset + FLAGS_OFFSET) & HAS_MACS) == 0 ? 0 :
             (buffer.getByte(offset + length - 1) & 0xFF) * Long.BYTES + Byte.BYTES;
     }
 
@@ -156,7 +156,7 @@ public final class PacketFlyweight
     }
 
     /** Whether the body of a type is made of runs. */
-    public static boolean hasRuns(final byte type)
+    public static boolean hasBatches(final byte type)
     {
         return type == PUSH_MESSAGE || type == PULL_RESPONSE;
     }

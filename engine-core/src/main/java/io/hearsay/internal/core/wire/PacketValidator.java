@@ -11,7 +11,7 @@ import org.agrona.DirectBuffer;
  */
 public final class PacketValidator
 {
-    /** Result of {@link #endOfRun}: a newer node set a flag that this one must not ignore. */
+    /** Result of {@link #endOfBatch}: a newer node set a flag that this one must not ignore. */
     public static final int UNKNOWN_FLAG = -2;
 
     private static final int MALFORMED = -1;
@@ -53,7 +53,7 @@ public final class PacketValidator
     /** Whether a packet with these flags may be read. */
     public static boolean arePacketFlagsKnown(final byte flags)
     {
-        return (flags & CRITICAL_FLAGS & ~PacketFlyweight.CODED) == 0;
+        return (flags & CRITICAL_FLAGS & ~PacketFlyweight.HAS_MACS) == 0;
     }
 
     /** Whether a run with these flags may be read. */
@@ -94,13 +94,13 @@ public final class PacketValidator
     }
 
     /** Returns the offset behind a run, or a negative code if it is invalid or extends beyond {@code end}. */
-    public static int endOfRun(final DirectBuffer buffer, final int offset, final int end)
+    public static int endOfBatch(final DirectBuffer buffer, final int offset, final int end)
     {
-        return endOfRun(buffer, offset, end, BatchFlyweight.MAX_PAYLOAD_LENGTH);
+        return endOfBatch(buffer, offset, end, BatchFlyweight.MAX_PAYLOAD_LENGTH);
     }
 
     /** As the other method, for memory in which payloads may be longer than in a datagram. */
-    public static int endOfRun(
+    public static int endOfBatch(
         final DirectBuffer buffer, final int offset, final int end, final int maxPayloadLength)
     {
         if (end - offset < BatchFlyweight.HEADER_LENGTH)
@@ -129,21 +129,21 @@ public final class PacketValidator
             final int length = BatchFlyweight.entryLength(buffer, at);
             final int payload = at + BatchFlyweight.ENTRY_HEADER_LENGTH;
             if (payload + length > end || length > maxPayloadLength ||
-                BatchFlyweight.isPart(buffer, at) && !FragmentFlyweight.isValid(buffer, payload, length, first + i))
+                BatchFlyweight.isFragment(buffer, at) && !FragmentFlyweight.isValid(buffer, payload, length, first + i))
             {
                 return MALFORMED;
             }
             at = payload + length;
         }
 
-        return BatchFlyweight.isProven(buffer, offset) ? endOfProof(buffer, at, end) : at;
+        return BatchFlyweight.hasAuthenticator(buffer, offset) ? endOfProof(buffer, at, end) : at;
     }
 
     private static int endOfProof(final DirectBuffer buffer, final int at, final int end)
     {
-        final int proof = at + BatchFlyweight.PROOF_HEADER_LENGTH;
-        return proof <= end && BatchFlyweight.proofLength(buffer, at) <= end - proof ?
-            proof + BatchFlyweight.proofLength(buffer, at) : MALFORMED;
+        final int proof = at + BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH;
+        return proof <= end && BatchFlyweight.authenticatorLength(buffer, at) <= end - proof ?
+            proof + BatchFlyweight.authenticatorLength(buffer, at) : MALFORMED;
     }
 
     private static boolean areRunsValid(final DirectBuffer buffer, final int offset, final int length)
@@ -152,7 +152,7 @@ public final class PacketValidator
         int at = offset;
         while (at < end)
         {
-            at = endOfRun(buffer, at, end);
+            at = endOfBatch(buffer, at, end);
             if (at < 0)
             {
                 return false;

@@ -61,9 +61,9 @@ public final class RangeFlyweight
     }
 
     /** Whether this is a range of messages to one node. */
-    public static boolean isDirected(final DirectBuffer buffer, final int offset)
+    public static boolean isPointToPoint(final DirectBuffer buffer, final int offset)
     {
-        return BatchFlyweight.isDirected(first(buffer, offset));
+        return BatchFlyweight.isPointToPoint(first(buffer, offset));
     }
 
     /** Whether this is a range of buckets of the table. */

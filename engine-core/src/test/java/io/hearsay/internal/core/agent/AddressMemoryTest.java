@@ -79,7 +79,7 @@ class AddressMemoryTest
         }
         run(node, new String[0], 1);
         assertEquals(0, node.agent().state().peers.candidateCount());
-        assertEquals(1_000, node.count(CounterDescriptor.PEERS_FORGOTTEN));
+        assertEquals(1_000, node.count(CounterDescriptor.PEERS_EVICTED));
     }
 
     private static MeasuredNode newNode()

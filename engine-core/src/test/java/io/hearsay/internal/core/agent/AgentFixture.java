@@ -21,9 +21,9 @@ public final class AgentFixture
         agent = new GossipAgent(node.context(settings), TestMembers.LOCAL);
     }
 
-    public AgentFixture(final Settings settings, final int batchLength)
+    public AgentFixture(final Settings settings, final int maxDatagramLength)
     {
-        node.transport.batchLength(batchLength);
+        node.transport.maxDatagramLength(maxDatagramLength);
         agent = new GossipAgent(node.context(settings), TestMembers.LOCAL);
     }
 

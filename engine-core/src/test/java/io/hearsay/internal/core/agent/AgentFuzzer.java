@@ -95,7 +95,7 @@ class AgentFuzzer
         {
             client.offer(
                 LENGTHS[(choice & 15) % LENGTHS.length],
-                choice > 127 ? PublicationDescriptor.BEST_EFFORT : PublicationDescriptor.MUST_DELIVER,
+                choice > 127 ? PublicationDescriptor.BEST_EFFORT : PublicationDescriptor.RELIABLE,
                 choice);
         }
     }

@@ -29,7 +29,7 @@ class AntiEntropyScenarioTest
     @Test
     void shouldRepairByTheIdleSyncAlone()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(1).set(EngineOption.DIRECT_PEERS, 8).start(12);
+        final SimulatedCluster cluster = new SimulatedCluster(1).set(EngineOption.FULL_MESH_MAX_PEERS, 8).start(12);
         cluster.run(300 * MS_NS);
         cluster.network().filter((from, to, packet) -> WireTap.isProbe(packet));
         cluster.node(3).client().offer("heard by nobody");
@@ -57,7 +57,7 @@ class AntiEntropyScenarioTest
         {
             for (final SimulatedNode node : cluster.nodes())
             {
-                assertTrue(node.client().offer(0, PublicationDescriptor.MUST_DELIVER, payload));
+                assertTrue(node.client().offer(0, PublicationDescriptor.RELIABLE, payload));
             }
             cluster.run(2 * MS_NS);
         }
@@ -65,10 +65,10 @@ class AntiEntropyScenarioTest
         cluster.rest(5 * SECOND_NS);
 
         final WireTap tap = WireTap.on(cluster);
-        final long idle = cluster.sum(CounterDescriptor.IDLE_SYNCS_SENT);
+        final long idle = cluster.sum(CounterDescriptor.PERIODIC_SYNCS_SENT);
         cluster.rest(10 * SECOND_NS);
 
-        assertTrue(cluster.sum(CounterDescriptor.IDLE_SYNCS_SENT) - idle >= 140);
+        assertTrue(cluster.sum(CounterDescriptor.PERIODIC_SYNCS_SENT) - idle >= 140);
         assertEquals(List.of(), tap.select((packet) -> packet.type() != PacketFlyweight.PULL_SYNC &&
             packet.type() != PacketFlyweight.PUSH_ACK && !packet.parts().isEmpty()));
         assertEquals(0, tap.ofType(PacketFlyweight.PULL_REQUEST).size());
@@ -79,7 +79,7 @@ class AntiEntropyScenarioTest
     @Test
     void shouldMoveOnAfterALongPartitionAndSaySo()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(3).set(EngineOption.WINDOW_WIDTH, 1_024)
+        final SimulatedCluster cluster = new SimulatedCluster(3).set(EngineOption.RECEIVE_WINDOW, 1_024)
             .set(EngineOption.GAP_TIMEOUT, 2 * SECOND_NS)
             .set(EngineOption.LOG_LENGTH, 65_536).start(3);
         cluster.run(300 * MS_NS);
@@ -125,7 +125,7 @@ class AntiEntropyScenarioTest
         {
             final byte[] payload = new byte[700];
             payload[0] = (byte)i;
-            offered += cluster.node(i % 4).client().offer(0, PublicationDescriptor.MUST_DELIVER, payload) ? 1 : 0;
+            offered += cluster.node(i % 4).client().offer(0, PublicationDescriptor.RELIABLE, payload) ? 1 : 0;
             cluster.run(300_000);
             assertTrue(cluster.sum(CounterDescriptor.LOG_USED) <= 4 * 65_536);
         }
@@ -135,7 +135,7 @@ class AntiEntropyScenarioTest
 
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_ORDER));
-        assertEquals(0, cluster.sum(CounterDescriptor.HOLD_EXPIRED));
+        assertEquals(0, cluster.sum(CounterDescriptor.DELIVERY_TIMEOUTS));
         cluster.assertNoErrors();
     }
 }

@@ -73,7 +73,8 @@ class ClientEndScenarioTest
         cluster.discoverAll();
         cluster.run(50 * MS_NS);
         int offered = 0;
-        while (node.counter(CounterDescriptor.NO_ROOM_RECEIVED) < 5 || leaving.publication().size() < SMALLEST - 512)
+        while (node.counter(CounterDescriptor.BACK_PRESSURE_RECEIVED) < 5 ||
+            leaving.publication().size() < SMALLEST - 512)
         {
             assertTrue(offered < 5_000, "never full");
             offered += offer(leaving, offered) ? 1 : 0;
@@ -95,7 +96,7 @@ class ClientEndScenarioTest
 
     private static boolean offer(final SimulatedClient client, final int number)
     {
-        return client.offer(0, PublicationDescriptor.MUST_DELIVER, Traffic.payload(client, number, 200));
+        return client.offer(0, PublicationDescriptor.RELIABLE, Traffic.payload(client, number, 200));
     }
 
     @Test
@@ -115,7 +116,7 @@ class ClientEndScenarioTest
 
         assertEquals(List.of("before", "behind a claim", "behind a hole"), texts(cluster));
         assertClosed(node, dead, ClientPort.CLOSED_SILENT);
-        assertEquals(1, node.counter(CounterDescriptor.CLIENTS_SILENT));
+        assertEquals(1, node.counter(CounterDescriptor.CLIENT_TIMEOUTS));
         assertEquals(open, node.counter(CounterDescriptor.PUBLICATIONS_ABANDONED));
         assertFalse(node.agent().abandon(dead.id()));
         cluster.assertNoErrors();
@@ -181,7 +182,7 @@ class ClientEndScenarioTest
 
         assertEquals(List.of("before", "behind a claim", "behind a hole"), texts(cluster));
         assertClosed(node, leaving, ClientPort.CLOSED_BY_CLIENT);
-        assertEquals(0, node.counter(CounterDescriptor.CLIENTS_SILENT));
+        assertEquals(0, node.counter(CounterDescriptor.CLIENT_TIMEOUTS));
         assertEquals(open, node.counter(CounterDescriptor.PUBLICATIONS_ABANDONED));
     }
 
@@ -199,7 +200,7 @@ class ClientEndScenarioTest
 
         assertEquals(3, texts(cluster).size());
         assertClosed(node, leaving, ClientPort.CLOSED_BY_CLIENT);
-        assertEquals(0, node.counter(CounterDescriptor.CLIENTS_SILENT), "it had gone in good order");
+        assertEquals(0, node.counter(CounterDescriptor.CLIENT_TIMEOUTS), "it had gone in good order");
     }
 
     @Test

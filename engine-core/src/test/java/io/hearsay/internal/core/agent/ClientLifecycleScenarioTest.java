@@ -37,7 +37,7 @@ class ClientLifecycleScenarioTest
         final SimulatedNode node = cluster.node(0);
         final SimulatedClient leaving = node.attach(new SimulatedClient());
         int offered = 0;
-        while (leaving.offer(0, PublicationDescriptor.MUST_DELIVER, Traffic.payload(leaving, offered, 200)))
+        while (leaving.offer(0, PublicationDescriptor.RELIABLE, Traffic.payload(leaving, offered, 200)))
         {
             offered++;
         }
@@ -68,7 +68,7 @@ class ClientLifecycleScenarioTest
         cluster.runUntil(() -> traffic.isOffered() && node.client().messages().size() == 2_000, 5 * SECOND_NS);
 
         assertEquals(0, leaving.messages().size());
-        assertEquals(0, node.counter(CounterDescriptor.CLIENTS_CUT_OFF));
+        assertEquals(0, node.counter(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
     }
 
     @Test
@@ -152,7 +152,7 @@ class ClientLifecycleScenarioTest
         final SimulatedClient publisher = cluster.node(0).client();
         for (int i = 0; i < 400; i++)
         {
-            assertTrue(publisher.offer(i / 100, PublicationDescriptor.MUST_DELIVER, new byte[18]));
+            assertTrue(publisher.offer(i / 100, PublicationDescriptor.RELIABLE, new byte[18]));
         }
 
         cluster.runUntil(cluster::isComplete, SECOND_NS);
@@ -172,7 +172,7 @@ class ClientLifecycleScenarioTest
     void shouldSplitARunThatIsLongerThanARecordOfTheRing()
     {
         final SimulatedCluster cluster = new SimulatedCluster(7)
-            .transports((transport) -> transport.batchLength(8_192));
+            .transports((transport) -> transport.maxDatagramLength(8_192));
         final int[] lengths = {SMALLEST, 1 << 20};
         for (int i = 0; i < 2; i++)
         {

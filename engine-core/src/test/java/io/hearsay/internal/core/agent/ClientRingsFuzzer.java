@@ -157,7 +157,7 @@ class ClientRingsFuzzer
         final int choice = bytes.nextByte();
         for (int i = choice & 7; i >= 0; i--)
         {
-            client.offer(4 << (choice >> 3) % 11, PublicationDescriptor.MUST_DELIVER, 0);
+            client.offer(4 << (choice >> 3) % 11, PublicationDescriptor.RELIABLE, 0);
         }
     }
 

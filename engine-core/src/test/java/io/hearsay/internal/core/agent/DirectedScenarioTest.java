@@ -50,14 +50,14 @@ class DirectedScenarioTest
         assertEquals(
             1, cluster.sum(CounterDescriptor.ACKS_SENT) - acks - (cluster.sum(CounterDescriptor.PROBES_SENT) - probes));
         assertTrue(triggeredSyncs(cluster) <= syncs);
-        assertEquals(0, cluster.node(0).counter(CounterDescriptor.LOG_HELD));
+        assertEquals(0, cluster.node(0).counter(CounterDescriptor.UNACKED_BYTES));
         cluster.settle(SECOND_NS);
     }
 
     /** Excludes the periodic syncs and the reply to each of them. */
     private static long triggeredSyncs(final SimulatedCluster cluster)
     {
-        return cluster.sum(CounterDescriptor.SYNCS_SENT) - 2 * cluster.sum(CounterDescriptor.IDLE_SYNCS_SENT);
+        return cluster.sum(CounterDescriptor.SYNCS_SENT) - 2 * cluster.sum(CounterDescriptor.PERIODIC_SYNCS_SENT);
     }
 
     @ParameterizedTest
@@ -77,7 +77,7 @@ class DirectedScenarioTest
         }
 
         cluster.settle(20 * SECOND_NS);
-        assertEquals(500, receiver.messages().stream().filter((message) -> message.isDirected()).count());
+        assertEquals(500, receiver.messages().stream().filter((message) -> message.isPointToPoint()).count());
         cluster.nodes().forEach((node) -> assertEquals(List.of(), node.client().gaps()));
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         assertEquals(0, cluster.messages(CounterDescriptor.MESSAGES_UNDELIVERABLE));
@@ -99,7 +99,7 @@ class DirectedScenarioTest
         cluster.runUntil(() -> IntStream.of(0, 1).allMatch(
             (i) -> cluster.node(i).client().receivedCount() == 1_000), 10 * SECOND_NS);
 
-        assertTrue(cluster.sum(CounterDescriptor.REFUSED_NO_ROOM) > 0, "no log was ever full");
+        assertTrue(cluster.sum(CounterDescriptor.REJECTED_LOG_FULL) > 0, "no log was ever full");
         assertEquals(0, cluster.messages(CounterDescriptor.MESSAGES_UNDELIVERABLE));
         assertEquals(0, cluster.node(2).client().receivedCount());
         cluster.settle(SECOND_NS);
@@ -246,8 +246,8 @@ class DirectedScenarioTest
 
         assertEquals(2, sender.undeliverableCount(to.nodeId()));
         assertEquals(sender.publication().producerPosition(), sender.publication().consumerPosition());
-        assertEquals(0, cluster.node(0).counter(CounterDescriptor.PUBLICATION_REFUSED));
-        assertEquals(0, cluster.node(0).counter(CounterDescriptor.LOG_HELD));
+        assertEquals(0, cluster.node(0).counter(CounterDescriptor.PUBLICATIONS_REJECTED));
+        assertEquals(0, cluster.node(0).counter(CounterDescriptor.UNACKED_BYTES));
     }
 
     @Test
@@ -265,7 +265,7 @@ class DirectedScenarioTest
         cluster.run(SECOND_NS);
 
         assertEquals(1, cluster.node(0).counter(CounterDescriptor.IDS_RENEWED));
-        assertEquals(0, cluster.node(0).counter(CounterDescriptor.PUBLICATION_REFUSED));
+        assertEquals(0, cluster.node(0).counter(CounterDescriptor.PUBLICATIONS_REJECTED));
         assertEquals(1, sender.undeliverableCount(to.nodeId()));
         assertEquals(0, to.client().messages().size());
         sender.offerTo(to, "and then");
@@ -332,7 +332,7 @@ class DirectedScenarioTest
         assertEquals(texts, node.client().texts());
         assertEquals(texts, ordered.texts());
         assertEquals(packets, node.counter(CounterDescriptor.PUSHES_SENT));
-        assertEquals(0, node.counter(CounterDescriptor.LOG_HELD));
+        assertEquals(0, node.counter(CounterDescriptor.UNACKED_BYTES));
     }
 
     @ParameterizedTest
@@ -340,7 +340,7 @@ class DirectedScenarioTest
     void shouldBeOnTheWireBetweenTheTwoNodesAlone(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed)
-            .set(EngineOption.DIRECT_PEERS, 0).set(EngineOption.LOG_LENGTH, 2 * SMALLEST).journals()
+            .set(EngineOption.FULL_MESH_MAX_PEERS, 0).set(EngineOption.LOG_LENGTH, 2 * SMALLEST).journals()
             .link(SimulatedLink.LAN.withLoss(0.1)).start(12);
         cluster.runUntil(() -> cluster.sum(CounterDescriptor.PEERS_LIVE) == 12 * 11, 10 * SECOND_NS);
         final WireTap tap = WireTap.on(cluster);
@@ -361,7 +361,7 @@ class DirectedScenarioTest
         {
             for (final WireTap.Part part : packet.parts())
             {
-                if (part.last() > Origin.MAX_SEQUENCE && part.last() <= Origin.MAX_DIRECTED_SEQUENCE)
+                if (part.last() > Origin.MAX_SEQUENCE && part.last() <= Origin.MAX_POINT_TO_POINT_SEQUENCE)
                 {
                     count++;
                     assertTrue(

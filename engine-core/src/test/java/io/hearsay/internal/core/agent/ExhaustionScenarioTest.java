@@ -37,7 +37,7 @@ class ExhaustionScenarioTest
             assertTrue(cluster.node(0).client().offer("message " + i));
             cluster.run(20_000);
         }
-        assertTrue(cluster.node(2).counter(CounterDescriptor.REFUSED_HOLES_FULL) > 0, "no hole too many");
+        assertTrue(cluster.node(2).counter(CounterDescriptor.REJECTED_HOLES_FULL) > 0, "no hole too many");
 
         cluster.network().filter(null);
 
@@ -62,15 +62,15 @@ class ExhaustionScenarioTest
         fillLog(cluster);
         final SimulatedNode node = cluster.node(0);
         assertEquals(4, node.counter(CounterDescriptor.ORIGINS));
-        final long forgotten = node.counter(CounterDescriptor.ORIGINS_FORGOTTEN);
+        final long forgotten = node.counter(CounterDescriptor.ORIGINS_EVICTED);
 
         cluster.ledger().onOfferedElsewhere(99, "one origin more");
         cluster.network().inject("10.8.0.1:1", node.address(), WireTap.push(cluster, 99, 1, 99, 1, "one origin more"));
         cluster.run(2 * SECOND_NS);
 
         assertEquals(4, node.client().messages().size());
-        assertEquals(0, node.counter(CounterDescriptor.REFUSED_ORIGINS_FULL));
-        assertEquals(forgotten + 1, node.counter(CounterDescriptor.ORIGINS_FORGOTTEN));
+        assertEquals(0, node.counter(CounterDescriptor.REJECTED_ORIGINS_FULL));
+        assertEquals(forgotten + 1, node.counter(CounterDescriptor.ORIGINS_EVICTED));
         assertTrue(node.counter(CounterDescriptor.LOG_USED) > 32_768, "the log was emptied for nothing");
     }
 
@@ -96,8 +96,8 @@ class ExhaustionScenarioTest
             fixture.receive(3, fixture.node.from(77, PacketFlyweight.PUSH_MESSAGE).run(200, 1, 1, new byte[10]));
             fixture.run(100 * MS_NS);
         }
-        assertTrue(fixture.count(CounterDescriptor.REFUSED_ORIGINS_FULL) > 5, "it was not full");
-        assertEquals(1, fixture.count(CounterDescriptor.CLIENTS_CUT_OFF));
+        assertTrue(fixture.count(CounterDescriptor.REJECTED_ORIGINS_FULL) > 5, "it was not full");
+        assertEquals(1, fixture.count(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
         assertEquals(85, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH));
     }
 

@@ -45,8 +45,8 @@ class FlowControlScenarioTest
 
         cluster.runUntil(traffic::isComplete, 30 * SECOND_NS);
 
-        assertTrue(cluster.node(1).counter(CounterDescriptor.REFUSED_NO_ROOM) > 0);
-        assertTrue(cluster.node(0).counter(CounterDescriptor.NO_ROOM_RECEIVED) > 0);
+        assertTrue(cluster.node(1).counter(CounterDescriptor.REJECTED_LOG_FULL) > 0);
+        assertTrue(cluster.node(0).counter(CounterDescriptor.BACK_PRESSURE_RECEIVED) > 0);
         assertEquals(2_000, slow.messages().size());
         assertLossless(cluster);
     }
@@ -93,7 +93,7 @@ class FlowControlScenarioTest
         final SimulatedCluster cluster = flooded(6, 2, 1 << 20, SimulatedLink.LAN, SimulatedClient.UNLIMITED);
         final SimulatedNode sender = cluster.node(0);
         cluster.run(2 * MS_NS);
-        final long initial = sender.counter(CounterDescriptor.PUSH_LIMIT);
+        final long initial = sender.counter(CounterDescriptor.CONGESTION_WINDOW);
         final Traffic traffic = new Traffic(cluster).lengths(1_000, 1_200).from(sender.client(), 6_000);
         final long[] most = new long[1];
         cluster.runUntil(() -> peak(sender, most) && traffic.isComplete(), 20 * SECOND_NS);
@@ -104,11 +104,11 @@ class FlowControlScenarioTest
         // nobody polls there: no room is heard, and the limit falls to its floor of eight datagrams
         cluster.node(1).client().rate(0);
         new Traffic(cluster).lengths(1_000, 1_200).from(sender.client(), 6_000);
-        cluster.runUntil(() -> sender.counter(CounterDescriptor.NO_ROOM_RECEIVED) > 20, 5 * SECOND_NS);
+        cluster.runUntil(() -> sender.counter(CounterDescriptor.BACK_PRESSURE_RECEIVED) > 20, 5 * SECOND_NS);
         cluster.run(5 * MS_NS);
 
-        assertTrue(sender.counter(CounterDescriptor.PUSH_LIMIT) < most[0], "did not shrink");
-        assertTrue(sender.counter(CounterDescriptor.PUSH_LIMIT) >= 8 * 1_408);
+        assertTrue(sender.counter(CounterDescriptor.CONGESTION_WINDOW) < most[0], "did not shrink");
+        assertTrue(sender.counter(CounterDescriptor.CONGESTION_WINDOW) >= 8 * 1_408);
     }
 
     @Test
@@ -142,7 +142,7 @@ class FlowControlScenarioTest
 
     private static boolean peak(final SimulatedNode node, final long[] most)
     {
-        most[0] = Math.max(most[0], node.counter(CounterDescriptor.PUSH_LIMIT));
+        most[0] = Math.max(most[0], node.counter(CounterDescriptor.CONGESTION_WINDOW));
         return true;
     }
 
@@ -163,7 +163,7 @@ class FlowControlScenarioTest
     private static void assertLossless(final SimulatedCluster cluster)
     {
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
-        assertEquals(0, cluster.sum(CounterDescriptor.CLIENTS_CUT_OFF));
+        assertEquals(0, cluster.sum(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
         cluster.assertNoErrors();
     }
 }

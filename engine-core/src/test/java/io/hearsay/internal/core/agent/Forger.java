@@ -32,14 +32,14 @@ final class Forger implements PacketProtection
         final byte type = PacketFlyweight.type(packet, offset);
         final int end = offset + PacketFlyweight.BODY_OFFSET + bodyLength - PacketFlyweight.padding(packet, offset);
         int length = bodyLength;
-        if (PacketFlyweight.hasRuns(type))
+        if (PacketFlyweight.hasBatches(type))
         {
             int run = offset + PacketFlyweight.BODY_OFFSET;
             while (run < end)
             {
-                final int runEnd = PacketValidator.endOfRun(packet, run, end);
+                final int runEnd = PacketValidator.endOfBatch(packet, run, end);
                 if (BatchFlyweight.origin(packet, run) != PacketFlyweight.sender(packet, offset) &&
-                    !BatchFlyweight.isDirected(packet, run))
+                    !BatchFlyweight.isPointToPoint(packet, run))
                 {
                     forgedCount++;
                     length -= change == CUT && runEnd == end ? cut(packet, run) : 0;
@@ -58,8 +58,8 @@ final class Forger implements PacketProtection
     {
         final int proof = BatchFlyweight.skipEntries(
             packet, run + BatchFlyweight.HEADER_LENGTH, BatchFlyweight.count(packet, run));
-        final int length = BatchFlyweight.proofLength(packet, proof);
-        BatchFlyweight.proofLength(packet, proof, 2 * Long.BYTES);
+        final int length = BatchFlyweight.authenticatorLength(packet, proof);
+        BatchFlyweight.authenticatorLength(packet, proof, 2 * Long.BYTES);
         return length - 2 * Long.BYTES;
     }
 

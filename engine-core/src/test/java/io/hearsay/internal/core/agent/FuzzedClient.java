@@ -96,8 +96,8 @@ final class FuzzedClient
             return;
         }
 
-        assertTrue(DeliveryDescriptor.isRun(typeId));
-        assertEquals(index + length, PacketValidator.endOfRun(buffer, index, index + length), "delivered no run");
+        assertTrue(DeliveryDescriptor.isBatch(typeId));
+        assertEquals(index + length, PacketValidator.endOfBatch(buffer, index, index + length), "delivered no run");
         final long origin = BatchFlyweight.origin(buffer, index);
         final long first = BatchFlyweight.firstSequence(buffer, index);
         final int count = BatchFlyweight.count(buffer, index);
@@ -105,7 +105,7 @@ final class FuzzedClient
         for (int i = 0; i < count; i++)
         {
             final boolean isMarked = BatchFlyweight.entryLength(buffer, at) >= Integer.BYTES &&
-                !BatchFlyweight.isPart(buffer, at);
+                !BatchFlyweight.isFragment(buffer, at);
             onMessage(origin, first + i, isMarked ? buffer.getInt(at + BatchFlyweight.ENTRY_HEADER_LENGTH) : 0);
             at = BatchFlyweight.skipEntries(buffer, at, 1);
         }

@@ -39,9 +39,9 @@ final class FuzzedNode
     private static final long MS_NS = 1_000_000L;
     private static final CounterDescriptor[] COPIES = {
         CounterDescriptor.MESSAGES_BY_PUSH, CounterDescriptor.MESSAGES_BY_PULL, CounterDescriptor.DUPLICATES_DROPPED,
-        CounterDescriptor.BELOW_BASE, CounterDescriptor.REFUSED_NO_ROOM, CounterDescriptor.REFUSED_TOO_FAR,
-        CounterDescriptor.REFUSED_ORIGINS_FULL, CounterDescriptor.REFUSED_HOLES_FULL,
-        CounterDescriptor.REFUSED_OWN_ORIGIN};
+        CounterDescriptor.BELOW_BASE, CounterDescriptor.REJECTED_LOG_FULL, CounterDescriptor.REJECTED_BEYOND_WINDOW,
+        CounterDescriptor.REJECTED_ORIGINS_FULL, CounterDescriptor.REJECTED_HOLES_FULL,
+        CounterDescriptor.REJECTED_LOCAL_ORIGIN};
 
     final FakeTransport transport = new FakeTransport();
     final GossipAgent agent;
@@ -74,15 +74,15 @@ final class FuzzedNode
             .set(EngineOption.MAX_PEERS, MAX_PEERS)
             // exactly once holds while no tombstone is evicted
             .set(EngineOption.ORIGIN_TOMBSTONES, 1_024)
-            .set(EngineOption.WINDOW_WIDTH, 1_024)
+            .set(EngineOption.RECEIVE_WINDOW, 1_024)
             .set(EngineOption.ACK_WINDOWS, 16)
             .set(EngineOption.ACK_TIMEOUT, 10 * MS_NS)
-            .set(EngineOption.PULL_INTERVAL, 10 * MS_NS)
+            .set(EngineOption.SYNC_INTERVAL, 10 * MS_NS)
             .set(EngineOption.PEER_TIMEOUT, 100 * MS_NS)
             .set(EngineOption.PROBE_INTERVAL, 20 * MS_NS)
             // longer than a client can fill the log that does not poll: what is refused meanwhile is not lost
             .set(EngineOption.GAP_TIMEOUT, 2_000 * MS_NS)
-            .set(EngineOption.HOLD_TIMEOUT, 2_000 * MS_NS)
+            .set(EngineOption.DELIVERY_TIMEOUT, 2_000 * MS_NS)
             .set(EngineOption.CLIENT_LIVENESS_TIMEOUT, 200 * MS_NS)
             .set(EngineOption.ORIGIN_LINGER, 200 * MS_NS)
             .conclude();

@@ -130,7 +130,7 @@ final class FuzzedWorld
 
     private static boolean offer(final FuzzedClient from, final int number)
     {
-        return from.offer(8, PublicationDescriptor.MUST_DELIVER, LAST_MARK + number);
+        return from.offer(8, PublicationDescriptor.RELIABLE, LAST_MARK + number);
     }
 
     private void route(

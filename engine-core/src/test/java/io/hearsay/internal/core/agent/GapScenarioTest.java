@@ -67,7 +67,7 @@ class GapScenarioTest
         final SimulatedCluster cluster = new SimulatedCluster(1)
             .link(SimulatedLink.LAN.withDelay(2 * MS_NS, 23 * MS_NS / 10))
             .set(EngineOption.LOG_LENGTH, 64 * 1024)
-            .set(EngineOption.DIRECT_PEERS, 9)
+            .set(EngineOption.FULL_MESH_MAX_PEERS, 9)
             .start(15);
         cluster.run(SECOND_NS);
 
@@ -87,7 +87,7 @@ class GapScenarioTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(1)
             .set(EngineOption.LOG_LENGTH, 64 * 1024)
-            .set(EngineOption.DIRECT_PEERS, 9)
+            .set(EngineOption.FULL_MESH_MAX_PEERS, 9)
             .start(15);
         cluster.run(SECOND_NS);
 
@@ -128,7 +128,7 @@ class GapScenarioTest
     void shouldDeclareAtOnceWhatTheOriginItselfDenies()
     {
         final SimulatedCluster cluster = new SimulatedCluster(2).set(EngineOption.LOG_LENGTH, 65_536)
-            .set(EngineOption.HOLD_TIMEOUT, 100 * MS_NS).start(2);
+            .set(EngineOption.DELIVERY_TIMEOUT, 100 * MS_NS).start(2);
         cluster.run(300 * MS_NS);
         cluster.node(0).client().offer("known");
         cluster.runUntil(cluster::isComplete, SECOND_NS);
@@ -157,7 +157,7 @@ class GapScenarioTest
     void shouldTellOfTheEndOfASilentOriginThatLeftAllLogs()
     {
         final SimulatedCluster cluster = new SimulatedCluster(7).set(EngineOption.LOG_LENGTH, 65_536)
-            .set(EngineOption.HOLD_TIMEOUT, 100 * MS_NS).start(3);
+            .set(EngineOption.DELIVERY_TIMEOUT, 100 * MS_NS).start(3);
         cluster.run(300 * MS_NS);
         final SimulatedClient publisher = cluster.node(0).client();
         assertTrue(publisher.offer("known"));
@@ -261,7 +261,7 @@ class GapScenarioTest
         cluster.rest(5 * SECOND_NS);
 
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
-        assertTrue(cluster.node(1).counter(CounterDescriptor.CLAIMS_DROPPED) > 0);
+        assertTrue(cluster.node(1).counter(CounterDescriptor.ADVERTISED_RANGES_DROPPED) > 0);
     }
 
     @Test
@@ -285,7 +285,7 @@ class GapScenarioTest
         inject(cluster, peer, victim, WireTap.sync(cluster, peer.nodeId(), 1_000_003, GHOST, 1, 3));
         cluster.rest(5 * SECOND_NS);
 
-        assertEquals(1, victim.counter(CounterDescriptor.CLAIMS_DROPPED));
+        assertEquals(1, victim.counter(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
         assertEquals(0, victim.counter(CounterDescriptor.GAPS_DECLARED), "it said last that it has it");
     }
 

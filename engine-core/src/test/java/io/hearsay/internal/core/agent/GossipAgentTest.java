@@ -81,8 +81,8 @@ class GossipAgentTest
     {
         meet();
         receive(node.from(PEER, PUSH).run(9, 1, 1, payload(1)).run(8, Long.MAX_VALUE, 1, payload(1)));
-        assertNew(AckFlyweight.NO_ROOM, only(ACK));
-        assertEquals(1, node.count(CounterDescriptor.REFUSED_TOO_FAR));
+        assertNew(AckFlyweight.BACK_PRESSURE, only(ACK));
+        assertEquals(1, node.count(CounterDescriptor.REJECTED_BEYOND_WINDOW));
     }
 
     @Test
@@ -91,7 +91,7 @@ class GossipAgentTest
         meet();
         receive(node.from(PEER, PUSH).run(NodeFixture.NODE_ID, 1, 1, payload(1)));
         assertNew(0, only(ACK));
-        assertEquals(1, node.count(CounterDescriptor.REFUSED_OWN_ORIGIN));
+        assertEquals(1, node.count(CounterDescriptor.REJECTED_LOCAL_ORIGIN));
         assertEquals(0, node.count(CounterDescriptor.MESSAGES_BY_PUSH));
     }
 
@@ -246,8 +246,9 @@ class GossipAgentTest
     @Test
     void shouldFinishARunThatItBeganToRelay()
     {
-        node.transport.batchLength(128);
-        agent = new GossipAgent(node.context(new Settings().set(EngineOption.DIRECT_PEERS, 0)), TestMembers.LOCAL);
+        node.transport.maxDatagramLength(128);
+        agent =
+            new GossipAgent(node.context(new Settings().set(EngineOption.FULL_MESH_MAX_PEERS, 0)), TestMembers.LOCAL);
         final int[] many = new int[200];
         for (int i = 0; i < many.length; i++)
         {
@@ -306,7 +307,7 @@ class GossipAgentTest
             assertTrue(other.count(CounterDescriptor.PROBES_SENT) >= 2, "probes at " + startNs);
             assertEquals(1, other.count(CounterDescriptor.ACKS_SENT), "acks at " + startNs);
             assertTrue(other.count(CounterDescriptor.HOT_SYNCS_SENT) > 2, "hot syncs at " + startNs);
-            assertTrue(other.count(CounterDescriptor.IDLE_SYNCS_SENT) >= 1, "idle syncs at " + startNs);
+            assertTrue(other.count(CounterDescriptor.PERIODIC_SYNCS_SENT) >= 1, "idle syncs at " + startNs);
         }
     }
 
@@ -321,7 +322,7 @@ class GossipAgentTest
                 .set(EngineOption.LOG_LENGTH, 64 * 1024)
                 .set(EngineOption.MAX_ORIGINS, 4)
                 .set(EngineOption.ORIGIN_LINGER, 10 * NodeFixture.MS)
-                .set(EngineOption.WINDOW_WIDTH, 1_024)
+                .set(EngineOption.RECEIVE_WINDOW, 1_024)
                 .set(EngineOption.GAP_TIMEOUT, 20 * NodeFixture.MS);
             final GossipAgent tested = new GossipAgent(other.context(settings), TestMembers.LOCAL);
             final HostilePeer peer = new HostilePeer(other, random);

@@ -15,7 +15,7 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.junit.jupiter.api.Test;
 
 /**
- * Own must-deliver messages are held until enough peers have them; best-effort ones are dropped where there is no room.
+ * Own reliable messages are held until enough peers have them; best-effort ones are dropped where there is no room.
  */
 class HeldMessagesScenarioTest
 {
@@ -33,7 +33,7 @@ class HeldMessagesScenarioTest
         cluster.run(MS_NS);
 
         assertEquals(50, cluster.node(0).messages(CounterDescriptor.MESSAGES_CONFIRMED));
-        assertEquals(0, cluster.node(0).counter(CounterDescriptor.HOLD_EXPIRED));
+        assertEquals(0, cluster.node(0).counter(CounterDescriptor.DELIVERY_TIMEOUTS));
     }
 
     @Test
@@ -53,7 +53,7 @@ class HeldMessagesScenarioTest
 
         cluster.runUntil(() -> publisher.messages(CounterDescriptor.MESSAGES_CONFIRMED) == 1, SECOND_NS);
 
-        assertEquals(0, publisher.counter(CounterDescriptor.HOLD_EXPIRED));
+        assertEquals(0, publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
     }
 
     @Test
@@ -71,8 +71,8 @@ class HeldMessagesScenarioTest
 
         cluster.runUntil(() -> publisher.messages(CounterDescriptor.MESSAGES_CONFIRMED) == 1, SECOND_NS);
 
-        assertEquals(1, publisher.counter(CounterDescriptor.PUSHES_REPEATED));
-        assertEquals(0, publisher.counter(CounterDescriptor.HOLD_EXPIRED));
+        assertEquals(1, publisher.counter(CounterDescriptor.RETRANSMITS));
+        assertEquals(0, publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
         assertEquals(1, cluster.node(1).client().messages().size());
         assertEquals(1, cluster.node(1).counter(CounterDescriptor.DUPLICATES_DROPPED));
     }
@@ -88,7 +88,7 @@ class HeldMessagesScenarioTest
         cluster.run(100 * MS_NS);
         assertEquals(0, publisher.messages(CounterDescriptor.MESSAGES_CONFIRMED));
 
-        cluster.runUntil(() -> publisher.counter(CounterDescriptor.PUSHES_REPEATED) == 1, SECOND_NS);
+        cluster.runUntil(() -> publisher.counter(CounterDescriptor.RETRANSMITS) == 1, SECOND_NS);
         cluster.network().filter(null);
         cluster.runUntil(() -> publisher.messages(CounterDescriptor.MESSAGES_CONFIRMED) == 1, SECOND_NS);
         cluster.run(10 * MS_NS);
@@ -119,9 +119,9 @@ class HeldMessagesScenarioTest
         }
 
         assertEquals(300, publisher.client().messages().size());
-        assertEquals(0, publisher.counter(CounterDescriptor.REFUSED_NO_ROOM));
+        assertEquals(0, publisher.counter(CounterDescriptor.REJECTED_LOG_FULL));
         assertEquals(appended, publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED));
-        assertEquals(0, publisher.counter(CounterDescriptor.HOLD_EXPIRED));
+        assertEquals(0, publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
         assertFalse(held.isComplete());
     }
 
@@ -129,7 +129,7 @@ class HeldMessagesScenarioTest
     void shouldGiveUpHoldingAfterTheTimeout()
     {
         final SimulatedCluster cluster = new SimulatedCluster(4)
-            .set(EngineOption.HOLD_TIMEOUT, SECOND_NS)
+            .set(EngineOption.DELIVERY_TIMEOUT, SECOND_NS)
             .set(EngineOption.PEER_TIMEOUT, 3_600 * SECOND_NS)
             .start(2);
         cluster.run(50 * MS_NS);
@@ -138,16 +138,16 @@ class HeldMessagesScenarioTest
         assertTrue(publisher.client().offer("nobody will say that it came"));
 
         cluster.run(990 * MS_NS);
-        assertEquals(0, publisher.counter(CounterDescriptor.HOLD_EXPIRED));
+        assertEquals(0, publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
         cluster.run(20 * MS_NS);
-        assertEquals(1, publisher.counter(CounterDescriptor.HOLD_EXPIRED));
+        assertEquals(1, publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
     }
 
     @Test
     void shouldCountTheHoldTimeoutFromTheLastNoRoom()
     {
         final SimulatedCluster cluster = new SimulatedCluster(5)
-            .set(EngineOption.HOLD_TIMEOUT, SECOND_NS)
+            .set(EngineOption.DELIVERY_TIMEOUT, SECOND_NS)
             .set(EngineOption.LOG_LENGTH, SMALLEST)
             .set(EngineOption.CLIENT_LIVENESS_TIMEOUT, 60 * SECOND_NS);
         for (int i = 0; i < 2; i++)
@@ -158,9 +158,9 @@ class HeldMessagesScenarioTest
         cluster.run(50 * MS_NS);
         final SimulatedNode publisher = cluster.node(0);
         final Traffic traffic = new Traffic(cluster).lengths(500, 500).from(publisher.client(), 600);
-        cluster.runUntil(() -> publisher.counter(CounterDescriptor.NO_ROOM_RECEIVED) > 0, SECOND_NS);
+        cluster.runUntil(() -> publisher.counter(CounterDescriptor.BACK_PRESSURE_RECEIVED) > 0, SECOND_NS);
         cluster.run(900 * MS_NS);
-        assertEquals(0, publisher.counter(CounterDescriptor.HOLD_EXPIRED));
+        assertEquals(0, publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
 
         cluster.node(1).client().rate(SimulatedClient.UNLIMITED);
         cluster.runUntil(traffic::isComplete, 10 * SECOND_NS);
@@ -177,7 +177,7 @@ class HeldMessagesScenarioTest
         cluster.run(MS_NS);
 
         assertEquals(1_000, cluster.node(0).messages(CounterDescriptor.MESSAGES_PUBLISHED));
-        assertEquals(0, cluster.node(0).counter(CounterDescriptor.HOLD_EXPIRED));
+        assertEquals(0, cluster.node(0).counter(CounterDescriptor.DELIVERY_TIMEOUTS));
     }
 
     @Test
@@ -195,7 +195,7 @@ class HeldMessagesScenarioTest
         final long tookNs = cluster.runUntil(() -> late.client().receivedCount() == 300, SECOND_NS);
 
         assertTrue(tookNs < 100 * MS_NS, "all came " + tookNs + " ns after it was up");
-        assertEquals(0, publisher.counter(CounterDescriptor.HOLD_EXPIRED));
+        assertEquals(0, publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
         cluster.assertNoErrors();
     }
 
@@ -206,14 +206,14 @@ class HeldMessagesScenarioTest
         final SimulatedNode publisher = cluster.node(0);
         final Traffic traffic = new Traffic(cluster).lengths(500, 500).from(publisher.client(), 1_000);
         cluster.rest(9 * SECOND_NS);
-        assertEquals(0, publisher.counter(CounterDescriptor.HOLD_EXPIRED));
+        assertEquals(0, publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
         final long held = publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED);
 
         cluster.rest(12 * SECOND_NS);
 
         assertTrue(traffic.isOffered(), "it is alone, and goes on");
         assertEquals(1_000, publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED));
-        assertTrue(publisher.counter(CounterDescriptor.HOLD_EXPIRED) >= held);
+        assertTrue(publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS) >= held);
         assertEquals(2, publisher.errors().size(), publisher.errors().toString());
         assertTrue(publisher.errors().get(0).getMessage().startsWith("no other node was heard from"));
         assertTrue(publisher.errors().get(1).getMessage().startsWith("no other node confirmed"));
@@ -235,7 +235,7 @@ class HeldMessagesScenarioTest
         for (int i = 0; i < 50; i++)
         {
             final byte[] payload = Traffic.payload(node.client(), i, 500);
-            assertTrue(node.client().offer(0, PublicationDescriptor.MUST_DELIVER, payload));
+            assertTrue(node.client().offer(0, PublicationDescriptor.RELIABLE, payload));
         }
         cluster.run(100 * MS_NS);
         assertEquals(1_000 - dropped, node.messages(CounterDescriptor.MESSAGES_PUBLISHED));

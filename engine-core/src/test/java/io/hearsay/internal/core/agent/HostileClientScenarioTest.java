@@ -45,7 +45,7 @@ class HostileClientScenarioTest
 
         cluster.runUntil(cluster::isComplete, SECOND_NS);
 
-        assertEquals(4, node.counter(CounterDescriptor.PUBLICATION_REFUSED));
+        assertEquals(4, node.counter(CounterDescriptor.PUBLICATIONS_REJECTED));
         assertEquals(1, node.messages(CounterDescriptor.MESSAGES_PUBLISHED));
         assertEquals("an honest one", cluster.node(1).client().messages().get(0).text());
         assertEquals(0, hostile.closedCount());
@@ -57,8 +57,8 @@ class HostileClientScenarioTest
     {
         final SimulatedCluster cluster = cluster(2);
         final SimulatedClient client = cluster.node(0).attach(new SimulatedClient().rings(1 << 17, 1 << 16));
-        assertTrue(client.offer(0, PublicationDescriptor.MUST_DELIVER, new byte[8_096]));
-        assertTrue(client.offer(0, PublicationDescriptor.MUST_DELIVER, new byte[0]));
+        assertTrue(client.offer(0, PublicationDescriptor.RELIABLE, new byte[8_096]));
+        assertTrue(client.offer(0, PublicationDescriptor.RELIABLE, new byte[0]));
 
         cluster.runUntil(cluster::isComplete, SECOND_NS);
 

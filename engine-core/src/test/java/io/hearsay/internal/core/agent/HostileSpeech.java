@@ -60,7 +60,8 @@ final class HostileSpeech
         for (int i = bytes.below(8); i > 0; i--)
         {
             final int choice = bytes.nextByte();
-            datagram.ack(world.lastPacketNumber - (choice & 15), AckFlyweight.NO_ROOM - 8 + (choice >> 4) & 0xFFFF);
+            datagram.ack(
+                world.lastPacketNumber - (choice & 15), AckFlyweight.BACK_PRESSURE - 8 + (choice >> 4) & 0xFFFF);
         }
         return datagram.bytes();
     }

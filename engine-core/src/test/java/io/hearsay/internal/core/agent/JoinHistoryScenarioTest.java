@@ -98,7 +98,7 @@ class JoinHistoryScenarioTest
         publish(cluster, 0, 2 * COUNT);
         cluster.journal(0).answerAfter(20 * MS_NS);
         cluster.journal(2).answerAfter(20 * MS_NS);
-        cluster.set(EngineOption.WINDOW_WIDTH, 1_024);
+        cluster.set(EngineOption.RECEIVE_WINDOW, 1_024);
 
         final SimulatedNode late = join(cluster, 10 * COUNT);
         cluster.runUntil(() -> late.client().receivedCount() > COUNT, 10 * SECOND_NS);
@@ -106,7 +106,7 @@ class JoinHistoryScenarioTest
 
         assertTrue(late.client().receivedCount() < 3 * COUNT, "too fast to show anything");
         cluster.runUntil(() -> late.client().receivedCount() == 4 * COUNT + 100, 20 * SECOND_NS);
-        assertEquals(0, late.counter(CounterDescriptor.REFUSED_TOO_FAR));
+        assertEquals(0, late.counter(CounterDescriptor.REJECTED_BEYOND_WINDOW));
         assertToldNoGap(cluster, late);
     }
 
@@ -209,7 +209,7 @@ class JoinHistoryScenarioTest
         {
             final SimulatedClient client = cluster.node(node).client();
             cluster.runUntil(
-                () -> client.offer(0, PublicationDescriptor.MUST_DELIVER, payload), 30 * SECOND_NS);
+                () -> client.offer(0, PublicationDescriptor.RELIABLE, payload), 30 * SECOND_NS);
             cluster.run(MS_NS / 10);
         }
     }

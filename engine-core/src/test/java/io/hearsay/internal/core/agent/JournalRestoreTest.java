@@ -37,7 +37,7 @@ class JournalRestoreTest
         final Origin origin = node.origins.find(7);
         assertTrue(origin.window.isHistoryOpen(), "what comes before may have been on its way");
         assertEquals(11, origin.window.begin());
-        assertEquals(21, origin.window.nextLacking(11));
+        assertEquals(21, origin.window.nextMissing(11));
         assertEquals(40, origin.window.highest());
         assertEquals(10 + 10, origin.window.missingCount());
         assertEquals(-10, origin.window.classify(11, 99));
@@ -87,7 +87,7 @@ class JournalRestoreTest
         }
         assertNull(node.origins.find(NOTHING_STORED));
         assertEquals(77, node.origins.tombstone(NOTHING_STORED));
-        assertEquals(12, fixture.count(CounterDescriptor.ORIGINS_FORGOTTEN), "nothing is lost with what is not stored");
+        assertEquals(12, fixture.count(CounterDescriptor.ORIGINS_EVICTED), "nothing is lost with what is not stored");
         assertEquals(4, fixture.count(CounterDescriptor.HISTORY_SKIPPED), "but what lies between");
     }
 

@@ -85,7 +85,7 @@ class JournalScenarioTest
     @Test
     void shouldCatchUpWithMoreThanAWindow()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(7).set(EngineOption.WINDOW_WIDTH, 1_024)
+        final SimulatedCluster cluster = new SimulatedCluster(7).set(EngineOption.RECEIVE_WINDOW, 1_024)
             .set(EngineOption.GAP_TIMEOUT, SECOND_NS / 2);
         start(cluster, 3, 0.01);
         publish(cluster, 0, 100);
@@ -99,7 +99,7 @@ class JournalScenarioTest
         publish(cluster, 0, 2 * LAP);
 
         assertFalse(cluster.isComplete(), "too fast to show anything");
-        assertEquals(0, back.counter(CounterDescriptor.REFUSED_TOO_FAR), "who catches up slows nobody down");
+        assertEquals(0, back.counter(CounterDescriptor.REJECTED_BEYOND_WINDOW), "who catches up slows nobody down");
         cluster.runUntil(cluster::isComplete, 60 * SECOND_NS);
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         assertEquals(List.of(), back.client().gaps());
@@ -111,7 +111,7 @@ class JournalScenarioTest
     void shouldNotGiveUpWhatWaitsForItsTurn()
     {
         final SimulatedCluster cluster = new SimulatedCluster(8).set(EngineOption.GAP_TIMEOUT, SECOND_NS / 2)
-            .set(EngineOption.FANOUT, 1).set(EngineOption.DIRECT_PEERS, 0);
+            .set(EngineOption.FANOUT, 1).set(EngineOption.FULL_MESH_MAX_PEERS, 0);
         start(cluster, 3, 0.01);
         publish(cluster, 0, 100);
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
@@ -258,7 +258,7 @@ class JournalScenarioTest
     void shouldGoOnWhileTheDiskIsFull(final long seed, final int nodeCount)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed)
-            .set(EngineOption.DIRECT_PEERS, 8).set(EngineOption.CLIENT_LIVENESS_TIMEOUT, SECOND_NS);
+            .set(EngineOption.FULL_MESH_MAX_PEERS, 8).set(EngineOption.CLIENT_LIVENESS_TIMEOUT, SECOND_NS);
         start(cluster, nodeCount, 0.01);
         final SimulatedNode full = cluster.node(1);
         final SimulatedJournal journal = cluster.journal(1);
@@ -266,13 +266,13 @@ class JournalScenarioTest
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
         journal.full(true);
         publish(cluster, 0, 6 * LAP);
-        cluster.runUntil(() -> full.counter(CounterDescriptor.JOURNAL_CUT_OFF) == 1, 5 * SECOND_NS);
+        cluster.runUntil(() -> full.counter(CounterDescriptor.JOURNAL_TIMEOUTS) == 1, 5 * SECOND_NS);
         final long startNs = cluster.network().nowNs();
         publish(cluster, 0, 6 * LAP);
         assertTrue(cluster.network().nowNs() - startNs < 5 * SECOND_NS, "it goes on holding up the others");
         cluster.runUntil(cluster::isComplete, 20 * SECOND_NS);
         cluster.run(2 * MS_NS); // gauges are shown once a millisecond
-        assertEquals(1, full.counter(CounterDescriptor.JOURNAL_CUT_OFF));
+        assertEquals(1, full.counter(CounterDescriptor.JOURNAL_TIMEOUTS));
         assertEquals(0, full.counter(CounterDescriptor.JOURNAL_LAG));
 
         journal.full(false);
@@ -300,9 +300,9 @@ class JournalScenarioTest
         final byte[] payload = new byte[16];
         int topic = 0;
         // another topic each time, so that each message is a record of its own
-        while (node.counter(CounterDescriptor.JOURNAL_CUT_OFF) == 0)
+        while (node.counter(CounterDescriptor.JOURNAL_TIMEOUTS) == 0)
         {
-            while (node.client().offer(topic, PublicationDescriptor.MUST_DELIVER, payload))
+            while (node.client().offer(topic, PublicationDescriptor.RELIABLE, payload))
             {
                 topic++;
             }
@@ -316,8 +316,8 @@ class JournalScenarioTest
         assertTrue(
             node.counter(CounterDescriptor.JOURNAL_SKIPPED) < 10_000,
             () -> "skipped " + node.counter(CounterDescriptor.JOURNAL_SKIPPED) + ", cut off " +
-            node.counter(CounterDescriptor.JOURNAL_CUT_OFF) + " times");
-        assertEquals(1, node.counter(CounterDescriptor.JOURNAL_CUT_OFF));
+            node.counter(CounterDescriptor.JOURNAL_TIMEOUTS) + " times");
+        assertEquals(1, node.counter(CounterDescriptor.JOURNAL_TIMEOUTS));
         assertEquals(List.of(node.counter(CounterDescriptor.JOURNAL_SKIPPED)), journal.gaps());
         assertEquals(topic, node.messages(CounterDescriptor.MESSAGES_PUBLISHED));
         assertEquals(
@@ -349,7 +349,7 @@ class JournalScenarioTest
         final long lost = lostCount(back);
         assertTrue(lost > 2 * LAP, "lost only " + lost);
         assertEquals(12 * LAP, back.client().receivedCount() + lost);
-        assertEquals(0, cluster.sum(CounterDescriptor.JOURNAL_ANSWERS_LACKING), "named what is not stored");
+        assertEquals(0, cluster.sum(CounterDescriptor.JOURNAL_READ_MISSES), "named what is not stored");
         assertEquals(0, cluster.sum(CounterDescriptor.REQUESTS_EXPIRED));
     }
 
@@ -392,7 +392,7 @@ class JournalScenarioTest
         final SimulatedNode back = cluster.restart(2);
         cluster.run(SECOND_NS);
         assertTrue(back.client().receivedCount() < 3 * LAP);
-        assertTrue(cluster.sum(CounterDescriptor.JOURNAL_QUESTIONS_REFUSED) > 0);
+        assertTrue(cluster.sum(CounterDescriptor.JOURNAL_READS_REJECTED) > 0);
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         cluster.journal(0).maxQuestions(1);
 
@@ -423,7 +423,7 @@ class JournalScenarioTest
 
         cluster.runUntil(cluster::isComplete, 60 * SECOND_NS);
 
-        assertTrue(cluster.sum(CounterDescriptor.JOURNAL_QUESTIONS_EXPIRED) > 0);
+        assertTrue(cluster.sum(CounterDescriptor.JOURNAL_READS_EXPIRED) > 0);
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         assertEquals(List.of(), back.client().gaps());
         cluster.settle(20 * SECOND_NS);
@@ -502,14 +502,14 @@ class JournalScenarioTest
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
 
         assertEquals(100, cluster.node(2).messages(CounterDescriptor.JOURNAL_RESTORED));
-        assertTrue(cluster.node(2).counter(CounterDescriptor.ORIGINS_FORGOTTEN) > 0);
+        assertTrue(cluster.node(2).counter(CounterDescriptor.ORIGINS_EVICTED) > 0);
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         cluster.settle(20 * SECOND_NS);
     }
 
     private static SimulatedCluster cluster(final long seed, final int nodeCount, final double loss)
     {
-        return start(new SimulatedCluster(seed).set(EngineOption.DIRECT_PEERS, 8), nodeCount, loss);
+        return start(new SimulatedCluster(seed).set(EngineOption.FULL_MESH_MAX_PEERS, 8), nodeCount, loss);
     }
 
     private static SimulatedCluster start(final SimulatedCluster cluster, final int nodeCount, final double loss)
@@ -541,7 +541,7 @@ class JournalScenarioTest
         {
             final SimulatedClient client = cluster.node(node).client();
             cluster.runUntil(
-                () -> client.offer(0, PublicationDescriptor.MUST_DELIVER, payload), 30 * SECOND_NS);
+                () -> client.offer(0, PublicationDescriptor.RELIABLE, payload), 30 * SECOND_NS);
             cluster.run(MS_NS / 10);
         }
     }

@@ -91,7 +91,7 @@ class LargeClusterScenarioTest
     private static SimulatedCluster settled(final long seed, final int n, final double loss)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed)
-            .set(EngineOption.DIRECT_PEERS, 8).statusRows(0).start(n);
+            .set(EngineOption.FULL_MESH_MAX_PEERS, 8).statusRows(0).start(n);
         cluster.run(300 * MS_NS);
         return cluster.link(SimulatedLink.LAN.withLoss(loss));
     }

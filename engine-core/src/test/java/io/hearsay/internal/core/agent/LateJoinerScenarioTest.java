@@ -141,7 +141,7 @@ class LateJoinerScenarioTest
         cluster.run(2 * SECOND_NS);
         fillLogs(cluster);
         cluster.run(3 * SECOND_NS);
-        assertEquals(1, victim.counter(CounterDescriptor.ORIGINS_FORGOTTEN));
+        assertEquals(1, victim.counter(CounterDescriptor.ORIGINS_EVICTED));
         final long before = victim.client().messages().stream().filter((m) -> m.origin() == ghost).count();
         assertEquals(3, before);
 
@@ -171,7 +171,7 @@ class LateJoinerScenarioTest
         cluster.run(2 * SECOND_NS);
         fillLogs(cluster);
         cluster.run(3 * SECOND_NS);
-        assertEquals(1, victim.counter(CounterDescriptor.ORIGINS_FORGOTTEN));
+        assertEquals(1, victim.counter(CounterDescriptor.ORIGINS_EVICTED));
 
         cluster.ledger().onOfferedElsewhere(ghost, "ghost");
         cluster.ledger().onOfferedElsewhere(ghost, "ghost");
@@ -217,7 +217,7 @@ class LateJoinerScenarioTest
         final byte[] payload = new byte[500];
         for (int i = 0; i < 400; i++)
         {
-            assertTrue(cluster.node(0).client().offer(0, PublicationDescriptor.MUST_DELIVER, payload));
+            assertTrue(cluster.node(0).client().offer(0, PublicationDescriptor.RELIABLE, payload));
             cluster.run(2 * MS_NS);
         }
         cluster.runUntil(cluster::isComplete, 5 * SECOND_NS);
@@ -245,7 +245,7 @@ class LateJoinerScenarioTest
         final byte[] payload = new byte[1_000];
         for (int i = 0; i < 150; i++)
         {
-            assertTrue(cluster.node(0).client().offer(0, PublicationDescriptor.MUST_DELIVER, payload));
+            assertTrue(cluster.node(0).client().offer(0, PublicationDescriptor.RELIABLE, payload));
             cluster.run(2 * MS_NS);
         }
     }

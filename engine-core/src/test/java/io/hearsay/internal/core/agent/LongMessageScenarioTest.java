@@ -58,7 +58,7 @@ class LongMessageScenarioTest
         final SimulatedCluster cluster = start(seed, 5, SimulatedLink.LAN.withLoss(0.05));
         final byte[] message = message(seed, MIB);
 
-        assertTrue(cluster.node(0).client().offer(0, PublicationDescriptor.MUST_DELIVER, message));
+        assertTrue(cluster.node(0).client().offer(0, PublicationDescriptor.RELIABLE, message));
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
 
         for (final SimulatedNode node : cluster.nodes().subList(1, 5))
@@ -75,7 +75,7 @@ class LongMessageScenarioTest
     {
         final SimulatedCluster cluster = start(3, 4, SimulatedLink.LAN.withLoss(0.05));
         final SimulatedClient client = cluster.node(0).client();
-        assertTrue(client.offer(0, PublicationDescriptor.MUST_DELIVER, message(1, MIB)));
+        assertTrue(client.offer(0, PublicationDescriptor.RELIABLE, message(1, MIB)));
 
         cluster.runUntil(client::isConfirmed, 10 * SECOND_NS);
 
@@ -90,22 +90,23 @@ class LongMessageScenarioTest
     void shouldGiveUpAMessageOfWhichTheFirstPartsWereGivenUp()
     {
         final SimulatedCluster cluster = new SimulatedCluster(4).link(SimulatedLink.LAN).rings(2 * MIB, 4 * MIB)
-            .set(EngineOption.LOG_LENGTH, MIB / 4).set(EngineOption.HOLD_TIMEOUT, SECOND_NS)
+            .set(EngineOption.LOG_LENGTH, MIB / 4).set(EngineOption.DELIVERY_TIMEOUT, SECOND_NS)
             .set(EngineOption.PEER_TIMEOUT, 10 * SECOND_NS).start(2);
         cluster.run(300 * MS_NS);
         final SimulatedClient client = cluster.node(0).client();
         cluster.node(1).pause(3 * SECOND_NS / 2);
-        assertTrue(client.offer(0, PublicationDescriptor.MUST_DELIVER, message(1, MIB)));
-        cluster.runUntil(() -> client.givenUpPosition() > 0, 2 * SECOND_NS);
+        assertTrue(client.offer(0, PublicationDescriptor.RELIABLE, message(1, MIB)));
+        cluster.runUntil(() -> client.unconfirmedPosition() > 0, 2 * SECOND_NS);
         final long end = client.publication().producerPosition();
         assertTrue(client.publication().consumerPosition() < end);
 
-        cluster.runUntil(() -> Math.max(client.confirmedPosition(), client.givenUpPosition()) == end, 10 * SECOND_NS);
+        cluster.runUntil(
+            () -> Math.max(client.confirmedPosition(), client.unconfirmedPosition()) == end, 10 * SECOND_NS);
 
-        assertEquals(end, client.givenUpPosition());
+        assertEquals(end, client.unconfirmedPosition());
         assertTrue(client.offer("short"));
         cluster.runUntil(() -> client.confirmedPosition() > end, SECOND_NS);
-        assertEquals(end, client.givenUpPosition());
+        assertEquals(end, client.unconfirmedPosition());
     }
 
     /** The parts that are left cannot follow under another id. */
@@ -117,16 +118,16 @@ class LongMessageScenarioTest
         cluster.run(300 * MS_NS);
         final SimulatedNode node = cluster.node(0);
         final SimulatedClient client = node.client();
-        assertTrue(client.offer(0, PublicationDescriptor.MUST_DELIVER, message(1, MIB)));
+        assertTrue(client.offer(0, PublicationDescriptor.RELIABLE, message(1, MIB)));
         final long end = client.publication().producerPosition();
         cluster.run(MS_NS / 5);
         assertTrue(client.publication().consumerPosition() < end);
         node.clock().jumpUs(2_000_000);
 
-        cluster.runUntil(() -> Math.max(client.confirmedPosition(), client.givenUpPosition()) == end, SECOND_NS);
+        cluster.runUntil(() -> Math.max(client.confirmedPosition(), client.unconfirmedPosition()) == end, SECOND_NS);
 
         assertEquals(1, node.counter(CounterDescriptor.IDS_RENEWED));
-        assertEquals(end, client.givenUpPosition());
+        assertEquals(end, client.unconfirmedPosition());
     }
 
     @Test
@@ -134,7 +135,7 @@ class LongMessageScenarioTest
     {
         final SimulatedCluster cluster = start(1, 2, SimulatedLink.LAN);
         final SimulatedClient other = cluster.node(0).attach(new SimulatedClient());
-        assertTrue(cluster.node(0).client().offer(0, PublicationDescriptor.MUST_DELIVER, message(1, MIB)));
+        assertTrue(cluster.node(0).client().offer(0, PublicationDescriptor.RELIABLE, message(1, MIB)));
         cluster.run(100_000);
         final long offeredNs = cluster.network().nowNs();
         final long sentBefore = cluster.node(0).counter(CounterDescriptor.BYTES_SENT);
@@ -251,7 +252,7 @@ class LongMessageScenarioTest
         assertEquals(1, cluster.node(1).client().messages().size());
         assertArrayEquals(message(2, 30_000), cluster.node(1).client().messages().get(0).payload());
         assertEquals(30_000 / 640 + 1, cluster.node(0).messages(CounterDescriptor.MESSAGES_PUBLISHED));
-        assertEquals(20_000 / 640, cluster.node(0).counter(CounterDescriptor.PUBLICATION_REFUSED));
+        assertEquals(20_000 / 640, cluster.node(0).counter(CounterDescriptor.PUBLICATIONS_REJECTED));
     }
 
     /** A client that publishes beginnings and parts out of turn keeps nobody else from publishing. */
@@ -270,14 +271,14 @@ class LongMessageScenarioTest
         for (final int[] part : parts)
         {
             final UnsafeBuffer buffer = new UnsafeBuffer(new byte[PublicationDescriptor.PAYLOAD_OFFSET + 652]);
-            buffer.putInt(PublicationDescriptor.FLAGS_OFFSET, PublicationDescriptor.PART);
+            buffer.putInt(PublicationDescriptor.FLAGS_OFFSET, PublicationDescriptor.FRAGMENT);
             FragmentFlyweight.putHeader(buffer, PublicationDescriptor.PAYLOAD_OFFSET, 77, part[0], part[1]);
             assertTrue(hostile.publication().write(
                 PublicationDescriptor.MESSAGE_TYPE_ID, buffer, 0, buffer.capacity()));
         }
         cluster.node(0).wake();
         cluster.run(MS_NS);
-        assertEquals(8, cluster.node(0).counter(CounterDescriptor.PUBLICATION_REFUSED));
+        assertEquals(8, cluster.node(0).counter(CounterDescriptor.PUBLICATIONS_REJECTED));
         assertEquals(3, cluster.node(0).messages(CounterDescriptor.MESSAGES_PUBLISHED));
 
         assertTrue(cluster.node(0).client().offer(0, 0, message(2, 30_000)));

@@ -31,17 +31,17 @@ class LossAllocationTest
     private static final List<CounterDescriptor> WAYS = List.of(
         CounterDescriptor.MESSAGES_BY_PULL,
         CounterDescriptor.DUPLICATES_DROPPED,
-        CounterDescriptor.PUSHES_ENDED,
-        CounterDescriptor.PUSHES_MISSED,
+        CounterDescriptor.PUSHES_ACKNOWLEDGED,
+        CounterDescriptor.PUSHES_WITHOUT_MAJORITY,
         CounterDescriptor.MESSAGES_CONFIRMED,
         CounterDescriptor.HOT_SYNCS_SENT,
-        CounterDescriptor.IDLE_SYNCS_SENT,
+        CounterDescriptor.PERIODIC_SYNCS_SENT,
         CounterDescriptor.REQUESTS_SENT,
         CounterDescriptor.RESPONSES_SENT,
         CounterDescriptor.REJECTED_NOT_AUTHENTIC,
         CounterDescriptor.REJECTED_REPLAYED,
-        CounterDescriptor.REFUSED_NO_ROOM,
-        CounterDescriptor.NO_ROOM_RECEIVED,
+        CounterDescriptor.REJECTED_LOG_FULL,
+        CounterDescriptor.BACK_PRESSURE_RECEIVED,
         CounterDescriptor.DELIVERY_BACK_PRESSURED,
         CounterDescriptor.PUBLISH_BACK_PRESSURED);
 
@@ -58,7 +58,7 @@ class LossAllocationTest
                 i,
                 new Settings()
                     .set(EngineOption.LOG_LENGTH, 1 << 18)
-                    .set(EngineOption.DIRECT_PEERS, 0)
+                    .set(EngineOption.FULL_MESH_MAX_PEERS, 0)
                     .set(EngineOption.MAX_ORIGINS, 64)
                     .set(EngineOption.MAX_PEERS, 64),
                 null,
@@ -73,7 +73,7 @@ class LossAllocationTest
         {
             assertTrue(nodes.sum(way) > 0, "not measured: " + way);
         }
-        assertEquals(0, nodes.sum(CounterDescriptor.CLIENTS_CUT_OFF));
+        assertEquals(0, nodes.sum(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
     }
 
     private void exchange()

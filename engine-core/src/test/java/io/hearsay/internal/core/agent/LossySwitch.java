@@ -81,7 +81,7 @@ final class LossySwitch
         }
 
         @Override
-        public int batchLength()
+        public int maxDatagramLength()
         {
             return BATCH_LENGTH;
         }

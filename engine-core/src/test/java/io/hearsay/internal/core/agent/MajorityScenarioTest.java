@@ -30,10 +30,10 @@ class MajorityScenarioTest
             !to.equals(firstReceiver(tap, origin)));
         cluster.node(0).client().offer("two of three");
 
-        cluster.runUntil(() -> cluster.node(0).since(CounterDescriptor.PUSHES_ENDED) == 1, 100 * MS_NS);
+        cluster.runUntil(() -> cluster.node(0).since(CounterDescriptor.PUSHES_ACKNOWLEDGED) == 1, 100 * MS_NS);
 
         cluster.network().filter(null);
-        assertEquals(0, cluster.node(0).since(CounterDescriptor.PUSHES_MISSED));
+        assertEquals(0, cluster.node(0).since(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
         assertEquals(0, cluster.node(0).since(CounterDescriptor.HOT_SYNCS_SENT));
         cluster.runUntil(cluster::isComplete, SECOND_NS);
     }
@@ -49,7 +49,7 @@ class MajorityScenarioTest
         cluster.runUntil(cluster::isComplete, 100 * MS_NS);
 
         final long id = cluster.node(0).nodeId();
-        assertEquals(1, cluster.node(0).since(CounterDescriptor.PUSHES_MISSED));
+        assertEquals(1, cluster.node(0).since(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
         assertEquals(11, cluster.messages(CounterDescriptor.MESSAGES_BY_PULL));
         final long missedNs = tap.pushes().get(0).atNs();
         final long syncedNs = tap.ofType(PacketFlyweight.PULL_SYNC).stream()
@@ -86,11 +86,11 @@ class MajorityScenarioTest
         cluster.node(0).client().offer("three of four");
 
         cluster.run(2 * MS_NS);
-        assertEquals(0, cluster.node(0).since(CounterDescriptor.PUSHES_ENDED));
-        assertEquals(0, cluster.node(0).since(CounterDescriptor.PUSHES_MISSED));
+        assertEquals(0, cluster.node(0).since(CounterDescriptor.PUSHES_ACKNOWLEDGED));
+        assertEquals(0, cluster.node(0).since(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
 
         cluster.runUntil(cluster::isComplete, 50 * MS_NS);
-        assertEquals(1, cluster.node(0).since(CounterDescriptor.PUSHES_MISSED));
+        assertEquals(1, cluster.node(0).since(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
         assertEquals(1, cluster.node(4).messages(CounterDescriptor.MESSAGES_BY_PULL));
     }
 
@@ -104,9 +104,9 @@ class MajorityScenarioTest
         cluster.runUntil(cluster::isComplete, 50 * MS_NS);
         cluster.run(20 * MS_NS);
 
-        assertEquals(0, cluster.since(CounterDescriptor.PUSHES_MISSED));
+        assertEquals(0, cluster.since(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
         assertEquals(0, cluster.since(CounterDescriptor.HOT_SYNCS_SENT));
-        assertEquals(4, cluster.since(CounterDescriptor.PUSHES_ENDED));
+        assertEquals(4, cluster.since(CounterDescriptor.PUSHES_ACKNOWLEDGED));
     }
 
     @Test
@@ -120,8 +120,8 @@ class MajorityScenarioTest
 
         cluster.run(SECOND_NS);
 
-        assertEquals(0, cluster.since(CounterDescriptor.PUSHES_MISSED));
-        assertEquals(0, cluster.since(CounterDescriptor.PUSHES_ENDED));
+        assertEquals(0, cluster.since(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
+        assertEquals(0, cluster.since(CounterDescriptor.PUSHES_ACKNOWLEDGED));
         assertEquals(0, cluster.since(CounterDescriptor.PUSHES_SENT));
     }
 
@@ -133,7 +133,7 @@ class MajorityScenarioTest
 
     private static SimulatedCluster relayed(final long seed, final int n)
     {
-        final SimulatedCluster cluster = new SimulatedCluster(seed).set(EngineOption.DIRECT_PEERS, 8).start(n);
+        final SimulatedCluster cluster = new SimulatedCluster(seed).set(EngineOption.FULL_MESH_MAX_PEERS, 8).start(n);
         cluster.awaitMembers().mark();
         return cluster;
     }

@@ -191,7 +191,7 @@ class MembersScenarioTest
         {
             final int keyEnd = EntryFlyweight.keyEnd(buffer, offset);
             final MemberEntry entry = MemberEntry.read(buffer, offset + keyEnd, length - keyEnd);
-            all.add(entry.get(MemberEntry.NAME) + ": " + String.join(" ", entry.unheard()));
+            all.add(entry.get(MemberEntry.NAME) + ": " + String.join(" ", entry.unreachable()));
             return true;
         });
         return all.stream().sorted().toList();

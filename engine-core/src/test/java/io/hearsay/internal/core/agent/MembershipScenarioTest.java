@@ -38,7 +38,7 @@ class MembershipScenarioTest
         }
         cluster.run(100 * MS_NS);
         final long hot = cluster.sum(CounterDescriptor.HOT_SYNCS_SENT);
-        final long missed = cluster.node(0).counter(CounterDescriptor.PUSHES_MISSED);
+        final long missed = cluster.node(0).counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY);
         assertEquals(3, missed);
 
         for (int i = 0; i < 50; i++)
@@ -49,7 +49,7 @@ class MembershipScenarioTest
             cluster.run(MS_NS);
         }
 
-        assertEquals(missed, cluster.node(0).counter(CounterDescriptor.PUSHES_MISSED));
+        assertEquals(missed, cluster.node(0).counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
         assertEquals(hot, cluster.sum(CounterDescriptor.HOT_SYNCS_SENT));
     }
 
@@ -72,7 +72,7 @@ class MembershipScenarioTest
         cluster.rest(10 * SECOND_NS);
 
         assertTrue(tookNs < ROUND_TRIP_NS, "took " + tookNs);
-        assertEquals(0, cluster.sum(CounterDescriptor.PUSHES_MISSED));
+        assertEquals(0, cluster.sum(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
         final int sent = tap.select((packet) -> packet.to().equals(ghost)).size();
         assertEquals(tap.probes().stream().filter((probe) -> probe.to().equals(ghost)).count(), sent);
         assertTrue(sent >= 27 && sent <= 33, "one probe a second from each: " + sent);
@@ -142,7 +142,7 @@ class MembershipScenarioTest
         assertEquals(12, cluster.sum(CounterDescriptor.PEERS_LIVE), "where they were three probes go, as to anybody");
         offerAll(cluster);
         cluster.runUntil(cluster::isComplete, 20 * MS_NS);
-        assertEquals(0, cluster.sum(CounterDescriptor.PUSHES_MISSED));
+        assertEquals(0, cluster.sum(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
         cluster.assertNoErrors();
     }
 
@@ -151,7 +151,7 @@ class MembershipScenarioTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(14).start(4);
         cluster.run(SECOND_NS);
-        final long before = cluster.node(0).counter(CounterDescriptor.ROUND_TRIP);
+        final long before = cluster.node(0).counter(CounterDescriptor.RTT);
         for (int i = 0; i < 2; i++) // what a peer's round trip was before one pause counts on after it
         {
             cluster.node(3).pause(30 * SECOND_NS);
@@ -159,7 +159,7 @@ class MembershipScenarioTest
         }
 
         assertEquals(3, cluster.node(0).counter(CounterDescriptor.PEERS_LIVE));
-        final long after = cluster.node(0).counter(CounterDescriptor.ROUND_TRIP);
+        final long after = cluster.node(0).counter(CounterDescriptor.RTT);
         // one sample moves it by an eighth, and counts as eight times of it at most
         assertTrue(after < 2 * before, after + " ns, and " + before + " before");
     }
@@ -199,7 +199,7 @@ class MembershipScenarioTest
             .filter((message) -> message.origin() == cluster.node(0).nodeId()).count());
         assertEquals(2, cluster.node(0).counter(CounterDescriptor.PEERS_LIVE));
         assertEquals(0, cluster.node(0).counter(CounterDescriptor.ACKS_UNSOLICITED));
-        assertEquals(0, cluster.sum(CounterDescriptor.PUSHES_MISSED));
+        assertEquals(0, cluster.sum(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
         cluster.runUntil(cluster::isComplete, SECOND_NS);
     }
 
@@ -214,7 +214,7 @@ class MembershipScenarioTest
         cluster.node(1).agent().discovered(rest);
         cluster.rest(12 * SECOND_NS);
         assertEquals(1, cluster.node(0).counter(CounterDescriptor.PEERS_LIVE));
-        assertEquals(1, cluster.node(0).counter(CounterDescriptor.PEERS_FORGOTTEN));
+        assertEquals(1, cluster.node(0).counter(CounterDescriptor.PEERS_EVICTED));
         assertEquals(2, cluster.node(0).transport().retainedCount());
 
         cluster.restart(2);

@@ -102,12 +102,12 @@ class MulticastScenarioTest
 
     private boolean hears(final SimulatedNode node)
     {
-        return cluster.node(0).agent().state().peers.find(node.nodeId()).hearsGroup;
+        return cluster.node(0).agent().state().peers.find(node.nodeId()).isMulticastReachable;
     }
 
     private void offer(final int number)
     {
         assertTrue(cluster.node(0).client().offer(
-            0, PublicationDescriptor.MUST_DELIVER, Traffic.payload(cluster.node(0).client(), number, 100)));
+            0, PublicationDescriptor.RELIABLE, Traffic.payload(cluster.node(0).client(), number, 100)));
     }
 }

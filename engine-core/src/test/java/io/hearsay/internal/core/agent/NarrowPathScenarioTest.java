@@ -107,7 +107,7 @@ class NarrowPathScenarioTest
             for (int node = 0; node < HEALTHY; node++)
             {
                 final SimulatedClient client = cluster.node(node).client();
-                assertTrue(client.offer(0, PublicationDescriptor.MUST_DELIVER,
+                assertTrue(client.offer(0, PublicationDescriptor.RELIABLE,
                     Traffic.payload(client, i, i % 2 == 0 ? evenLength : oddLength)));
             }
             final long tookNs = cluster.runUntil(() -> received() == expected, SECOND_NS);

@@ -40,7 +40,7 @@ class ObserverScenarioTest
         final long tookNs = publish(cluster);
 
         assertEquals(undisturbedNs, tookNs);
-        assertEquals(0, cluster.sum(CounterDescriptor.REFUSED_NO_ROOM));
+        assertEquals(0, cluster.sum(CounterDescriptor.REJECTED_LOG_FULL));
         final long missed = node.counter(CounterDescriptor.OBSERVERS_MISSED);
         assertTrue(missed > MESSAGES / 2, "missed only " + missed);
 
@@ -51,7 +51,7 @@ class ObserverScenarioTest
 
         final List<ReceivedGap> gaps = observer.gaps();
         assertEquals(1, gaps.size(), gaps.toString());
-        assertEquals(DeliveryDescriptor.GAP_CAUSE_OVERTAKEN, gaps.get(0).cause());
+        assertEquals(DeliveryDescriptor.GAP_CAUSE_SLOW_CONSUMER, gaps.get(0).cause());
         assertEquals(0, gaps.get(0).origin());
         assertEquals(1, gaps.get(0).first());
         assertEquals(missed, gaps.get(0).last());

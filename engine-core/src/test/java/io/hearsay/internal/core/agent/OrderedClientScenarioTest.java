@@ -148,7 +148,7 @@ class OrderedClientScenarioTest
         peer.push(node, 1, 1, LONG_MESSAGE);
         cluster.run(1_100 * MS_NS);
         long next = 4;
-        for (; node.counter(CounterDescriptor.REFUSED_NO_ROOM) == 0; next++)
+        for (; node.counter(CounterDescriptor.REJECTED_LOG_FULL) == 0; next++)
         {
             assertTrue(next < 100, "never refused");
             peer.push(node, next, 1, LONG_MESSAGE);
@@ -159,7 +159,7 @@ class OrderedClientScenarioTest
 
         assertEquals(LongStream.rangeClosed(1, next - 2).boxed().toList(), sequences(ordered));
         assertEquals(List.of(), ordered.gaps());
-        assertEquals(1, node.counter(CounterDescriptor.REFUSED_NO_ROOM));
+        assertEquals(1, node.counter(CounterDescriptor.REJECTED_LOG_FULL));
     }
 
     @Test
@@ -173,7 +173,7 @@ class OrderedClientScenarioTest
         cluster.run(1_100 * MS_NS);
         ordered.rate(0);
         long refused = 1;
-        while (node.counter(CounterDescriptor.REFUSED_NO_ROOM) == 0)
+        while (node.counter(CounterDescriptor.REJECTED_LOG_FULL) == 0)
         {
             assertTrue(refused < 200, "never refused");
             peer.push(node, ++refused, 1, LONG_MESSAGE);
@@ -183,11 +183,11 @@ class OrderedClientScenarioTest
         assertEquals(refused - 1, ordered.messages().size());
 
         peer.push(node, refused + 1, 1, LONG_MESSAGE);
-        assertEquals(2, node.counter(CounterDescriptor.REFUSED_NO_ROOM));
+        assertEquals(2, node.counter(CounterDescriptor.REJECTED_LOG_FULL));
         peer.push(node, refused, 3, LONG_MESSAGE);
 
         assertEquals(LongStream.rangeClosed(1, refused + 2).boxed().toList(), sequences(ordered));
-        assertEquals(2, node.counter(CounterDescriptor.REFUSED_NO_ROOM));
+        assertEquals(2, node.counter(CounterDescriptor.REJECTED_LOG_FULL));
     }
 
     @Test
@@ -201,7 +201,7 @@ class OrderedClientScenarioTest
         cluster.run(1_100 * MS_NS);
         peer.push(node, 4, 1, LONG_MESSAGE);
         long next = 5;
-        while (node.counter(CounterDescriptor.REFUSED_NO_ROOM) == 0)
+        while (node.counter(CounterDescriptor.REJECTED_LOG_FULL) == 0)
         {
             assertTrue(next < 100, "never refused");
             peer.push(node, next++, 1, LONG_MESSAGE);

@@ -43,7 +43,7 @@ class ProofScenarioTest
 
         // 1 050 bytes without a proof, 66 less with one of 8 members
         assertEquals(16 + 7, cluster.node(0).messages(CounterDescriptor.MESSAGES_PUBLISHED));
-        assertEquals(0, cluster.sum(CounterDescriptor.REFUSED_UNPROVEN));
+        assertEquals(0, cluster.sum(CounterDescriptor.REJECTED_ORIGIN_MAC));
     }
 
     @ParameterizedTest
@@ -66,7 +66,7 @@ class ProofScenarioTest
 
         assertEquals(10, cluster.node(1).client().messages().size());
         assertTrue(forger.forgedCount > 0);
-        assertTrue(last.counter(CounterDescriptor.REFUSED_UNPROVEN) > 0);
+        assertTrue(last.counter(CounterDescriptor.REJECTED_ORIGIN_MAC) > 0);
         assertEquals(0, last.client().messages().size());
         assertTrue(last.counter(CounterDescriptor.REQUESTS_SENT) < 20, "the forger is not asked without end");
 
@@ -93,7 +93,7 @@ class ProofScenarioTest
         cluster.run(5 * SECOND_NS);
 
         assertEquals(100, last.client().messages().size());
-        assertTrue(last.counter(CounterDescriptor.REFUSED_UNPROVEN) > 0);
+        assertTrue(last.counter(CounterDescriptor.REJECTED_ORIGIN_MAC) > 0);
         cluster.assertNoErrors();
     }
 
@@ -186,7 +186,7 @@ class ProofScenarioTest
         cluster.discoverAll();
         cluster.run(5 * SECOND_NS);
         assertEquals(count, last.client().messages().size(), "from the late one alone");
-        assertEquals(0, cluster.sum(CounterDescriptor.REFUSED_UNPROVEN));
+        assertEquals(0, cluster.sum(CounterDescriptor.REJECTED_ORIGIN_MAC));
         cluster.assertNoErrors();
     }
 

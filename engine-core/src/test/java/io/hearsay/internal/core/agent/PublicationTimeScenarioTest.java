@@ -30,7 +30,7 @@ class PublicationTimeScenarioTest
     void shouldKeepTheTimeOverRelaysRepeatsAndPulls()
     {
         final SimulatedCluster cluster = new SimulatedCluster(31)
-            .link(SimulatedLink.LAN.withLoss(0.1)).set(EngineOption.DIRECT_PEERS, 0).start(12);
+            .link(SimulatedLink.LAN.withLoss(0.1)).set(EngineOption.FULL_MESH_MAX_PEERS, 0).start(12);
         cluster.run(500 * MS_NS);
         publish(cluster, 5 * MS_NS);
 

@@ -43,7 +43,7 @@ class PullRepairScenarioTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(11)
             .link(SimulatedLink.LAN.withLoss(0.1).withDuplication(0.2).withReordering(0.3, 2 * MS_NS))
-            .set(EngineOption.DIRECT_PEERS, 8).start(12);
+            .set(EngineOption.FULL_MESH_MAX_PEERS, 8).start(12);
         cluster.run(500 * MS_NS);
         offer(cluster, 30);
 
@@ -107,7 +107,7 @@ class PullRepairScenarioTest
         inject(cluster, liar, victim, 1_000_000, ghost, 1, 5);
         cluster.run(3 * SECOND_NS);
         assertEquals(3, victim.since(CounterDescriptor.REQUESTS_SENT));
-        assertEquals(1, victim.counter(CounterDescriptor.CLAIMS_DROPPED));
+        assertEquals(1, victim.counter(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
 
         inject(cluster, liar, victim, 1_000_001, ghost, 1, 5);
         cluster.run(3 * SECOND_NS);
@@ -172,7 +172,7 @@ class PullRepairScenarioTest
     private static void assertNothingWasLost(final SimulatedCluster cluster)
     {
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
-        assertEquals(0, cluster.sum(CounterDescriptor.HOLD_EXPIRED));
+        assertEquals(0, cluster.sum(CounterDescriptor.DELIVERY_TIMEOUTS));
         cluster.assertNoErrors();
     }
 }

@@ -65,7 +65,7 @@ class PushScenarioTest
     void shouldReachAllOverRelaysWhereTheyAreMany(final int n)
     {
         final SimulatedCluster cluster =
-            new SimulatedCluster(200 + n).set(EngineOption.DIRECT_PEERS, 8).start(n);
+            new SimulatedCluster(200 + n).set(EngineOption.FULL_MESH_MAX_PEERS, 8).start(n);
         cluster.awaitMembers().mark();
         final WireTap tap = WireTap.on(cluster);
         cluster.node(0).client().offer("to all");
@@ -129,7 +129,7 @@ class PushScenarioTest
     @Test
     void shouldPackSeveralOriginsIntoOneDatagram()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(5).set(EngineOption.DIRECT_PEERS, 0)
+        final SimulatedCluster cluster = new SimulatedCluster(5).set(EngineOption.FULL_MESH_MAX_PEERS, 0)
             .set(EngineOption.EAGER_HOPS, 255).set(EngineOption.FANOUT, 1)
             .busyCycle(5 * MS_NS).dutyCycle(5 * MS_NS).start(6);
         cluster.run(1_000 * MS_NS);
@@ -155,7 +155,7 @@ class PushScenarioTest
     void shouldNeverPushWhereNoHopIsEager()
     {
         final SimulatedCluster cluster = new SimulatedCluster(5)
-            .set(EngineOption.DIRECT_PEERS, 8).set(EngineOption.EAGER_HOPS, 0).start(12);
+            .set(EngineOption.FULL_MESH_MAX_PEERS, 8).set(EngineOption.EAGER_HOPS, 0).start(12);
         cluster.run(300 * MS_NS);
         final WireTap tap = WireTap.on(cluster);
         cluster.node(0).client().offer("pulled by all");
@@ -188,7 +188,7 @@ class PushScenarioTest
         // a chain: each node hears from the one before it alone, and knows the next one alone
         final int n = 5;
         final SimulatedCluster cluster = new SimulatedCluster(7).set(EngineOption.EAGER_HOPS, 2)
-            .set(EngineOption.FANOUT, 1).set(EngineOption.DIRECT_PEERS, 0)
+            .set(EngineOption.FANOUT, 1).set(EngineOption.FULL_MESH_MAX_PEERS, 0)
             .start(n);
         chain(cluster);
         cluster.run(300 * MS_NS);
@@ -202,7 +202,7 @@ class PushScenarioTest
             final String to = cluster.node(i).address();
             final int expected = i;
             assertTrue(tap.packets().stream().filter((packet) -> packet.to().equals(to) &&
-                PacketFlyweight.hasRuns(packet.type()))
+                PacketFlyweight.hasBatches(packet.type()))
                 .flatMap((packet) -> packet.parts().stream())
                 .anyMatch((part) -> part.hops() == expected), "no copy with " + i + " hops came to node " + i);
         }
@@ -214,7 +214,7 @@ class PushScenarioTest
     void shouldPassOnInTheSameDutyCycle()
     {
         final SimulatedCluster cluster = new SimulatedCluster(8).link(SimulatedLink.LAN.withDelay(50_000, 50_000))
-            .set(EngineOption.DIRECT_PEERS, 0).set(EngineOption.EAGER_HOPS, 3).start(20);
+            .set(EngineOption.FULL_MESH_MAX_PEERS, 0).set(EngineOption.EAGER_HOPS, 3).start(20);
         cluster.run(300 * MS_NS);
         final WireTap tap = WireTap.on(cluster);
         final long offeredNs = cluster.network().nowNs();

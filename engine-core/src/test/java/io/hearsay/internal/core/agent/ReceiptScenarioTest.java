@@ -49,7 +49,7 @@ class ReceiptScenarioTest
 
         cluster.run(SECOND_NS);
         assertEquals(0, client.confirmedPosition());
-        assertEquals(0, cluster.node(0).counter(CounterDescriptor.LOG_HELD), "the log waits no longer");
+        assertEquals(0, cluster.node(0).counter(CounterDescriptor.UNACKED_BYTES), "the log waits no longer");
 
         cluster.runUntil(client::isConfirmed, 3 * SECOND_NS);
         assertEquals("wait for it", cluster.node(3).client().texts().get(0));
@@ -77,11 +77,11 @@ class ReceiptScenarioTest
         cluster.crash(1);
         client.offer("reaches nobody");
 
-        cluster.runUntil(() -> client.givenUpPosition() == client.publication().producerPosition(), 11 * SECOND_NS);
+        cluster.runUntil(() -> client.unconfirmedPosition() == client.publication().producerPosition(), 11 * SECOND_NS);
         assertEquals(confirmed, client.confirmedPosition());
 
         client.offer("nobody is there");
-        cluster.runUntil(() -> client.givenUpPosition() == client.publication().producerPosition(), MS_NS);
+        cluster.runUntil(() -> client.unconfirmedPosition() == client.publication().producerPosition(), MS_NS);
         assertEquals(confirmed, client.confirmedPosition());
 
         cluster.restart(1);
@@ -89,7 +89,7 @@ class ReceiptScenarioTest
         client.offer("somebody is back");
         cluster.runUntil(
             () -> client.confirmedPosition() == client.publication().producerPosition(), SECOND_NS);
-        assertTrue(client.givenUpPosition() < client.confirmedPosition());
+        assertTrue(client.unconfirmedPosition() < client.confirmedPosition());
     }
 
     @Test
@@ -103,7 +103,7 @@ class ReceiptScenarioTest
         for (int i = 0; i < 200; i++)
         {
             first.offer("first " + i);
-            second.offer(0, i % 2 == 0 ? PublicationDescriptor.BEST_EFFORT : PublicationDescriptor.MUST_DELIVER,
+            second.offer(0, i % 2 == 0 ? PublicationDescriptor.BEST_EFFORT : PublicationDescriptor.RELIABLE,
                 new byte[i * 7]);
             cluster.run(i % 3 * 1_000);
         }
@@ -125,7 +125,7 @@ class ReceiptScenarioTest
         cluster.run(MS_NS);
         node.clock().jumpUs(2_000_000);
 
-        cluster.runUntil(() -> client.givenUpPosition() == client.publication().producerPosition(), MS_NS);
+        cluster.runUntil(() -> client.unconfirmedPosition() == client.publication().producerPosition(), MS_NS);
 
         cluster.network().filter(null);
         cluster.run(SECOND_NS);
@@ -138,7 +138,7 @@ class ReceiptScenarioTest
     @Test
     void shouldConfirmWhatAMajorityOfTheAskedHasInALargeCluster()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(7).set(EngineOption.DIRECT_PEERS, 8).start(12);
+        final SimulatedCluster cluster = new SimulatedCluster(7).set(EngineOption.FULL_MESH_MAX_PEERS, 8).start(12);
         cluster.run(300 * MS_NS);
         final WireTap tap = WireTap.on(cluster);
         final String origin = cluster.node(0).address();
@@ -191,7 +191,7 @@ class ReceiptScenarioTest
             {
                 cluster.runUntil(
                     () -> client.confirmedPosition() == client.publication().producerPosition(), 11 * SECOND_NS);
-                assertEquals(0, client.givenUpPosition());
+                assertEquals(0, client.unconfirmedPosition());
             }
         }
     }

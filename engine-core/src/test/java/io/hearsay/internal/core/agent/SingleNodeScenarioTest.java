@@ -39,7 +39,7 @@ class SingleNodeScenarioTest
         }
 
         assertTrue(node.agent().state().table.isComplete());
-        assertEquals(0, node.counter(CounterDescriptor.HOLD_EXPIRED));
+        assertEquals(0, node.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
         assertEquals(List.of(), node.errors());
     }
 
@@ -101,7 +101,7 @@ class SingleNodeScenarioTest
 
         client.offer("lost");
 
-        cluster.runUntil(() -> client.givenUpPosition() > 0, SECOND_NS);
+        cluster.runUntil(() -> client.unconfirmedPosition() > 0, SECOND_NS);
         assertEquals(0, client.confirmedPosition());
     }
 

@@ -30,7 +30,7 @@ class SlowClientScenarioTest
         final SimulatedClient stuck = node.client().rate(0);
         final SimulatedClient lively = node.attach(new SimulatedClient().rings(SMALLEST, SMALLEST));
         final Traffic traffic = new Traffic(cluster).lengths(100, 300).from(cluster.node(0).client(), 3_000);
-        cluster.runUntil(() -> node.counter(CounterDescriptor.REFUSED_NO_ROOM) > 0, SECOND_NS);
+        cluster.runUntil(() -> node.counter(CounterDescriptor.REJECTED_LOG_FULL) > 0, SECOND_NS);
         assertFalse(stuck.isClosed());
 
         final long stalledNs = cluster.runUntil(stuck::isClosed, 10 * SECOND_NS);
@@ -38,7 +38,7 @@ class SlowClientScenarioTest
         assertTrue(stalledNs >= TIMEOUT_NS - 10 * MS_NS && stalledNs <= TIMEOUT_NS + 10 * MS_NS, "" + stalledNs);
         assertEquals(ClientPort.CLOSED_TOO_SLOW, stuck.closedReason());
         assertEquals(1, stuck.closedCount());
-        assertEquals(1, node.counter(CounterDescriptor.CLIENTS_CUT_OFF));
+        assertEquals(1, node.counter(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
         cluster.runUntil(traffic::isComplete, 5 * SECOND_NS);
         assertEquals(3_000, lively.messages().size());
         assertEquals(1, node.counter(CounterDescriptor.CLIENTS));
@@ -73,7 +73,7 @@ class SlowClientScenarioTest
 
         assertFalse(slow.isClosed());
         assertEquals(1_500, slow.messages().size());
-        assertTrue(cluster.node(1).counter(CounterDescriptor.REFUSED_NO_ROOM) > 0, "it never mattered");
+        assertTrue(cluster.node(1).counter(CounterDescriptor.REJECTED_LOG_FULL) > 0, "it never mattered");
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
     }
 

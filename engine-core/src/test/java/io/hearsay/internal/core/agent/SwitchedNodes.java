@@ -37,7 +37,7 @@ final class SwitchedNodes
     private long nowNs = 1;
     private long receivedCount;
     private final MessageHandler handler = (type, buffer, index, length) ->
-        receivedCount += DeliveryDescriptor.isRun(type) ? BatchFlyweight.count(buffer, index) :
+        receivedCount += DeliveryDescriptor.isBatch(type) ? BatchFlyweight.count(buffer, index) :
             type == DeliveryDescriptor.MEMBER_TYPE_ID ? 0 :
             buffer.getLong(index + DeliveryDescriptor.GAP_LAST_OFFSET) -
                 buffer.getLong(index + DeliveryDescriptor.GAP_FIRST_OFFSET) + 1;
@@ -94,7 +94,7 @@ final class SwitchedNodes
     /** Offer a message for another node alone; false if the client has no room for it. */
     boolean offerTo(final int i, final int to, final int length)
     {
-        directed.putInt(PublicationDescriptor.FLAGS_OFFSET, PublicationDescriptor.DIRECTED);
+        directed.putInt(PublicationDescriptor.FLAGS_OFFSET, PublicationDescriptor.POINT_TO_POINT);
         directed.putLong(PublicationDescriptor.PAYLOAD_OFFSET, agents[to].nodeId());
         return ports[i].publication().write(
             PublicationDescriptor.MESSAGE_TYPE_ID,

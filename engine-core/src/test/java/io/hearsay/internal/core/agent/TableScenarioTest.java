@@ -71,7 +71,7 @@ class TableScenarioTest
         assertEquals(count + 1, TableClient.values(joiner).size());
         assertTrue(tookNs < 1_500 * MS_NS, "after " + tookNs / MS_NS + " ms");
         // some of it comes as history, too
-        final long sent = cluster.sum(CounterDescriptor.MESSAGES_DIRECTED);
+        final long sent = cluster.sum(CounterDescriptor.MESSAGES_POINT_TO_POINT);
         assertTrue(sent < 3 * count / 2, "entries sent: " + sent);
         cluster.assertNoErrors();
     }

@@ -67,7 +67,7 @@ class TableVersionScenarioTest
         }
 
         assertWritable("key");
-        assertEquals(2_001, a.counter(CounterDescriptor.TABLE_REFUSED));
+        assertEquals(2_001, a.counter(CounterDescriptor.TABLE_ENTRIES_REJECTED));
         assertEquals(1, a.errors().size());
     }
 
@@ -149,7 +149,7 @@ class TableVersionScenarioTest
         while (TableClient.values(a).containsKey("key" + (count - 1)));
 
         assertTrue(client.hasFailed());
-        assertEquals(0, b.counter(CounterDescriptor.TABLE_REFUSED), "the write must not reach other tables");
+        assertEquals(0, b.counter(CounterDescriptor.TABLE_ENTRIES_REJECTED), "the write must not reach other tables");
         assertWritable("key0");
     }
 

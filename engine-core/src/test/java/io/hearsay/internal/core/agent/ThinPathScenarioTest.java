@@ -51,10 +51,11 @@ class ThinPathScenarioTest
         assertEquals(PATH_LENGTH, pathLength(cluster, 3));
         assertEquals(INTERFACE_LENGTH, pathLength(cluster, 1));
 
-        final long unanswered = cluster.node(0).counter(CounterDescriptor.PUSHES_MISSED);
+        final long unanswered = cluster.node(0).counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY);
         offer(cluster, 1_003, 100);
         cluster.runUntil(cluster::isComplete, SECOND_NS);
-        assertEquals(unanswered, cluster.node(0).counter(CounterDescriptor.PUSHES_MISSED), "all fits from now on");
+        assertEquals(
+            unanswered, cluster.node(0).counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY), "all fits from now on");
 
         link(cluster, 3, SimulatedLink.LAN);
         cluster.rest(11 * SECOND_NS);
@@ -113,7 +114,7 @@ class ThinPathScenarioTest
     private static SimulatedCluster start(final int nodes)
     {
         final SimulatedCluster cluster = new SimulatedCluster(21)
-            .transports((transport) -> transport.batchLength(INTERFACE_LENGTH)).start(nodes);
+            .transports((transport) -> transport.maxDatagramLength(INTERFACE_LENGTH)).start(nodes);
         cluster.run(500 * MS_NS);
         return cluster;
     }
@@ -152,7 +153,7 @@ class ThinPathScenarioTest
     private static void assertNothingWasLost(final SimulatedCluster cluster)
     {
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
-        assertEquals(0, cluster.sum(CounterDescriptor.HOLD_EXPIRED));
+        assertEquals(0, cluster.sum(CounterDescriptor.DELIVERY_TIMEOUTS));
         cluster.assertNoErrors();
     }
 }

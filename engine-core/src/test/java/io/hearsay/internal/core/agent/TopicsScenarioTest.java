@@ -117,7 +117,7 @@ class TopicsScenarioTest
         cluster.runUntil(traffic::isComplete, 10 * SECOND_NS);
 
         cluster.run(4 * TIMEOUT_NS);
-        assertEquals(0, cluster.sum(CounterDescriptor.CLIENTS_CUT_OFF));
+        assertEquals(0, cluster.sum(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
     }
 
     @Test
@@ -142,7 +142,7 @@ class TopicsScenarioTest
         cluster.runUntil(traffic::isComplete, 20 * SECOND_NS);
 
         cluster.run(2 * TIMEOUT_NS);
-        assertEquals(0, cluster.sum(CounterDescriptor.CLIENTS_CUT_OFF));
+        assertEquals(0, cluster.sum(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
         assertEquals(0, cluster.sum(CounterDescriptor.DELIVERY_BACK_PRESSURED));
         for (final SimulatedNode node : cluster.nodes())
         {

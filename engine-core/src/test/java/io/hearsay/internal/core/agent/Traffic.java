@@ -20,7 +20,7 @@ public final class Traffic
     private final SplittableRandom random;
     private int minLength;
     private int maxLength = 100;
-    private int flags = PublicationDescriptor.MUST_DELIVER;
+    private int flags = PublicationDescriptor.RELIABLE;
     private int topicCount = 1;
     private int openCount;
     private long backPressuredCount;

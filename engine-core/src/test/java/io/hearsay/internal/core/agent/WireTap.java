@@ -113,7 +113,7 @@ public final class WireTap implements NetworkObserver
         final int end = ClearProtection.endOfBody(bytes);
         final List<Part> parts = new ArrayList<>();
         int at = PacketFlyweight.BODY_OFFSET;
-        if (PacketFlyweight.hasRuns(type))
+        if (PacketFlyweight.hasBatches(type))
         {
             while (at < end)
             {
@@ -123,7 +123,7 @@ public final class WireTap implements NetworkObserver
                     first,
                     first + BatchFlyweight.count(buffer, at) - 1,
                     BatchFlyweight.hops(buffer, at)));
-                at = PacketValidator.endOfRun(buffer, at, end);
+                at = PacketValidator.endOfBatch(buffer, at, end);
             }
         }
         else if (type == PacketFlyweight.PULL_SYNC || type == PacketFlyweight.PULL_REQUEST)

@@ -52,7 +52,7 @@ class ClientSessionTest
         BatchFlyweight.putHeader(node.log.buffer(), offset + RecordDescriptor.BODY_OFFSET, 9, 1, 0, 1, 1);
         BatchFlyweight.entryLength(
             node.log.buffer(), offset + RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH, 0);
-        node.log.append(offset, length, RecordDescriptor.RUN, 0, 0, Origin.NONE);
+        node.log.append(offset, length, RecordDescriptor.BATCH, 0, 0, Origin.NONE);
     }
 
     private void appendGap()

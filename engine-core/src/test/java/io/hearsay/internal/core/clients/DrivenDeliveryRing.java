@@ -31,6 +31,6 @@ public final class DrivenDeliveryRing
      */
     public int writeRun(final UnsafeBuffer buffer, final int offset, final int length)
     {
-        return ring.writeRun(DeliveryDescriptor.RUN_TYPE_ID, buffer, offset, length, 0);
+        return ring.writeRun(DeliveryDescriptor.BATCH_TYPE_ID, buffer, offset, length, 0);
     }
 }

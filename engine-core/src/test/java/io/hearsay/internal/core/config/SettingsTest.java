@@ -109,9 +109,9 @@ class SettingsTest
     @Test
     void shouldRefuseABatchThatIsTooShortForAMessage()
     {
-        final Settings settings = new Settings().set(EngineOption.BATCH_LENGTH, 1_151);
+        final Settings settings = new Settings().set(EngineOption.MAX_DATAGRAM_LENGTH, 1_151);
         assertThrows(IllegalArgumentException.class, settings::conclude);
-        settings.set(EngineOption.BATCH_LENGTH, 1_152).conclude();
-        assertEquals(1_152, settings.getInt(EngineOption.BATCH_LENGTH));
+        settings.set(EngineOption.MAX_DATAGRAM_LENGTH, 1_152).conclude();
+        assertEquals(1_152, settings.getInt(EngineOption.MAX_DATAGRAM_LENGTH));
     }
 }

@@ -63,7 +63,7 @@ class BadPacketTest
         assertEquals(MESSAGES, victim.since(CounterDescriptor.PAYLOAD_COPIES));
         assertEquals(0, victim.since(CounterDescriptor.REQUESTS_SENT), "nothing had to be asked for again");
         assertEquals(MESSAGES, speaker.messages(CounterDescriptor.MESSAGES_CONFIRMED));
-        assertEquals(0, speaker.counter(CounterDescriptor.PUSHES_MISSED));
+        assertEquals(0, speaker.counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
         cluster.network().filter(null);
         cluster.assertNoErrors();
         QuiescenceCheck.assertAtRest(cluster, 2);

@@ -71,7 +71,7 @@ class ByzantineAnswersTest
         assertEquals(6, node.counter(CounterDescriptor.ACKS_UNSOLICITED));
         assertEquals(1, node.counter(CounterDescriptor.ACKS_MISDIRECTED));
         assertEquals(0, node.messages(CounterDescriptor.MESSAGES_CONFIRMED), "one of three is not all");
-        assertEquals(0, node.counter(CounterDescriptor.PUSHES_ENDED));
+        assertEquals(0, node.counter(CounterDescriptor.PUSHES_ACKNOWLEDGED));
 
         ack(node, second, node.nodeId(), number, 1);
         cluster.run(MS_NS);
@@ -79,8 +79,8 @@ class ByzantineAnswersTest
         ack(node, asked.get(2), node.nodeId(), number, 0);
         cluster.run(MS_NS);
         assertEquals(1, node.messages(CounterDescriptor.MESSAGES_CONFIRMED));
-        assertEquals(1, node.counter(CounterDescriptor.PUSHES_ENDED));
-        assertEquals(0, node.counter(CounterDescriptor.PUSHES_MISSED));
+        assertEquals(1, node.counter(CounterDescriptor.PUSHES_ACKNOWLEDGED));
+        assertEquals(0, node.counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
         ack(node, asked.get(2), node.nodeId(), number, 0);
         cluster.run(MS_NS);
         assertEquals(3, node.counter(CounterDescriptor.ACKS_RECEIVED));
@@ -219,7 +219,7 @@ class ByzantineAnswersTest
             liar.claim(victim, GHOST, 1, 1_000 + seed);
             cluster.rest(8 * SECOND_NS); // three times after the longest back-off
             assertEquals(3 * (i + 1), victim.since(CounterDescriptor.REQUESTS_SENT));
-            assertEquals(i + 1, victim.counter(CounterDescriptor.CLAIMS_DROPPED));
+            assertEquals(i + 1, victim.counter(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
         }
 
         assertTrue(cluster.node(0).client().offer("all is well"));

@@ -61,7 +61,7 @@ class ClosingTest
         assertEquals(received, node.client().messages().size());
         final SimulatedClient survivor = cluster.node(1).client();
         assertEquals(MESSAGES, cluster.ledger().receivedCount(survivor, cluster.node(2).nodeId()));
-        assertEquals(0, cluster.node(1).counter(CounterDescriptor.HOLD_EXPIRED));
+        assertEquals(0, cluster.node(1).counter(CounterDescriptor.DELIVERY_TIMEOUTS));
         cluster.assertNoErrors();
 
         assertTrue(cluster.restart(0).isRunning(), "its address is free");

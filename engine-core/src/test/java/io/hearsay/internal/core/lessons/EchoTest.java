@@ -51,7 +51,7 @@ class EchoTest
         cluster.runUntil(cluster::isComplete, SECOND_NS);
         cluster.run(SECOND_NS);
 
-        assertEquals(4 * MESSAGES, node.counter(CounterDescriptor.REFUSED_OWN_ORIGIN));
+        assertEquals(4 * MESSAGES, node.counter(CounterDescriptor.REJECTED_LOCAL_ORIGIN));
         assertEquals(0, node.messages(CounterDescriptor.MESSAGES_BY_PUSH));
         assertEquals(0, node.messages(CounterDescriptor.MESSAGES_BY_PULL));
         assertEquals(List.of(), node.client().messages());

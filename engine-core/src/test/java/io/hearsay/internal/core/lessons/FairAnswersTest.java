@@ -59,7 +59,7 @@ class FairAnswersTest
     private long joinBeside(final int greedyCount)
     {
         final SimulatedCluster cluster =
-            new SimulatedCluster(1).key(Voice.KEY_ID).set(EngineOption.PULL_INTERVAL, MS_NS);
+            new SimulatedCluster(1).key(Voice.KEY_ID).set(EngineOption.SYNC_INTERVAL, MS_NS);
         publish(cluster, MESSAGE_COUNT, 100);
         final List<Voice> greedy = IntStream.range(0, greedyCount)
             .mapToObj((i) -> new Voice(cluster, "10.9.9." + i + ":1", 0xBAD00 + i)).toList();
@@ -114,7 +114,7 @@ class FairAnswersTest
     {
         final int joinerCount = 100;
         final int messageCount = 300;
-        final SimulatedCluster cluster = new SimulatedCluster(2).set(EngineOption.PULL_INTERVAL, 10 * MS_NS)
+        final SimulatedCluster cluster = new SimulatedCluster(2).set(EngineOption.SYNC_INTERVAL, 10 * MS_NS)
             .set(EngineOption.LOG_LENGTH, 1 << 21).statusRows(0);
         publish(cluster, messageCount, 1_000);
 

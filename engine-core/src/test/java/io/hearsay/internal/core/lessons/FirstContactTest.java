@@ -65,7 +65,7 @@ class FirstContactTest
         }
         assertEquals(0, cluster.sum(CounterDescriptor.PEERS_CONTESTED));
         assertEquals(0, cluster.sum(CounterDescriptor.PEERS_MOVED));
-        assertEquals(0, cluster.sum(CounterDescriptor.HOLD_EXPIRED));
+        assertEquals(0, cluster.sum(CounterDescriptor.DELIVERY_TIMEOUTS));
         cluster.assertNoErrors();
     }
 

@@ -49,7 +49,8 @@ class IncarnationTest
 
         cluster.runUntil(() -> isOfferedAndComplete(cluster), 3 * SECOND_NS);
         cluster.run(200 * MS_NS);
-        assertEquals(0, cluster.sum(CounterDescriptor.LOG_HELD), "each life knows which one of the other it talks to");
+        assertEquals(
+            0, cluster.sum(CounterDescriptor.UNACKED_BYTES), "each life knows which one of the other it talks to");
 
         for (int i = 0; i < 2; i++)
         {
@@ -60,8 +61,8 @@ class IncarnationTest
             assertPrefix(old[i], before[1 - i]);
         }
         QuiescenceCheck.pass(cluster, 12);
-        assertEquals(0, cluster.sum(CounterDescriptor.HOLD_EXPIRED));
-        final long repeated = cluster.sum(CounterDescriptor.PUSHES_REPEATED);
+        assertEquals(0, cluster.sum(CounterDescriptor.DELIVERY_TIMEOUTS));
+        final long repeated = cluster.sum(CounterDescriptor.RETRANSMITS);
         assertTrue(repeated < MESSAGES / 4, "only what was answered to the old lives: " + repeated);
         for (final SimulatedNode node : cluster.nodes())
         {

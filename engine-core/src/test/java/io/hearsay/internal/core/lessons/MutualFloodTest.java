@@ -46,7 +46,7 @@ class MutualFloodTest
 
         for (final SimulatedNode node : cluster.nodes())
         {
-            assertTrue(node.counter(CounterDescriptor.REFUSED_NO_ROOM) > 0, "the log was never full");
+            assertTrue(node.counter(CounterDescriptor.REJECTED_LOG_FULL) > 0, "the log was never full");
         }
         assertNothingLost(cluster);
         QuiescenceCheck.assertAtRest(cluster, 3);
@@ -61,7 +61,7 @@ class MutualFloodTest
 
         cluster.runUntil(() -> receivedCount(cluster) == 3 * 2 * MESSAGES, 10 * SECOND_NS);
 
-        assertTrue(cluster.sum(CounterDescriptor.REFUSED_NO_ROOM) > 0, "no log was ever full");
+        assertTrue(cluster.sum(CounterDescriptor.REJECTED_LOG_FULL) > 0, "no log was ever full");
         assertNothingLost(cluster);
         QuiescenceCheck.assertAtRest(cluster, 2);
     }
@@ -76,7 +76,7 @@ class MutualFloodTest
 
         cluster.runUntil(() -> receivedCount(cluster) == (long)nodes * (nodes - 1) * MESSAGES, 20 * SECOND_NS);
 
-        assertTrue(cluster.sum(CounterDescriptor.REFUSED_NO_ROOM) > 0, "no log was ever full");
+        assertTrue(cluster.sum(CounterDescriptor.REJECTED_LOG_FULL) > 0, "no log was ever full");
         assertNothingLost(cluster);
         cluster.link(SimulatedLink.LAN);
         QuiescenceCheck.assertAtRest(cluster, 2);
@@ -98,7 +98,7 @@ class MutualFloodTest
         {
             final SimulatedNode node = cluster.node(i);
             cluster.runUntil(() -> node.messages(CounterDescriptor.MESSAGES_CONFIRMED) == MESSAGES, 2 * SECOND_NS);
-            assertEquals(0, node.counter(CounterDescriptor.HOLD_EXPIRED));
+            assertEquals(0, node.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
         }
         cluster.assertNoErrors();
     }
@@ -122,9 +122,9 @@ class MutualFloodTest
             final SimulatedNode node = cluster.node(i);
             assertEquals(MESSAGES, node.messages(CounterDescriptor.MESSAGES_CONFIRMED));
             assertEquals(List.of(), node.client().gaps());
-            assertEquals(0, node.counter(CounterDescriptor.HOLD_EXPIRED));
+            assertEquals(0, node.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
         }
-        assertEquals(1, cluster.sum(CounterDescriptor.CLIENTS_CUT_OFF));
+        assertEquals(1, cluster.sum(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
     }
 
     @ParameterizedTest
@@ -181,7 +181,7 @@ class MutualFloodTest
                 2 * MESSAGES,
                 node.messages(CounterDescriptor.MESSAGES_PUBLISHED) +
                     node.counter(CounterDescriptor.BEST_EFFORT_DROPPED));
-            assertEquals(0, node.counter(CounterDescriptor.HOLD_EXPIRED));
+            assertEquals(0, node.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
         }
         assertAccountedFor(cluster.node(0), cluster.node(1));
         assertAccountedFor(cluster.node(1), cluster.node(0));
@@ -215,8 +215,8 @@ class MutualFloodTest
         assertEquals(MESSAGES, cluster.ledger().receivedCount(b, cluster.node(0).nodeId()));
         assertEquals(highest(a, victim.nodeId()), 1 + accounted(a, victim.nodeId())); // and the member entry
         assertEquals(highest(b, victim.nodeId()), 1 + accounted(b, victim.nodeId())); // and the member entry
-        assertEquals(0, cluster.node(0).counter(CounterDescriptor.HOLD_EXPIRED));
-        assertEquals(0, cluster.node(1).counter(CounterDescriptor.HOLD_EXPIRED));
+        assertEquals(0, cluster.node(0).counter(CounterDescriptor.DELIVERY_TIMEOUTS));
+        assertEquals(0, cluster.node(1).counter(CounterDescriptor.DELIVERY_TIMEOUTS));
         QuiescenceCheck.assertAtRest(cluster, 3);
     }
 
@@ -236,7 +236,7 @@ class MutualFloodTest
 
         assertEquals(MESSAGES, left.messages(CounterDescriptor.MESSAGES_PUBLISHED));
         assertEquals(0, left.counter(CounterDescriptor.PEERS_LIVE));
-        assertEquals(0, left.counter(CounterDescriptor.LOG_HELD));
+        assertEquals(0, left.counter(CounterDescriptor.UNACKED_BYTES));
         assertEquals(0, left.counter(CounterDescriptor.ACK_WINDOWS_OPEN));
         assertEquals(0, left.client().publication().size(), "bytes not taken");
         assertEquals(1, left.errors().size(), "it says that nobody has its last messages: " + left.errors());
@@ -269,8 +269,8 @@ class MutualFloodTest
             assertEquals(others * MESSAGES, node.client().messages().size());
             assertEquals(List.of(), node.client().gaps());
             assertEquals(MESSAGES, node.messages(CounterDescriptor.MESSAGES_CONFIRMED));
-            assertEquals(0, node.counter(CounterDescriptor.HOLD_EXPIRED));
-            assertEquals(0, node.counter(CounterDescriptor.CLIENTS_CUT_OFF));
+            assertEquals(0, node.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
+            assertEquals(0, node.counter(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
             assertTrue(node.counter(CounterDescriptor.PUBLISH_BACK_PRESSURED) > 0, "nothing ever waited");
         }
         assertTrue(cluster.sum(CounterDescriptor.DELIVERY_BACK_PRESSURED) > 0, "no delivery ring was ever full");

@@ -48,7 +48,7 @@ class OrderedFloodTest
             20 * SECOND_NS);
         QuiescenceCheck.pass(cluster, 2);
 
-        assertTrue(cluster.sum(CounterDescriptor.REFUSED_NO_ROOM) > 0, "no log was ever full");
+        assertTrue(cluster.sum(CounterDescriptor.REJECTED_LOG_FULL) > 0, "no log was ever full");
         long skipped = 0;
         for (final SimulatedNode node : cluster.nodes())
         {
@@ -68,7 +68,7 @@ class OrderedFloodTest
         assertTrue(loss > 0 || skipped == 0, skipped + " skipped though the network lost nothing");
         assertEquals(skipped, cluster.sum(CounterDescriptor.GAPS_ORDER));
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
-        assertEquals(0, cluster.sum(CounterDescriptor.CLIENTS_CUT_OFF));
+        assertEquals(0, cluster.sum(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
         cluster.link(SimulatedLink.LAN);
         QuiescenceCheck.assertAtRest(cluster, 2);
     }
@@ -95,7 +95,7 @@ class OrderedFloodTest
                     other.messages(CounterDescriptor.MESSAGES_PUBLISHED), client.messages().size() + told);
             }
         }
-        assertEquals(0, cluster.sum(CounterDescriptor.CLIENTS_CUT_OFF));
+        assertEquals(0, cluster.sum(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
         cluster.link(SimulatedLink.LAN);
         QuiescenceCheck.assertAtRest(cluster, 2);
     }
@@ -115,8 +115,8 @@ class OrderedFloodTest
             20 * SECOND_NS);
 
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
-        assertEquals(0, cluster.sum(CounterDescriptor.HOLD_EXPIRED));
-        assertEquals(0, cluster.sum(CounterDescriptor.CLIENTS_CUT_OFF));
+        assertEquals(0, cluster.sum(CounterDescriptor.DELIVERY_TIMEOUTS));
+        assertEquals(0, cluster.sum(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
     }
 
     /** Two nodes with an ordered client and another one, and a first message of each, whose base is fixed. */

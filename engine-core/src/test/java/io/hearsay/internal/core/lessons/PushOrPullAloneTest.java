@@ -87,7 +87,7 @@ class PushOrPullAloneTest
     private static SimulatedCluster settled(final long seed, final int n, final double loss, final int eagerHops)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed)
-            .set(EngineOption.DIRECT_PEERS, 8).set(EngineOption.EAGER_HOPS, eagerHops).start(n);
+            .set(EngineOption.FULL_MESH_MAX_PEERS, 8).set(EngineOption.EAGER_HOPS, eagerHops).start(n);
         cluster.awaitMembers().mark();
         return cluster.link(SimulatedLink.LAN.withLoss(loss));
     }

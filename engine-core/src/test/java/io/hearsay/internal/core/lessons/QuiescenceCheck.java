@@ -58,7 +58,7 @@ final class QuiescenceCheck
             final SimulatedNode node = cluster.nodes().get(i);
             if (node.isRunning())
             {
-                final long count = node.counter(CounterDescriptor.IDLE_SYNCS_SENT) - idle[i];
+                final long count = node.counter(CounterDescriptor.PERIODIC_SYNCS_SENT) - idle[i];
                 final boolean isAlone = node.counter(CounterDescriptor.PEERS_LIVE) == 0;
                 final long expected = isAlone ? 0 : seconds * IDLE_SYNCS_PER_SECOND;
                 assertTrue(count >= expected - 1 - withheld && count <= expected + 1, "idle syncs: " + count);
@@ -72,13 +72,14 @@ final class QuiescenceCheck
 
     private static void assertNothingWaits(final SimulatedNode node)
     {
-        assertEquals(0, node.counter(CounterDescriptor.LOG_HELD), "bytes held");
+        assertEquals(0, node.counter(CounterDescriptor.UNACKED_BYTES), "bytes held");
         assertEquals(0, node.counter(CounterDescriptor.ACK_WINDOWS_OPEN), "windows open");
         node.clients().forEach((client) -> assertEquals(0, client.publication().size(), "bytes not published"));
     }
 
     private static long[] idleSyncs(final SimulatedCluster cluster)
     {
-        return cluster.nodes().stream().mapToLong((node) -> node.counter(CounterDescriptor.IDLE_SYNCS_SENT)).toArray();
+        return cluster.nodes().stream().mapToLong((node) -> node.counter(CounterDescriptor.PERIODIC_SYNCS_SENT))
+            .toArray();
     }
 }

@@ -84,7 +84,7 @@ class RetentionTest
         cluster.network().block(holder.address(), forgetful.address());
         QuiescenceCheck.pass(cluster, 3);
         assertNull(forgetful.agent().state().origins.find(origin.nodeId()));
-        assertEquals(0, holder.counter(CounterDescriptor.ORIGINS_FORGOTTEN));
+        assertEquals(0, holder.counter(CounterDescriptor.ORIGINS_EVICTED));
         final long requests = forgetful.counter(CounterDescriptor.REQUESTS_SENT);
         cluster.network().heal();
 
@@ -116,7 +116,7 @@ class RetentionTest
 
     private static void offer(final SimulatedNode node, final int length)
     {
-        assertTrue(node.client().offer(0, PublicationDescriptor.MUST_DELIVER, new byte[length]));
+        assertTrue(node.client().offer(0, PublicationDescriptor.RELIABLE, new byte[length]));
     }
 
     private static long[] usedLengths(final SimulatedCluster cluster)

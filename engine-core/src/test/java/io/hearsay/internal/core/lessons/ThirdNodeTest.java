@@ -46,7 +46,7 @@ class ThirdNodeTest
         third.say(bob, third.packet(PacketFlyweight.PULL_RESPONSE).run(alice.nodeId(), FIRST, 1, bytes("stray")));
         cluster.run(SECOND_NS);
 
-        assertEquals(2, bob.counter(CounterDescriptor.REFUSED_TOO_FAR));
+        assertEquals(2, bob.counter(CounterDescriptor.REJECTED_BEYOND_WINDOW));
         assertEquals(0, cluster.sum(CounterDescriptor.MESSAGES_DELIVERED));
         cluster.settle(SECOND_NS);
     }

@@ -46,7 +46,7 @@ class UnreachablePeersTest
         }
 
         assertEquals(MESSAGES * (NODES - 1), tap.pushes().size());
-        assertEquals(0, cluster.sum(CounterDescriptor.PUSHES_MISSED));
+        assertEquals(0, cluster.sum(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
         assertEquals(MESSAGES, cluster.messages(CounterDescriptor.MESSAGES_CONFIRMED));
         QuiescenceCheck.pass(cluster, 10);
         final long seconds = (cluster.network().nowNs() - fromNs) / SECOND_NS + 1;
@@ -78,7 +78,7 @@ class UnreachablePeersTest
         assertTrue(tookNs < ROUND_TRIP_NS, "took " + tookNs);
         QuiescenceCheck.pass(cluster, 5);
 
-        assertEquals(0, cluster.sum(CounterDescriptor.HOLD_EXPIRED));
+        assertEquals(0, cluster.sum(CounterDescriptor.DELIVERY_TIMEOUTS));
         assertEquals(NODES, cluster.messages(CounterDescriptor.MESSAGES_CONFIRMED));
         cluster.assertNoErrors();
     }

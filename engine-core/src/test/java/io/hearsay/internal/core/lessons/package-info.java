@@ -4,7 +4,7 @@
  * <table>
  * <caption>Each lesson and where it is shown</caption>
  * <tr><th>property</th><th>test</th></tr>
- * <tr><td>1 000 must-deliver messages each way at the same time, smallest rings</td>
+ * <tr><td>1 000 reliable messages each way at the same time, smallest rings</td>
  *     <td>{@code MutualFloodTest.shouldCompleteBothDirectionsOfAMutualFlood},
  *     {@code shouldCompleteAFloodOfThreeNodesWhoseLogsAreFullOfEachOther}</td></tr>
  * <tr><td>the same with 8 nodes all to all</td>

@@ -88,7 +88,7 @@ final class MessageLogModel implements EvictionHandler
             default:
                 final int bits = random.nextInt(14);
                 final int length = HEADER + ID_LENGTH + Math.min(random.nextInt(1 << bits), maxBody - ID_LENGTH);
-                final boolean isHeld = random.nextInt(3) == 0 && log.heldLength() + length <= log.capacity() / 2;
+                final boolean isHeld = random.nextInt(3) == 0 && log.unackedLength() + length <= log.capacity() / 2;
                 append(length, isHeld);
                 break;
         }
@@ -97,7 +97,7 @@ final class MessageLogModel implements EvictionHandler
 
     boolean append(final int length, final boolean isHeld)
     {
-        final boolean hasRoom = log.hasRoom(length, 0);
+        final boolean hasRoom = log.hasCapacity(length, 0);
         final int offset = log.claim(length, 0);
         if (offset < 0)
         {
@@ -113,7 +113,8 @@ final class MessageLogModel implements EvictionHandler
         record.length = length;
         record.isHeld = isHeld;
         fill(record, HEADER);
-        log.append(offset, length, RecordDescriptor.RUN, isHeld ? RecordDescriptor.HELD : 0, record.id, ~record.id);
+        log.append(
+            offset, length, RecordDescriptor.BATCH, isHeld ? RecordDescriptor.UNACKED : 0, record.id, ~record.id);
         records.add(record);
         return true;
     }
@@ -137,7 +138,7 @@ final class MessageLogModel implements EvictionHandler
         }
         assertEquals(log.head(), position);
         assertFalse(expected.hasNext());
-        assertEquals(held, log.heldLength());
+        assertEquals(held, log.unackedLength());
         for (final LogCursor cursor : cursors)
         {
             assertTrue(cursor.position() >= log.tail(), "a cursor lost its record");
@@ -194,7 +195,7 @@ final class MessageLogModel implements EvictionHandler
         final long start = last == null ? 0 : log.head() - RecordDescriptor.aligned(last.length);
         if (last != null && last.length + extra <= MessageLog.MAX_RECORD_LENGTH && start >= log.tail() &&
             log.offset(start) == last.offset && !log.isPassed(start) &&
-            (!last.isHeld || log.heldLength() + extra <= log.capacity() / 2) && log.grow(start, extra))
+            (!last.isHeld || log.unackedLength() + extra <= log.capacity() / 2) && log.grow(start, extra))
         {
             final int before = last.length;
             last.length += extra;
@@ -239,7 +240,7 @@ final class MessageLogModel implements EvictionHandler
         assertEquals(record.length, RecordDescriptor.length(buffer, record.offset));
         assertEquals(record.id, RecordDescriptor.originIndex(buffer, record.offset));
         assertEquals(~record.id, RecordDescriptor.source(buffer, record.offset));
-        assertEquals(record.isHeld, RecordDescriptor.is(buffer, record.offset, RecordDescriptor.HELD));
+        assertEquals(record.isHeld, RecordDescriptor.is(buffer, record.offset, RecordDescriptor.UNACKED));
         assertEquals(record.isMoved, RecordDescriptor.is(buffer, record.offset, RecordDescriptor.MOVED));
         for (int i = HEADER; i < record.length; i++)
         {

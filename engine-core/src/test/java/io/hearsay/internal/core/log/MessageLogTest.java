@@ -52,14 +52,14 @@ class MessageLogTest
     void shouldMoveWhatIsToBeKeptThoughNothingHoldsIt()
     {
         final int offset = log.claim(HEADER + 100, 0);
-        log.append(offset, HEADER + 100, RecordDescriptor.RUN, 0, KEPT_ORIGIN, 0);
+        log.append(offset, HEADER + 100, RecordDescriptor.BATCH, 0, KEPT_ORIGIN, 0);
         for (int i = 0; i < 1_000; i++)
         {
             assertTrue(append(1_000, 0) >= 0);
         }
 
         assertTrue(moved.size() > 5, "moved " + moved.size() + " times");
-        assertEquals(0, log.heldLength());
+        assertEquals(0, log.unackedLength());
         final int last = moved.get(moved.size() - 1);
         assertEquals(KEPT_ORIGIN, log.buffer().getInt(last + RecordDescriptor.ORIGIN_INDEX_OFFSET));
         assertEquals(HEADER + 100, RecordDescriptor.length(log.buffer(), last));
@@ -78,11 +78,11 @@ class MessageLogTest
 
         assertTrue(appended >= 40, "appended " + appended);
         assertTrue(log.isBlockedBy(cursor));
-        assertFalse(log.hasRoom(1_000, 0));
+        assertFalse(log.hasCapacity(1_000, 0));
         assertTrue(evicted.isEmpty());
         cursor.position(log.next(cursor.position()));
         assertFalse(log.isBlockedBy(cursor));
-        assertTrue(log.hasRoom(1_000, 0));
+        assertTrue(log.hasCapacity(1_000, 0));
         assertEquals(1, evicted.size());
         assertTrue(append(1_000, 0) >= 0);
         assertTrue(append(1_000, 0) < 0);
@@ -96,18 +96,18 @@ class MessageLogTest
         final LogCursor cursor = new LogCursor();
         log.add(cursor, log.head());
         final int reserve = log.reserveLength();
-        while (log.hasRoom(1_000, reserve))
+        while (log.hasCapacity(1_000, reserve))
         {
             assertTrue(append(1_000, 0) >= 0);
         }
 
-        assertEquals(MessageLog.NO_ROOM, log.claim(1_000, reserve));
+        assertEquals(MessageLog.FULL, log.claim(1_000, reserve));
         assertTrue(log.freeLength() < reserve + 1_000 && log.freeLength() >= reserve, log.freeLength() + " free");
         final int offset = log.claim(reserve / 2, 0);
         assertTrue(offset >= 0);
-        log.append(offset, reserve / 2, RecordDescriptor.RUN, 0, 0, 0);
+        log.append(offset, reserve / 2, RecordDescriptor.BATCH, 0, 0, 0);
         cursor.position(log.head());
-        assertTrue(log.hasRoom(1_000, reserve));
+        assertTrue(log.hasCapacity(1_000, reserve));
     }
 
     @Test
@@ -124,17 +124,17 @@ class MessageLogTest
     @Test
     void shouldGrowTheLastRecordInPlace()
     {
-        final long position = append(HEADER + 3, RecordDescriptor.HELD);
+        final long position = append(HEADER + 3, RecordDescriptor.UNACKED);
         assertTrue(log.grow(position, 10));
         final int offset = log.offset(position);
         assertEquals(HEADER + 13, RecordDescriptor.length(log.buffer(), offset));
         assertEquals(RecordDescriptor.aligned(HEADER + 13), log.head());
         assertEquals(log.head(), log.next(position));
-        assertEquals(log.head(), log.heldLength());
+        assertEquals(log.head(), log.unackedLength());
         log.unhold(offset);
-        assertEquals(0, log.heldLength());
+        assertEquals(0, log.unackedLength());
         log.unhold(offset);
-        assertEquals(0, log.heldLength());
+        assertEquals(0, log.unackedLength());
     }
 
     @Test
@@ -202,7 +202,7 @@ class MessageLogTest
     @Test
     void shouldMoveNothingForOneThatGrows()
     {
-        final long held = append(500, RecordDescriptor.HELD);
+        final long held = append(500, RecordDescriptor.UNACKED);
         long last = append(1_000, 0);
         while (log.freeLength() > 1_000)
         {
@@ -257,7 +257,7 @@ class MessageLogTest
     @Test
     void shouldMoveHeldRecordsAndLetThemLeaveOnceFree()
     {
-        final long position = append(500, RecordDescriptor.HELD);
+        final long position = append(500, RecordDescriptor.UNACKED);
         log.buffer().setMemory(log.offset(position) + HEADER, 500 - HEADER, (byte)7);
         while (moved.isEmpty())
         {
@@ -266,11 +266,11 @@ class MessageLogTest
 
         final int to = moved.get(0);
         assertTrue(RecordDescriptor.is(log.buffer(), to, RecordDescriptor.MOVED));
-        assertTrue(RecordDescriptor.is(log.buffer(), to, RecordDescriptor.HELD));
+        assertTrue(RecordDescriptor.is(log.buffer(), to, RecordDescriptor.UNACKED));
         assertEquals(7, log.buffer().getByte(to + HEADER));
         assertEquals(7, log.buffer().getByte(to + 499));
         assertFalse(evicted.contains(log.offset(position)));
-        assertEquals(RecordDescriptor.aligned(500), log.heldLength());
+        assertEquals(RecordDescriptor.aligned(500), log.unackedLength());
         log.unhold(to);
         while (!evicted.contains(to))
         {
@@ -287,7 +287,7 @@ class MessageLogTest
             final MessageLogModel model = new MessageLogModel(MessageLog.MIN_CAPACITY);
             for (int i = 0; i < 300; i++)
             {
-                final int maxHeld = MessageLog.MIN_CAPACITY / 2 - (int)model.log().heldLength() - HEADER;
+                final int maxHeld = MessageLog.MIN_CAPACITY / 2 - (int)model.log().unackedLength() - HEADER;
                 final int length = Math.min(
                     maxHeld, HEADER + 8 + random.nextInt(MessageLog.MAX_RECORD_LENGTH - HEADER - 7));
                 final boolean isHeld = random.nextBoolean() && length >= HEADER + 8;
@@ -320,6 +320,6 @@ class MessageLogTest
     private long append(final int length, final int flags)
     {
         final int offset = log.claim(length, 0);
-        return offset < 0 ? offset : log.append(offset, length, RecordDescriptor.RUN, flags, 0, 0);
+        return offset < 0 ? offset : log.append(offset, length, RecordDescriptor.BATCH, flags, 0, 0);
     }
 }

@@ -39,7 +39,7 @@ class NodeStateTest
             assertTrue(node.makeOriginRoom());
 
             assertNull(node.origins.find(idle));
-            assertEquals(idle == 1 ? 1 : 1 + (idle - 1) / 26, fixture.count(CounterDescriptor.ORIGINS_FORGOTTEN));
+            assertEquals(idle == 1 ? 1 : 1 + (idle - 1) / 26, fixture.count(CounterDescriptor.ORIGINS_EVICTED));
             assertEquals(0, node.log.tail(), "the log was emptied for nothing");
         }
     }
@@ -82,7 +82,7 @@ class NodeStateTest
         final int run = offset + RecordDescriptor.BODY_OFFSET;
         BatchFlyweight.putHeader(node.log.buffer(), run, origin.id(), 1, 0, 1, 1);
         BatchFlyweight.entryLength(node.log.buffer(), run + BatchFlyweight.HEADER_LENGTH, 0);
-        node.log.append(offset, length, RecordDescriptor.RUN, 0, origin.index(), 0);
+        node.log.append(offset, length, RecordDescriptor.BATCH, 0, origin.index(), 0);
         node.index.put(origin.index(), 1, 1, offset);
         origin.accept(1, 1, 0);
         origin.retained(1, 1);

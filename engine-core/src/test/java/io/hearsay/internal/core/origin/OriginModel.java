@@ -113,7 +113,7 @@ final class OriginModel
         final long from = Math.max(1, base - 10 + random.nextInt(200));
         final Long lacking = missing.ceiling(from);
         final long expected = lacking == null ? Math.max(from, highest + 1) : lacking;
-        assertEquals(expected, origin.window.nextLacking(from));
+        assertEquals(expected, origin.window.nextMissing(from));
         final long end = origin.window.endOfLacking(expected);
         assertTrue(end >= expected);
         assertTrue(expected > highest ? end == Long.MAX_VALUE :

@@ -88,7 +88,7 @@ class OriginTest
         assertEquals(100, origin.window.contiguous());
         assertEquals(100, origin.window.highest());
         assertEquals(3, origin.window.classify(101, 103));
-        assertEquals(101, origin.window.nextLacking(1));
+        assertEquals(101, origin.window.nextMissing(1));
         assertEquals(Long.MAX_VALUE, origin.window.endOfLacking(101));
     }
 
@@ -153,7 +153,7 @@ class OriginTest
         origin.accept(105, 105, 20);
         assertEquals(20, origin.window.firstHole().sinceNs);
         assertEquals(20, origin.window.firstHole().next.sinceNs);
-        assertEquals(20, origin.lastHeardNs);
+        assertEquals(20, origin.lastSeenNs);
     }
 
     @Test

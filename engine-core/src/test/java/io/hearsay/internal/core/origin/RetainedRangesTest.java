@@ -125,7 +125,7 @@ class RetainedRangesTest
             default:
                 final long from = Math.max(origin.window.base() + 1, origin.window.highest() - random.nextInt(SPAN));
                 final long first = random.nextInt(3) == 0 ?
-                    origin.window.highest() + 1 + random.nextInt(3) : origin.window.nextLacking(from);
+                    origin.window.highest() + 1 + random.nextInt(3) : origin.window.nextMissing(from);
                 final long end = Math.min(origin.window.endOfLacking(first), first + random.nextInt(80));
                 accept(first, end);
                 break;

@@ -370,7 +370,7 @@ class PeerTableTest
         assertFalse(table.isCandidate(9));
         assertFalse(transport.isRetained(9));
         assertEquals(0, table.provenCount());
-        assertEquals(1, counters.get(CounterDescriptor.PEERS_FORGOTTEN));
+        assertEquals(1, counters.get(CounterDescriptor.PEERS_EVICTED));
     }
 
     @Test
@@ -451,27 +451,27 @@ class PeerTableTest
         final Peer peer = hear(3, 77);
         for (int i = 0; i < 10; i++)
         {
-            peer.onPushUnanswered(100, nowNs + i, nowNs + 300 * MS); // one burst
+            peer.onAckTimeout(100, nowNs + i, nowNs + 300 * MS); // one burst
         }
-        peer.onPushUnanswered(100, nowNs + 300 * MS, nowNs + 600 * MS);
+        peer.onAckTimeout(100, nowNs + 300 * MS, nowNs + 600 * MS);
         assertEquals(Integer.MAX_VALUE, peer.askedLength());
-        peer.onPushUnanswered(100, nowNs + 600 * MS, nowNs + 900 * MS);
+        peer.onAckTimeout(100, nowNs + 600 * MS, nowNs + 900 * MS);
         assertEquals(100, peer.askedLength());
         hear(3, 77);
         assertEquals(100, peer.askedLength(), "that it speaks does not show that it gets anything");
-        peer.onPushAnswered(99);
+        peer.onPushAck(99);
         assertEquals(100, peer.askedLength(), "nor does the answer to a shorter one");
         for (int i = 3; i < 6; i++)
         {
             assertEquals(100, peer.askedLength());
-            peer.onPushUnanswered(50, nowNs + i * 300 * MS, nowNs + (i + 1) * 300 * MS);
+            peer.onAckTimeout(50, nowNs + i * 300 * MS, nowNs + (i + 1) * 300 * MS);
         }
         assertEquals(0, peer.askedLength(), "nothing gets there");
-        peer.onPushAnswered(50);
+        peer.onPushAck(50);
         assertEquals(100, peer.askedLength());
-        peer.onPushAnswered(100);
+        peer.onPushAck(100);
         assertEquals(Integer.MAX_VALUE, peer.askedLength());
-        assertNotEquals(0, peer.lastHeardNs);
+        assertNotEquals(0, peer.lastSeenNs);
     }
 
     private PeerTable newTable(final Settings settings, final long seed)

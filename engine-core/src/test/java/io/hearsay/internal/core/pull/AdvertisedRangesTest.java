@@ -43,7 +43,7 @@ class AdvertisedRangesTest
         claims.onUnanswered(origin, 3);
         claims.retract(origin, 3, 14, 15);
         assertEquals(List.of("4: 10-20", "3: 10-13", "3: 16-20"), list());
-        final AdvertisedRange rest = origin.claims.next.next.next;
+        final AdvertisedRange rest = origin.advertisedRanges.next.next.next;
         assertEquals(1, rest.unanswered, "the rest of a claim knows it too");
         claims.retract(origin, 3, 1, 11);
         claims.retract(origin, 3, 18, 100);
@@ -67,7 +67,7 @@ class AdvertisedRangesTest
         claims.onUnanswered(origin, 3);
         claims.onUnanswered(origin, 3);
         assertFalse(claims.isAnyAsked(origin));
-        assertEquals(1, fixture.count(CounterDescriptor.CLAIMS_DROPPED));
+        assertEquals(1, fixture.count(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
         claims.add(origin, 3, 10, 20);
         assertTrue(claims.isAnyAsked(origin), "named again");
         assertEquals(List.of("3: 10-20"), list());
@@ -106,7 +106,7 @@ class AdvertisedRangesTest
             claims.add(origin, peer, 10, 20);
         }
         claims.add(origin, 100, 10, 20);
-        assertEquals(1, fixture.count(CounterDescriptor.CLAIMS_DROPPED));
+        assertEquals(1, fixture.count(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
         for (int i = 0; i < 3; i++)
         {
             claims.onUnanswered(origin, 7);
@@ -163,8 +163,8 @@ class AdvertisedRangesTest
             claims.add(other, 3, i * 10 + 1, i * 10 + 5);
         }
         claims.add(third, 3, 1, 2);
-        assertNull(third.claims.next);
-        assertEquals(9, fixture.count(CounterDescriptor.CLAIMS_DROPPED));
+        assertNull(third.advertisedRanges.next);
+        assertEquals(9, fixture.count(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
         claims.retract(other, 3, 3, 3); // no room to split: the rest is let go
         assertFalse(claims.isLackingClaimed(other, 3, 3, 5));
         assertTrue(claims.isLackingClaimed(other, 3, 1, 2));
@@ -208,7 +208,7 @@ class AdvertisedRangesTest
     private List<String> list()
     {
         final List<String> result = new ArrayList<>();
-        for (AdvertisedRange claim = origin.claims.next; claim != null; claim = claim.next)
+        for (AdvertisedRange claim = origin.advertisedRanges.next; claim != null; claim = claim.next)
         {
             result.add(claim.address + ": " + claim.first + "-" + claim.last);
         }

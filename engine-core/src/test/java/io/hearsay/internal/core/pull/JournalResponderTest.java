@@ -68,7 +68,7 @@ class JournalResponderTest
         answerer.onCycle();
         assertEquals(List.of(), fixture.transport.takeSent());
         assertEquals(16, fixture.count(CounterDescriptor.JOURNAL_MESSAGES_SENT));
-        assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_ANSWERS_LACKING));
+        assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_READ_MISSES));
     }
 
     @Test
@@ -87,8 +87,8 @@ class JournalResponderTest
         cycles(3);
 
         assertEquals(List.of(4L), responses());
-        assertEquals(4, fixture.count(CounterDescriptor.JOURNAL_RUNS_INVALID));
-        assertEquals(4, fixture.count(CounterDescriptor.JOURNAL_ANSWERS_LACKING));
+        assertEquals(4, fixture.count(CounterDescriptor.JOURNAL_BATCHES_INVALID));
+        assertEquals(4, fixture.count(CounterDescriptor.JOURNAL_READ_MISSES));
     }
 
     @Test
@@ -159,10 +159,10 @@ class JournalResponderTest
         answerer.onCycle();
         advance(SILENCE - 1);
         cycles(2);
-        assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_QUESTIONS_EXPIRED));
+        assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
         advance(1);
         cycles(2);
-        assertEquals(1, fixture.count(CounterDescriptor.JOURNAL_QUESTIONS_EXPIRED));
+        assertEquals(1, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
         assertEquals(1, syncs(), "it is told again what is stored");
         assertEquals(Peer.NONE, peer.answer);
 
@@ -172,11 +172,11 @@ class JournalResponderTest
         journal.give(1, 5);
         cycles(2);
         assertEquals(List.of(), responses(), "that was for the old question");
-        assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_ANSWERS_LACKING));
+        assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_READ_MISSES));
         journal.give(1, 5);
         cycles(2);
         assertEquals(List.of(1L, 2L, 3L, 4L, 5L), responses());
-        assertEquals(1, fixture.count(CounterDescriptor.JOURNAL_QUESTIONS_EXPIRED));
+        assertEquals(1, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
         assertEquals(Peer.NONE, peer.answer);
     }
 
@@ -214,7 +214,7 @@ class JournalResponderTest
         journal.give(100, 2);
         cycles(2);
 
-        assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_QUESTIONS_EXPIRED));
+        assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
         assertEquals(52, responses().size());
     }
 
@@ -235,7 +235,7 @@ class JournalResponderTest
         fixture.transport.sendResult(0);
         advance(SILENCE - 1);
         answerer.onCycle();
-        assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_QUESTIONS_EXPIRED));
+        assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
         journal.give(1, 5);
         cycles(2);
         assertEquals(List.of(1L, 2L, 3L, 4L, 5L), responses());
@@ -252,7 +252,7 @@ class JournalResponderTest
         journal.tokens.poll();
         journal.give(11, 2);
         answerer.onCycle();
-        assertEquals(1, fixture.count(CounterDescriptor.JOURNAL_QUESTIONS_EXPIRED));
+        assertEquals(1, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
         cycles(2);
         assertEquals(List.of(11L, 12L), responses());
         assertEquals(Peer.NONE, passedOver.answer);
@@ -268,10 +268,10 @@ class JournalResponderTest
         advance(SILENCE - 1);
         request(peer, 1, 6); // a newer request waits no longer than the one before
         cycles(2);
-        assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_QUESTIONS_EXPIRED));
+        assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
         advance(1);
         cycles(3);
-        assertEquals(1, fixture.count(CounterDescriptor.JOURNAL_QUESTIONS_EXPIRED));
+        assertEquals(1, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
         assertEquals(Peer.NONE, peer.answer);
     }
 
@@ -290,7 +290,7 @@ class JournalResponderTest
             journal.give(1 + 5 * i, 5);
             answerer.onCycle();
         }
-        assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_QUESTIONS_EXPIRED));
+        assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
     }
 
     /** Who asks for what is in the log, too, does not wait each time. */
@@ -413,7 +413,7 @@ class JournalResponderTest
         }
 
         @Override
-        public int poll(final AnswerHandler handler, final int limit)
+        public int poll(final ReadHandler handler, final int limit)
         {
             if (runs.isEmpty() || tokens.isEmpty())
             {
@@ -421,7 +421,7 @@ class JournalResponderTest
             }
             while (!runs.isEmpty())
             {
-                if (!handler.onRun(tokens.peek(), runs.peek(), 0, runs.peek().capacity()))
+                if (!handler.onBatch(tokens.peek(), runs.peek(), 0, runs.peek().capacity()))
                 {
                     return 0;
                 }

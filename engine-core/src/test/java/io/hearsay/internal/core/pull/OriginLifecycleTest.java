@@ -38,7 +38,7 @@ class OriginLifecycleTest
             fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, i, 1, new byte[1_000]));
         }
         fixture.run(NodeFixture.SECOND);
-        assertEquals(1, fixture.count(CounterDescriptor.ORIGINS_FORGOTTEN));
+        assertEquals(1, fixture.count(CounterDescriptor.ORIGINS_EVICTED));
         final long before = fixture.count(CounterDescriptor.MESSAGES_BY_PUSH);
 
         fixture.receive(3, fixture.node.from(PEER, PUSH).run(ORIGIN, 5, 1, new byte[10]));
@@ -65,7 +65,8 @@ class OriginLifecycleTest
         fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 1, 1, new byte[1]));
         assertEquals(1_401, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH));
         fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 1_501, 1, new byte[1]));
-        assertEquals(1, fixture.count(CounterDescriptor.REFUSED_TOO_FAR), "the window is where something is missing");
+        assertEquals(
+            1, fixture.count(CounterDescriptor.REJECTED_BEYOND_WINDOW), "the window is where something is missing");
 
         fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 2, 1, new byte[99][1]));
         fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 1_501, 1, new byte[1]));
@@ -268,7 +269,7 @@ class OriginLifecycleTest
 
     private static AgentFixture narrowWindow()
     {
-        final AgentFixture fixture = new AgentFixture(new Settings().set(EngineOption.WINDOW_WIDTH, 1_024));
+        final AgentFixture fixture = new AgentFixture(new Settings().set(EngineOption.RECEIVE_WINDOW, 1_024));
         fixture.discover(3);
         return fixture;
     }

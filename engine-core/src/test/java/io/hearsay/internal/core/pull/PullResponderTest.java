@@ -87,7 +87,7 @@ class PullResponderTest
         final int run = offset + RecordDescriptor.BODY_OFFSET;
         BatchFlyweight.putHeader(node.log.buffer(), run, origin.id(), sequence, 0, 1, 1);
         BatchFlyweight.entryLength(node.log.buffer(), run + BatchFlyweight.HEADER_LENGTH, 0);
-        node.log.append(offset, length, RecordDescriptor.RUN, 0, origin.index(), 0);
+        node.log.append(offset, length, RecordDescriptor.BATCH, 0, origin.index(), 0);
         node.index.put(origin.index(), sequence, 1, offset);
         origin.accept(sequence, sequence, 0);
         origin.retained(sequence, 1);

@@ -31,7 +31,7 @@ class PusherTest
     private static final int RUN_COUNT = 600;
     private static final int OWN_COUNT = 500;
 
-    private final AgentFixture fixture = new AgentFixture(new Settings().set(EngineOption.DIRECT_PEERS, 0), 128);
+    private final AgentFixture fixture = new AgentFixture(new Settings().set(EngineOption.FULL_MESH_MAX_PEERS, 0), 128);
     private final TreeSet<Long> relayed = new TreeSet<>();
     private final LinkedHashSet<Long> own = new LinkedHashSet<>(); // what nobody confirms is pushed again
 
@@ -83,7 +83,7 @@ class PusherTest
             {
                 lastNumber = number;
                 assertTrue(PacketValidator.isBodyValid(PUSH, buffer, BODY, end - BODY));
-                for (int run = BODY; run < end; run = PacketValidator.endOfRun(buffer, run, end))
+                for (int run = BODY; run < end; run = PacketValidator.endOfBatch(buffer, run, end))
                 {
                     takeRun(buffer, run);
                 }

@@ -23,7 +23,7 @@ class AcceptorTest
     {
         fixture.discover(ADDRESS);
         long sequence = 1;
-        while (fixture.count(CounterDescriptor.REFUSED_HOLES_FULL) == 0)
+        while (fixture.count(CounterDescriptor.REJECTED_HOLES_FULL) == 0)
         {
             assertTrue(sequence < 10_000, "holes never end");
             push(9, sequence);
@@ -47,10 +47,10 @@ class AcceptorTest
     private void assertAccepted(final int expected, final long origin, final long sequence)
     {
         final long accepted = fixture.count(CounterDescriptor.MESSAGES_BY_PUSH);
-        final long refused = fixture.count(CounterDescriptor.REFUSED_HOLES_FULL);
+        final long refused = fixture.count(CounterDescriptor.REJECTED_HOLES_FULL);
         push(origin, sequence);
         assertEquals(accepted + expected, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH), "of " + sequence);
-        assertEquals(refused + 1 - expected, fixture.count(CounterDescriptor.REFUSED_HOLES_FULL), "of " + sequence);
+        assertEquals(refused + 1 - expected, fixture.count(CounterDescriptor.REJECTED_HOLES_FULL), "of " + sequence);
     }
 
     private void push(final long origin, final long sequence)

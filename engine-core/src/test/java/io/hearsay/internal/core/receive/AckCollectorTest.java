@@ -186,7 +186,7 @@ class AckCollectorTest
 
     private void add(final long packetNumber, final int count, final boolean isNoRoom)
     {
-        collector.add(peer, packetNumber, isNoRoom ? AckFlyweight.NO_ROOM : count);
+        collector.add(peer, packetNumber, isNoRoom ? AckFlyweight.BACK_PRESSURE : count);
     }
 
     private void cycle(final long ns)

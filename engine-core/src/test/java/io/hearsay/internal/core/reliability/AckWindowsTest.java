@@ -35,12 +35,12 @@ class AckWindowsTest implements AckWindowHandler
         assertEquals(List.of("answer 10"), take());
         assertTrue(ack(12, 1, 5));
         assertEquals(List.of("answer 12"), take());
-        assertEquals(1, counters.get(CounterDescriptor.PUSHES_ENDED));
+        assertEquals(1, counters.get(CounterDescriptor.PUSHES_ACKNOWLEDGED));
         assertEquals(1, windows.openCount(), "a late answer still counts");
         assertTrue(ack(11, 1, 0));
         assertEquals(0, windows.openCount());
-        assertEquals(1, counters.get(CounterDescriptor.PUSHES_ENDED));
-        assertEquals(0, counters.get(CounterDescriptor.PUSHES_MISSED));
+        assertEquals(1, counters.get(CounterDescriptor.PUSHES_ACKNOWLEDGED));
+        assertEquals(0, counters.get(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
     }
 
     @Test
@@ -49,9 +49,10 @@ class AckWindowsTest implements AckWindowHandler
         open(1, false, 0, 3, 3);
         assertTrue(ack(10, 1, 2));
         assertTrue(ack(11, 1, 2));
-        assertEquals(0, counters.get(CounterDescriptor.PUSHES_ENDED));
+        assertEquals(0, counters.get(CounterDescriptor.PUSHES_ACKNOWLEDGED));
         assertTrue(ack(12, 1, 2));
-        assertEquals(1, counters.get(CounterDescriptor.PUSHES_ENDED), "as much as if all were new to two of three");
+        assertEquals(
+            1, counters.get(CounterDescriptor.PUSHES_ACKNOWLEDGED), "as much as if all were new to two of three");
         assertFalse(take().contains("missed 0"));
     }
 
@@ -67,7 +68,7 @@ class AckWindowsTest implements AckWindowHandler
         take();
         ack(12, 1, 0);
         assertEquals(List.of("answer 12", "missed 5", "missed 6"), take());
-        assertEquals(1, counters.get(CounterDescriptor.PUSHES_MISSED));
+        assertEquals(1, counters.get(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
     }
 
     @Test
@@ -75,15 +76,15 @@ class AckWindowsTest implements AckWindowHandler
     {
         open(1, true, 0, 2, 2);
         ack(10, 1, 2);
-        assertEquals(0, counters.get(CounterDescriptor.PUSHES_ENDED), "not by one of two");
+        assertEquals(0, counters.get(CounterDescriptor.PUSHES_ACKNOWLEDGED), "not by one of two");
         ack(11, 1, 0);
-        assertEquals(1, counters.get(CounterDescriptor.PUSHES_ENDED));
+        assertEquals(1, counters.get(CounterDescriptor.PUSHES_ACKNOWLEDGED));
         assertFalse(take().contains("missed 0"));
 
         open(2, true, 0, 2, 2);
         ack(10, 2, 2);
-        ack(11, 2, AckFlyweight.NO_ROOM);
-        assertEquals(1, counters.get(CounterDescriptor.PUSHES_ENDED), "one of them refused something");
+        ack(11, 2, AckFlyweight.BACK_PRESSURE);
+        assertEquals(1, counters.get(CounterDescriptor.PUSHES_ACKNOWLEDGED), "one of them refused something");
         assertTrue(take().containsAll(List.of("no room", "missed 0")));
     }
 
@@ -109,7 +110,7 @@ class AckWindowsTest implements AckWindowHandler
         windows.open(1, content, new int[] {10, 11, 12}, 3, false, 0, TIMEOUT);
         ack(10, 1, 0);
         assertEquals(List.of("held by 10: 0/100", "held by 10: 0/200", "answer 10"), take());
-        ack(11, 1, AckFlyweight.NO_ROOM);
+        ack(11, 1, AckFlyweight.BACK_PRESSURE);
         assertEquals(List.of("answer 11", "no room"), take());
         ack(13, 1, 3);
         assertEquals(List.of("held by 13: 0/100", "held by 13: 0/200"), take(), "though it was not asked");
@@ -165,8 +166,8 @@ class AckWindowsTest implements AckWindowHandler
         assertTrue(ack(10, 1, 1));
         assertEquals(List.of("held by 10: 0/100", "answer 10"), take());
         assertEquals(0, windows.openCount());
-        assertEquals(1, counters.get(CounterDescriptor.PUSHES_MISSED));
-        assertEquals(0, counters.get(CounterDescriptor.PUSHES_ENDED));
+        assertEquals(1, counters.get(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
+        assertEquals(0, counters.get(CounterDescriptor.PUSHES_ACKNOWLEDGED));
     }
 
     @Test
@@ -240,8 +241,8 @@ class AckWindowsTest implements AckWindowHandler
                 assertEquals(0, windows.openCount());
             }
         });
-        assertEquals(30_000, counters.get(CounterDescriptor.PUSHES_ENDED) +
-            counters.get(CounterDescriptor.PUSHES_MISSED));
+        assertEquals(30_000, counters.get(CounterDescriptor.PUSHES_ACKNOWLEDGED) +
+            counters.get(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
     }
 
     @Override

@@ -44,7 +44,7 @@ class RetransmitBufferTest
     void isNotDirect()
     {
         init(new Settings()
-            .set(EngineOption.DIRECT_PEERS, 0).set(EngineOption.FANOUT, 4));
+            .set(EngineOption.FULL_MESH_MAX_PEERS, 0).set(EngineOption.FANOUT, 4));
         IntStream.range(20, 25).forEach(node.peers::discover); // more candidates than the fanout
     }
 
@@ -136,12 +136,12 @@ class RetransmitBufferTest
         assertHeldBy(0, 4);
         assertHeldBy(0, 5);
         heldMessages.onCycle();
-        assertTrue(node.log.heldLength() > 0);
+        assertTrue(node.log.unackedLength() > 0);
 
         spread();
         heldMessages.onCycle();
         assertEquals(1, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
-        assertEquals(0, node.log.heldLength());
+        assertEquals(0, node.log.unackedLength());
     }
 
     @Test
@@ -205,7 +205,7 @@ class RetransmitBufferTest
         restart(6, 206);
         heldMessages.onCycle();
         assertEquals(1, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
-        assertEquals(0, node.log.heldLength());
+        assertEquals(0, node.log.unackedLength());
     }
 
     @Test
@@ -217,7 +217,7 @@ class RetransmitBufferTest
         for (int i = 0; i < 3; i++)
         {
             pass(10);
-            node.peers.at(6).onPushUnanswered(LENGTH, node.nowNs - 5 * MS_NS, node.nowNs);
+            node.peers.at(6).onAckTimeout(LENGTH, node.nowNs - 5 * MS_NS, node.nowNs);
         }
         assertEquals(LENGTH, node.peers.at(6).askedLength());
         heldMessages.onCycle();
@@ -237,13 +237,13 @@ class RetransmitBufferTest
         {
             for (int i = 0; i < 3; i++)
             {
-                node.peers.at(address).onPushUnanswered(LENGTH, node.nowNs, node.nowNs);
+                node.peers.at(address).onAckTimeout(LENGTH, node.nowNs, node.nowNs);
             }
         }
         pass(400);
         heldMessages.onCycle();
         assertEquals(0, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
-        assertTrue(node.log.heldLength() > 0);
+        assertTrue(node.log.unackedLength() > 0);
     }
 
     @Test
@@ -262,7 +262,7 @@ class RetransmitBufferTest
         assertNamed(RUNS / SYNCS, 6);
         assertNamed(2 * RUNS / SYNCS, 6);
         assertNamed(RUNS, 6);
-        assertEquals(0, node.log.heldLength());
+        assertEquals(0, node.log.unackedLength());
     }
 
     @Test
@@ -306,14 +306,14 @@ class RetransmitBufferTest
         assertHolders(0, 3, 4);
         for (int i = 0; i < 3; i++)
         {
-            node.peers.at(6).onPushUnanswered(LENGTH, node.nowNs, node.nowNs);
+            node.peers.at(6).onAckTimeout(LENGTH, node.nowNs, node.nowNs);
         }
         heldMessages.onCycle();
         assertEquals(0, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
         pass(400);
         heldMessages.onCycle();
         assertEquals(1, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
-        assertEquals(0, node.log.heldLength());
+        assertEquals(0, node.log.unackedLength());
     }
 
     @Test
@@ -349,7 +349,7 @@ class RetransmitBufferTest
             heldMessages,
             null,
             new OrderReserve(node, new AdvertisedRanges(node.counters, node.peers, 1)),
-            new CongestionWindow(node.sender.batchLength(), node.log.capacity() / 2, 0));
+            new CongestionWindow(node.sender.maxDatagramLength(), node.log.capacity() / 2, 0));
     }
 
     private void meet()
@@ -374,7 +374,7 @@ class RetransmitBufferTest
     {
         drain("message");
         publisher.beforeDrain();
-        if (!node.isDirect())
+        if (!node.isFullMesh())
         {
             spread();
         }
@@ -434,7 +434,7 @@ class RetransmitBufferTest
         BatchFlyweight.entryLength(node.log.buffer(), run + BatchFlyweight.HEADER_LENGTH, bytes.length);
         node.log.buffer().putBytes(
             run + BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH, bytes);
-        node.log.append(offset, length, RecordDescriptor.RUN, 0, origin.index(), 0);
+        node.log.append(offset, length, RecordDescriptor.BATCH, 0, origin.index(), 0);
     }
 
     /** Origin, first sequence and messages of each record of the log. */

@@ -81,7 +81,7 @@ class FragmenterTest
             {
                 final int part = index + PublicationDescriptor.PAYLOAD_OFFSET;
                 if (length < 100 + 8 && (length < 8 ||
-                    buffer.getInt(index + PublicationDescriptor.FLAGS_OFFSET) != (PublicationDescriptor.PART | 1)))
+                    buffer.getInt(index + PublicationDescriptor.FLAGS_OFFSET) != (PublicationDescriptor.FRAGMENT | 1)))
                 {
                     shortCount++;
                     return Action.CONTINUE;

@@ -48,7 +48,7 @@ final class BaseOracle
                 onNamed(packet, RangeFlyweight.origin(view, at), RangeFlyweight.first(view, at));
             }
         }
-        else if (PacketFlyweight.hasRuns(type))
+        else if (PacketFlyweight.hasBatches(type))
         {
             onRuns(packet, end);
         }
@@ -71,7 +71,7 @@ final class BaseOracle
         int at = PacketFlyweight.BODY_OFFSET;
         while (at >= 0 && at < end)
         {
-            final int runEnd = PacketValidator.endOfRun(view, at, end);
+            final int runEnd = PacketValidator.endOfBatch(view, at, end);
             if (runEnd >= 0)
             {
                 onNamed(packet, BatchFlyweight.origin(view, at), BatchFlyweight.firstSequence(view, at));

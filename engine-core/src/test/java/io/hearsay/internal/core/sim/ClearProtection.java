@@ -69,7 +69,7 @@ public final class ClearProtection implements PacketProtection
     /** Codes that prove the sender may follow the checksum, and their number. */
     private static int clearLength(final byte[] packet)
     {
-        final int codesLength = PacketFlyweight.codesLength(new UnsafeBuffer(packet), 0, packet.length);
+        final int codesLength = PacketFlyweight.macsLength(new UnsafeBuffer(packet), 0, packet.length);
         return packet.length - codesLength - CHECKSUM_LENGTH;
     }
 

@@ -300,7 +300,7 @@ public final class DeliveryLedger
         final long origin = renewal.firstId;
         final long first = renewal.published + gap.first();
         final long last = renewal.published + gap.last();
-        if (gap.cause() == DeliveryDescriptor.GAP_CAUSE_OVERTAKEN)
+        if (gap.cause() == DeliveryDescriptor.GAP_CAUSE_SLOW_CONSUMER)
         {
             require(client.isObserver(), client, "does not observe but was overtaken", origin, last);
             require(origin == 0 && first == 1 && last >= 1, client, "was told of an impossible gap", origin, first);
@@ -413,7 +413,7 @@ public final class DeliveryLedger
 
         final String what = "got out of order after " + last;
         require(sequence > last, client, what, origin, sequence);
-        if (client.lostCount(DeliveryDescriptor.GAP_CAUSE_OVERTAKEN) > 0)
+        if (client.lostCount(DeliveryDescriptor.GAP_CAUSE_SLOW_CONSUMER) > 0)
         {
             return; // of which origins the messages were that it missed it was not told
         }

@@ -91,7 +91,7 @@ final class GapOracle
             syncs.add(new Sync(node.clock().nanoTime(), sender, packet));
             onNamed(sender, packet);
         }
-        else if (PacketFlyweight.hasRuns(type))
+        else if (PacketFlyweight.hasBatches(type))
         {
             onMessages(type, ClearProtection.endOfBody(packet));
             if (type == PacketFlyweight.PULL_RESPONSE)
@@ -210,10 +210,10 @@ final class GapOracle
     /** Whether the node has no other reason to drop a claim than that it was answered. */
     private boolean isClaimCertain()
     {
-        return node.counter(CounterDescriptor.CLAIMS_DROPPED) == 0 &&
+        return node.counter(CounterDescriptor.ADVERTISED_RANGES_DROPPED) == 0 &&
             node.counter(CounterDescriptor.SYNC_RECORDS_IGNORED) == 0 &&
             node.counter(CounterDescriptor.PEERS_CONTESTED) == 0 &&
-            node.counter(CounterDescriptor.PEERS_FORGOTTEN) == 0 &&
+            node.counter(CounterDescriptor.PEERS_EVICTED) == 0 &&
             node.counter(CounterDescriptor.PEERS_MOVED) == 0 &&
             node.counter(CounterDescriptor.REJECTED_TOO_OLD) == 0 &&
             node.counter(CounterDescriptor.REJECTED_NOT_AUTHENTIC) == 0 &&
@@ -308,7 +308,7 @@ final class GapOracle
             onHighest(
                 BatchFlyweight.origin(view, at),
                 BatchFlyweight.firstSequence(view, at) + BatchFlyweight.count(view, at) - 1);
-            at = PacketValidator.endOfRun(view, at, end);
+            at = PacketValidator.endOfBatch(view, at, end);
         }
     }
 

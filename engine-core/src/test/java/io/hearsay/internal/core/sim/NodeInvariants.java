@@ -19,12 +19,12 @@ final class NodeInvariants
         CounterDescriptor.MESSAGES_BY_PULL,
         CounterDescriptor.DUPLICATES_DROPPED,
         CounterDescriptor.BELOW_BASE,
-        CounterDescriptor.REFUSED_NO_ROOM,
-        CounterDescriptor.REFUSED_TOO_FAR,
-        CounterDescriptor.REFUSED_ORIGINS_FULL,
-        CounterDescriptor.REFUSED_HOLES_FULL,
-        CounterDescriptor.REFUSED_OWN_ORIGIN,
-        CounterDescriptor.REFUSED_UNPROVEN,
+        CounterDescriptor.REJECTED_LOG_FULL,
+        CounterDescriptor.REJECTED_BEYOND_WINDOW,
+        CounterDescriptor.REJECTED_ORIGINS_FULL,
+        CounterDescriptor.REJECTED_HOLES_FULL,
+        CounterDescriptor.REJECTED_LOCAL_ORIGIN,
+        CounterDescriptor.REJECTED_ORIGIN_MAC,
     };
 
     private final SimulatedNode node;
@@ -59,8 +59,9 @@ final class NodeInvariants
         }
         require(fates == get(CounterDescriptor.PAYLOAD_COPIES), "messages received without a fate", fates);
 
-        final long published = get(CounterDescriptor.MESSAGES_PUBLISHED) + get(CounterDescriptor.MESSAGES_DIRECTED);
-        final long used = takenCount() - get(CounterDescriptor.PUBLICATION_REFUSED); // those may be no messages
+        final long published =
+            get(CounterDescriptor.MESSAGES_PUBLISHED) + get(CounterDescriptor.MESSAGES_POINT_TO_POINT);
+        final long used = takenCount() - get(CounterDescriptor.PUBLICATIONS_REJECTED); // those may be no messages
         if (used > 0 && !node.ledger().hasForgeries(node.nodeId()))
         {
             final long offered = node.ledger().offeredCount(node.nodeId()) +
@@ -77,7 +78,8 @@ final class NodeInvariants
             require(client.closedCount() <= 1, "closed a client more than once", client.id());
             require(client.lostCount(DeliveryDescriptor.GAP_CAUSE_LOST) <= get(CounterDescriptor.GAPS_DECLARED),
                 "told of more losses than it declared: client", client.id());
-            require(client.lostCount(DeliveryDescriptor.GAP_CAUSE_OVERTAKEN) <= get(CounterDescriptor.OBSERVERS_MISSED),
+            require(
+                client.lostCount(DeliveryDescriptor.GAP_CAUSE_SLOW_CONSUMER) <= get(CounterDescriptor.OBSERVERS_MISSED),
                 "told of more missed messages than it counted: client", client.id());
             require(!client.isObserver() || client.closedReason() != ClientPort.CLOSED_TOO_SLOW,
                 "waited for an observer: client", client.id());
@@ -91,15 +93,15 @@ final class NodeInvariants
     long takenCount()
     {
         return node.messages(CounterDescriptor.MESSAGES_PUBLISHED) +
-            node.messages(CounterDescriptor.MESSAGES_DIRECTED) +
-            get(CounterDescriptor.BEST_EFFORT_DROPPED) + get(CounterDescriptor.PUBLICATION_REFUSED);
+            node.messages(CounterDescriptor.MESSAGES_POINT_TO_POINT) +
+            get(CounterDescriptor.BEST_EFFORT_DROPPED) + get(CounterDescriptor.PUBLICATIONS_REJECTED);
     }
 
     private void checkBounds()
     {
         final long logLength = get(CounterDescriptor.LOG_LENGTH);
         requireAtMost(CounterDescriptor.LOG_USED, logLength);
-        requireAtMost(CounterDescriptor.LOG_HELD, logLength);
+        requireAtMost(CounterDescriptor.UNACKED_BYTES, logLength);
         requireAtMost(CounterDescriptor.ACK_WINDOWS_OPEN, EngineOption.ACK_WINDOWS);
         requireAtMost(
             CounterDescriptor.ORIGINS,

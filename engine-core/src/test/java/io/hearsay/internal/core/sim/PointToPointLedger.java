@@ -189,7 +189,7 @@ public final class PointToPointLedger
     private static boolean mayMissReports(final SimulatedClient client)
     {
         return client.isClosed() || client.isDead() || client.topics() != null && client.topics().length == 0 ||
-            client.lostCount(DeliveryDescriptor.GAP_CAUSE_OVERTAKEN) > 0;
+            client.lostCount(DeliveryDescriptor.GAP_CAUSE_SLOW_CONSUMER) > 0;
     }
 
     private static void require(

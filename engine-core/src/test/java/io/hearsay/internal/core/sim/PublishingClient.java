@@ -9,5 +9,5 @@ interface PublishingClient extends ClientPort
     long confirmedPosition();
 
     /** Returns the position in the publication ring after the last message whose receipt failed. */
-    long givenUpPosition();
+    long unconfirmedPosition();
 }

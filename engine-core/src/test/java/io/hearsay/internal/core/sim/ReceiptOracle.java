@@ -41,7 +41,7 @@ final class ReceiptOracle
         this.node = node;
     }
 
-    /** A client offered a must-deliver message. */
+    /** A client offered a reliable message. */
     void onOffered(final PublishingClient client, final int topic, final byte[] payload)
     {
         final List<byte[]> parts = node.ledger().partsOf(payload);
@@ -64,7 +64,7 @@ final class ReceiptOracle
         final NodeState state = node.agent().state();
         originId = state.nodeId;
         highest = state.own.window.highest();
-        isDirect = state.isDirect() && state.eagerHops() > 0;
+        isDirect = state.isFullMesh() && state.eagerHops() > 0;
         look();
         publishedLook = look;
     }
@@ -134,10 +134,10 @@ final class ReceiptOracle
             final PublishingClient client = entry.getKey();
             final ArrayDeque<Published> messages = entry.getValue();
             while (!messages.isEmpty() &&
-                messages.peek().position <= Math.max(client.confirmedPosition(), client.givenUpPosition()))
+                messages.peek().position <= Math.max(client.confirmedPosition(), client.unconfirmedPosition()))
             {
                 final Published message = messages.poll();
-                if (message.position > client.givenUpPosition())
+                if (message.position > client.unconfirmedPosition())
                 {
                     check(client, message);
                 }
@@ -168,14 +168,14 @@ final class ReceiptOracle
             }
             final byte[] payload = new byte[BatchFlyweight.entryLength(state.log.buffer(), entry)];
             state.log.buffer().getBytes(entry + BatchFlyweight.ENTRY_HEADER_LENGTH, payload);
-            if (BatchFlyweight.isPart(state.log.buffer(), entry))
+            if (BatchFlyweight.isFragment(state.log.buffer(), entry))
             {
                 // nobody knew the distance when it was offered
                 Arrays.fill(payload, FragmentFlyweight.DISTANCE_OFFSET, FragmentFlyweight.OFFSET_OFFSET, (byte)0);
             }
             if (BatchFlyweight.topic(state.log.buffer(), run) == BatchFlyweight.TABLE_TOPIC)
             {
-                clearVersion(new UnsafeBuffer(payload), BatchFlyweight.isPart(state.log.buffer(), entry));
+                clearVersion(new UnsafeBuffer(payload), BatchFlyweight.isFragment(state.log.buffer(), entry));
             }
             sequences.merge(
                 new Content(BatchFlyweight.topic(state.log.buffer(), run), ByteBuffer.wrap(payload)),
@@ -218,7 +218,7 @@ final class ReceiptOracle
         final Origin origin = state.origins.find(message.origin);
         final boolean isAccepted = origin == null ?
             state.origins.tombstone(message.origin) >= message.sequence :
-            origin.window.nextLacking(message.sequence) > message.sequence;
+            origin.window.nextMissing(message.sequence) > message.sequence;
         return !isAccepted || other.clients().stream()
             .anyMatch((client) -> !client.isOrdered() && // that one may have skipped what others got
                 other.ledger().isToldLost(client, message.origin, message.sequence));

@@ -18,7 +18,7 @@ public record ReceivedMessage(
     long origin, long sequence, int topic, long publishedMs, byte[] payload, long atNs)
 {
     /** Whether it is for this node alone. */
-    public boolean isDirected()
+    public boolean isPointToPoint()
     {
         return sequence > Origin.MAX_SEQUENCE;
     }

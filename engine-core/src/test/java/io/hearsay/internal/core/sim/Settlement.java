@@ -160,7 +160,7 @@ final class Settlement
     {
         return origin.counter(CounterDescriptor.IDS_RENEWED) == 0 &&
             origin.counter(CounterDescriptor.PUBLICATIONS_ABANDONED) == 0 &&
-            origin.counter(CounterDescriptor.PUBLICATION_REFUSED) == 0;
+            origin.counter(CounterDescriptor.PUBLICATIONS_REJECTED) == 0;
     }
 
     private long firstOwed(final SimulatedClient client, final SimulatedNode origin)
@@ -232,7 +232,7 @@ final class Settlement
 
     private static long missedCount(final SimulatedClient client)
     {
-        return client.lostCount(DeliveryDescriptor.GAP_CAUSE_OVERTAKEN);
+        return client.lostCount(DeliveryDescriptor.GAP_CAUSE_SLOW_CONSUMER);
     }
 
     private static boolean hasDead(final SimulatedNode node)

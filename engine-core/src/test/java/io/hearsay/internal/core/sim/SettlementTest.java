@@ -51,7 +51,7 @@ class SettlementTest
     void shouldReportWhatLeftAllLogsWhileItWasAway(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).set(EngineOption.LOG_LENGTH, SMALLEST)
-            .set(EngineOption.HOLD_TIMEOUT, 100 * MS).start(5);
+            .set(EngineOption.DELIVERY_TIMEOUT, 100 * MS).start(5);
         cluster.run(300 * MS);
         flood(cluster, 5);
         cluster.run(2 * SECOND);
@@ -109,7 +109,7 @@ class SettlementTest
                     final byte[] payload = new byte[8 + random.nextInt(800)];
                     random.nextBytes(payload);
                     node.client().offer(0, random.nextInt(4) == 0 ?
-                        PublicationDescriptor.BEST_EFFORT : PublicationDescriptor.MUST_DELIVER, payload);
+                        PublicationDescriptor.BEST_EFFORT : PublicationDescriptor.RELIABLE, payload);
                 }
             }
             cluster.run(MS / 2);

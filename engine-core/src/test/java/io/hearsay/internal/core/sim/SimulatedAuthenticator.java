@@ -77,13 +77,13 @@ public final class SimulatedAuthenticator implements OriginAuthenticator
         final int sender = PacketFlyweight.SENDER_OFFSET;
         final byte type = PacketFlyweight.type(packet, offset);
         final long header = (long)type << Integer.SIZE | packet.getInt(offset + PacketFlyweight.VERSION_OFFSET);
-        final boolean hasRuns = PacketFlyweight.hasRuns(type);
+        final boolean hasRuns = PacketFlyweight.hasBatches(type);
         final int end = hasRuns ? PacketFlyweight.BODY_OFFSET : length; // a Forger changes runs after this
         hash.putLong(0, hash(header, packet, offset + sender, end - sender));
     }
 
     @Override
-    public long code(final long nodeId, final DirectBuffer hash)
+    public long mac(final long nodeId, final DirectBuffer hash)
     {
         final int other = (int)nodeId & 0xFF;
         return code(hash.getLong(0), Math.min(number, other), Math.max(number, other));

@@ -73,7 +73,7 @@ public final class SimulatedClient implements PublishingClient
     private boolean isDead;
     private boolean isTold;
     private long confirmedPosition;
-    private long givenUpPosition;
+    private long unconfirmedPosition;
     private int closedReason;
     private int closedCount;
 
@@ -210,14 +210,14 @@ public final class SimulatedClient implements PublishingClient
     }
 
     /**
-     * Offer a must-deliver message on topic 0.
+     * Offer a reliable message on topic 0.
      *
      * @param text of it.
      * @return false if the publication ring is full.
      */
     public boolean offer(final String text)
     {
-        return offer(0, PublicationDescriptor.MUST_DELIVER, text.getBytes(StandardCharsets.UTF_8));
+        return offer(0, PublicationDescriptor.RELIABLE, text.getBytes(StandardCharsets.UTF_8));
     }
 
     /**
@@ -247,7 +247,7 @@ public final class SimulatedClient implements PublishingClient
                 node.note("client ", id + " offers " + payload.length + " bytes on topic " + topic);
             }
             node.ledger().onOffered(node.nodeId(), topic, payload);
-            if (flags == PublicationDescriptor.MUST_DELIVER)
+            if (flags == PublicationDescriptor.RELIABLE)
             {
                 node.receipts().onOffered(this, topic, payload);
             }
@@ -282,7 +282,7 @@ public final class SimulatedClient implements PublishingClient
         source.putLong(0, to);
         source.putBytes(PublicationDescriptor.TO_LENGTH, payload);
         final boolean isOffered = !isDead && !isTold && (payload.length <= BatchFlyweight.MAX_PAYLOAD_LENGTH ?
-            write(topic, PublicationDescriptor.DIRECTED, addressed) :
+            write(topic, PublicationDescriptor.POINT_TO_POINT, addressed) :
             Fragmenter.writeTo(publication, to, topic, new UnsafeBuffer(payload, 0, Long.BYTES),
                 source, 2 * Long.BYTES, requireRoom(payload.length) - Long.BYTES) > 0);
         if (isOffered)
@@ -377,7 +377,7 @@ public final class SimulatedClient implements PublishingClient
      */
     public boolean isConfirmed()
     {
-        return confirmedPosition == publication.producerPosition() && givenUpPosition == 0;
+        return confirmedPosition == publication.producerPosition() && unconfirmedPosition == 0;
     }
 
     /**
@@ -397,9 +397,9 @@ public final class SimulatedClient implements PublishingClient
      * @return the position in its publication ring.
      */
     @Override
-    public long givenUpPosition()
+    public long unconfirmedPosition()
     {
-        return givenUpPosition;
+        return unconfirmedPosition;
     }
 
     /**
@@ -493,13 +493,13 @@ public final class SimulatedClient implements PublishingClient
     @Override
     public void onSettled(final long confirmed, final long givenUp)
     {
-        if (confirmed < confirmedPosition || givenUp < givenUpPosition)
+        if (confirmed < confirmedPosition || givenUp < unconfirmedPosition)
         {
             throw new AssertionError("a receipt was taken back");
         }
         node.note("client ", id + " is told of receipts up to " + confirmed + ", given up " + givenUp);
         confirmedPosition = confirmed;
-        givenUpPosition = givenUp;
+        unconfirmedPosition = givenUp;
     }
 
     @Override
@@ -594,7 +594,7 @@ public final class SimulatedClient implements PublishingClient
 
     private void onRecord(final int typeId, final MutableDirectBuffer buffer, final int offset, final int length)
     {
-        if (DeliveryDescriptor.isRun(typeId))
+        if (DeliveryDescriptor.isBatch(typeId))
         {
             onRun(buffer, offset, length);
         }
@@ -636,7 +636,7 @@ public final class SimulatedClient implements PublishingClient
 
     private void onRun(final MutableDirectBuffer buffer, final int offset, final int length)
     {
-        if (PacketValidator.endOfRun(buffer, offset, offset + length) != offset + length)
+        if (PacketValidator.endOfBatch(buffer, offset, offset + length) != offset + length)
         {
             throw new AssertionError("delivered what is no run");
         }
@@ -652,7 +652,7 @@ public final class SimulatedClient implements PublishingClient
         int at = offset + BatchFlyweight.HEADER_LENGTH;
         for (int i = 0; i < count; i++)
         {
-            final boolean isPart = BatchFlyweight.isPart(buffer, at);
+            final boolean isPart = BatchFlyweight.isFragment(buffer, at);
             final int payloadAt = at + BatchFlyweight.ENTRY_HEADER_LENGTH;
             final byte[] payload = new byte[BatchFlyweight.entryLength(buffer, at)];
             buffer.getBytes(payloadAt, payload);
@@ -673,7 +673,7 @@ public final class SimulatedClient implements PublishingClient
             {
                 messages.add(message);
             }
-            if (message.isDirected())
+            if (message.isPointToPoint())
             {
                 node.directedLedger().onReceived(this, message);
             }
@@ -681,7 +681,7 @@ public final class SimulatedClient implements PublishingClient
             {
                 node.ledger().onReceived(this, message);
             }
-            if (message.isDirected() && !isPart)
+            if (message.isPointToPoint() && !isPart)
             {
                 node.directedLedger().onWhole(this, message);
             }
@@ -694,7 +694,7 @@ public final class SimulatedClient implements PublishingClient
         // nobody knew the distance when it was offered
         Arrays.fill(part.payload(), FragmentFlyweight.DISTANCE_OFFSET, FragmentFlyweight.OFFSET_OFFSET, (byte)0);
         final TreeSet<Long> begun = incomplete.computeIfAbsent(part.origin(), (key) -> new TreeSet<>());
-        if (!part.isDirected())
+        if (!part.isPointToPoint())
         {
             begun.add(first);
         }
@@ -706,7 +706,7 @@ public final class SimulatedClient implements PublishingClient
                 part.origin(), assembler.sequence(), part.topic(), part.publishedMs(), payload, part.atNs());
             assembler.release();
             begun.remove(first);
-            if (whole.isDirected())
+            if (whole.isPointToPoint())
             {
                 node.directedLedger().onWhole(this, whole);
             }

@@ -249,7 +249,7 @@ public final class SimulatedCluster
     {
         options.proofs = factory;
         ledger.maxPayloadLength(
-            BatchFlyweight.MAX_PAYLOAD_LENGTH - BatchFlyweight.PROOF_HEADER_LENGTH - members * Long.BYTES);
+            BatchFlyweight.MAX_PAYLOAD_LENGTH - BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH - members * Long.BYTES);
         return this;
     }
 
@@ -504,7 +504,7 @@ public final class SimulatedCluster
         do
         {
             copies = sum(CounterDescriptor.PAYLOAD_COPIES);
-            rest(2 * EngineOption.PULL_INTERVAL.defaultValue());
+            rest(2 * EngineOption.SYNC_INTERVAL.defaultValue());
         }
         while (copies != sum(CounterDescriptor.PAYLOAD_COPIES));
         return this;

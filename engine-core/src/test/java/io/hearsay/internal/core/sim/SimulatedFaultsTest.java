@@ -154,8 +154,8 @@ class SimulatedFaultsTest
 
         final long fastNs = cluster.node(1).client().messages().get(0).atNs() - sentNs;
         assertTrue(fastNs < 60 * US, "" + fastNs);
-        final long slow = cluster.node(2).counter(CounterDescriptor.ROUND_TRIP);
-        assertTrue(slow > 2 * cluster.node(0).counter(CounterDescriptor.ROUND_TRIP), "" + slow);
+        final long slow = cluster.node(2).counter(CounterDescriptor.RTT);
+        assertTrue(slow > 2 * cluster.node(0).counter(CounterDescriptor.RTT), "" + slow);
         cluster.assertNoErrors();
     }
 

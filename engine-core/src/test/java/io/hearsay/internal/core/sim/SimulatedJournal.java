@@ -209,7 +209,7 @@ public final class SimulatedJournal implements MessageJournal
     {
         if (isFull || isFailed)
         {
-            return NO_ROOM;
+            return FULL;
         }
 
         final byte[] run = new byte[length];
@@ -241,7 +241,7 @@ public final class SimulatedJournal implements MessageJournal
     {
         if (isFull || isFailed)
         {
-            return NO_ROOM;
+            return FULL;
         }
 
         gaps.add(count);
@@ -287,7 +287,7 @@ public final class SimulatedJournal implements MessageJournal
     }
 
     @Override
-    public int poll(final AnswerHandler handler, final int limit)
+    public int poll(final ReadHandler handler, final int limit)
     {
         int taken = 0;
         while (!isFailed && taken < limit && !questions.isEmpty() && questions.peek().dueNs <= clock.getAsLong())
@@ -302,7 +302,7 @@ public final class SimulatedJournal implements MessageJournal
             else
             {
                 view.wrap(entry.run);
-                if (!handler.onRun(question.token, view, 0, entry.run.length))
+                if (!handler.onBatch(question.token, view, 0, entry.run.length))
                 {
                     return taken;
                 }

@@ -109,7 +109,7 @@ public final class SimulatedNode
         onId(nodeId);
         evidence = protection instanceof ClearProtection ? new GapOracle(this, cluster.nodes().size() + 1) : null;
         baseEvidence = evidence == null ? null :
-            new BaseOracle(clock, BASE_OPEN_INTERVALS * settings.get(EngineOption.PULL_INTERVAL));
+            new BaseOracle(clock, BASE_OPEN_INTERVALS * settings.get(EngineOption.SYNC_INTERVAL));
         if (evidence != null)
         {
             restored.forEach((range) -> evidence.onRestored(range[0], range[2]));
@@ -228,7 +228,8 @@ public final class SimulatedNode
             case JOURNAL_RESTORED -> restoredTableCount;
             case JOURNAL_APPENDED -> journal == null ? 0 : journal.tableCount() - restoredTableCount;
             case HISTORY_SKIPPED -> TableTraffic.skippedCount(agent.state().origins, ledger());
-            case MESSAGES_CONFIRMED -> tableTraffic.count(CounterDescriptor.MESSAGES_DIRECTED); // once they are settled
+            // once they are settled
+            case MESSAGES_CONFIRMED -> tableTraffic.count(CounterDescriptor.MESSAGES_POINT_TO_POINT);
             default -> tableTraffic.count(descriptor);
         };
     }

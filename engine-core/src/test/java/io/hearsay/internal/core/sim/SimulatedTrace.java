@@ -139,7 +139,7 @@ public final class SimulatedTrace
         }
 
         int parts = 0;
-        for (int at = body; at < end; at = PacketValidator.endOfRun(view, at, end))
+        for (int at = body; at < end; at = PacketValidator.endOfBatch(view, at, end))
         {
             if (parts++ < MAX_PARTS)
             {
@@ -178,7 +178,7 @@ public final class SimulatedTrace
             {
                 final int newCount = AckFlyweight.newCount(view, at);
                 line.append(", #").append(AckFlyweight.packetNumber(view, at)).append(' ').append(
-                    newCount == AckFlyweight.NO_ROOM ? "no room" :
+                    newCount == AckFlyweight.BACK_PRESSURE ? "no room" :
                         newCount == AckFlyweight.PROBE ? "alive" : newCount + " new");
             }
         }

@@ -21,7 +21,7 @@ public final class SimulatedTransport implements PacketTransport
     private int number;
     private Consumer<byte[]> witness;
     private Runnable arrivalHandler = () -> {};
-    private int batchLength = 1_408;
+    private int maxDatagramLength = 1_408;
     private int receiveCapacity = Integer.MAX_VALUE;
     private int groupLength = -1;
     private boolean isBackPressured;
@@ -71,9 +71,9 @@ public final class SimulatedTransport implements PacketTransport
      * @param length in bytes.
      * @return this.
      */
-    public SimulatedTransport batchLength(final int length)
+    public SimulatedTransport maxDatagramLength(final int length)
     {
-        batchLength = length;
+        maxDatagramLength = length;
         return this;
     }
 
@@ -151,9 +151,9 @@ public final class SimulatedTransport implements PacketTransport
     }
 
     @Override
-    public int batchLength()
+    public int maxDatagramLength()
     {
-        return batchLength;
+        return maxDatagramLength;
     }
 
     @Override

@@ -120,7 +120,7 @@ public final class TableClient implements PublishingClient
     }
 
     @Override
-    public long givenUpPosition()
+    public long unconfirmedPosition()
     {
         return failedPosition;
     }

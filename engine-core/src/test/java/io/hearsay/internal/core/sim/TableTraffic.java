@@ -34,7 +34,7 @@ final class TableTraffic
     static long skippedCount(final OriginTable origins, final DeliveryLedger ledger)
     {
         return IntStream.range(0, origins.indexLimit()).mapToObj(origins::at)
-            .filter((origin) -> origin != null && !origin.isDirected())
+            .filter((origin) -> origin != null && !origin.isPointToPoint())
             .mapToLong((origin) -> ledger.tableCount(origin.publisher(), 1, origin.window.base())).sum();
     }
 
@@ -53,7 +53,7 @@ final class TableTraffic
             lastPosition = position;
             final int record = log.offset(position);
             final int run = record + RecordDescriptor.BODY_OFFSET;
-            if (RecordDescriptor.kind(buffer, record) == RecordDescriptor.RUN &&
+            if (RecordDescriptor.kind(buffer, record) == RecordDescriptor.BATCH &&
                 !RecordDescriptor.is(buffer, record, RecordDescriptor.MOVED) &&
                 BatchFlyweight.topic(buffer, run) == BatchFlyweight.TABLE_TOPIC)
             {
@@ -79,10 +79,10 @@ final class TableTraffic
 
     private static CounterDescriptor counterOf(final UnsafeBuffer buffer, final int record)
     {
-        if (RecordDescriptor.is(buffer, record, RecordDescriptor.OWN))
+        if (RecordDescriptor.is(buffer, record, RecordDescriptor.LOCAL))
         {
-            return BatchFlyweight.isDirected(buffer, record + RecordDescriptor.BODY_OFFSET) ?
-                CounterDescriptor.MESSAGES_DIRECTED : CounterDescriptor.MESSAGES_PUBLISHED;
+            return BatchFlyweight.isPointToPoint(buffer, record + RecordDescriptor.BODY_OFFSET) ?
+                CounterDescriptor.MESSAGES_POINT_TO_POINT : CounterDescriptor.MESSAGES_PUBLISHED;
         }
         return RecordDescriptor.is(buffer, record, RecordDescriptor.BY_PULL) ?
             CounterDescriptor.MESSAGES_BY_PULL : CounterDescriptor.MESSAGES_BY_PUSH;

@@ -354,7 +354,7 @@ class TableStoreTest
             {
                 FragmentFlyweight.putHeader(
                     message, 2, random.nextInt(3), random.nextInt(3) * 100, random.nextInt(1, 70_000));
-                BatchFlyweight.markPart(message, 0);
+                BatchFlyweight.markFragment(message, 0);
             }
             else if (random.nextBoolean() && length > EntryFlyweight.HEADER_LENGTH)
             {
@@ -418,7 +418,7 @@ class TableStoreTest
 
         assertTrue(count > LENGTH / 2 / 200, "kept " + count);
         assertEquals(1, errors.size());
-        assertTrue(counters.get(CounterDescriptor.TABLE_REFUSED) > 0);
+        assertTrue(counters.get(CounterDescriptor.TABLE_ENTRIES_REJECTED) > 0);
         for (int i = 0; i < count; i++)
         {
             assertEquals("x".repeat(100), get("fill " + i));

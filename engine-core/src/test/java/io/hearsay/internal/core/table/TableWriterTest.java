@@ -98,7 +98,7 @@ class TableWriterTest
     private void writeFragment(final int distance, final int offset)
     {
         BatchFlyweight.entryLength(message, 0, FragmentFlyweight.HEADER_LENGTH + 100);
-        BatchFlyweight.markPart(message, 0);
+        BatchFlyweight.markFragment(message, 0);
         FragmentFlyweight.putHeader(message, PAYLOAD, distance, offset, 200);
         assertEquals(TableWriter.Result.ACCEPTED, writer.write(message, 0, ++number, NODE_ID, NOW_US));
     }

@@ -71,7 +71,7 @@ public class AcceptingJournal implements MessageJournal
     }
 
     @Override
-    public int poll(final AnswerHandler handler, final int limit)
+    public int poll(final ReadHandler handler, final int limit)
     {
         final int count = questionCount;
         questionCount = 0;

@@ -24,7 +24,7 @@ public final class FakeTransport implements PacketTransport
     private final List<Packet> sent = new ArrayList<>();
     private final Map<Integer, Integer> retained = new HashMap<>();
     private final TreeSet<Integer> released = new TreeSet<>();
-    private int batchLength = 1_432;
+    private int maxDatagramLength = 1_432;
     private int sendResult;
     private boolean isClosed;
     private RuntimeException closeFailure;
@@ -45,9 +45,9 @@ public final class FakeTransport implements PacketTransport
      * @param length in bytes.
      * @return this.
      */
-    public FakeTransport batchLength(final int length)
+    public FakeTransport maxDatagramLength(final int length)
     {
-        batchLength = length;
+        maxDatagramLength = length;
         return this;
     }
 
@@ -117,9 +117,9 @@ public final class FakeTransport implements PacketTransport
     }
 
     @Override
-    public int batchLength()
+    public int maxDatagramLength()
     {
-        return batchLength;
+        return maxDatagramLength;
     }
 
     @Override

@@ -217,7 +217,7 @@ public final class MeasuredNode implements PacketTransport
     }
 
     @Override
-    public int batchLength()
+    public int maxDatagramLength()
     {
         return BATCH_LENGTH;
     }

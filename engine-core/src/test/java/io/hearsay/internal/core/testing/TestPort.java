@@ -102,11 +102,11 @@ public final class TestPort implements ClientPort
         return this;
     }
 
-    /** Offer a must-deliver message on topic 0; false if the ring is full. */
+    /** Offer a reliable message on topic 0; false if the ring is full. */
     public boolean offer(final byte[] payload)
     {
         final UnsafeBuffer message = new UnsafeBuffer(new byte[PublicationDescriptor.PAYLOAD_OFFSET + payload.length]);
-        message.putInt(PublicationDescriptor.FLAGS_OFFSET, PublicationDescriptor.MUST_DELIVER);
+        message.putInt(PublicationDescriptor.FLAGS_OFFSET, PublicationDescriptor.RELIABLE);
         message.putBytes(PublicationDescriptor.PAYLOAD_OFFSET, payload);
         return publication.write(PublicationDescriptor.MESSAGE_TYPE_ID, message, 0, message.capacity());
     }

@@ -45,16 +45,16 @@ class BatchSliceTest
     void shouldKeepTheProofOfAWholeRunOnly()
     {
         final int proof = putRun(3, 5);
-        BatchFlyweight.isProven(source, AT, true);
-        BatchFlyweight.proofLength(source, proof, 8);
-        source.putLong(proof + BatchFlyweight.PROOF_HEADER_LENGTH, 42);
-        final int end = proof + BatchFlyweight.PROOF_HEADER_LENGTH + 8;
+        BatchFlyweight.hasAuthenticator(source, AT, true);
+        BatchFlyweight.authenticatorLength(source, proof, 8);
+        source.putLong(proof + BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH, 42);
+        final int end = proof + BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH + 8;
 
         part.selectRest(source, AT, end, 0);
         assertEquals(end - AT, part.length());
         part.copyTo(target, AT, 3);
-        assertTrue(BatchFlyweight.isProven(target, AT));
-        assertEquals(end, PacketValidator.endOfRun(target, AT, end));
+        assertTrue(BatchFlyweight.hasAuthenticator(target, AT));
+        assertEquals(end, PacketValidator.endOfBatch(target, AT, end));
         assertEquals(42, target.getLong(end - 8));
 
         part.selectRest(source, AT, end, 1);
@@ -89,7 +89,7 @@ class BatchSliceTest
         target.setMemory(0, target.capacity(), (byte)-1);
         part.copyTo(target, AT, 3);
 
-        assertEquals(AT + part.length(), PacketValidator.endOfRun(target, AT, AT + part.length()));
+        assertEquals(AT + part.length(), PacketValidator.endOfBatch(target, AT, AT + part.length()));
         assertEquals(7, BatchFlyweight.origin(target, AT));
         assertEquals(FIRST + skipped, BatchFlyweight.firstSequence(target, AT));
         assertEquals(FIRST + skipped, part.firstSequence());

@@ -149,15 +149,15 @@ class FlyweightTest
     void shouldWriteAPart()
     {
         BatchFlyweight.entryLength(buffer, AT, FragmentFlyweight.HEADER_LENGTH + 2);
-        assertFalse(BatchFlyweight.isPart(buffer, AT));
-        BatchFlyweight.markPart(buffer, AT);
+        assertFalse(BatchFlyweight.isFragment(buffer, AT));
+        BatchFlyweight.markFragment(buffer, AT);
         final int part = AT + BatchFlyweight.ENTRY_HEADER_LENGTH;
         FragmentFlyweight.putHeader(buffer, part, 5, 1_280, 0x00FF_0000);
         buffer.putByte(part + FragmentFlyweight.HEADER_LENGTH, (byte)'h');
         buffer.putByte(part + FragmentFlyweight.HEADER_LENGTH + 1, (byte)'i');
 
         assertBytes("800e 00000005 00000500 00ff0000 6869", 16);
-        assertTrue(BatchFlyweight.isPart(buffer, AT));
+        assertTrue(BatchFlyweight.isFragment(buffer, AT));
         assertEquals(14, BatchFlyweight.entryLength(buffer, AT));
         assertEquals(AT + 16, BatchFlyweight.skipEntries(buffer, AT, 1));
         assertEquals(5, FragmentFlyweight.distance(buffer, part));
@@ -188,9 +188,9 @@ class FlyweightTest
         assertEquals(0x0102_0304_0506_0708L, AckFlyweight.packetNumber(buffer, AT));
         assertEquals(11, AckFlyweight.newCount(buffer, AT));
 
-        AckFlyweight.put(buffer, AT, 9, AckFlyweight.NO_ROOM);
+        AckFlyweight.put(buffer, AT, 9, AckFlyweight.BACK_PRESSURE);
         assertBytes("0000000000000009 ffff", AckFlyweight.LENGTH);
-        assertEquals(AckFlyweight.NO_ROOM, AckFlyweight.newCount(buffer, AT));
+        assertEquals(AckFlyweight.BACK_PRESSURE, AckFlyweight.newCount(buffer, AT));
     }
 
     private void assertBytes(final String expectedHex, final int length)

@@ -84,7 +84,7 @@ class PacketValidatorTest
             assertEquals(bit < 4, PacketValidator.areFlagsKnown(flags));
             assertEquals(bit < 5, PacketValidator.arePacketFlagsKnown(flags));
             assertEquals(bit < 4 ? end : bit == 4 ? -1 : PacketValidator.UNKNOWN_FLAG,
-                PacketValidator.endOfRun(buffer, 0, end), "bit 4 says that a proof follows");
+                PacketValidator.endOfBatch(buffer, 0, end), "bit 4 says that a proof follows");
             assertEquals(bit < 4, PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, end));
         }
     }
@@ -93,15 +93,15 @@ class PacketValidatorTest
     void shouldAcceptAProofThatEndsWithTheRun()
     {
         final int end = putRun(0, 1, 5);
-        BatchFlyweight.isProven(buffer, 0, true);
-        BatchFlyweight.proofLength(buffer, end, 24);
-        final int proofEnd = end + BatchFlyweight.PROOF_HEADER_LENGTH + 24;
+        BatchFlyweight.hasAuthenticator(buffer, 0, true);
+        BatchFlyweight.authenticatorLength(buffer, end, 24);
+        final int proofEnd = end + BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH + 24;
 
         assertTrue(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, proofEnd));
         assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, proofEnd - 1));
         assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, proofEnd + 1));
         assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, end + 1));
-        BatchFlyweight.proofLength(buffer, end, 0xFFFF);
+        BatchFlyweight.authenticatorLength(buffer, end, 0xFFFF);
         assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, proofEnd));
     }
 
@@ -120,7 +120,7 @@ class PacketValidatorTest
         final int end = putRun(first, Long.MAX_VALUE, 3);
         assertTrue(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, end));
         assertTrue(PacketValidator.isBodyValid(PULL_RESPONSE, buffer, 0, end));
-        assertEquals(first, PacketValidator.endOfRun(buffer, 0, end));
+        assertEquals(first, PacketValidator.endOfBatch(buffer, 0, end));
         for (int length = 1; length < end; length++)
         {
             assertEquals(length == first, PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, length));
@@ -172,7 +172,7 @@ class PacketValidatorTest
         final boolean isValid)
     {
         final int end = putRun(0, sequence, length);
-        BatchFlyweight.markPart(buffer, BatchFlyweight.HEADER_LENGTH);
+        BatchFlyweight.markFragment(buffer, BatchFlyweight.HEADER_LENGTH);
         FragmentFlyweight.putHeader(
             buffer, BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH, distance, offset, messageLength);
 

@@ -54,16 +54,17 @@ class PacketValidityTest
         final byte type = (byte)(1 + random.nextInt(5));
         final boolean isValid = PacketValidator.isBodyValid(type, buffer, prefix, length);
         PacketValidator.checkHeader(buffer, prefix, length);
-        if (isValid && PacketFlyweight.hasRuns(type))
+        if (isValid && PacketFlyweight.hasBatches(type))
         {
             int at = prefix;
             while (at < prefix + length)
             {
                 final int entriesEnd = BatchFlyweight.skipEntries(
                     buffer, at + BatchFlyweight.HEADER_LENGTH, BatchFlyweight.count(buffer, at));
-                final int end = !BatchFlyweight.isProven(buffer, at) ? entriesEnd :
-                    entriesEnd + BatchFlyweight.PROOF_HEADER_LENGTH + BatchFlyweight.proofLength(buffer, entriesEnd);
-                assertEquals(end, PacketValidator.endOfRun(buffer, at, prefix + length));
+                final int end = !BatchFlyweight.hasAuthenticator(buffer, at) ? entriesEnd :
+                    entriesEnd + BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH +
+                    BatchFlyweight.authenticatorLength(buffer, entriesEnd);
+                assertEquals(end, PacketValidator.endOfBatch(buffer, at, prefix + length));
                 at = end;
             }
             assertEquals(prefix + length, at);

@@ -73,7 +73,7 @@ class ProtocolExamplesTest
         end += AckFlyweight.TO_LENGTH;
         AckFlyweight.put(packet, end, 5, 1);
         end += AckFlyweight.LENGTH;
-        AckFlyweight.put(packet, end, 6, AckFlyweight.NO_ROOM);
+        AckFlyweight.put(packet, end, 6, AckFlyweight.BACK_PRESSURE);
         assertShown(PUSH_ACK, end + AckFlyweight.LENGTH);
     }
 

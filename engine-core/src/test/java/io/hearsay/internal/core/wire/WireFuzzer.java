@@ -84,7 +84,7 @@ class WireFuzzer
                 for (at += AckFlyweight.TO_LENGTH; at < end; at += AckFlyweight.LENGTH)
                 {
                     AckFlyweight.packetNumber(buffer, at);
-                    assertTrue(AckFlyweight.newCount(buffer, at) <= AckFlyweight.NO_ROOM);
+                    assertTrue(AckFlyweight.newCount(buffer, at) <= AckFlyweight.BACK_PRESSURE);
                 }
                 break;
 
@@ -115,9 +115,9 @@ class WireFuzzer
     {
         final int count = BatchFlyweight.count(buffer, offset);
         final int proof = BatchFlyweight.skipEntries(buffer, offset + BatchFlyweight.HEADER_LENGTH, count);
-        final int next = !BatchFlyweight.isProven(buffer, offset) ? proof :
-            proof + BatchFlyweight.PROOF_HEADER_LENGTH + BatchFlyweight.proofLength(buffer, proof);
-        assertEquals(next, PacketValidator.endOfRun(buffer, offset, end));
+        final int next = !BatchFlyweight.hasAuthenticator(buffer, offset) ? proof :
+            proof + BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH + BatchFlyweight.authenticatorLength(buffer, proof);
+        assertEquals(next, PacketValidator.endOfBatch(buffer, offset, end));
         final long first = BatchFlyweight.firstSequence(buffer, offset);
         assertTrue(first >= 1 && first + count - 1 >= first);
 
@@ -133,9 +133,9 @@ class WireFuzzer
             final int length = BatchFlyweight.entryLength(buffer, offset + at);
             assertTrue(length <= BatchFlyweight.MAX_PAYLOAD_LENGTH);
             BatchFlyweight.entryLength(copy, at, length);
-            if (BatchFlyweight.isPart(buffer, offset + at))
+            if (BatchFlyweight.isFragment(buffer, offset + at))
             {
-                BatchFlyweight.markPart(copy, at);
+                BatchFlyweight.markFragment(copy, at);
             }
             at += BatchFlyweight.ENTRY_HEADER_LENGTH;
             copy.putBytes(at, buffer, offset + at, length);

@@ -61,7 +61,7 @@ public final class MacVector implements OriginAuthenticator, AutoCloseable
             throw new IllegalArgumentException("this node cannot prove what it publishes: " + (ownNumber < 0 ?
                 "add its public key " + TrustList.format(identity.publicKey()) + " with 'hearsay trust add'" :
                 "only the first " + MAX_MEMBERS + " members of a trust list can, and it is number " + ownNumber +
-                    ": set hearsay.originProof=false on all nodes"));
+                    ": set hearsay.originAuthentication=false on all nodes"));
         }
         update(list);
     }
@@ -159,19 +159,19 @@ public final class MacVector implements OriginAuthenticator, AutoCloseable
         final int end = offset + packetLength;
         int at = offset + PacketFlyweight.BODY_OFFSET;
         int length = Long.BYTES + rest;
-        final boolean hasRuns = PacketFlyweight.hasRuns(type);
+        final boolean hasRuns = PacketFlyweight.hasBatches(type);
         while (at >= 0 && at < end) // a body that is not valid is refused later
         {
             final int part = hasRuns ? Math.min(BatchFlyweight.HEADER_LENGTH, end - at) : end - at;
             input.putBytes(length, packet, at, part);
             length += part;
-            at = hasRuns ? PacketValidator.endOfRun(packet, at, end) : end;
+            at = hasRuns ? PacketValidator.endOfBatch(packet, at, end) : end;
         }
         digest(length, target.byteArray());
     }
 
     @Override
-    public long code(final long nodeId, final DirectBuffer packetHash)
+    public long mac(final long nodeId, final DirectBuffer packetHash)
     {
         final int number = SenderKeys.memberOf(nodeId);
         return number < MAX_MEMBERS && macs[number] != null ? mac(macs[number], packetHash) : 0;

@@ -138,7 +138,8 @@ class IdentityScenarioTest
             assertEquals(50, victim.client().texts().size());
             assertTrue(victim.counter(CounterDescriptor.PROBES_SENT) < 10, "one probe an interval");
             assertEquals(0, peer.counter(CounterDescriptor.ACKS_UNSOLICITED));
-            assertEquals(0, victim.counter(CounterDescriptor.PUSHES_MISSED), "the peer stays one that is asked");
+            assertEquals(
+                0, victim.counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY), "the peer stays one that is asked");
         }
     }
 

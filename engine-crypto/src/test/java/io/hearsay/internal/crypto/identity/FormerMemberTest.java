@@ -57,10 +57,10 @@ class FormerMemberTest
             PacketFlyweight.putHeader(
                 packet, 0, (byte)type, sender, number,
                 SimulatedClock.START_US + cluster.nodes.network().nowNs() / 1_000);
-            PacketFlyweight.flags(packet, 0, (byte)(flags | PacketFlyweight.CODED));
+            PacketFlyweight.flags(packet, 0, (byte)(flags | PacketFlyweight.HAS_MACS));
             proof.hash(packet, 0, PacketFlyweight.BODY_OFFSET + bodyLength, hash);
             final int length = protection.seal(packet, 0, bodyLength);
-            packet.putLong(length, proof.code(to.agent().nodeId(), hash), ByteOrder.BIG_ENDIAN);
+            packet.putLong(length, proof.mac(to.agent().nodeId(), hash), ByteOrder.BIG_ENDIAN);
             packet.putByte(length + Long.BYTES, (byte)1);
             final byte[] datagram = new byte[length + Long.BYTES + 1];
             PacketFlyweight.size(packet, 0, datagram.length - PacketFlyweight.LABEL_LENGTH);
@@ -137,9 +137,9 @@ class FormerMemberTest
     {
         try (MacVector proof = new MacVector(cluster.identity(FORMER), cluster.list, ""))
         {
-            BatchFlyweight.isProven(packet, run, true);
-            BatchFlyweight.proofLength(packet, end, proof.length());
-            final int proofAt = end + BatchFlyweight.PROOF_HEADER_LENGTH;
+            BatchFlyweight.hasAuthenticator(packet, run, true);
+            BatchFlyweight.authenticatorLength(packet, end, proof.length());
+            final int proofAt = end + BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH;
             proof.prove(origin, packet, run, proofAt - run);
             return proofAt + proof.length();
         }

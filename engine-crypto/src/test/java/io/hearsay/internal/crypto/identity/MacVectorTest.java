@@ -155,8 +155,8 @@ class MacVectorTest
 
         assertEquals("5f3ccd98bfdfc487e39a349eb927a6a2dfcb02a9873e8e39", HexFormat.of().formatHex(proof));
         proof(0, list).hash(buffer, OFFSET, RUN_LENGTH, hash);
-        assertEquals("dfb6a843104d0ee0", Long.toHexString(proof(0, list).code(1, hash)));
-        assertEquals("dfb6a843104d0ee0", Long.toHexString(proof(1, list).code(0, hash)));
+        assertEquals("dfb6a843104d0ee0", Long.toHexString(proof(0, list).mac(1, hash)));
+        assertEquals("dfb6a843104d0ee0", Long.toHexString(proof(1, list).mac(0, hash)));
     }
 
     /** What the protection writes is authentic anyway: algorithm, size and key id. */
@@ -165,14 +165,14 @@ class MacVectorTest
     {
         buffer.putBytes(OFFSET, bytes(RUN_LENGTH));
         first.hash(buffer, OFFSET, RUN_LENGTH, hash);
-        final long code = first.code(1, hash);
+        final long code = first.mac(1, hash);
         for (int i = 0; i < RUN_LENGTH; i++)
         {
             final boolean isCovered = i == PacketFlyweight.TYPE_OFFSET || i >= PacketFlyweight.SENDER_OFFSET ||
                 i >= PacketFlyweight.VERSION_OFFSET && i < PacketFlyweight.KEY_ID_OFFSET;
             buffer.putByte(OFFSET + i, (byte)(buffer.getByte(OFFSET + i) ^ 0x10));
             second.hash(buffer, OFFSET, RUN_LENGTH, hash);
-            assertEquals(!isCovered, code == second.code(0, hash), "byte " + i);
+            assertEquals(!isCovered, code == second.mac(0, hash), "byte " + i);
             buffer.putByte(OFFSET + i, (byte)(buffer.getByte(OFFSET + i) ^ 0x10));
         }
     }
@@ -190,15 +190,15 @@ class MacVectorTest
         BatchFlyweight.entryLength(buffer, entry, 5);
         BatchFlyweight.putHeader(buffer, second, 3, 9, 0, 1, 1);
         first.hash(buffer, OFFSET, end - OFFSET, hash);
-        final long code = first.code(1, hash);
+        final long code = first.mac(1, hash);
         for (int i = run; i < end; i++)
         {
             final boolean isHeader = i < entry || i >= second && i < end - BatchFlyweight.ENTRY_HEADER_LENGTH;
             final boolean isPayload = i >= entry + BatchFlyweight.ENTRY_HEADER_LENGTH && i < second;
             buffer.putByte(i, (byte)(buffer.getByte(i) ^ 1));
             first.hash(buffer, OFFSET, end - OFFSET, hash);
-            assertTrue(!isHeader || code != first.code(1, hash), "byte " + i);
-            assertTrue(!isPayload || code == first.code(1, hash), "byte " + i);
+            assertTrue(!isHeader || code != first.mac(1, hash), "byte " + i);
+            assertTrue(!isPayload || code == first.mac(1, hash), "byte " + i);
             buffer.putByte(i, (byte)(buffer.getByte(i) ^ 1));
         }
     }
@@ -206,9 +206,9 @@ class MacVectorTest
     @Test
     void shouldGiveNoCodeToStrangers()
     {
-        assertEquals(0, first.code(3, hash));
-        assertEquals(0, first.code(MacVector.MAX_MEMBERS, hash));
-        assertEquals(0, first.code(0xFF, hash));
+        assertEquals(0, first.mac(3, hash));
+        assertEquals(0, first.mac(MacVector.MAX_MEMBERS, hash));
+        assertEquals(0, first.mac(0xFF, hash));
     }
 
     private static byte[] filled(final int value, final int length)
@@ -241,7 +241,7 @@ class MacVectorTest
             first.prove(ORIGIN, buffer, OFFSET, RUN_LENGTH);
             assertEquals(VALID, verify(second, ORIGIN));
             first.hash(buffer, OFFSET, RUN_LENGTH, hash);
-            assertEquals(first.code(1, hash), second.code(0, hash));
+            assertEquals(first.mac(1, hash), second.mac(0, hash));
         }
     }
 }

@@ -90,7 +90,7 @@ class SenderKeyScenarioTest
             {
                 assertNotEquals(before.get(i), cluster.handshakes.get(i).ownKeyId());
                 assertEquals(0, cluster.nodes.node(i).counter(CounterDescriptor.REJECTED_UNKNOWN_KEY));
-                assertEquals(0, cluster.nodes.node(i).counter(CounterDescriptor.PUSHES_REPEATED));
+                assertEquals(0, cluster.nodes.node(i).counter(CounterDescriptor.RETRANSMITS));
             }
             cluster.nodes.assertNoErrors();
         }

@@ -97,18 +97,18 @@ final class ClientConsole
     /** Wait until every live node has all messages up to a position. Returns the exit code. */
     int awaitConfirmed(final GossipClient client, final long position)
     {
-        while (!isStopped && client.isConnected() && client.givenUpPosition() == 0 &&
+        while (!isStopped && client.isConnected() && client.unconfirmedPosition() == 0 &&
             !client.awaitConfirmed(position, LOOK_INTERVAL_NS))
         {
             // look again whether there is a reason to end
         }
-        if (client.confirmedPosition() >= position && client.givenUpPosition() == 0)
+        if (client.confirmedPosition() >= position && client.unconfirmedPosition() == 0)
         {
             return 0;
         }
 
-        return fail(client.givenUpPosition() > 0 ?
-            "not confirmed: no other node is there, or one that is did not confirm all lines within holdTimeout" :
+        return fail(client.unconfirmedPosition() > 0 ?
+            "not confirmed: no other node is there, or one that is did not confirm all lines within deliveryTimeout" :
             "not confirmed: " + (client.isConnected() ? "interrupted" : reasonOfEnd(client)));
     }
 

@@ -38,10 +38,10 @@ final class LatencyCommand implements Callable<Integer>
 
     private List<String> lines(final EngineStatus status, final boolean isJson)
     {
-        if (status.facts().startMs() != lastStartMs)
+        if (status.info().startMs() != lastStartMs)
         {
             last.clear();
-            lastStartMs = status.facts().startMs();
+            lastStartMs = status.info().startMs();
         }
 
         final List<String> lines = new ArrayList<>();

@@ -48,9 +48,9 @@ final class MembersCommand implements Callable<Integer>
             .text("name", member -> SafeText.line(name(member)))
             .text("state", MembersCommand::state)
             .text("address", member -> SafeText.line(member.entry().get(MemberEntry.ADDRESS)))
-            .number("heard", member -> member.lastHeardMs() == 0 ?
-                "never" : Amounts.duration(Math.max(0, nowMs - member.lastHeardMs())))
-            .text("does not hear", member -> SafeText.line(String.join(" ", member.entry().unheard())))
+            .number("heard", member -> member.lastSeenMs() == 0 ?
+                "never" : Amounts.duration(Math.max(0, nowMs - member.lastSeenMs())))
+            .text("does not hear", member -> SafeText.line(String.join(" ", member.entry().unreachable())))
             .text("version", member -> SafeText.line(member.entry().get(MemberEntry.VERSION)))
             .text("metadata", member -> SafeText.line(member.entry().text()))
             .lines(sorted));
@@ -82,8 +82,8 @@ final class MembersCommand implements Callable<Integer>
             "address", member.entry().get(MemberEntry.ADDRESS),
             "version", member.entry().get(MemberEntry.VERSION),
             "metadata", member.entry().text(),
-            "unheard", member.entry().get(MemberEntry.UNHEARD),
+            "unheard", member.entry().get(MemberEntry.UNREACHABLE),
             "startedMs", member.entry().startedMs(),
-            "lastHeardMs", member.lastHeardMs());
+            "lastHeardMs", member.lastSeenMs());
     }
 }

@@ -67,7 +67,7 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
         {
             final String node = Amounts.nodeId(header.origin());
             final String text = new String(bytes, 0, length, UTF_8);
-            if (header.isDirected())
+            if (header.isPointToPoint())
             {
                 printJson("origin", node, "directed", plain(header.sequence()), "topic", header.topic(), "text", text);
             }
@@ -96,7 +96,7 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
     /** Messages to one node are counted by themselves, above those to everyone. */
     private static long plain(final long sequence)
     {
-        return BatchFlyweight.isDirected(sequence) ? sequence - BatchFlyweight.MAX_BROADCAST_SEQUENCE : sequence;
+        return BatchFlyweight.isPointToPoint(sequence) ? sequence - BatchFlyweight.MAX_BROADCAST_SEQUENCE : sequence;
     }
 
     private void printJson(final Object... fields)
@@ -128,7 +128,8 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
         if (!isJson)
         {
             out.flush(); // the messages before the gap
-            final String publisher = Amounts.nodeId(origin) + (BatchFlyweight.isDirected(first) ? " to this node" : "");
+            final String publisher =
+                Amounts.nodeId(origin) + (BatchFlyweight.isPointToPoint(first) ? " to this node" : "");
             Terminal.report(err, text(publisher, plain(first), plain(last), cause));
             return;
         }
@@ -136,7 +137,7 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
         final String name = cause.name().toLowerCase(Locale.ROOT).replace('_', '-');
         switch (cause)
         {
-            case JOURNAL_FULL, OVERTAKEN -> printJson("gap", name, "count", last);
+            case JOURNAL_FULL, SLOW_CONSUMER -> printJson("gap", name, "count", last);
             case JOURNAL_REMOVED, JOURNAL_CORRUPT -> printJson("gap", name, "first", first, "last", last);
             case UNDELIVERABLE -> printJson("node", Amounts.nodeId(origin), "gap", name, "count", last);
             default -> printJson("origin", Amounts.nodeId(origin), "gap", name, "first", first, "last", last);
@@ -157,7 +158,7 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
                 " missing in the journal: there was no room for " + (isOne ? "it" : "them");
             case JOURNAL_REMOVED -> positions + "no longer kept";
             case JOURNAL_CORRUPT -> positions + "corrupt and skipped";
-            case OVERTAKEN -> (isOne ? "1 message was" : last + " messages were") +
+            case SLOW_CONSUMER -> (isOne ? "1 message was" : last + " messages were") +
                 " missed: they arrived faster than they were read here";
             case UNDELIVERABLE -> (isOne ? "1 message was" : last + " messages were") +
                 " not delivered to " + origin + ": it is gone or does not respond";

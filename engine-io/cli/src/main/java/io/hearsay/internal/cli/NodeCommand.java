@@ -149,7 +149,7 @@ final class NodeCommand implements Callable<Integer>
                 return console.runNode(client, printer, new LinePublisher(
                     StandardInput.open(),
                     client,
-                    new LinePublisher.Publishing(topic, GossipClient.MUST_DELIVER, true, false),
+                    new LinePublisher.Publishing(topic, GossipClient.RELIABLE, true, false),
                     err));
             }
         }
@@ -191,7 +191,8 @@ final class NodeCommand implements Callable<Integer>
         ifGiven(cluster, context::cluster);
         ifGiven(algorithm, chosen -> context.option(EngineProperty.ALGORITHM.key(), chosen.label()));
         ifGiven(accepted, others -> context.option(
-            EngineProperty.ACCEPT.key(), Arrays.stream(others).map(Algorithm::label).collect(Collectors.joining(","))));
+            EngineProperty.ACCEPTED_ALGORITHMS.key(),
+            Arrays.stream(others).map(Algorithm::label).collect(Collectors.joining(","))));
         ifGiven(directory, context::directory);
         ifGiven(identity, file -> context.option(EngineProperty.IDENTITY.key(), file.toString()));
         ifGiven(trustList, file -> context.option(EngineProperty.TRUST.key(), file.toString()));

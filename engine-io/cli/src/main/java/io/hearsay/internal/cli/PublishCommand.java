@@ -61,7 +61,7 @@ final class PublishCommand implements Callable<Integer>
         final StopSignal signal = new StopSignal(console::stop);
         try (GossipClient client = GossipClient.connect(target.running(), new ClientContext().publishOnly()))
         {
-            final int flags = isBestEffort ? GossipClient.BEST_EFFORT : GossipClient.MUST_DELIVER;
+            final int flags = isBestEffort ? GossipClient.BEST_EFFORT : GossipClient.RELIABLE;
             final LinePublisher publisher = new LinePublisher(
                 StandardInput.open(), client, new LinePublisher.Publishing(topic, flags, false, isWhole), err);
             publisher.start();

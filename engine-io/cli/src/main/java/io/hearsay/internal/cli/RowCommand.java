@@ -119,12 +119,12 @@ final class RowCommand
             .text("node", row -> row.key() == 0 ? "(not met yet)" : Amounts.nodeId(row.key()))
             .text("address", StatusRow::label)
             .text("live", yesOrNo(CounterDescriptor.PEER_LIVE))
-            .number("heard", ago(CounterDescriptor.PEER_LAST_HEARD, nowMs))
+            .number("heard", ago(CounterDescriptor.PEER_LAST_SEEN, nowMs))
             .number("rtt", row -> unlessZero(
-                TimeUnit.NANOSECONDS.toMicros(row.get(CounterDescriptor.PEER_ROUND_TRIP)), Amounts::time))
-            .number("path", row -> unlessZero(row.get(CounterDescriptor.PEER_PATH_LENGTH), Long::toString))
+                TimeUnit.NANOSECONDS.toMicros(row.get(CounterDescriptor.PEER_RTT)), Amounts::time))
+            .number("path", row -> unlessZero(row.get(CounterDescriptor.PEER_PATH_MTU), Long::toString))
             .number("new", brief(CounterDescriptor.PEER_MESSAGES_NEW))
-            .number("late", brief(CounterDescriptor.PEER_PUSHES_UNANSWERED));
+            .number("late", brief(CounterDescriptor.PEER_ACK_TIMEOUTS));
     }
 
     private static Table<StatusRow> origins(final long nowMs)
@@ -137,7 +137,7 @@ final class RowCommand
             .number("retained", brief(CounterDescriptor.ORIGIN_RETAINED))
             .number("lost", brief(CounterDescriptor.ORIGIN_LOST))
             .text("hot", yesOrNo(CounterDescriptor.ORIGIN_HOT))
-            .number("heard", ago(CounterDescriptor.ORIGIN_LAST_HEARD, nowMs));
+            .number("heard", ago(CounterDescriptor.ORIGIN_LAST_SEEN, nowMs));
     }
 
     private static Table<StatusRow> clients()

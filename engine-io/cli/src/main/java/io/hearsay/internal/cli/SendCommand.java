@@ -61,7 +61,7 @@ final class SendCommand implements Callable<Integer>
             final LinePublisher publisher = new LinePublisher(
                 StandardInput.open(),
                 client,
-                new LinePublisher.Publishing(topic, GossipClient.MUST_DELIVER, false, false, node),
+                new LinePublisher.Publishing(topic, GossipClient.RELIABLE, false, false, node),
                 err);
             publisher.start();
             final int code = console.publish(client, publisher);

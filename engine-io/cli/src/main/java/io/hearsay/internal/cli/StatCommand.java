@@ -68,8 +68,8 @@ final class StatCommand implements Callable<Integer>, StatusView.Report
 
     private void look(final EngineStatus status)
     {
-        final boolean isSame = status.facts().startMs() == lastStartMs;
-        lastStartMs = status.facts().startMs();
+        final boolean isSame = status.info().startMs() == lastStartMs;
+        lastStartMs = status.info().startMs();
         last = new StatReport(System.currentTimeMillis(), status::get, isSame ? last : null);
     }
 }

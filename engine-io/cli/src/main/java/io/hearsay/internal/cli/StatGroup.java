@@ -36,7 +36,7 @@ enum StatGroup
         {
             case DIRECTORY_LOST -> NODE;
             case DELIVERY_PROBLEMS, DELIVERY_GAPS, REQUEST_HANDLERS -> MESSAGES;
-            case PUSHES_REPEATED -> PUSH;
+            case RETRANSMITS -> PUSH;
             case DISCOVERY_FAILURES, PEERS_CONTESTED, PROBES_SENT, REJECTED_PEERS_FULL -> PEERS;
             default -> Arrays.stream(values())
                 .filter(group -> descriptor.id() >= group.from && descriptor.id() <= group.to)

@@ -160,7 +160,7 @@ final class TableCommand implements Runnable
 
     private void reportIfIncomplete(final SharedTable table)
     {
-        if (!table.awaitComplete(0))
+        if (!table.awaitInitialSync(0))
         {
             Terminal.report(
                 spec.commandLine().getErr(),

@@ -55,7 +55,7 @@ class ClientConsolesTest
             new ByteArrayInputStream(text.getBytes(UTF_8)),
             client,
             new LinePublisher.Publishing(
-                5, isBestEffort ? GossipClient.BEST_EFFORT : GossipClient.MUST_DELIVER, false, false),
+                5, isBestEffort ? GossipClient.BEST_EFFORT : GossipClient.RELIABLE, false, false),
             err);
     }
 
@@ -64,7 +64,7 @@ class ClientConsolesTest
         return new LinePublisher(
             new ByteArrayInputStream(text.getBytes(UTF_8)),
             client,
-            new LinePublisher.Publishing(0, GossipClient.MUST_DELIVER, false, true),
+            new LinePublisher.Publishing(0, GossipClient.RELIABLE, false, true),
             err);
     }
 
@@ -190,14 +190,15 @@ class ClientConsolesTest
     void shouldNotConfirmWhenNoSeedResponds()
     {
         try (GossipEngine engine = GossipEngine.launch(context("a", "127.0.0.1:9")
-            .option(EngineOption.HOLD_TIMEOUT.key(), EngineOption.HOLD_TIMEOUT.min()).errorHandler(error -> {}));
+            .option(EngineOption.DELIVERY_TIMEOUT.key(), EngineOption.DELIVERY_TIMEOUT.min())
+            .errorHandler(error -> {}));
             GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().publishOnly()))
         {
             final LinePublisher alone = publisher(client, "lost", false);
             alone.run();
             assertEquals(1, new ClientConsole(new PrintStream(out), err).awaitConfirmed(client, alone.position));
             assertEquals("hearsay: not confirmed: no other node is there, or one that is did not confirm all lines " +
-                "within holdTimeout\n", errors.toString());
+                "within deliveryTimeout\n", errors.toString());
         }
     }
 
@@ -252,7 +253,7 @@ class ClientConsolesTest
                 }
             };
             final LinePublisher publisher = new LinePublisher(
-                in, client, new LinePublisher.Publishing(5, GossipClient.MUST_DELIVER, false, false), err);
+                in, client, new LinePublisher.Publishing(5, GossipClient.RELIABLE, false, false), err);
             publisher.start();
 
             assertEquals(1, new ClientConsole(new PrintStream(out), err).publish(client, publisher));
@@ -400,7 +401,7 @@ class ClientConsolesTest
             printer.onGap(0, 0, 1_023, GapCause.JOURNAL_REMOVED);
             printer.onGap(0, 128, 191, GapCause.JOURNAL_CORRUPT);
             printer.onGap(0xAB, 1, 2, GapCause.UNKNOWN);
-            printer.onGap(0, 1, 17, GapCause.OVERTAKEN);
+            printer.onGap(0, 1, 17, GapCause.SLOW_CONSUMER);
         }
 
         assertEquals(

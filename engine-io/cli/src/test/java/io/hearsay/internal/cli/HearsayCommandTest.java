@@ -61,7 +61,7 @@ class HearsayCommandTest
         assertUsageError("'here:0'", "node", "--insecure", "--discovery", "here:0");
         assertUsageError("FILE", "keygen");
         assertUsageError("ROT13", "node", "--insecure", "--accept", "ROT13");
-        assertUsageError("hearsay.accept=NONE", "node", "--key-file", "a", "--accept", "NONE");
+        assertUsageError("hearsay.acceptedAlgorithms=NONE", "node", "--key-file", "a", "--accept", "NONE");
         assertUsageError("a: there is no", "node", "--bind", "127.0.0.1:0", "--key-file", "a,b", "--key-file", "c");
         assertUsageError("key FILE", "keys", "add");
         assertUsageError("FILE", "keys", "id");

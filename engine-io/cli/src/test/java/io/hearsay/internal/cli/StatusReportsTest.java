@@ -59,7 +59,7 @@ class StatusReportsTest
     void shouldShowCountersInGroupsAndTheirRates()
     {
         values.put(CounterDescriptor.PACKETS_SENT, 1_000L);
-        values.put(CounterDescriptor.PUSHES_REPEATED, 3L);
+        values.put(CounterDescriptor.RETRANSMITS, 3L);
         values.put(CounterDescriptor.CLIENTS, 2L);
         final StatReport before = stat(NOW_MS, null);
         values.put(CounterDescriptor.PACKETS_SENT, 1_234_567L);
@@ -76,7 +76,7 @@ class StatusReportsTest
               bytes-sent                     199,999,999,998 bytes      99,999,999,999/s
 
             push
-              pushes-repeated                              3 pushes                  0/s
+              retransmits                              3 pushes                  0/s
             """,
             text(stat(NOW_MS + 2_000, before).text(ALL)));
         values.remove(CounterDescriptor.BYTES_SENT);
@@ -197,9 +197,9 @@ class StatusReportsTest
     {
         final List<StatusRow> rows = List.of(
             row(0xAB, "255.255.255.254:65535",
-                CounterDescriptor.PEER_LIVE, 1, CounterDescriptor.PEER_LAST_HEARD, NOW_MS - 1_260,
-                CounterDescriptor.PEER_ROUND_TRIP, 412_900, CounterDescriptor.PEER_MESSAGES_NEW, 123_456,
-                CounterDescriptor.PEER_PUSHES_UNANSWERED, 7, CounterDescriptor.PEER_PATH_LENGTH, 1_372),
+                CounterDescriptor.PEER_LIVE, 1, CounterDescriptor.PEER_LAST_SEEN, NOW_MS - 1_260,
+                CounterDescriptor.PEER_RTT, 412_900, CounterDescriptor.PEER_MESSAGES_NEW, 123_456,
+                CounterDescriptor.PEER_ACK_TIMEOUTS, 7, CounterDescriptor.PEER_PATH_MTU, 1_372),
             row(0, "10.0.0.2:7400", CounterDescriptor.PEER_LIVE, 0));
 
         assertEquals(
@@ -221,8 +221,8 @@ class StatusReportsTest
         final List<StatusRow> rows = List.of(
             row(-1, "", CounterDescriptor.ORIGIN_CONTIGUOUS, 123_456_789_012L, CounterDescriptor.ORIGIN_MISSING, 9_999,
                 CounterDescriptor.ORIGIN_RETAINED, 10_000, CounterDescriptor.ORIGIN_LOST, 999_999,
-                CounterDescriptor.ORIGIN_HOT, 1, CounterDescriptor.ORIGIN_LAST_HEARD, NOW_MS - 90_000_000),
-            row(0xCD, "own", CounterDescriptor.ORIGIN_LAST_HEARD, NOW_MS));
+                CounterDescriptor.ORIGIN_HOT, 1, CounterDescriptor.ORIGIN_LAST_SEEN, NOW_MS - 90_000_000),
+            row(0xCD, "own", CounterDescriptor.ORIGIN_LAST_SEEN, NOW_MS));
 
         assertEquals(
             """

@@ -73,7 +73,7 @@ class TableCommandTest
                 final String key = "key" + i;
                 Await.until(() -> client.table("limits").remove(key) > 0, "the end of back pressure");
             }
-            Await.until(() -> engine.counter("table-refused") > 0, "a full table");
+            Await.until(() -> engine.counter("table-entries-rejected") > 0, "a full table");
 
             assertEquals(1, run("remove", "limits", "another key", "--dir", engine.directory().toString()));
         }

@@ -86,7 +86,7 @@ class ToolProcessTest
     void shouldConfirmThatEveryNodeHasWhatItPublished() throws IOException, InterruptedException
     {
         try (GossipEngine engine = GossipEngine.launch(TestEngines.context(Path.of(node())).discovery("127.0.0.1:9")
-            .option(EngineOption.HOLD_TIMEOUT.key(), TimeUnit.SECONDS.toNanos(3)).errorHandler(error -> {})))
+            .option(EngineOption.DELIVERY_TIMEOUT.key(), TimeUnit.SECONDS.toNanos(3)).errorHandler(error -> {})))
         {
             final Process alone = processes.start("publish", "--dir", node(), "--confirm");
             alone.getOutputStream().write("nobody hears".getBytes(UTF_8));

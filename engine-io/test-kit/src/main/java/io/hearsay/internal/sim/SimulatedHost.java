@@ -37,7 +37,7 @@ public final class SimulatedHost implements Host
     private static final int SOCKET_DATAGRAMS = 1_024;
     private static final List<EngineProperty> OVERRIDDEN = List.of(
         EngineProperty.DISCOVERY, EngineProperty.ADVERTISE, EngineProperty.KEY_FILE, EngineProperty.ALGORITHM,
-        EngineProperty.ACCEPT, EngineProperty.IDENTITY, EngineProperty.TRUST);
+        EngineProperty.ACCEPTED_ALGORITHMS, EngineProperty.IDENTITY, EngineProperty.TRUST);
 
     private final Simulation simulation;
     private final SimulatedNetwork network;

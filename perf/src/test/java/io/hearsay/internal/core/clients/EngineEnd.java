@@ -49,7 +49,7 @@ public final class EngineEnd
             log.putLong(at + BatchFlyweight.ENTRY_HEADER_LENGTH, firstSequence + i);
             at += ENTRY_LENGTH;
         }
-        return ring.writeRun(DeliveryDescriptor.RUN_TYPE_ID, log, 0, at, skipped);
+        return ring.writeRun(DeliveryDescriptor.BATCH_TYPE_ID, log, 0, at, skipped);
     }
 
     /**

@@ -26,7 +26,8 @@ final class CapacityScripts
         new PollingSubscriber(cluster, cluster.node(2), PollingSubscriber.Mode.OBSERVER).stall(ofSeconds(20));
         cluster.running().forEach(node -> node.publish(1_000, 1_000));
         awaitCounters(
-            cluster, "refused-no-room", "publish-back-pressured", "delivery-back-pressured", "clients-cut-off",
+            cluster, "rejected-log-full", "publish-back-pressured", "delivery-back-pressured",
+            "slow-clients-disconnected",
             "observers-missed");
     }
 
@@ -35,7 +36,7 @@ final class CapacityScripts
         start(cluster, Capacity.ACK_WINDOWS, Capacity.RECEIVE_WINDOW, Capacity.REPLAY_WINDOW);
         cluster.network().link(SimulatedLink.LAN.withReordering(0.05, 50_000_000));
         cluster.node(0).publish(20_000, 10);
-        awaitCounters(cluster, "pushes-delayed", "refused-too-far", "rejected-too-old");
+        awaitCounters(cluster, "pushes-delayed", "rejected-beyond-window", "rejected-too-old");
     }
 
     /** Node 1 cannot request retransmissions, so each lost datagram leaves a hole. */
@@ -46,7 +47,7 @@ final class CapacityScripts
         cluster.network().partitionOutbound(ofSeconds(4), 1);
         cluster.node(0).publish(5_000, 1_000);
         cluster.node(2).publish(5_000, 1_000);
-        awaitCounters(cluster, "refused-holes-full");
+        awaitCounters(cluster, "rejected-holes-full");
     }
 
     static void socketBuffer(final Cluster cluster)
@@ -61,7 +62,7 @@ final class CapacityScripts
     {
         start(cluster, Capacity.ORIGINS, Capacity.ORIGIN_TOMBSTONES);
         churn(cluster);
-        awaitCounters(cluster, "origins-forgotten", "tombstones-evicted");
+        awaitCounters(cluster, "origins-evicted", "tombstones-evicted");
     }
 
     static void peerTable(final Cluster cluster)
@@ -89,7 +90,7 @@ final class CapacityScripts
         start(cluster, Capacity.CLIENTS);
         assertThrows(IllegalStateException.class, () -> IntStream.range(0, 4)
             .forEach(i -> new PollingSubscriber(cluster, cluster.node(1), PollingSubscriber.Mode.ORDERED)));
-        awaitCounters(cluster, "clients-refused");
+        awaitCounters(cluster, "clients-rejected");
     }
 
     private static void start(final Cluster cluster, final Capacity... capacities)

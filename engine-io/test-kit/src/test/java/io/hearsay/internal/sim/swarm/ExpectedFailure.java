@@ -89,7 +89,7 @@ enum ExpectedFailure
     FULL_REPLICA(
         Set.of(REPLICAS_DIVERGED, WRITE_LOST, KEY_RESURRECTED, VIEW_DIVERGED, IDLE_TRAFFIC_NOT_RECOVERED,
             HEALTH_NOT_RECOVERED),
-            (violation, cluster) -> cluster.counter("table-refused") > 0,
+            (violation, cluster) -> cluster.counter("table-entries-rejected") > 0,
         Scenario.TABLE_OVERFLOWS_ON_HEALING),
 
     /** Tombstones expire after a day, even if a partitioned replica still has the old value. */

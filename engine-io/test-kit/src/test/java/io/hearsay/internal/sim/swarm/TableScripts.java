@@ -35,7 +35,7 @@ final class TableScripts
         load(cluster.node(0), 4_000);
         cluster.node(0).publish(10, 100);
         cluster.run(ofSeconds(5));
-        assertEquals(0, cluster.counter("publication-refused"), "A put that the engine rejects fails other receipts");
+        assertEquals(0, cluster.counter("publications-rejected"), "A put that the engine rejects fails other receipts");
     }
 
     static void readAfterWrite(final Cluster cluster)
