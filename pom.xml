@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
     <modelVersion>4.0.0</modelVersion>
-    <!-- The address, the licence, and the versions that users get, too. -->
+    <!-- The BOM declares the project URL, the license and the dependency versions that users inherit. -->
     <parent>
         <groupId>io.hearsay</groupId>
         <artifactId>hearsay-bom</artifactId>
@@ -12,17 +12,19 @@
     <artifactId>hearsay-parent</artifactId>
     <packaging>pom</packaging>
     <name>Hearsay</name>
-    <description>A gossip engine for the JVM: messages from any node to every node, without a broker.</description>
+    <description>Reliable broadcast, replicated tables and cluster membership for the JVM, without a broker.</description>
 
     <modules>
         <module>engine-core</module>
+        <module>engine-core/simnet</module>
         <module>engine-crypto</module>
         <module>engine-io</module>
-        <!-- What stands on the API, each in a folder of its own below engine-io. -->
         <module>engine-io/aeron</module>
         <module>engine-io/bom</module>
+        <module>engine-io/cli</module>
         <module>engine-io/test-kit</module>
         <module>engine-io/spring-boot-starter</module>
+        <module>engine-io/examples</module>
     </modules>
 
     <properties>
@@ -30,14 +32,13 @@
         <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
         <maven.compiler.release>17</maven.compiler.release>
 
-        <!-- What the JVM must open: hearsay.exports; what it may open, so that several datagrams leave with one call to
-             the kernel: hearsay.opens. Declared once: tests, demo and benchmarks take hearsay.jvm.flags, an executable
-             jar takes the rest into its manifest. hearsay.jvm.version.flags is what only newer JDKs understand. -->
+        <!-- Agrona requires hearsay.exports. hearsay.opens is optional and enables UDP segmentation offload. Tests,
+             demos and benchmarks use hearsay.jvm.flags, and jars declare the same packages in their manifests.
+             hearsay.jvm.version.flags holds the flags that only newer JDKs accept. -->
         <hearsay.exports>java.base/jdk.internal.misc</hearsay.exports>
         <hearsay.opens>java.base/sun.nio.ch</hearsay.opens>
         <hearsay.jvm.version.flags></hearsay.jvm.version.flags>
-        <!-- The same for the command line's own libraries, in the manifest of hearsay.jar alone: who embeds an engine or
-             attaches to one never needs them. -->
+        <!-- The manifest of hearsay.jar also lists the packages that the journal needs. -->
         <hearsay.tool.exports>${hearsay.exports} java.base/jdk.internal.ref java.base/sun.nio.ch</hearsay.tool.exports>
         <hearsay.tool.opens>${hearsay.opens} java.base/java.lang.reflect</hearsay.tool.opens>
         <hearsay.jvm.flags>
@@ -45,22 +46,22 @@
             ${hearsay.jvm.version.flags}
         </hearsay.jvm.flags>
 
-        <!-- What chronicle-bytes needs besides to map a journal. -->
+        <!-- Additional flags that chronicle-bytes needs to map a journal. -->
         <hearsay.journal.flags>
             --add-exports java.base/sun.nio.ch=ALL-UNNAMED --add-exports java.base/jdk.internal.ref=ALL-UNNAMED
             --add-opens java.base/java.lang.reflect=ALL-UNNAMED
         </hearsay.journal.flags>
 
-        <!-- Where the build's own files are, whichever module is built. -->
+        <!-- The repository root, regardless of which module is being built. -->
         <hearsay.root>${maven.multiModuleProjectDirectory}</hearsay.root>
-        <!-- When a module without public packages makes the empty javadoc jar that Maven Central asks for. -->
+        <!-- Modules without public packages set this phase to build the empty Javadoc jar that a release requires. -->
         <hearsay.internal.phase>none</hearsay.internal.phase>
-        <!-- Checkstyle, forbidden calls and enforcer rules; not the tests. -->
+        <!-- Skips Checkstyle, the forbidden-API check and the enforcer rules, but not the tests. -->
         <hearsay.checks.skip>false</hearsay.checks.skip>
         <!-- Tests with this tag run in the profile "long". -->
         <hearsay.excluded.groups>long</hearsay.excluded.groups>
         <hearsay.test.long>false</hearsay.test.long>
-        <!-- Most tests are over before the optimizing compiler has paid off; the profile "long" has it. -->
+        <!-- Most tests finish before the optimizing compiler pays off. The "long" profile enables it. -->
         <hearsay.test.flags>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</hearsay.test.flags>
         <checkstyle.skip>${hearsay.checks.skip}</checkstyle.skip>
         <enforcer.skip>${hearsay.checks.skip}</enforcer.skip>
@@ -81,7 +82,7 @@
         <h2.version>2.3.232</h2.version>
         <jackson-jr.version>2.21.2</jackson-jr.version>
         <jgroups.version>5.5.7.Final</jgroups.version>
-        <!-- Newer ones have no parent POM on Central. -->
+        <!-- The parent POM of newer versions is not published. -->
         <scalecube-cluster.version>2.7.7</scalecube-cluster.version>
 
         <checkstyle.version>12.3.1</checkstyle.version>
@@ -104,7 +105,7 @@
 
     <dependencyManagement>
         <dependencies>
-            <!-- The simulated network and what else tests share. -->
+            <!-- Fixtures that the tests of several modules share. -->
             <dependency>
                 <groupId>io.hearsay</groupId>
                 <artifactId>hearsay-core</artifactId>
@@ -112,7 +113,13 @@
                 <type>test-jar</type>
                 <scope>test</scope>
             </dependency>
-            <!-- Engines and processes for tests. -->
+            <dependency>
+                <groupId>io.hearsay</groupId>
+                <artifactId>hearsay-simnet</artifactId>
+                <version>${project.version}</version>
+                <type>test-jar</type>
+                <scope>test</scope>
+            </dependency>
             <dependency>
                 <groupId>io.hearsay</groupId>
                 <artifactId>hearsay</artifactId>
@@ -121,7 +128,7 @@
                 <scope>test</scope>
             </dependency>
 
-            <!-- Newer than the one that Aeron asks for. -->
+            <!-- Overrides the older version that Aeron depends on. -->
             <dependency>
                 <groupId>org.agrona</groupId>
                 <artifactId>agrona</artifactId>
@@ -154,8 +161,7 @@
                 <version>${jmh.version}</version>
             </dependency>
 
-            <!-- Without what generated its own results, which nobody else needs or can get, and without JNA, by
-                 which it would pin threads to processors: the operating system's scheduler does. -->
+            <!-- Excludes an unpublished code generator, and JNA, which jcstress only uses for CPU affinity. -->
             <dependency>
                 <groupId>org.openjdk.jcstress</groupId>
                 <artifactId>jcstress-core</artifactId>
@@ -173,7 +179,7 @@
                 </exclusions>
             </dependency>
 
-            <!-- For the load rig alone: what it records with, and the systems that it compares with. -->
+            <!-- Dependencies of the benchmarks, the examples and the CLI. -->
             <dependency>
                 <groupId>org.hdrhistogram</groupId>
                 <artifactId>HdrHistogram</artifactId>
@@ -205,13 +211,12 @@
                 <version>${scalecube-cluster.version}</version>
             </dependency>
 
-            <!-- For the command line alone. -->
             <dependency>
                 <groupId>info.picocli</groupId>
                 <artifactId>picocli</artifactId>
                 <version>${picocli.version}</version>
             </dependency>
-            <!-- Without the formats in Protobuf, which are nine tenths of it. -->
+            <!-- Excludes the Protobuf formats, which account for 90% of the exporter's size. -->
             <dependency>
                 <groupId>io.prometheus</groupId>
                 <artifactId>prometheus-metrics-exporter-httpserver</artifactId>
@@ -236,7 +241,7 @@
                 <version>${archunit.version}</version>
                 <scope>test</scope>
             </dependency>
-            <!-- The JUnit that it asks for is too old; the one above does. -->
+            <!-- Excludes Jazzer's older JUnit version. -->
             <dependency>
                 <groupId>com.code-intelligence</groupId>
                 <artifactId>jazzer-junit</artifactId>
@@ -253,7 +258,7 @@
                     </exclusion>
                 </exclusions>
             </dependency>
-            <!-- ArchUnit and some systems that the load rig compares with log through SLF4J; this keeps them silent. -->
+            <!-- ArchUnit and some benchmark baselines log through SLF4J. The no-op provider silences them. -->
             <dependency>
                 <groupId>org.slf4j</groupId>
                 <artifactId>slf4j-api</artifactId>
@@ -269,7 +274,7 @@
     </dependencyManagement>
 
     <build>
-        <!-- The licence goes into every jar from one place. -->
+        <!-- Adds the license to every jar. -->
         <resources>
             <resource>
                 <directory>src/main/resources</directory>
@@ -402,7 +407,7 @@
                         <forkCount>2</forkCount>
                         <excludedGroups>${hearsay.excluded.groups}</excludedGroups>
                         <systemPropertyVariables>
-                            <!-- For tests that repeat the same more often then. -->
+                            <!-- Randomized tests run more iterations in the "long" profile. -->
                             <hearsay.test.long>${hearsay.test.long}</hearsay.test.long>
                         </systemPropertyVariables>
                     </configuration>
@@ -478,7 +483,7 @@
                 <artifactId>forbiddenapis</artifactId>
                 <executions>
                     <execution>
-                        <id>tests-wait-for-nothing-but-conditions</id>
+                        <id>tests-are-deterministic</id>
                         <phase>verify</phase>
                         <goals>
                             <goal>testCheck</goal>
@@ -488,12 +493,10 @@
                                 <signaturesFile>${hearsay.root}/.build/forbidden-apis-tests.txt</signaturesFile>
                             </signaturesFiles>
                             <excludes>
-                                <!-- The one place that waits. -->
+                                <!-- Await implements waiting for all other tests. -->
                                 <exclude>io/hearsay/internal/core/testing/Await.class</exclude>
-                                <!-- Not a test: a program that runs for as long as it is given. -->
+                                <!-- Swarm is a program with a time budget, not a test. -->
                                 <exclude>io/hearsay/internal/sim/swarm/Swarm.class</exclude>
-                                <!-- Nor is the demo. -->
-                                <exclude>io/hearsay/internal/demo/**</exclude>
                             </excludes>
                         </configuration>
                     </execution>
@@ -512,7 +515,7 @@
                 <hearsay.jvm.version.flags>--sun-misc-unsafe-memory-access=allow</hearsay.jvm.version.flags>
             </properties>
         </profile>
-        <!-- mvn install -Dquick: the libraries, without tests, checks and benchmarks -->
+        <!-- mvn install -Dquick builds the libraries without tests, checks and benchmarks. -->
         <profile>
             <id>quick</id>
             <activation>
@@ -536,8 +539,7 @@
                 <module>perf</module>
             </modules>
         </profile>
-        <!-- Builds without tests and checks; engine-io has a profile of the same name that then runs the demo; so with
-             the next one and the bridge to Aeron. -->
+        <!-- The demo profiles skip tests and checks. The examples module then runs the demo. -->
         <profile>
             <id>demo</id>
             <properties>
@@ -558,7 +560,7 @@
                 <defaultGoal>verify</defaultGoal>
             </build>
         </profile>
-        <!-- The same for the test kit, whose profile of this name then runs random fault scenarios. -->
+        <!-- Skips tests and checks. The test kit's profile of the same name runs random fault scenarios. -->
         <profile>
             <id>swarm</id>
             <properties>
@@ -569,7 +571,7 @@
                 <defaultGoal>verify</defaultGoal>
             </build>
         </profile>
-        <!-- mvn -Prelease deploy: also the javadoc, of the public packages alone. -->
+        <!-- mvn -Prelease deploy also builds the Javadoc of the public packages. -->
         <profile>
             <id>release</id>
             <build>
@@ -614,7 +616,7 @@
                 </plugins>
             </build>
         </profile>
-        <!-- mvn -Plong verify: also the tests that take long and seldom find anything that the others miss -->
+        <!-- mvn -Plong verify also runs the slow tests. -->
         <profile>
             <id>long</id>
             <properties>
@@ -623,8 +625,8 @@
                 <hearsay.test.long>true</hearsay.test.long>
             </properties>
         </profile>
-        <!-- mvn -Pfuzz test: each fuzz target (a class XxxFuzzer) in a JVM of its own for so many seconds, or until it
-             finds something; fuzz.target takes one of them by its name. -->
+        <!-- mvn -Pfuzz test runs each XxxFuzzer class in a separate JVM for fuzz.seconds, or until it finds a
+             failure. Set fuzz.target to run one class. -->
         <profile>
             <id>fuzz</id>
             <properties>
@@ -642,7 +644,8 @@
                                 <include>**/${fuzz.target}.java</include>
                             </includes>
                             <reuseForks>false</reuseForks>
-                            <!-- Many short lives of an agent: a collector with threads of its own is several times slower. -->
+                            <!-- Fuzzers create many short-lived agents, which is several times slower with a
+                                 concurrent collector. -->
                             <argLine>${hearsay.jvm.flags} ${hearsay.journal.flags} -XX:+UseSerialGC -Xmx1g</argLine>
                             <environmentVariables>
                                 <JAZZER_FUZZ>1</JAZZER_FUZZ>
@@ -656,7 +659,7 @@
                 </plugins>
             </build>
         </profile>
-        <!-- The same for perf, whose profile of this name then runs the stress tests. -->
+        <!-- Skips tests and checks. The perf module's profile of the same name runs the stress tests. -->
         <profile>
             <id>stress</id>
             <properties>
@@ -667,7 +670,7 @@
                 <defaultGoal>verify</defaultGoal>
             </build>
         </profile>
-        <!-- The same for perf, whose profile of this name then runs the benchmarks. -->
+        <!-- Skips tests and checks. The perf module's profile of the same name runs the benchmarks. -->
         <profile>
             <id>bench</id>
             <properties>

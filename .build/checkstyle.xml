@@ -19,13 +19,13 @@
         <property name="format" value="\n\n\n"/>
         <property name="message" value="More than one empty line."/>
     </module>
-    <!-- Javadoc of public things; tests speak through their names. -->
+    <!-- Tests do not require Javadoc. -->
     <module name="SuppressionSingleFilter">
         <property name="checks" value="MissingJavadoc|JavadocMethod"/>
         <property name="files" value="[\\/]src[\\/]test[\\/]"/>
     </module>
 
-    <!-- Methods: in the public API only. Elsewhere a comment says what the signature does not. -->
+    <!-- Method Javadoc is only required in the public API. -->
     <module name="SuppressionSingleFilter">
         <property name="checks" value="MissingJavadocMethod|JavadocMethod"/>
         <property name="files"
@@ -96,7 +96,7 @@
         <module name="FinalClass"/>
         <module name="HideUtilityClassConstructor"/>
 
-        <!-- No tool finds every missing @Override; this finds those that inherit their documentation. -->
+        <!-- Only detects methods that inherit their Javadoc. -->
         <module name="MissingOverride"/>
 
         <module name="EmptyStatement"/>
@@ -110,7 +110,7 @@
         </module>
         <module name="JavadocMethod">
             <property name="accessModifiers" value="public"/>
-            <!-- A tag says what name and type do not: a unit, a range, a shape. -->
+            <!-- A tag may be omitted if the description already covers the parameter or result. -->
             <property name="allowMissingParamTags" value="true"/>
             <property name="allowMissingReturnTag" value="true"/>
         </module>

@@ -46,7 +46,7 @@
                 <artifactId>maven-jar-plugin</artifactId>
                 <executions>
                     <execution>
-                        <id>simulated-network</id>
+                        <id>test-fixtures</id>
                         <goals>
                             <goal>test-jar</goal>
                         </goals>
@@ -58,7 +58,7 @@
                 <artifactId>forbiddenapis</artifactId>
                 <executions>
                     <execution>
-                        <id>core-is-handed-time-and-network</id>
+                        <id>core-has-no-io</id>
                         <phase>verify</phase>
                         <goals>
                             <goal>check</goal>
@@ -68,7 +68,8 @@
                                 <signaturesFile>${hearsay.root}/.build/forbidden-apis-core.txt</signaturesFile>
                             </signaturesFiles>
                             <excludes>
-                                <!-- Its secret shows in nothing but the places of a hash table. -->
+                                <!-- The random key only affects slot positions in hash tables, so simulations stay
+                                     deterministic. -->
                                 <exclude>io/hearsay/internal/core/ids/SecretHash.class</exclude>
                             </excludes>
                         </configuration>

@@ -9,7 +9,7 @@
     </parent>
     <artifactId>hearsay</artifactId>
     <name>Hearsay</name>
-    <description>Messages from any node of a cluster to every other node, and values that every node has, without a broker.</description>
+    <description>Reliable broadcast, replicated tables and cluster membership for the JVM, without a broker.</description>
 
     <properties>
         <hearsay.module>io.hearsay</hearsay.module>
@@ -23,11 +23,6 @@
         <dependency>
             <groupId>io.hearsay</groupId>
             <artifactId>hearsay-crypto</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>info.picocli</groupId>
-            <artifactId>picocli</artifactId>
-            <optional>true</optional>
         </dependency>
         <dependency>
             <groupId>io.prometheus</groupId>
@@ -44,8 +39,7 @@
             <artifactId>bcprov-jdk18on</artifactId>
             <optional>true</optional>
         </dependency>
-        <!-- chronicle-bytes logs through SLF4J, which complains if nobody listens. For tests alone: in hearsay.jar it would
-             silence the log of an application that has the jar on its class path. -->
+        <!-- chronicle-bytes logs through SLF4J, which prints a warning if there is no provider. -->
         <dependency>
             <groupId>org.slf4j</groupId>
             <artifactId>slf4j-nop</artifactId>
@@ -61,12 +55,6 @@
             <groupId>com.code-intelligence</groupId>
             <artifactId>jazzer-junit</artifactId>
         </dependency>
-        <!-- The database of an example in DISCOVERY.md. -->
-        <dependency>
-            <groupId>com.h2database</groupId>
-            <artifactId>h2</artifactId>
-            <scope>test</scope>
-        </dependency>
         <dependency>
             <groupId>org.junit.jupiter</groupId>
             <artifactId>junit-jupiter</artifactId>
@@ -78,148 +66,15 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-jar-plugin</artifactId>
-                <configuration>
-                    <archive>
-                        <manifest>
-                            <mainClass>io.hearsay.internal.cli.Main</mainClass>
-                        </manifest>
-                    </archive>
-                </configuration>
                 <executions>
                     <execution>
-                        <id>test-engines</id>
+                        <id>test-fixtures</id>
                         <goals>
                             <goal>test-jar</goal>
                         </goals>
                     </execution>
                 </executions>
             </plugin>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-surefire-plugin</artifactId>
-                <configuration>
-                    <systemPropertyVariables>
-                        <maven.home>${maven.home}</maven.home>
-                        <maven.repo>${settings.localRepository}</maven.repo>
-                        <maven.versions>
-                            -Dversion=${project.version}
-                            -Djunit.version=${junit.version}
-                            -Dcompiler-plugin.version=${compiler-plugin.version}
-                            -Dresources-plugin.version=${resources-plugin.version}
-                            -Dsurefire-plugin.version=${surefire-plugin.version}
-                        </maven.versions>
-                    </systemPropertyVariables>
-                </configuration>
-                <executions>
-                    <execution>
-                        <id>hearsay-jar</id>
-                        <phase>integration-test</phase>
-                        <goals>
-                            <goal>test</goal>
-                        </goals>
-                        <configuration>
-                            <includes>
-                                <include>**/*JarCheck.java</include>
-                            </includes>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-shade-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <phase>package</phase>
-                        <goals>
-                            <goal>shade</goal>
-                        </goals>
-                        <configuration>
-                            <!-- target/hearsay.jar; published as hearsay-VERSION-all.jar. -->
-                            <finalName>hearsay</finalName>
-                            <shadedArtifactAttached>true</shadedArtifactAttached>
-                            <shadedClassifierName>all</shadedClassifierName>
-                            <createDependencyReducedPom>false</createDependencyReducedPom>
-                            <filters>
-                                <filter>
-                                    <artifact>*:*</artifact>
-                                    <excludes>
-                                        <exclude>META-INF/*.SF</exclude>
-                                        <exclude>META-INF/*.DSA</exclude>
-                                        <exclude>META-INF/*.RSA</exclude>
-                                        <exclude>META-INF/MANIFEST.MF</exclude>
-                                        <exclude>META-INF/versions/*/module-info.class</exclude>
-                                        <exclude>module-info.class</exclude>
-                                    </excludes>
-                                </filter>
-                            </filters>
-                            <transformers>
-                                <transformer
-                                    implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                                    <manifestEntries>
-                                        <Main-Class>io.hearsay.internal.cli.Main</Main-Class>
-                                        <Add-Exports>${hearsay.tool.exports}</Add-Exports>
-                                        <Add-Opens>${hearsay.tool.opens}</Add-Opens>
-                                        <Multi-Release>true</Multi-Release>
-                                        <Implementation-Title>${project.name}</Implementation-Title>
-                                        <Implementation-Version>${project.version}</Implementation-Version>
-                                    </manifestEntries>
-                                </transformer>
-                                <transformer
-                                    implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"/>
-                                <transformer
-                                    implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-                                    <resource>META-INF/LICENSE</resource>
-                                    <file>${hearsay.root}/.build/LICENSE</file>
-                                </transformer>
-                                <transformer
-                                    implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                            </transformers>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
         </plugins>
     </build>
-
-    <profiles>
-        <profile>
-            <!-- mvn -q -Pdemo: the demo, in a JVM of its own -->
-            <id>demo</id>
-            <properties>
-                <demo.input>${hearsay.root}/engine-core/PROTOCOL.md</demo.input>
-                <demo.nodes>5</demo.nodes>
-                <demo.loss>5</demo.loss>
-                <demo.repeat>1</demo.repeat>
-                <demo.timeout>45</demo.timeout>
-                <demo.size>-Ddemo.nodes=${demo.nodes} -Ddemo.repeat=${demo.repeat}</demo.size>
-                <demo.network>-Ddemo.loss=${demo.loss} -Ddemo.timeout=${demo.timeout}</demo.network>
-                <demo.properties>"-Ddemo.input=${demo.input}" ${demo.size} ${demo.network}</demo.properties>
-                <demo.main>-classpath %classpath io.hearsay.internal.demo.Demo</demo.main>
-            </properties>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.codehaus.mojo</groupId>
-                        <artifactId>exec-maven-plugin</artifactId>
-                        <executions>
-                            <execution>
-                                <id>demo</id>
-                                <phase>verify</phase>
-                                <goals>
-                                    <goal>exec</goal>
-                                </goals>
-                                <configuration>
-                                    <executable>${java.home}/bin/java</executable>
-                                    <workingDirectory>${hearsay.root}</workingDirectory>
-                                    <classpathScope>test</classpathScope>
-                                    <commandlineArgs>${hearsay.jvm.flags} ${demo.properties} ${demo.main}</commandlineArgs>
-                                </configuration>
-                            </execution>
-                        </executions>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-    </profiles>
 </project>

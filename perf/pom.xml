@@ -17,14 +17,13 @@
         <maven.install.skip>true</maven.install.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <maven.source.skip>true</maven.source.skip>
-        <!-- Directory of the test classes, and whether javac generates the runners of the stress tests: see profile
-             stress. -->
+        <!-- The stress profile overrides these properties to generate the jcstress runners. -->
         <perf.test.classes>test-classes</perf.test.classes>
         <perf.test.processing>none</perf.test.processing>
     </properties>
 
     <dependencies>
-        <!-- For the passphrases of the rigs. -->
+        <!-- The benchmarks derive their keys from passphrases. -->
         <dependency>
             <groupId>org.bouncycastle</groupId>
             <artifactId>bcprov-jdk18on</artifactId>
@@ -37,7 +36,7 @@
             <groupId>org.openjdk.jmh</groupId>
             <artifactId>jmh-core</artifactId>
         </dependency>
-        <!-- Latencies and results. -->
+        <!-- Record latencies and write the results. -->
         <dependency>
             <groupId>org.hdrhistogram</groupId>
             <artifactId>HdrHistogram</artifactId>
@@ -52,7 +51,7 @@
             <artifactId>chronicle-bytes</artifactId>
             <scope>runtime</scope>
         </dependency>
-        <!-- The rivals. -->
+        <!-- The baseline systems. -->
         <dependency>
             <groupId>io.aeron</groupId>
             <artifactId>aeron-driver</artifactId>
@@ -69,13 +68,18 @@
             <groupId>org.jgroups</groupId>
             <artifactId>jgroups</artifactId>
         </dependency>
-        <!-- So that all modules are there when their dependencies are checked. -->
+        <!-- ModulesTest checks the dependencies of these modules too. -->
         <dependency>
             <groupId>io.hearsay</groupId>
             <artifactId>hearsay-aeron</artifactId>
             <scope>test</scope>
         </dependency>
-        <!-- The simulation, and the fixtures of the tests. -->
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-cli</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <!-- The scale benchmarks run on the simulator and use test fixtures. -->
         <dependency>
             <groupId>io.hearsay</groupId>
             <artifactId>hearsay-core</artifactId>
@@ -85,6 +89,16 @@
         <dependency>
             <groupId>io.hearsay</groupId>
             <artifactId>hearsay</artifactId>
+            <type>test-jar</type>
+            <scope>compile</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-simnet</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-simnet</artifactId>
             <type>test-jar</type>
             <scope>compile</scope>
         </dependency>
@@ -101,7 +115,7 @@
             <artifactId>slf4j-nop</artifactId>
             <scope>runtime</scope>
         </dependency>
-        <!-- Behind JMH, whose command line needs the newer jopt-simple. -->
+        <!-- Must be declared after JMH, which needs the newer version of jopt-simple. -->
         <dependency>
             <groupId>org.openjdk.jcstress</groupId>
             <artifactId>jcstress-core</artifactId>
@@ -140,7 +154,7 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
                     <systemPropertyVariables>
-                        <!-- Nothing is timed in a test: it need not be alone on the machine. -->
+                        <!-- Tests do not measure time, so they can run while another JMH process does. -->
                         <jmh.ignoreLock>true</jmh.ignoreLock>
                     </systemPropertyVariables>
                 </configuration>
@@ -150,7 +164,7 @@
 
     <profiles>
         <profile>
-            <!-- The demo ends with DEMO OK, and no benchmark is compiled for it. -->
+            <!-- The demo does not need the benchmarks. -->
             <id>demo</id>
             <properties>
                 <maven.main.skip>true</maven.main.skip>
@@ -158,8 +172,8 @@
             </properties>
         </profile>
         <profile>
-            <!-- mvn -q -Pbench: every benchmark once, in some minutes; -Dbench=Protection: the benchmarks and rigs whose
-                 names match. -->
+            <!-- mvn -q -Pbench runs every benchmark once, which takes several minutes. -Dbench=Protection selects
+                 benchmarks by name. -->
             <id>bench</id>
             <properties>
                 <bench>short</bench>
@@ -196,15 +210,15 @@
             </build>
         </profile>
         <profile>
-            <!-- mvn -q -Pstress -Dstress.mode=quick -Dstress.test=Ring: the stress tests (classes XxxStress) whose names
-                 match, in JVMs of their own; what they saw is in target/stress/*/index.html -->
+            <!-- mvn -q -Pstress -Dstress.mode=quick -Dstress.test=Ring runs the matching XxxStress classes in
+                 forked JVMs. The reports are in target/stress/*/index.html. -->
             <id>stress</id>
             <properties>
                 <stress.mode>quick</stress.mode>
                 <stress.test>.*</stress.test>
                 <stress.options/>
                 <stress.main>-classpath %classpath io.hearsay.perf.stress.StressRunner</stress.main>
-                <!-- Apart from the others: who builds without this profile does not find what was made for it. -->
+                <!-- A separate directory keeps the generated classes out of other builds. -->
                 <perf.test.classes>stress-classes</perf.test.classes>
                 <perf.test.processing/>
             </properties>
@@ -227,7 +241,8 @@
                                     <generatedTestSourcesDirectory>
                                         ${project.build.directory}/generated-stress-sources
                                     </generatedTestSourcesDirectory>
-                                    <!-- What is generated is not ours; what is ours is checked by every other build. -->
+                                    <!-- Generated code has warnings. Builds without this profile lint the
+                                         handwritten code. -->
                                     <compilerArgs combine.self="override">
                                         <arg>-Xlint:none</arg>
                                     </compilerArgs>

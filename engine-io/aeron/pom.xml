@@ -68,46 +68,10 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-compiler-plugin</artifactId>
                 <configuration>
-                    <!-- Aeron brings a processor of annotations, for its own sources. -->
+                    <!-- Disables the annotation processor that Aeron puts on the class path. -->
                     <proc>none</proc>
                 </configuration>
             </plugin>
         </plugins>
     </build>
-
-    <profiles>
-        <profile>
-            <!-- mvn -q -Pdemo-aeron: the demo of the bridge to Aeron, in a JVM of its own, with a media driver in it -->
-            <id>demo-aeron</id>
-            <properties>
-                <demo.messages>20000</demo.messages>
-                <demo.main>-classpath %classpath io.hearsay.internal.demo.AeronDemo</demo.main>
-            </properties>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.codehaus.mojo</groupId>
-                        <artifactId>exec-maven-plugin</artifactId>
-                        <executions>
-                            <execution>
-                                <id>demo-aeron</id>
-                                <phase>verify</phase>
-                                <goals>
-                                    <goal>exec</goal>
-                                </goals>
-                                <configuration>
-                                    <executable>${java.home}/bin/java</executable>
-                                    <workingDirectory>${hearsay.root}</workingDirectory>
-                                    <classpathScope>test</classpathScope>
-                                    <commandlineArgs>
-                                        ${hearsay.jvm.flags} -Ddemo.messages=${demo.messages} ${demo.main}
-                                    </commandlineArgs>
-                                </configuration>
-                            </execution>
-                        </executions>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-    </profiles>
 </project>

@@ -3,7 +3,7 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
          child.project.url.inherit.append.path="false">
     <modelVersion>4.0.0</modelVersion>
-    <!-- The build's own parent has this one as its parent, not the other way round: whoever imports this gets no other
+    <!-- The root POM inherits from this BOM, so importing the BOM does not import the build's other dependency
          versions. -->
     <groupId>io.hearsay</groupId>
     <artifactId>hearsay-bom</artifactId>
@@ -11,7 +11,7 @@
     <packaging>pom</packaging>
     <name>Hearsay BOM</name>
     <description>Versions of Hearsay's artifacts and of the libraries that some features need.</description>
-    <!-- The project has no public address yet: the first release puts that of its repository here. -->
+    <!-- This is a placeholder until the project has a public repository. -->
     <url>https://hearsay.invalid/hearsay</url>
 
     <licenses>
@@ -56,6 +56,16 @@
             </dependency>
             <dependency>
                 <groupId>io.hearsay</groupId>
+                <artifactId>hearsay-cli</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.hearsay</groupId>
+                <artifactId>hearsay-simnet</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.hearsay</groupId>
                 <artifactId>hearsay-test</artifactId>
                 <version>${project.version}</version>
             </dependency>
@@ -64,13 +74,13 @@
                 <artifactId>hearsay-spring-boot-starter</artifactId>
                 <version>${project.version}</version>
             </dependency>
-            <!-- For a passphrase, and for identities. -->
+            <!-- Required for passphrases and node identities. -->
             <dependency>
                 <groupId>org.bouncycastle</groupId>
                 <artifactId>bcprov-jdk18on</artifactId>
                 <version>1.86</version>
             </dependency>
-            <!-- For a journal; without what is nine tenths of its size and used by nothing here. -->
+            <!-- Required for the journal. The exclusions are unused and account for 90% of its size. -->
             <dependency>
                 <groupId>net.openhft</groupId>
                 <artifactId>chronicle-bytes</artifactId>

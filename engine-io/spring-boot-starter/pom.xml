@@ -10,11 +10,11 @@
     </parent>
     <artifactId>hearsay-spring-boot-starter</artifactId>
     <name>Hearsay for Spring Boot</name>
-    <description>A node of Hearsay as a part of Spring Boot applications.</description>
+    <description>Spring Boot auto-configuration for a Hearsay node.</description>
 
     <properties>
         <hearsay.module>io.hearsay.spring</hearsay.module>
-        <!-- Actuator names parts of addresses after parameters. -->
+        <!-- Actuator derives path variables from parameter names. -->
         <maven.compiler.parameters>true</maven.compiler.parameters>
     </properties>
 
@@ -71,7 +71,7 @@
             <artifactId>junit-jupiter-api</artifactId>
             <optional>true</optional>
         </dependency>
-        <!-- The classes of health have them, and javac warns without. -->
+        <!-- Spring's health classes use these annotations, and javac warns if they are missing. -->
         <dependency>
             <groupId>com.fasterxml.jackson.core</groupId>
             <artifactId>jackson-annotations</artifactId>
@@ -82,7 +82,7 @@
             <artifactId>micrometer-registry-prometheus</artifactId>
             <scope>test</scope>
         </dependency>
-        <!-- For 'hearsay metrics', whose names Micrometer's must be. -->
+        <!-- A test checks that Micrometer and the CLI export the same metric names. -->
         <dependency>
             <groupId>io.prometheus</groupId>
             <artifactId>prometheus-metrics-exporter-httpserver</artifactId>

@@ -10,7 +10,7 @@
     </parent>
     <artifactId>hearsay-test</artifactId>
     <name>Hearsay test kit</name>
-    <description>Tests of services that use Hearsay, on a simulated cluster in virtual time.</description>
+    <description>A simulated cluster in virtual time for testing applications that use Hearsay.</description>
 
     <properties>
         <hearsay.module>io.hearsay.test</hearsay.module>
@@ -23,13 +23,15 @@
             <groupId>io.hearsay</groupId>
             <artifactId>hearsay</artifactId>
         </dependency>
-        <!-- The simulated network. What is used of it goes into the jar, so nobody else needs this. -->
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-simnet</artifactId>
+        </dependency>
         <dependency>
             <groupId>io.hearsay</groupId>
             <artifactId>hearsay-core</artifactId>
             <type>test-jar</type>
-            <scope>compile</scope>
-            <optional>true</optional>
+            <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>org.junit.jupiter</groupId>
@@ -52,72 +54,13 @@
         </dependency>
     </dependencies>
 
-    <build>
-        <plugins>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-surefire-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <!-- The jar has all that its users need. -->
-                        <id>jar</id>
-                        <phase>integration-test</phase>
-                        <goals>
-                            <goal>test</goal>
-                        </goals>
-                        <configuration>
-                            <classesDirectory>${project.build.directory}/${project.build.finalName}.jar</classesDirectory>
-                            <classpathDependencyExcludes>
-                                <classpathDependencyExclude>io.hearsay:hearsay-core:test-jar:tests</classpathDependencyExclude>
-                            </classpathDependencyExcludes>
-                            <includes>
-                                <include>**/LimitServiceTest.java</include>
-                            </includes>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-shade-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <phase>package</phase>
-                        <goals>
-                            <goal>shade</goal>
-                        </goals>
-                        <configuration>
-                            <createDependencyReducedPom>false</createDependencyReducedPom>
-                            <minimizeJar>true</minimizeJar>
-                            <artifactSet>
-                                <includes>
-                                    <include>io.hearsay:hearsay-core:tests</include>
-                                </includes>
-                            </artifactSet>
-                            <filters>
-                                <filter>
-                                    <artifact>io.hearsay:hearsay-core:tests</artifact>
-                                    <excludes>
-                                        <exclude>META-INF/**</exclude>
-                                        <exclude>**/package-info.class</exclude>
-                                        <exclude>**/*Inputs/**</exclude>
-                                    </excludes>
-                                </filter>
-                            </filters>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
-        </plugins>
-    </build>
-
     <profiles>
         <profile>
             <!-- mvn -q -Pswarm -Dswarm.minutes=10: random fault scenarios from new seeds -->
             <id>swarm</id>
             <properties>
                 <swarm.minutes>5</swarm.minutes>
-                <!-- 0 = from the clock -->
+                <!-- 0 derives the first seed from the clock. -->
                 <swarm.seed>0</swarm.seed>
                 <swarm.main>-classpath %classpath io.hearsay.internal.sim.swarm.Swarm</swarm.main>
             </properties>

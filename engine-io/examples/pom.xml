@@ -1,0 +1,199 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+    <parent>
+        <groupId>io.hearsay</groupId>
+        <artifactId>hearsay-parent</artifactId>
+        <version>0.1.0-SNAPSHOT</version>
+        <relativePath>../../pom.xml</relativePath>
+    </parent>
+    <artifactId>hearsay-examples</artifactId>
+    <name>Hearsay examples</name>
+    <description>The demos and the examples from the user guides. This module is not published.</description>
+
+    <properties>
+        <hearsay.module>io.hearsay.examples</hearsay.module>
+        <maven.deploy.skip>true</maven.deploy.skip>
+        <maven.install.skip>true</maven.install.skip>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
+        <maven.source.skip>true</maven.source.skip>
+    </properties>
+
+    <dependencies>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-aeron</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.aeron</groupId>
+            <artifactId>aeron-driver</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>net.openhft</groupId>
+            <artifactId>chronicle-bytes</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.bouncycastle</groupId>
+            <artifactId>bcprov-jdk18on</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.slf4j</groupId>
+            <artifactId>slf4j-nop</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>com.h2database</groupId>
+            <artifactId>h2</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-simnet</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-core</artifactId>
+            <type>test-jar</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-simnet</artifactId>
+            <type>test-jar</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay</artifactId>
+            <type>test-jar</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.junit.jupiter</groupId>
+            <artifactId>junit-jupiter</artifactId>
+        </dependency>
+    </dependencies>
+
+    <build>
+        <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-compiler-plugin</artifactId>
+                <configuration>
+                    <!-- Disables the annotation processor that Aeron puts on the class path. -->
+                    <proc>none</proc>
+                </configuration>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-surefire-plugin</artifactId>
+                <configuration>
+                    <systemPropertyVariables>
+                        <maven.home>${maven.home}</maven.home>
+                        <maven.repo>${settings.localRepository}</maven.repo>
+                        <maven.versions>
+                            -Dversion=${project.version}
+                            -Djunit.version=${junit.version}
+                            -Dcompiler-plugin.version=${compiler-plugin.version}
+                            -Dresources-plugin.version=${resources-plugin.version}
+                            -Dsurefire-plugin.version=${surefire-plugin.version}
+                        </maven.versions>
+                    </systemPropertyVariables>
+                </configuration>
+                <executions>
+                    <execution>
+                        <id>published-jars</id>
+                        <phase>integration-test</phase>
+                        <goals>
+                            <goal>test</goal>
+                        </goals>
+                        <configuration>
+                            <includes>
+                                <include>**/*JarCheck.java</include>
+                            </includes>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+        </plugins>
+    </build>
+
+    <profiles>
+        <profile>
+            <!-- mvn -q -Pdemo runs the demo in a separate JVM. -->
+            <id>demo</id>
+            <properties>
+                <demo.input>${hearsay.root}/engine-core/PROTOCOL.md</demo.input>
+                <demo.nodes>5</demo.nodes>
+                <demo.loss>5</demo.loss>
+                <demo.repeat>1</demo.repeat>
+                <demo.timeout>45</demo.timeout>
+                <demo.size>-Ddemo.nodes=${demo.nodes} -Ddemo.repeat=${demo.repeat}</demo.size>
+                <demo.network>-Ddemo.loss=${demo.loss} -Ddemo.timeout=${demo.timeout}</demo.network>
+                <demo.properties>"-Ddemo.input=${demo.input}" ${demo.size} ${demo.network}</demo.properties>
+                <demo.main>-classpath %classpath io.hearsay.examples.demo.Demo</demo.main>
+            </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>exec-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>demo</id>
+                                <phase>verify</phase>
+                                <goals>
+                                    <goal>exec</goal>
+                                </goals>
+                                <configuration>
+                                    <executable>${java.home}/bin/java</executable>
+                                    <workingDirectory>${hearsay.root}</workingDirectory>
+                                    <classpathScope>runtime</classpathScope>
+                                    <commandlineArgs>${hearsay.jvm.flags} ${demo.properties} ${demo.main}</commandlineArgs>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <profile>
+            <!-- mvn -q -Pdemo-aeron runs the Aeron bridge demo in a separate JVM with an embedded media driver. -->
+            <id>demo-aeron</id>
+            <properties>
+                <demo.messages>20000</demo.messages>
+                <demo.main>-classpath %classpath io.hearsay.examples.demo.AeronDemo</demo.main>
+            </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>exec-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>demo-aeron</id>
+                                <phase>verify</phase>
+                                <goals>
+                                    <goal>exec</goal>
+                                </goals>
+                                <configuration>
+                                    <executable>${java.home}/bin/java</executable>
+                                    <workingDirectory>${hearsay.root}</workingDirectory>
+                                    <classpathScope>runtime</classpathScope>
+                                    <commandlineArgs>
+                                        ${hearsay.jvm.flags} -Ddemo.messages=${demo.messages} ${demo.main}
+                                    </commandlineArgs>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+    </profiles>
+</project>

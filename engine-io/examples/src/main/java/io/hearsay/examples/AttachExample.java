@@ -1,0 +1,41 @@
+package io.hearsay.examples;
+
+import java.nio.file.Path;
+
+import io.hearsay.ClientContext;
+import io.hearsay.GossipClient;
+import io.hearsay.MessageHandler;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.IdleStrategy;
+
+/**
+ * The example of CLIENTS.md for a client in another process; {@link ExamplesTest} compares and runs it.
+ */
+final class AttachExample
+{
+    private AttachExample()
+    {
+    }
+
+    static long run(final Path directory, final DirectBuffer buffer, final int length)
+    {
+        final MessageHandler handler = (payload, offset, payloadLength, header) -> {};
+        final IdleStrategy idle = new BackoffIdleStrategy();
+        // begin
+        try (GossipClient client = GossipClient.connect(directory, new ClientContext()
+            .topics(1, 2).reattach(true)
+            .gapHandler((origin, first, last, cause) -> System.err.println("lost: " + first + " to " + last))))
+        {
+            long result = client.offer(buffer, 0, length, 1); // on topic 1
+            while (result == GossipClient.BACK_PRESSURED)
+            {
+                idle.idle(); // an IdleStrategy of Agrona
+                result = client.offer(buffer, 0, length, 1);
+            }
+            client.poll(handler, 64);
+            return result;
+        }
+        // end
+    }
+}

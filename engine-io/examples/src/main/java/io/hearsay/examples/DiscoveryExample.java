@@ -1,0 +1,34 @@
+package io.hearsay.examples;
+
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.hearsay.GossipEngine;
+
+/**
+ * The example of DISCOVERY.md; {@link ExamplesTest} compares and runs it.
+ */
+final class DiscoveryExample
+{
+    private DiscoveryExample()
+    {
+    }
+
+    static boolean run(final String secret, final Path file)
+    {
+        // begin
+        final Set<String> registry = ConcurrentHashMap.newKeySet(); // stands for yours
+        try (GossipEngine engine = GossipEngine.launch(new GossipEngine.Context()
+            .bind("127.0.0.1:0").nodeName("pricing-3").passphrase(secret)
+            .discovery("127.0.0.1:7401", "localhost:7402", "file:" + file, "dns:localhost:7403")
+            .discovery(() -> registry))) // asked again every second
+        {
+            registry.add("127.0.0.1:7404");
+            engine.discover(); // look now
+            final boolean result = registry.remove("127.0.0.1:7404");
+            return result;
+        }
+        // end
+    }
+}

@@ -1,0 +1,163 @@
+package io.hearsay.examples.demo;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.hearsay.GossipEngine;
+import io.hearsay.Hearsay;
+import io.hearsay.Member;
+
+/**
+ * Nodes join through one seed and publish the lines of a file round-robin, encrypted and with packet loss. The seed
+ * stops halfway through the file, and every remaining node must still receive an exact copy.
+ */
+public final class Demo
+{
+    private static final String ALGORITHM = "AES-256-OCB";
+    private static final String TOPIC = "lines";
+    private static final int MAX_LINES_IN_FLIGHT = 256;
+
+    private final List<Node> nodes = new ArrayList<>();
+    private final AtomicInteger confirmedCount = new AtomicInteger();
+    private final DemoCluster cluster;
+    private final DemoInput input;
+    private final PrintStream out;
+    private int publishedCount;
+
+    private record Node(String name, Hearsay hearsay, ReceivedFile file)
+    {
+    }
+
+    private Demo(final DemoCluster cluster, final DemoInput input, final PrintStream out)
+    {
+        this.cluster = cluster;
+        this.input = input;
+        this.out = out;
+    }
+
+    /**
+     * Run the demo with the system properties <code>demo.input</code>, <code>demo.nodes</code>, <code>demo.loss</code>,
+     * <code>demo.repeat</code> and <code>demo.timeout</code>.
+     */
+    public static void main(final String[] args) throws InterruptedException
+    {
+        DemoRunner.main(Demo::run);
+    }
+
+    static String run(final DemoRunner settings, final PrintStream out) throws IOException
+    {
+        final int count = (int)settings.number("demo.nodes", 5, 3, 64);
+        final long loss = settings.number("demo.loss", 5, 0, 100);
+        final int repeat = (int)settings.number("demo.repeat", 1, 1, 1_000_000);
+        final Path file = Path.of(settings.text("demo.input", "README.md"));
+        final DemoInput input = DemoInput.read(file, repeat);
+        final String sha256 = input.sha256();
+        out.printf(Locale.ROOT, "Sending %s: %d lines, SHA-256 %.16s%n", file.getFileName(), input.total(), sha256);
+
+        try (DemoCluster cluster = new DemoCluster(settings.timeoutNs()))
+        {
+            final Demo demo = new Demo(cluster, input, out);
+            demo.join(count, loss);
+            demo.publishUpTo(input.total() / 2);
+            demo.stopSeed();
+            demo.publishUpTo(input.total());
+            demo.verify(sha256);
+        }
+
+        return String.format(Locale.ROOT, "nodes=%d lines=%d copies=%d lost=0 duplicated=0 algorithm=%s loss=%d%%",
+            count, input.total(), count - 1, ALGORITHM, loss);
+    }
+
+    private void join(final int count, final long loss) throws IOException
+    {
+        for (int i = 0; i < count; i++)
+        {
+            final GossipEngine.Context context = cluster.newContext(i)
+                .option("hearsay.algorithm", ALGORITHM)
+                .option("hearsay.injectedLossPercent", loss);
+            if (i > 0)
+            {
+                context.discovery(seedAddress());
+            }
+
+            final String name = "node-" + i;
+            final ReceivedFile file = new ReceivedFile();
+            final Hearsay hearsay = cluster.closeLater(Hearsay.join(context));
+            hearsay.subscribe(TOPIC, message -> file.add(message.text()));
+            hearsay.onGap(gap -> cluster.onError(new DemoFailure(name + " lost messages: " + gap)));
+            nodes.add(new Node(name, hearsay, file));
+        }
+
+        awaitMembers();
+        out.println(count + " nodes formed a cluster through one seed, node-0 at " + seedAddress());
+    }
+
+    private String seedAddress()
+    {
+        return nodes.get(0).hearsay.engine().localAddress();
+    }
+
+    private void awaitMembers()
+    {
+        for (final Node node : nodes)
+        {
+            cluster.await(
+                () -> node.hearsay.members().stream().filter(Member::isPresent).count() == nodes.size(),
+                node.name + " does not list " + nodes.size() + " members");
+        }
+    }
+
+    private void publishUpTo(final int end)
+    {
+        cluster.exchange(() -> publishNext(end), this::deliveredCount, end);
+        cluster.await(() -> confirmedCount.get() == end, "some lines were not confirmed");
+        out.println(end + " lines are delivered and confirmed on all " + nodes.size() + " running nodes");
+    }
+
+    private int publishNext(final int end)
+    {
+        if (publishedCount == end || publishedCount - deliveredCount() >= MAX_LINES_IN_FLIGHT)
+        {
+            return 0;
+        }
+
+        final int number = publishedCount++;
+        nodes.get(number % nodes.size()).hearsay.publish(TOPIC, number + ":" + input.line(number))
+            .thenRun(confirmedCount::incrementAndGet)
+            .exceptionally(error ->
+            {
+                cluster.onError(error);
+                return null;
+            });
+        return 1;
+    }
+
+    private long deliveredCount()
+    {
+        return nodes.stream().mapToInt(node -> node.file.lineCount()).min().orElseThrow();
+    }
+
+    private void stopSeed()
+    {
+        nodes.remove(0).hearsay.close();
+        out.println("The seed has stopped");
+    }
+
+    private void verify(final String sha256)
+    {
+        awaitMembers();
+        out.println("node        lines  SHA-256           datagrams received  dropped on purpose");
+        for (final Node node : nodes)
+        {
+            final GossipEngine engine = node.hearsay.engine();
+            out.printf(Locale.ROOT, "%-7s  %8d  %.16s  %18d  %18d%n",
+                node.name, node.file.lineCount(), node.file.verify(node.name, sha256),
+                engine.counter("packets-received"), engine.counter("transport-loss-injected"));
+        }
+    }
+}

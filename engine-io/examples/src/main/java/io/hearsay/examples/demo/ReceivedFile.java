@@ -1,0 +1,50 @@
+package io.hearsay.examples.demo;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.security.MessageDigest;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Map;
+
+/** One node's copy of the file, rebuilt from messages of the form <code>lineNumber:text</code>. Thread-safe. */
+final class ReceivedFile
+{
+    /** Lines of different publishers can overtake each other. */
+    private final Map<Integer, String> earlyLines = new HashMap<>();
+    private final MessageDigest digest = DemoInput.newDigest();
+    private int lineCount;
+    private int duplicateCount;
+
+    synchronized void add(final String message)
+    {
+        final int colon = message.indexOf(':');
+        final int number = Integer.parseInt(message, 0, colon, 10);
+        if (number < lineCount || earlyLines.put(number, message.substring(colon + 1)) != null)
+        {
+            duplicateCount++;
+        }
+        while (earlyLines.containsKey(lineCount))
+        {
+            digest.update(earlyLines.remove(lineCount++).getBytes(ISO_8859_1));
+        }
+    }
+
+    /** Returns the number of lines before the first missing line. */
+    synchronized int lineCount()
+    {
+        return lineCount;
+    }
+
+    /** Completes the copy and returns its SHA-256. Throws if the content differs or a line arrived twice. */
+    synchronized String verify(final String node, final String expectedSha256)
+    {
+        final String sha256 = HexFormat.of().formatHex(digest.digest());
+        if (duplicateCount > 0 || !sha256.equals(expectedSha256))
+        {
+            throw new DemoFailure(node + " received " + duplicateCount + " duplicates and content with SHA-256 " +
+                sha256 + ", expected " + expectedSha256);
+        }
+        return sha256;
+    }
+}

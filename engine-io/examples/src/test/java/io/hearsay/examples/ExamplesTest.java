@@ -1,0 +1,224 @@
+package io.hearsay.examples;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+import io.hearsay.Discovery;
+import io.hearsay.GossipClient;
+import io.hearsay.GossipEngine;
+import io.hearsay.TestEngines;
+import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.status.EngineStatus;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * The examples in the documents are those that are compiled, and they work.
+ */
+class ExamplesTest
+{
+    private static final String MAIN = "engine-io/examples/src/main/java/io/hearsay/examples/";
+    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final String TEST = "engine-io/examples/src/test/java/io/hearsay/examples/";
+    private static final String DIRECTORY = "hearsay.directory";
+
+    @TempDir
+    Path directory;
+    private Path node;
+
+    /** Examples leave it out. */
+    @BeforeEach
+    void setDirectory()
+    {
+        node = directory.resolve("node");
+        System.setProperty(DIRECTORY, node.toString());
+    }
+
+    @AfterEach
+    void clearDirectory()
+    {
+        System.clearProperty(DIRECTORY);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        MAIN + "EmbeddingExample.java, engine-io/docs/CLIENTS.md",
+        MAIN + "AttachExample.java, engine-io/docs/CLIENTS.md",
+        MAIN + "HearsayExample.java, engine-io/docs/CLIENTS.md",
+        MAIN + "DiscoveryExample.java, engine-io/docs/DISCOVERY.md",
+        MAIN + "DatabaseExample.java, engine-io/docs/DISCOVERY.md",
+        MAIN + "JournalExample.java, engine-io/docs/JOURNAL.md",
+        MAIN + "AeronExample.java, engine-io/docs/AERON.md",
+        TEST + "SimulationExample.java, engine-core/SIMULATION.md",
+    })
+    void shouldShowTheExampleThatIsCompiled(final String source, final String document)
+    {
+        final List<String> lines = Documents.read(source).lines().toList();
+        final int begin = indexOf(lines, "// begin");
+        final int end = indexOf(lines, "// end");
+        final String example = lines.subList(begin + 1, end).stream()
+            .filter((line) -> !line.contains("return result;") && !line.contains("application.accept("))
+            .map((line) -> line.isEmpty() ? line : line.substring(8))
+            .collect(Collectors.joining("\n"));
+
+        assertTrue(end - begin - 2 <= 15, "the example has " + (end - begin - 2) + " lines");
+        assertTrue(Documents.read(document).contains(example), document + " does not hold this:\n" + example);
+    }
+
+    @Test
+    void shouldRunTheExample()
+    {
+        final String secret = "a long secret of many words";
+        try (GossipEngine peer = GossipEngine.launch(new GossipEngine.Context().bind("127.0.0.1:0")
+            .directory(directory.resolve("peer")).passphrase(secret).discovery(new Neighbour(node))))
+        {
+            assertTrue(EmbeddingExample.run(secret) > 0);
+            assertTrue(peer.members().size() > 1, "it was there");
+        }
+    }
+
+    @Test
+    void shouldRunTheExampleWithText()
+    {
+        final List<String> log = HearsayExample.run(
+            "a long secret of many words", events -> Await.until(() -> events.size() == 5, "all five callbacks"));
+        assertEquals(
+            List.of("1000000", "EURUSD is 1000000", "JOINED pricing-3", "every node has it",
+                "pricing-3: EURUSD=1000000"),
+            log.stream().sorted().toList());
+    }
+
+    /** Names the engine of a directory, once there is one. */
+    private record Neighbour(Path engine) implements Discovery
+    {
+        @Override
+        public List<String> addresses()
+        {
+            try (EngineStatus status = EngineStatus.open(engine))
+            {
+                return List.of(status.address());
+            }
+            catch (final IOException ex)
+            {
+                return List.of();
+            }
+        }
+
+        @Override
+        public long refreshIntervalNs()
+        {
+            return 10_000_000;
+        }
+    }
+
+    @Test
+    void shouldRunTheExampleOfAnotherProcess()
+    {
+        final UnsafeBuffer message = new UnsafeBuffer(new byte[3]);
+        try (GossipEngine engine = GossipEngine.launch(TestEngines.context(node)))
+        {
+            assertTrue(AttachExample.run(node, message, 3) > 0);
+            Await.until(() -> engine.counter("messages-published") == 1 + TestEngines.OWN_MESSAGES, "it is published");
+        }
+    }
+
+    @Test
+    void shouldRunTheExampleOfTheSimulation()
+    {
+        SimulationExample.run();
+    }
+
+    @Test
+    void shouldRunTheExampleOfDiscovery() throws IOException
+    {
+        final Path file = Files.writeString(directory.resolve("peers"), "127.0.0.1:7405 # the last one");
+        assertTrue(DiscoveryExample.run("a long secret of many words", file));
+    }
+
+    @Test
+    void shouldRunTheExampleOfATable() throws IOException, SQLException
+    {
+        final JdbcDataSource database = new JdbcDataSource();
+        database.setURL("jdbc:h2:mem:discovery;DB_CLOSE_DELAY=-1");
+        try (Connection connection = database.getConnection(); Statement sql = connection.createStatement())
+        {
+            final Matcher creation = Pattern.compile("CREATE TABLE [^;]*")
+                .matcher(Documents.read("engine-io/docs/DISCOVERY.md"));
+            assertTrue(creation.find());
+            sql.execute(creation.group());
+            sql.execute("INSERT INTO hearsay_node VALUES ('192.0.2.1:7400', CURRENT_TIMESTAMP - INTERVAL '1' HOUR)");
+        }
+
+        final String first;
+        final String second;
+        try (DatagramSocket one = new DatagramSocket(0, InetAddress.getLoopbackAddress());
+            DatagramSocket other = new DatagramSocket(0, InetAddress.getLoopbackAddress()))
+        {
+            first = "127.0.0.1:" + one.getLocalPort();
+            second = "127.0.0.1:" + other.getLocalPort();
+        }
+        try (GossipEngine a = GossipEngine.launch(TestEngines.context(directory.resolve("a"))
+                .bind(first).discovery(DatabaseExample.of(database, first)));
+            GossipEngine b = GossipEngine.launch(TestEngines.context(directory.resolve("b"))
+                .bind(second).discovery(DatabaseExample.of(database, second))))
+        {
+            assertTrue(a.awaitMembers(2, PATIENCE_NS) && b.awaitMembers(2, PATIENCE_NS));
+            assertEquals(0, a.counter("discovery-failures"));
+        }
+        try (Connection connection = database.getConnection(); Statement sql = connection.createStatement())
+        {
+            final ResultSet count = sql.executeQuery("SELECT COUNT(*) FROM hearsay_node");
+            assertTrue(count.next() && count.getInt(1) == 2, "old rows go");
+            sql.execute("SHUTDOWN");
+        }
+    }
+
+    @Test
+    void shouldRunTheExampleOfTheJournal()
+    {
+        final Path journal = directory.resolve("journal");
+        final String secret = "a long secret of many words";
+        try (GossipEngine engine = GossipEngine.launch(
+                new GossipEngine.Context().bind("127.0.0.1:0").directory(node).passphrase(secret).journal(journal));
+            GossipClient client = GossipClient.connect(engine.directory()))
+        {
+            assertTrue(client.offer(new UnsafeBuffer(new byte[3]), 0, 3) > 0);
+            Await.until(() -> engine.counter("journal-appended") == 1 + TestEngines.OWN_MESSAGES, "it is journaled");
+        }
+        assertEquals(1, JournalExample.run(secret, journal));
+    }
+
+    private static int indexOf(final List<String> lines, final String marker)
+    {
+        for (int i = 0; i < lines.size(); i++)
+        {
+            if (lines.get(i).trim().equals(marker))
+            {
+                return i;
+            }
+        }
+
+        throw new AssertionError("no line " + marker);
+    }
+}

@@ -1,0 +1,97 @@
+package io.hearsay.examples;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The README keeps its promises: its program works as it stands there, by the commands that stand there.
+ */
+class ReadmeTest
+{
+    private static final int PATIENCE_S = 60;
+    private static final String README = Documents.read("README.md");
+
+    @Test
+    void shouldGreetTheOtherProcess(@TempDir final Path directory) throws IOException
+    {
+        Files.writeString(directory.resolve("Hello.java"), found("(?s)```java\n(.*?)```"));
+        final List<String> commands = README.lines().filter((line) -> line.contains(" Hello.java ")).toList();
+        assertEquals(2, commands.size());
+
+        final String first;
+        final String second;
+        try (DatagramSocket one = new DatagramSocket(0, InetAddress.getLoopbackAddress());
+            DatagramSocket other = new DatagramSocket(0, InetAddress.getLoopbackAddress()))
+        {
+            first = Integer.toString(one.getLocalPort());
+            second = Integer.toString(other.getLocalPort());
+        }
+
+        final Process waiting = start(directory, commands.get(0), first, second);
+        final Process greeting = start(directory, commands.get(1), first, second);
+        try
+        {
+            final Set<String> greetings = Set.of("hello from " + first, "hello from " + second);
+            assertEquals(greetings, waiting.inputReader().lines().collect(Collectors.toSet()));
+            assertEquals(greetings, greeting.inputReader().lines().collect(Collectors.toSet()));
+            assertEquals(0, waiting.onExit().join().exitValue());
+            assertEquals(0, greeting.onExit().join().exitValue());
+        }
+        finally
+        {
+            waiting.destroyForcibly();
+            greeting.destroyForcibly();
+        }
+    }
+
+    private static Process start(
+        final Path directory, final String command, final String first, final String second) throws IOException
+    {
+        final String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        final List<String> words = Arrays.stream(command.split(" ")).map((word) -> switch (word)
+        {
+            case "java" -> java;
+            case "engine-io/target/hearsay.jar" -> System.getProperty("java.class.path");
+            case "7401" -> first;
+            case "7402" -> second;
+            default -> word;
+        }).toList();
+        final ProcessBuilder builder = new ProcessBuilder(words).directory(directory.toFile())
+            .redirectError(ProcessBuilder.Redirect.INHERIT);
+        builder.environment().put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"); // starts faster
+        final Process process = builder.start();
+        CompletableFuture.delayedExecutor(PATIENCE_S, TimeUnit.SECONDS).execute(process::destroyForcibly);
+        return process;
+    }
+
+    @Test
+    void shouldNameTheVersionThatIsBuilt()
+    {
+        final String version = found("<artifactId>hearsay</artifactId>\\s+(<version>.*?</version>)");
+        assertTrue(Documents.read("engine-io/bom/pom.xml").contains(version), version);
+    }
+
+    private static String found(final String pattern)
+    {
+        final Matcher matcher = Pattern.compile(pattern).matcher(README);
+        assertTrue(matcher.find(), pattern);
+        return matcher.group(1);
+    }
+}

@@ -1,0 +1,111 @@
+package io.hearsay.examples;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.crypto.KeyFile;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The service in CLIENTS.md is as short as it looks, and works as it stands there.
+ */
+@Timeout(120)
+class ServiceTest
+{
+    private static final int MAX_LINES = 40;
+
+    @TempDir
+    Path directory;
+
+    private final HttpClient client = HttpClient.newHttpClient();
+
+    @Test
+    void shouldHaveTheSameLimitsInAllProcesses() throws IOException, InterruptedException
+    {
+        final Matcher source = Pattern.compile("(?s)```java\n(import[^`]*class RiskLimits.*?)```")
+            .matcher(Documents.read("engine-io/docs/CLIENTS.md"));
+        assertTrue(source.find());
+        assertTrue(source.group(1).lines().count() <= MAX_LINES);
+        Files.writeString(directory.resolve("RiskLimits.java"), source.group(1));
+        KeyFile.generate(directory.resolve("key"));
+
+        final int[] ports = freePorts();
+        final Process a = start("a", ports[0], ports[2], ports[3]);
+        final Process b = start("b", ports[1], ports[3], ports[2]);
+        try
+        {
+            Await.until(() -> ask(ports[0], "peers", null).contains("name=b"), "the two to meet");
+            assertEquals("1000000\n", ask(ports[0], "limits/EURUSD", "1000000"));
+            assertEquals("1000000\n", ask(ports[1], "limits/EURUSD", null));
+            Await.until(() -> ask(ports[1], "ready", null).equals("limits\n"), "all values");
+            assertTrue(ask(ports[1], "counters", null).contains("messages-by-push="));
+        }
+        finally
+        {
+            a.destroy();
+            b.destroy();
+        }
+        assertEquals(143, a.waitFor()); // as every JVM that was asked to end
+        assertEquals(143, b.waitFor());
+    }
+
+    private static int[] freePorts() throws IOException
+    {
+        final int[] ports = new int[4];
+        final ServerSocket[] sockets = new ServerSocket[ports.length];
+        for (int i = 0; i < ports.length; i++)
+        {
+            sockets[i] = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+            ports[i] = sockets[i].getLocalPort();
+        }
+        for (final ServerSocket socket : sockets)
+        {
+            socket.close();
+        }
+
+        return ports;
+    }
+
+    private Process start(final String name, final int http, final int port, final int other) throws IOException
+    {
+        return new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "--add-exports", "java.base/jdk.internal.misc=ALL-UNNAMED", "-XX:TieredStopAtLevel=1",
+            "-cp", System.getProperty("java.class.path"),
+            "-Dhearsay.nodeName=" + name, "-Dhearsay.directory=" + directory.resolve(name),
+            "-Dhearsay.bind=127.0.0.1:" + port, "-Dhearsay.discovery=127.0.0.1:" + other,
+            "-Dhearsay.keyFile=" + directory.resolve("key"),
+            directory.resolve("RiskLimits.java").toString(), Integer.toString(http)).inheritIO().start();
+    }
+
+    /** Body of the answer; empty while the service does not listen yet. */
+    private String ask(final int port, final String path, final String limit)
+    {
+        final HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/" + path));
+        try
+        {
+            return client.send(
+                limit == null ? request.build() : request.PUT(HttpRequest.BodyPublishers.ofString(limit)).build(),
+                HttpResponse.BodyHandlers.ofString()).body();
+        }
+        catch (final IOException | InterruptedException ignore)
+        {
+            return "";
+        }
+    }
+}
