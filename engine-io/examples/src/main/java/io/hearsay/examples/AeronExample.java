@@ -6,7 +6,7 @@ import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.BackoffIdleStrategy;
 
 /**
- * The example of AERON.md; ExamplesTest of engine-io compares it, {@link AeronExampleTest} runs it.
+ * Bridges Hearsay topics and Aeron streams in both directions. Shown in AERON.md.
  */
 final class AeronExample
 {
@@ -19,9 +19,9 @@ final class AeronExample
         // begin
         try (AeronBridge bridge = AeronBridge.connect(new AeronBridge.Context()
                 .engine(engine.directory())
-                .aeronDirectory(aeronDirectory) // of the media driver; it may start later, and again
-                .republish(7, "aeron:ipc?term-length=1m", 1001) // gossip on topic 7 goes to stream 1001
-                .subscribe("aeron:ipc?term-length=1m", 1002, 8) // what is on stream 1002 goes to topic 8
+                .aeronDirectory(aeronDirectory) // The media driver may start later or restart.
+                .republish(7, "aeron:ipc?term-length=1m", 1001) // Forwards topic 7 to stream 1001.
+                .subscribe("aeron:ipc?term-length=1m", 1002, 8) // Forwards stream 1002 to topic 8.
                 .awaitReaders(true));
             AgentRunner runner =
                 new AgentRunner(new BackoffIdleStrategy(), Throwable::printStackTrace, null, bridge))

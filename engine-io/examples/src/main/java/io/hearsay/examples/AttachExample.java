@@ -10,7 +10,7 @@ import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * The example of CLIENTS.md for a client in another process; {@link ExamplesTest} compares and runs it.
+ * Attaches a client to an engine in another process. Shown in CLIENTS.md.
  */
 final class AttachExample
 {
@@ -27,10 +27,10 @@ final class AttachExample
             .topics(1, 2).reattach(true)
             .gapHandler((origin, first, last, cause) -> System.err.println("lost: " + first + " to " + last))))
         {
-            long result = client.offer(buffer, 0, length, 1); // on topic 1
+            long result = client.offer(buffer, 0, length, 1); // Publishes on topic 1.
             while (result == GossipClient.BACK_PRESSURED)
             {
-                idle.idle(); // an IdleStrategy of Agrona
+                idle.idle(); // Any Agrona IdleStrategy works here.
                 result = client.offer(buffer, 0, length, 1);
             }
             client.poll(handler, 64);

@@ -9,14 +9,16 @@ import javax.sql.DataSource;
 
 import io.hearsay.Discovery;
 
-/** The example of DISCOVERY.md with a table; {@link ExamplesTest} compares and runs it. */
+/**
+ * Discovers nodes through a database table in which every node registers its address. Shown in DISCOVERY.md.
+ */
 final class DatabaseExample
 {
     private DatabaseExample()
     {
     }
 
-    static Discovery of(final DataSource database, final String own)
+    static Discovery of(final DataSource database, final String localAddress)
     {
         // begin
         final Discovery table = () ->
@@ -24,9 +26,9 @@ final class DatabaseExample
             final List<String> found = new ArrayList<>();
             try (Connection connection = database.getConnection(); Statement sql = connection.createStatement())
             {
-                sql.execute("DELETE FROM hearsay_node WHERE address = '" + own + "'" +
+                sql.execute("DELETE FROM hearsay_node WHERE address = '" + localAddress + "'" +
                     " OR seen < CURRENT_TIMESTAMP - INTERVAL '1' MINUTE");
-                sql.execute("INSERT INTO hearsay_node VALUES ('" + own + "', CURRENT_TIMESTAMP)");
+                sql.execute("INSERT INTO hearsay_node VALUES ('" + localAddress + "', CURRENT_TIMESTAMP)");
                 for (final ResultSet row = sql.executeQuery("SELECT address FROM hearsay_node"); row.next();)
                 {
                     found.add(row.getString(1));

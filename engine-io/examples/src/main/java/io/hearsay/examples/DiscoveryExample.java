@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import io.hearsay.GossipEngine;
 
 /**
- * The example of DISCOVERY.md; {@link ExamplesTest} compares and runs it.
+ * Combines static addresses, a file, DNS and a custom discovery source. Shown in DISCOVERY.md.
  */
 final class DiscoveryExample
 {
@@ -18,14 +18,14 @@ final class DiscoveryExample
     static boolean run(final String secret, final Path file)
     {
         // begin
-        final Set<String> registry = ConcurrentHashMap.newKeySet(); // stands for yours
+        final Set<String> registry = ConcurrentHashMap.newKeySet(); // Represents your service registry.
         try (GossipEngine engine = GossipEngine.launch(new GossipEngine.Context()
             .bind("127.0.0.1:0").nodeName("pricing-3").passphrase(secret)
             .discovery("127.0.0.1:7401", "localhost:7402", "file:" + file, "dns:localhost:7403")
-            .discovery(() -> registry))) // asked again every second
+            .discovery(() -> registry))) // The engine polls this source every second.
         {
             registry.add("127.0.0.1:7404");
-            engine.discover(); // look now
+            engine.discover(); // Refreshes discovery immediately.
             final boolean result = registry.remove("127.0.0.1:7404");
             return result;
         }

@@ -8,7 +8,7 @@ import io.hearsay.GossipEngine;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The first example of CLIENTS.md; {@link ExamplesTest} compares and runs it.
+ * Embeds an engine, then publishes and receives with the polling API. Shown in CLIENTS.md.
  */
 final class EmbeddingExample
 {
@@ -24,14 +24,14 @@ final class EmbeddingExample
                 .discovery("127.0.0.1:7401", "127.0.0.1:7402"));
             GossipClient client = engine.newClient())
         {
-            engine.awaitMembers(2, TimeUnit.SECONDS.toNanos(5)); // false if nobody else is there by then
+            engine.awaitMembers(2, TimeUnit.SECONDS.toNanos(5)); // Returns false if no other node joins in time.
             final UnsafeBuffer message = new UnsafeBuffer("hello".getBytes(StandardCharsets.UTF_8));
-            final long result = client.offer(message, 0, message.capacity()); // > 0, or a negative code
+            final long result = client.offer(message, 0, message.capacity()); // A negative result is an error code.
 
             client.poll(
                 (payload, offset, length, header) ->
                     System.out.println(payload.getStringWithoutLengthUtf8(offset, length)),
-                64); // at most so many now; call it again and again, it never waits
+                64); // Delivers up to 64 messages and never blocks. Call it in a loop.
             return result;
         }
         // end

@@ -9,7 +9,7 @@ import io.hearsay.GossipEngine;
 import io.hearsay.Hearsay;
 
 /**
- * Text, callbacks and futures, as CLIENTS.md shows them.
+ * Uses topics, tables, requests and member events through the high-level API. Shown in CLIENTS.md.
  */
 final class HearsayExample
 {
@@ -25,10 +25,10 @@ final class HearsayExample
             .bind("127.0.0.1:0").nodeName("pricing-3").passphrase(secret)))
         {
             node.subscribe("limits.changed", message -> log.add(message.sender().name() + ": " + message.text()));
-            node.publish("limits.changed", "EURUSD=1000000").thenRun(() -> log.add("every node has it"));
+            node.publish("limits.changed", "EURUSD=1000000").thenRun(() -> log.add("confirmed"));
 
             final Hearsay.Table limits = node.table("limits");
-            limits.onChange((key, value) -> log.add(key + " is " + value)); // first all values, then each change
+            limits.onChange((key, value) -> log.add(key + " is " + value)); // Reports current values, then changes.
             limits.put("EURUSD", "1000000");
 
             node.onRequest("limit", request -> limits.get(request.text()));

@@ -8,7 +8,7 @@ import io.hearsay.GossipEngine;
 import io.hearsay.History;
 
 /**
- * The example of JOURNAL.md; {@link ExamplesTest} compares and runs it.
+ * Enables the journal and replays the messages stored in it. Shown in JOURNAL.md.
  */
 final class JournalExample
 {
@@ -21,14 +21,14 @@ final class JournalExample
         // begin
         try (GossipEngine engine = GossipEngine.launch(new GossipEngine.Context()
                 .bind("127.0.0.1:0").nodeName("pricing-3").passphrase(secret)
-                .journal(journal)); // a directory of its own, on a disk
+                .journal(journal)); // Use a dedicated directory on persistent storage.
             GossipClient client = engine.newClient(new ClientContext()
-                .history(History.inJournal()).deliverOwn(true))) // or inJournalSince(ms), inJournalFrom(position)
+                .history(History.inJournal()).deliverOwn(true))) // See also inJournalSince and inJournalFrom.
         {
             final int result = client.poll(
                 (payload, offset, length, header) ->
                     System.out.println(payload.getStringWithoutLengthUtf8(offset, length)),
-                64); // first what the journal holds, then what arrives
+                64); // Delivers the stored messages first, then live messages.
             return result;
         }
         // end

@@ -34,12 +34,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The examples in the documents are those that are compiled, and they work.
+ * Runs the examples and checks that the guides show their current source code.
  */
 class ExamplesTest
 {
     private static final String MAIN = "engine-io/examples/src/main/java/io/hearsay/examples/";
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
     private static final String TEST = "engine-io/examples/src/test/java/io/hearsay/examples/";
     private static final String DIRECTORY = "hearsay.directory";
 
@@ -47,7 +47,7 @@ class ExamplesTest
     Path directory;
     private Path node;
 
-    /** Examples leave it out. */
+    /** Sets a temporary engine directory, because the examples would otherwise use the default directory. */
     @BeforeEach
     void setDirectory()
     {
@@ -72,7 +72,7 @@ class ExamplesTest
         MAIN + "AeronExample.java, engine-io/docs/AERON.md",
         TEST + "SimulationExample.java, engine-core/SIMULATION.md",
     })
-    void shouldShowTheExampleThatIsCompiled(final String source, final String document)
+    void shouldMatchGuide(final String source, final String document)
     {
         final List<String> lines = Documents.read(source).lines().toList();
         final int begin = indexOf(lines, "// begin");
@@ -83,34 +83,35 @@ class ExamplesTest
             .collect(Collectors.joining("\n"));
 
         assertTrue(end - begin - 2 <= 15, "the example has " + (end - begin - 2) + " lines");
-        assertTrue(Documents.read(document).contains(example), document + " does not hold this:\n" + example);
+        assertTrue(
+            Documents.read(document).contains(example), document + " does not contain this example:\n" + example);
     }
 
     @Test
-    void shouldRunTheExample()
+    void shouldRunEmbeddingExample()
     {
         final String secret = "a long secret of many words";
         try (GossipEngine peer = GossipEngine.launch(new GossipEngine.Context().bind("127.0.0.1:0")
-            .directory(directory.resolve("peer")).passphrase(secret).discovery(new Neighbour(node))))
+            .directory(directory.resolve("peer")).passphrase(secret).discovery(new DirectoryDiscovery(node))))
         {
             assertTrue(EmbeddingExample.run(secret) > 0);
-            assertTrue(peer.members().size() > 1, "it was there");
+            assertTrue(peer.members().size() > 1, "The example's node did not join");
         }
     }
 
     @Test
-    void shouldRunTheExampleWithText()
+    void shouldRunHighLevelApiExample()
     {
         final List<String> log = HearsayExample.run(
             "a long secret of many words", events -> Await.until(() -> events.size() == 5, "all five callbacks"));
         assertEquals(
-            List.of("1000000", "EURUSD is 1000000", "JOINED pricing-3", "every node has it",
+            List.of("1000000", "EURUSD is 1000000", "JOINED pricing-3", "confirmed",
                 "pricing-3: EURUSD=1000000"),
             log.stream().sorted().toList());
     }
 
-    /** Names the engine of a directory, once there is one. */
-    private record Neighbour(Path engine) implements Discovery
+    /** Discovers the engine that runs in the given directory, once that engine has started. */
+    private record DirectoryDiscovery(Path engine) implements Discovery
     {
         @Override
         public List<String> addresses()
@@ -133,31 +134,33 @@ class ExamplesTest
     }
 
     @Test
-    void shouldRunTheExampleOfAnotherProcess()
+    void shouldRunAttachExample()
     {
         final UnsafeBuffer message = new UnsafeBuffer(new byte[3]);
         try (GossipEngine engine = GossipEngine.launch(TestEngines.context(node)))
         {
             assertTrue(AttachExample.run(node, message, 3) > 0);
-            Await.until(() -> engine.counter("messages-published") == 1 + TestEngines.OWN_MESSAGES, "it is published");
+            Await.until(
+                () -> engine.counter("messages-published") == 1 + TestEngines.OWN_MESSAGES,
+                "the message to be published");
         }
     }
 
     @Test
-    void shouldRunTheExampleOfTheSimulation()
+    void shouldRunSimulationExample()
     {
         SimulationExample.run();
     }
 
     @Test
-    void shouldRunTheExampleOfDiscovery() throws IOException
+    void shouldRunDiscoveryExample() throws IOException
     {
         final Path file = Files.writeString(directory.resolve("peers"), "127.0.0.1:7405 # the last one");
         assertTrue(DiscoveryExample.run("a long secret of many words", file));
     }
 
     @Test
-    void shouldRunTheExampleOfATable() throws IOException, SQLException
+    void shouldRunDatabaseExample() throws IOException, SQLException
     {
         final JdbcDataSource database = new JdbcDataSource();
         database.setURL("jdbc:h2:mem:discovery;DB_CLOSE_DELAY=-1");
@@ -183,19 +186,19 @@ class ExamplesTest
             GossipEngine b = GossipEngine.launch(TestEngines.context(directory.resolve("b"))
                 .bind(second).discovery(DatabaseExample.of(database, second))))
         {
-            assertTrue(a.awaitMembers(2, PATIENCE_NS) && b.awaitMembers(2, PATIENCE_NS));
+            assertTrue(a.awaitMembers(2, TIMEOUT_NS) && b.awaitMembers(2, TIMEOUT_NS));
             assertEquals(0, a.counter("discovery-failures"));
         }
         try (Connection connection = database.getConnection(); Statement sql = connection.createStatement())
         {
             final ResultSet count = sql.executeQuery("SELECT COUNT(*) FROM hearsay_node");
-            assertTrue(count.next() && count.getInt(1) == 2, "old rows go");
+            assertTrue(count.next() && count.getInt(1) == 2, "The expired row was not deleted");
             sql.execute("SHUTDOWN");
         }
     }
 
     @Test
-    void shouldRunTheExampleOfTheJournal()
+    void shouldRunJournalExample()
     {
         final Path journal = directory.resolve("journal");
         final String secret = "a long secret of many words";
@@ -204,7 +207,9 @@ class ExamplesTest
             GossipClient client = GossipClient.connect(engine.directory()))
         {
             assertTrue(client.offer(new UnsafeBuffer(new byte[3]), 0, 3) > 0);
-            Await.until(() -> engine.counter("journal-appended") == 1 + TestEngines.OWN_MESSAGES, "it is journaled");
+            Await.until(
+                () -> engine.counter("journal-appended") == 1 + TestEngines.OWN_MESSAGES,
+                "the message to be journaled");
         }
         assertEquals(1, JournalExample.run(secret, journal));
     }

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
- * Relative links in the documents lead to files and headings that exist.
+ * Checks that relative links in the documents point to existing files and headings.
  */
 class LinksTest
 {
@@ -23,7 +23,19 @@ class LinksTest
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
 
     @Test
-    void shouldLeadSomewhere()
+    void shouldListEveryGuideInTheIndex()
+    {
+        final Path index = Documents.ROOT.resolve("engine-io/docs/README.md");
+        final List<Path> unlisted = Documents.all().stream()
+            .filter((guide) -> guide.startsWith(index.getParent()) && !guide.equals(index))
+            .filter((guide) -> !text(index).contains("](" + guide.getFileName() + ")"))
+            .toList();
+
+        assertEquals(List.of(), unlisted);
+    }
+
+    @Test
+    void shouldResolveAllRelativeLinks()
     {
         final List<String> broken = new ArrayList<>();
         int count = 0;
@@ -56,7 +68,7 @@ class LinksTest
         return Files.exists(target) && (hash < 0 || anchors(target).contains(link.substring(hash + 1)));
     }
 
-    /** As GitHub makes them of headings. */
+    /** Returns the anchors that GitHub generates from the document's headings. */
     private static List<String> anchors(final Path document)
     {
         return HEADING.matcher(text(document)).results()

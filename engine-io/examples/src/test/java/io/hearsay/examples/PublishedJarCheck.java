@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The artifacts that were built, used by a project outside the repository: src/it/service. It has a local repository of
- * its own, which takes everything else from the one of this build, so it needs no network and leaves nothing behind.
+ * Builds the standalone project in {@code engine-io/src/it/service} against the packaged jars. The project uses a
+ * temporary Maven repository that mirrors the repository of this build, so it needs no network access.
  */
 @Timeout(300)
 class PublishedJarCheck
@@ -26,7 +26,7 @@ class PublishedJarCheck
     Path directory;
 
     @Test
-    void shouldBeUsableFromOutside() throws IOException, InterruptedException
+    void shouldBuildStandaloneProject() throws IOException, InterruptedException
     {
         final List<String> versions = List.of(System.getProperty("maven.versions").trim().split("\\s+"));
         final String version = versions.stream().filter((property) -> property.startsWith(VERSION)).findAny()
@@ -52,7 +52,8 @@ class PublishedJarCheck
         command.addAll(versions);
         final ProcessBuilder builder = new ProcessBuilder(command)
             .directory(project.toFile()).redirectErrorStream(true).redirectOutput(output.toFile());
-        builder.environment().put("MAVEN_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"); // starts faster
+        // These flags shorten JVM startup.
+        builder.environment().put("MAVEN_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
         final Process maven = builder.start();
         try
         {

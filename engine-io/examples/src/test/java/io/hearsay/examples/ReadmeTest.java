@@ -21,11 +21,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The README keeps its promises: its program works as it stands there, by the commands that stand there.
+ * Runs the README's example program with the commands that the README gives.
  */
 class ReadmeTest
 {
-    private static final int PATIENCE_S = 60;
+    private static final int TIMEOUT_S = 60;
     private static final String README = Documents.read("README.md");
 
     @Test
@@ -75,14 +75,15 @@ class ReadmeTest
         }).toList();
         final ProcessBuilder builder = new ProcessBuilder(words).directory(directory.toFile())
             .redirectError(ProcessBuilder.Redirect.INHERIT);
-        builder.environment().put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"); // starts faster
+        // These flags shorten JVM startup.
+        builder.environment().put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
         final Process process = builder.start();
-        CompletableFuture.delayedExecutor(PATIENCE_S, TimeUnit.SECONDS).execute(process::destroyForcibly);
+        CompletableFuture.delayedExecutor(TIMEOUT_S, TimeUnit.SECONDS).execute(process::destroyForcibly);
         return process;
     }
 
     @Test
-    void shouldNameTheVersionThatIsBuilt()
+    void shouldShowCurrentVersion()
     {
         final String version = found("<artifactId>hearsay</artifactId>\\s+(<version>.*?</version>)");
         assertTrue(Documents.read("engine-io/bom/pom.xml").contains(version), version);

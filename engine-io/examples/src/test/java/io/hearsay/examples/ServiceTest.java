@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The service in CLIENTS.md is as short as it looks, and works as it stands there.
+ * Runs the example service from CLIENTS.md in two processes.
  */
 @Timeout(120)
 class ServiceTest
@@ -49,18 +49,18 @@ class ServiceTest
         final Process b = start("b", ports[1], ports[3], ports[2]);
         try
         {
-            Await.until(() -> ask(ports[0], "peers", null).contains("name=b"), "the two to meet");
-            assertEquals("1000000\n", ask(ports[0], "limits/EURUSD", "1000000"));
-            assertEquals("1000000\n", ask(ports[1], "limits/EURUSD", null));
-            Await.until(() -> ask(ports[1], "ready", null).equals("limits\n"), "all values");
-            assertTrue(ask(ports[1], "counters", null).contains("messages-by-push="));
+            Await.until(() -> request(ports[0], "peers", null).contains("name=b"), "the nodes to discover each other");
+            assertEquals("1000000\n", request(ports[0], "limits/EURUSD", "1000000"));
+            assertEquals("1000000\n", request(ports[1], "limits/EURUSD", null));
+            Await.until(() -> request(ports[1], "ready", null).equals("limits\n"), "the initial table sync");
+            assertTrue(request(ports[1], "counters", null).contains("messages-by-push="));
         }
         finally
         {
             a.destroy();
             b.destroy();
         }
-        assertEquals(143, a.waitFor()); // as every JVM that was asked to end
+        assertEquals(143, a.waitFor()); // A JVM exits with status 143 after SIGTERM.
         assertEquals(143, b.waitFor());
     }
 
@@ -93,8 +93,8 @@ class ServiceTest
             directory.resolve("RiskLimits.java").toString(), Integer.toString(http)).inheritIO().start();
     }
 
-    /** Body of the answer; empty while the service does not listen yet. */
-    private String ask(final int port, final String path, final String limit)
+    /** Sends an HTTP request and returns the response body, or an empty string if the service is not listening yet. */
+    private String request(final int port, final String path, final String limit)
     {
         final HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/" + path));
         try

@@ -7,7 +7,7 @@ import io.hearsay.internal.core.sim.SimulatedLink;
 import io.hearsay.internal.core.sim.SimulatedNetwork;
 
 /**
- * The example of SIMULATION.md; {@link ExamplesTest} compares and runs it.
+ * Injects faults into a simulated cluster. Shown in SIMULATION.md.
  */
 final class SimulationExample
 {
@@ -18,16 +18,16 @@ final class SimulationExample
     static void run()
     {
         // begin
-        final SimulatedCluster cluster = new SimulatedCluster(42) // the seed: the same number, the same day
+        final SimulatedCluster cluster = new SimulatedCluster(42) // The same seed reproduces the same run.
             .link(SimulatedLink.LAN.withTailedDelay(50_000, 20_000_000, 1.5).withLoss(0.05))
-            .start(5); // each with a client, all known to each other
-        cluster.node(3).slow(20); // duty cycles take 20 times as long
-        cluster.node(4).clock().driftPpm(200).jumpUs(-3_000_000); // a bad clock
+            .start(5); // Starts five nodes with one client each.
+        cluster.node(3).slow(20); // This node's duty cycles take 20 times as long.
+        cluster.node(4).clock().driftPpm(200).jumpUs(-3_000_000); // This node's clock drifts and steps back.
         cluster.network().group("island", List.of(cluster.node(0).address()));
         cluster.network().separate("island", SimulatedNetwork.OTHERS);
         cluster.node(0).client().offer("hello");
-        cluster.run(1_000_000_000L); // a second of virtual time
-        cluster.settle(10_000_000_000L); // heals; fails if anything is owed or does not add up
+        cluster.run(1_000_000_000L); // Runs for one second of virtual time.
+        cluster.settle(10_000_000_000L); // Heals the network and fails if a message remains undelivered.
         // end
     }
 }

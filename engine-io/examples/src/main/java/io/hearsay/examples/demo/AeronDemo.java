@@ -28,8 +28,8 @@ import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Nodes, a media driver in the same process, and a bridge at the first node. What the nodes publish is read from an
- * Aeron stream, what is published on another stream is read at every node, and all of it must arrive once.
+ * Runs three nodes, an embedded media driver and an Aeron bridge on the first node. Messages flow from the nodes to one
+ * Aeron stream and from another stream to the nodes. The demo checks that each message arrives exactly once.
  */
 public final class AeronDemo
 {
@@ -61,7 +61,7 @@ public final class AeronDemo
         engines = cluster.launch(NODES);
         for (int i = 0; i < NODES; i++)
         {
-            // What the bridge offers is the first node's own.
+            // The bridge publishes through the first node, so that node must also deliver locally published messages.
             clients.add(cluster.closeLater(GossipClient.connect(
                 engines.get(i).directory(), new ClientContext().topics(IN_TOPIC).deliverOwn(true))));
             toAeron.add(new DeliveryCheck("node " + i + " to Aeron", messages));
@@ -91,7 +91,7 @@ public final class AeronDemo
         cluster.await(() -> out.isConnected() && in.isConnected(), "the bridge did not connect to the media driver");
     }
 
-    /** Run the demo with the system properties <code>demo.messages</code> and <code>demo.timeout</code>. */
+    /** Runs the demo with the system properties {@code demo.messages} and {@code demo.timeout}. */
     public static void main(final String[] args) throws InterruptedException
     {
         DemoRunner.main(AeronDemo::run);
@@ -126,8 +126,8 @@ public final class AeronDemo
         int workCount = out.poll(this::onAeronMessage, READ_LIMIT);
         for (int i = 0; i < NODES; i++)
         {
-            final DeliveryCheck receipts = fromAeron.get(i);
-            workCount += clients.get(i).poll((payload, offset, length, header) -> receipts.onMessage(
+            final DeliveryCheck check = fromAeron.get(i);
+            workCount += clients.get(i).poll((payload, offset, length, header) -> check.onMessage(
                 payload.getInt(offset + Integer.BYTES), header.origin() == engines.get(0).nodeId()), READ_LIMIT);
             for (int j = 0; j < OFFER_LIMIT && offered[i] < messages && offer(i); j++)
             {
@@ -194,8 +194,8 @@ public final class AeronDemo
     }
 
     private static void row(
-        final PrintStream stream, final String from, final String to, final int sent, final DeliveryCheck receipts)
+        final PrintStream stream, final String from, final String to, final int sent, final DeliveryCheck check)
     {
-        stream.printf(Locale.ROOT, "%-22s  %-22s  %9d  %9d%n", from, to, sent, receipts.count());
+        stream.printf(Locale.ROOT, "%-22s  %-22s  %9d  %9d%n", from, to, sent, check.count());
     }
 }

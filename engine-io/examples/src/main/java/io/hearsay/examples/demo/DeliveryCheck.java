@@ -2,7 +2,9 @@ package io.hearsay.examples.demo;
 
 import java.util.BitSet;
 
-/** Check that the messages 0, 1, 2, … of one stream arrive, each once and unchanged. */
+/**
+ * Checks that each numbered message of a stream arrives exactly once and unchanged.
+ */
 final class DeliveryCheck
 {
     private final String stream;
@@ -21,7 +23,7 @@ final class DeliveryCheck
     {
         if (number < 0 || number >= expected || !isUnchanged)
         {
-            throw new DemoFailure(stream + ": message " + number + " is not what was sent");
+            throw new DemoFailure(stream + ": message " + number + " does not match any published message");
         }
         if (received.get((int)number))
         {

@@ -41,8 +41,8 @@ public final class Demo
     }
 
     /**
-     * Run the demo with the system properties <code>demo.input</code>, <code>demo.nodes</code>, <code>demo.loss</code>,
-     * <code>demo.repeat</code> and <code>demo.timeout</code>.
+     * Runs the demo with the system properties {@code demo.input}, {@code demo.nodes}, {@code demo.loss},
+     * {@code demo.repeat} and {@code demo.timeout}.
      */
     public static void main(final String[] args) throws InterruptedException
     {

@@ -19,10 +19,12 @@ import org.agrona.IoUtil;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
-/** Nodes on loopback with a new key, and the loop that exchanges messages between them. */
+/**
+ * Starts demo nodes on the loopback interface with a generated key, and runs the loop that exchanges messages.
+ */
 final class DemoCluster implements AutoCloseable
 {
-    private static final long MEET_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long JOIN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long SETTLE_NS = TimeUnit.MILLISECONDS.toNanos(300);
 
     private final long timeoutNs;
@@ -68,7 +70,7 @@ final class DemoCluster implements AutoCloseable
         }
 
         engines.forEach(GossipEngine::discover);
-        final long endNs = System.nanoTime() + Math.min(MEET_TIMEOUT_NS, timeoutNs);
+        final long endNs = System.nanoTime() + Math.min(JOIN_TIMEOUT_NS, timeoutNs);
         engines.forEach(engine -> engine.awaitMembers(count, endNs - System.nanoTime()));
         return engines;
     }
@@ -91,12 +93,13 @@ final class DemoCluster implements AutoCloseable
             idle(0);
             if (deadlineNs - System.nanoTime() < 0)
             {
-                throw new DemoFailure(TimeUnit.NANOSECONDS.toSeconds(timeoutNs) + " s were not enough: " + failure);
+                throw new DemoFailure(
+                    "timed out after " + TimeUnit.NANOSECONDS.toSeconds(timeoutNs) + " s: " + failure);
             }
         }
     }
 
-    /** Exchange messages until all are delivered, and a little longer for any that arrive twice. */
+    /** Exchanges messages until all are delivered, then continues briefly to detect duplicates. */
     void exchange(final IntSupplier work, final LongSupplier delivered, final long expected)
     {
         while (delivered.getAsLong() < expected)
@@ -104,7 +107,7 @@ final class DemoCluster implements AutoCloseable
             idle(work.getAsInt());
             if (deadlineNs - System.nanoTime() < 0)
             {
-                throw new DemoFailure(TimeUnit.NANOSECONDS.toSeconds(timeoutNs) + " s were not enough: " +
+                throw new DemoFailure("timed out after " + TimeUnit.NANOSECONDS.toSeconds(timeoutNs) + " s: " +
                     delivered.getAsLong() + " of " + expected + " messages delivered");
             }
         }
@@ -121,7 +124,7 @@ final class DemoCluster implements AutoCloseable
         idleStrategy.idle(workCount);
         if (!errors.isEmpty())
         {
-            throw new DemoFailure("there was an error: " + errors.get(0));
+            throw new DemoFailure("a node reported an error: " + errors.get(0));
         }
     }
 

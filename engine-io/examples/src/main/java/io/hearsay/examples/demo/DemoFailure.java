@@ -2,7 +2,9 @@ package io.hearsay.examples.demo;
 
 import java.io.Serial;
 
-/** Reason why a demo failed, in one line. */
+/**
+ * Signals that a demo failed. The message is a one-line reason.
+ */
 final class DemoFailure extends RuntimeException
 {
     @Serial

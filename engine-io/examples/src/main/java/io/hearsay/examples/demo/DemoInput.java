@@ -25,11 +25,12 @@ record DemoInput(byte[] bytes, String[] lines, int total)
     {
         if (!Files.isRegularFile(file))
         {
-            throw new DemoFailure("input " + file + (Files.exists(file) ? " is no file" : " does not exist"));
+            throw new DemoFailure(
+                "input " + file + (Files.exists(file) ? " is not a regular file" : " does not exist"));
         }
         if (Files.size(file) == 0 || Files.size(file) > MAX_FILE_LENGTH)
         {
-            throw new DemoFailure("input " + file + (Files.size(file) == 0 ? " is empty" : " is too long"));
+            throw new DemoFailure("input " + file + (Files.size(file) == 0 ? " is empty" : " exceeds 256 MiB"));
         }
 
         final byte[] bytes = Files.readAllBytes(file);
@@ -43,7 +44,7 @@ record DemoInput(byte[] bytes, String[] lines, int total)
         return new DemoInput(bytes, lines, lines.length * repeat);
     }
 
-    /** Split after each line feed, and where a line is very long. */
+    /** Splits the input after each line feed, and splits lines that exceed the maximum length. */
     private static String[] split(final byte[] bytes)
     {
         final List<String> lines = new ArrayList<>();

@@ -21,11 +21,11 @@ record DemoRunner(Function<String, String> properties)
     @FunctionalInterface
     interface Demonstration
     {
-        /** Run it. Returns a summary for the last line. */
+        /** Runs the demo and returns a summary for the last line of output. */
         String run(DemoRunner settings, PrintStream out) throws Exception;
     }
 
-    /** Run a demo and exit, also if it hangs. */
+    /** Runs a demo and exits the JVM, even if the demo hangs. */
     static void main(final Demonstration demo) throws InterruptedException
     {
         final PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), true, UTF_8);
@@ -33,7 +33,7 @@ record DemoRunner(Function<String, String> properties)
         thread.setDaemon(true);
         thread.start();
         thread.join(TimeUnit.SECONDS.toMillis(Long.getLong("demo.timeout", DEFAULT_TIMEOUT_S) + GRACE_S));
-        out.println("DEMO FAILED it hangs");
+        out.println("DEMO FAILED the demo did not stop after its timeout");
         Runtime.getRuntime().halt(FAILED);
     }
 
@@ -71,10 +71,10 @@ record DemoRunner(Function<String, String> properties)
         }
         catch (final NumberFormatException ignore)
         {
-            // Reported below.
+            // The exception below covers both malformed and out-of-range values.
         }
 
-        throw new DemoFailure(key + "=" + text + " is not in " + min + " … " + max);
+        throw new DemoFailure(key + "=" + text + " must be an integer from " + min + " to " + max);
     }
 
     long timeoutNs()

@@ -1,5 +1,5 @@
 /**
- * The demos: <code>mvn -q -Pdemo</code> runs nodes on real sockets, encrypted and with losses, and checks every byte;
- * <code>mvn -q -Pdemo-aeron</code> adds a bridge to Aeron. They use the public API.
+ * The demos. {@code mvn -q -Pdemo} sends a file between encrypted nodes over real sockets with injected packet loss and
+ * verifies every copy. {@code mvn -q -Pdemo-aeron} demonstrates the Aeron bridge.
  */
 package io.hearsay.examples.demo;

@@ -31,7 +31,7 @@ class AeronDemoTest
     }
 
     @Test
-    void shouldCarryMessagesToAeronAndFromThere()
+    void shouldBridgeMessagesInBothDirections()
     {
         assertEquals(0, run(Map.of("demo.messages", "500")), out::toString);
         assertTrue(lastLine().matches("DEMO OK nodes=3 to-aeron=1500 from-aeron=500 delivered=3000 lost=0 " +
@@ -41,24 +41,24 @@ class AeronDemoTest
     }
 
     @Test
-    void shouldSayWhyItFailed()
+    void shouldReportCauseOfFailure()
     {
         assertEquals(1, run(Map.of("demo.messages", "0")));
-        assertTrue(lastLine().startsWith("DEMO FAILED demo.messages=0 is not in 1 … "), lastLine());
+        assertTrue(lastLine().startsWith("DEMO FAILED demo.messages=0 must be an integer from 1 to "), lastLine());
         assertEquals(1, run(Map.of("demo.messages", "10000000", "demo.timeout", "1")));
-        assertTrue(lastLine().startsWith("DEMO FAILED 1 s were not enough: "), lastLine());
+        assertTrue(lastLine().startsWith("DEMO FAILED timed out after 1 s: "), lastLine());
     }
 
     @Test
-    void shouldNoticeWhatCameTwiceOrWasNotSent()
+    void shouldDetectDuplicateAndCorruptMessages()
     {
-        final DeliveryCheck receipts = new DeliveryCheck("a to b", 2);
-        receipts.onMessage(1, true);
-        assertFailure("a to b: message 1 arrived twice", () -> receipts.onMessage(1, true));
-        assertFailure("a to b: message 2 is not what was sent", () -> receipts.onMessage(2, true));
-        assertFailure("a to b: message -1 is not what was sent", () -> receipts.onMessage(-1, true));
-        assertFailure("a to b: message 0 is not what was sent", () -> receipts.onMessage(0, false));
-        assertEquals(1, receipts.count());
+        final DeliveryCheck check = new DeliveryCheck("a to b", 2);
+        check.onMessage(1, true);
+        assertFailure("a to b: message 1 arrived twice", () -> check.onMessage(1, true));
+        assertFailure("a to b: message 2 does not match any published message", () -> check.onMessage(2, true));
+        assertFailure("a to b: message -1 does not match any published message", () -> check.onMessage(-1, true));
+        assertFailure("a to b: message 0 does not match any published message", () -> check.onMessage(0, false));
+        assertEquals(1, check.count());
     }
 
     private static void assertFailure(final String reason, final Executable executable)

@@ -64,7 +64,7 @@ class DemoTest
     }
 
     @Test
-    void shouldDeliverBytesThatAreNoText() throws IOException
+    void shouldDeliverBinaryFile() throws IOException
     {
         final byte[] bytes = new byte[100_000];
         new SplittableRandom(1).nextBytes(bytes);
@@ -77,14 +77,14 @@ class DemoTest
     }
 
     @Test
-    void shouldSayWhyItFailed() throws IOException
+    void shouldReportCauseOfFailure() throws IOException
     {
         assertFailed("demo.input", directory.resolve("nowhere").toString(), "nowhere does not exist");
-        assertFailed("demo.input", directory.toString(), "is no file");
+        assertFailed("demo.input", directory.toString(), "is not a regular file");
         assertFailed("demo.input", Files.createFile(directory.resolve("empty")).toString(), "is empty");
         input(new byte[]{'a', '\n', 'b'});
-        assertFailed("demo.nodes", "1", "demo.nodes=1 is not in 3 … 64");
-        assertFailed("demo.loss", "much", "demo.loss=much is not in 0 … 100");
+        assertFailed("demo.nodes", "1", "demo.nodes=1 must be an integer from 3 to 64");
+        assertFailed("demo.loss", "much", "demo.loss=much must be an integer from 0 to 100");
         assertFailed("demo.repeat", "0", "demo.repeat=0");
     }
 
@@ -94,7 +94,7 @@ class DemoTest
         input(new byte[]{'a', '\n', 'b'});
         properties.put("demo.timeout", "1");
 
-        assertFailed("demo.loss", "100", "1 s were not enough");
+        assertFailed("demo.loss", "100", "timed out after 1 s");
     }
 
     private void assertFailed(final String key, final String value, final String why)
