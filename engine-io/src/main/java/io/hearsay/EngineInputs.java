@@ -72,7 +72,6 @@ final class EngineInputs
     UnaryOperator<PacketTransport> transportDecorator = UnaryOperator.identity();
     Long seed;
     boolean isExternalAgent;
-    boolean isLogMapped;
     /** Only with an identity. */
     boolean hasOriginProof;
 
@@ -147,7 +146,6 @@ final class EngineInputs
             discovery.add(new RegistryAddresses(registry));
         }
         advertised = parse(EngineProperty.ADVERTISE, get(EngineProperty.ADVERTISE), Discoveries::parseAdvertised);
-        isLogMapped = flag(EngineProperty.LOG_FILE);
         hasOriginProof = flag(EngineProperty.ORIGIN_AUTHENTICATION);
         concludeDirectory();
         concludeJournal();

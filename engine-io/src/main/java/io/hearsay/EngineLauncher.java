@@ -26,6 +26,7 @@ import io.hearsay.internal.engine.EngineAgent;
 import io.hearsay.internal.engine.EngineClock;
 import io.hearsay.internal.engine.EngineErrors;
 import io.hearsay.internal.engine.EngineResources;
+import io.hearsay.internal.engine.LogMemory;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.keys.KeyringCommands;
@@ -38,7 +39,6 @@ import io.hearsay.internal.shm.EngineDirectory;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.EngineInfo;
 import io.hearsay.internal.shm.FileFailure;
-import io.hearsay.internal.shm.LogFile;
 import io.hearsay.internal.shm.TableFile;
 import io.hearsay.internal.status.EngineStatus;
 import org.agrona.CloseHelper;
@@ -146,7 +146,7 @@ final class EngineLauncher
             inputs.settings,
             resources.counters(),
             resources.errors(),
-            resources.log() == null ? null : resources.log().log(),
+            resources.log().buffer(),
             resources.table().memory(),
             resources.journal(),
             proof), self);
@@ -278,8 +278,7 @@ final class EngineLauncher
             counterReader,
             errors,
             new EngineClock(inputs.host::nanoTime, inputs.host::time),
-            inputs.isLogMapped ?
-                undoable(LogFile.create(directory.path(), inputs.settings.getInt(EngineOption.LOG_LENGTH))) : null,
+            undoable(new LogMemory(inputs.settings.getInt(EngineOption.LOG_LENGTH))),
             table,
             journal,
             inputs.settings.get(EngineOption.DUTY_CYCLE_THRESHOLD),

@@ -144,7 +144,7 @@ class SecretsOnDiskTest
                 written.add(Files.readAllBytes(file));
             }
         }
-        assertEquals(8, written.size(), "engine.dat, log.dat, table.dat and one client's file of each");
+        assertEquals(6, written.size(), "engine.dat, table.dat and one client's file of each");
         assertTrue(written.stream().anyMatch((bytes) -> new String(bytes, ISO_8859_1).contains("no address at all")));
         written.add(errors.toString().getBytes(UTF_8));
         return written;

@@ -4,7 +4,6 @@ import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.shm.EngineDirectory;
 import io.hearsay.internal.shm.EngineFile;
-import io.hearsay.internal.shm.LogFile;
 import io.hearsay.internal.shm.TableFile;
 
 /** Resources that an {@link EngineAgent} owns and releases. There may be no log and no journal. */
@@ -15,7 +14,7 @@ public record EngineResources(
     CounterReader counterReader,
     EngineErrors errors,
     EngineClock clock,
-    LogFile log,
+    LogMemory log,
     TableFile table,
     Journal journal,
     long dutyCycleThresholdNs,

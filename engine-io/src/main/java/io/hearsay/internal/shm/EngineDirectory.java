@@ -149,7 +149,7 @@ public final class EngineDirectory implements AutoCloseable
             for (final Path file : files)
             {
                 final String name = file.getFileName().toString();
-                if (name.startsWith(EngineFileDescriptor.FILE_NAME) || name.equals(LogFile.FILE_NAME) ||
+                if (name.startsWith(EngineFileDescriptor.FILE_NAME) ||
                     name.startsWith(TableFile.FILE_NAME) ||
                     name.equals(JOURNAL_PATH_FILE_NAME) ||
                     ClientFileDescriptor.isFileName(name))
@@ -192,7 +192,6 @@ public final class EngineDirectory implements AutoCloseable
             EngineFileDescriptor.FILE_NAME,
             LOCK_FILE_NAME,
             TableFile.FILE_NAME,
-            LogFile.FILE_NAME,
             JOURNAL_PATH_FILE_NAME))
         {
             final Path file = path.resolve(name);

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -187,8 +186,6 @@ class EngineStatusTest
             assertEquals(first.localAddress(), peer.label());
             assertEquals(first.nodeId(), peer.key());
             assertEquals("pid " + ProcessHandle.current().pid(), status.rows(CounterScope.CLIENT).get(0).label());
-            assertFalse(LogSnapshot.read(second.directory(), 10).isBroken());
-            assertTrue(LogSnapshot.read(second.directory(), 10).records().size() > 0);
         }
         assertEquals(List.of(), errors);
     }

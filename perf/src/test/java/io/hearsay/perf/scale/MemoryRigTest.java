@@ -24,7 +24,7 @@ class MemoryRigTest
         EngineMemory.addTo(results);
 
         final String table = results.toString();
-        for (final String what : List.of("sender, AES-256-OCB", "address in the transport", "heap", "LogFile"))
+        for (final String what : List.of("sender, AES-256-OCB", "address in the transport", "heap", "LogMemory"))
         {
             assertTrue(
                 table.lines().anyMatch((line) -> line.matches("\\| " + what + " +\\| [1-9].*")), what + table);

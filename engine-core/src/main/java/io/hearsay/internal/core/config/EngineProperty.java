@@ -68,8 +68,6 @@ public enum EngineProperty
         "true",
         "false = members trust each other not to publish in another's name; the same on all of them"),
 
-    LOG_FILE("logFile", "true", "whether the message log is mapped from a file, so that dump can show it"),
-
     JOURNAL("journal", "", "directory of the journal, of its own; empty = no journal"),
 
     JOURNAL_SYNC("journalSync", "interval", "none, interval or batch: when the journal is forced to the disk"),

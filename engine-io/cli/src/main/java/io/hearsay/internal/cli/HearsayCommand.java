@@ -31,7 +31,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         NodeCommand.class, KeygenCommand.class, KeysCommand.class, AlgorithmsCommand.class, TrustCommand.class,
         PublishCommand.class, SendCommand.class, TailCommand.class, TableCommand.class, MembersCommand.class,
         StatCommand.class, RowCommand.Peers.class, RowCommand.Origins.class, RowCommand.Clients.class,
-        LatencyCommand.class, ErrorsCommand.class, MetricsCommand.class, DumpCommand.class, JournalCommand.class})
+        LatencyCommand.class, ErrorsCommand.class, MetricsCommand.class, JournalCommand.class})
 public final class HearsayCommand implements Runnable
 {
     @Spec

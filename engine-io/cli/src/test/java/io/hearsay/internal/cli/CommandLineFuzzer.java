@@ -23,7 +23,7 @@ class CommandLineFuzzer
 {
     private static final String[] COMMANDS = {
         "node", "keygen", "keys", "algorithms", "publish", "tail", "stat", "peers", "origins", "clients", "latency",
-        "errors", "metrics", "dump", "trust"};
+        "errors", "metrics", "trust"};
     private static final Set<String> HARMLESS = Set.of("stat", "peers", "origins", "clients", "latency", "errors");
     private static final String NOWHERE = "/nonexistent/hearsay";
 

@@ -1,25 +1,27 @@
 package io.hearsay.internal.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 
 import io.hearsay.ChildJvm;
 import io.hearsay.EngineControl;
+import io.hearsay.GossipEngine;
 import io.hearsay.internal.crypto.KeyFile;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * A heap of 64 MiB is enough for a node, but not for a passphrase: whoever turns one into a key is told what to do.
@@ -43,11 +45,12 @@ class SmallHeapTest
         Files.setPosixFilePermissions(passphrase, PosixFilePermissions.fromString("rw-------"));
     }
 
-    private Process startNode(final String option, final Path file) throws IOException
+    private Process startNode(final String option, final Path file, final String... moreArguments) throws IOException
     {
-        final List<String> command = ChildJvm.command(
+        final List<String> command = new ArrayList<>(ChildJvm.command(
             HearsayCommand.class, "node", "--bind", "127.0.0.1:0", "--dir", engine().toString(), option,
-            file.toString());
+            file.toString()));
+        command.addAll(List.of(moreArguments));
         assertTrue(command.contains(ChildJvm.SMALL_HEAP));
         return processes.start(command, (builder) -> builder.redirectErrorStream(true));
     }
@@ -73,6 +76,43 @@ class SmallHeapTest
         assertTellsWhatToDo(printed.get(0));
         assertEquals(1, node.waitFor());
         assertTrue(Files.notExists(engine()), "nothing is left behind");
+    }
+
+    @Test
+    void shouldReportLogThatExceedsDirectMemoryLimit() throws IOException, InterruptedException
+    {
+        final Path key = directory.resolve("key");
+        KeyFile.generate(key);
+        final Process node = startNode("--key-file", key, "--log-length", "128m");
+
+        final String output = new String(node.getInputStream().readAllBytes(), UTF_8);
+        assertTrue(output.contains("hearsay.logLength=128m") && output.contains("-XX:MaxDirectMemorySize"), output);
+        assertEquals(1, node.waitFor());
+        assertTrue(Files.notExists(engine()), "The engine directory was not removed");
+    }
+
+    @Test
+    void shouldRestartEngineWithoutGarbageCollection() throws IOException, InterruptedException
+    {
+        final List<String> command = new ArrayList<>(ChildJvm.command(Restarter.class, engine().toString()));
+        command.add(command.indexOf(ChildJvm.SMALL_HEAP), "-XX:+DisableExplicitGC");
+        final Process process = processes.start(command, (builder) -> builder.redirectErrorStream(true));
+
+        final String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertEquals(0, process.waitFor(), output);
+    }
+
+    /** Starts and closes engines whose logs together exceed the direct memory limit. */
+    static final class Restarter
+    {
+        public static void main(final String[] args)
+        {
+            System.setProperty("hearsay.insecure", "true");
+            for (int i = 0; i < 10; i++)
+            {
+                GossipEngine.launch(new GossipEngine.Context().bind("127.0.0.1:0").directory(Path.of(args[0]))).close();
+            }
+        }
     }
 
     @Test

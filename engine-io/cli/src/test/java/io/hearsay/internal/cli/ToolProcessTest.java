@@ -190,8 +190,6 @@ class ToolProcessTest
         {
             assertTrue(call(0, tool, "--dir", node()).startsWith("pid " + engine.pid() + " died"), tool);
         }
-        final String log = call(0, "dump", "--log", "--dir", node());
-        assertTrue(log.startsWith("pid " + engine.pid() + " died") && log.contains("\nlog of "), log);
         final Process json = processes.start("origins", "--json", "--dir", node());
         assertTrue(json.inputReader(UTF_8).readLine().startsWith("{\"origin\":"), "json");
         assertTrue(json.errorReader(UTF_8).readLine().startsWith("hearsay: pid " + engine.pid() + " died"), "json");
@@ -267,18 +265,5 @@ class ToolProcessTest
             assertEquals(1, publish.waitFor());
             assertEquals(TestEngines.OWN_MESSAGES, engine.counter("messages-published"));
         }
-    }
-
-    @Test
-    void shouldDumpAFile() throws IOException
-    {
-        final Path file = directory.resolve("datagram");
-        Files.writeString(file, "0100");
-        final Process dump = processes.start("dump", file.toString());
-
-        assertEquals("0000 01 00                   #   cut off", dump.inputReader(UTF_8).readLine());
-        assertTrue(dump.errorReader(UTF_8).lines().anyMatch(line -> line.equals(
-            "hearsay: the datagram is malformed at offset 0x0002: it ends here, but label and header alone have 38 " +
-            "bytes")));
     }
 }

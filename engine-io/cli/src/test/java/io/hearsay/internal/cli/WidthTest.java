@@ -23,7 +23,7 @@ class WidthTest
 {
     private static final int COLUMNS = 80;
     private static final Set<String> OTHERS =
-        Set.of("dump", "keygen", "metrics", "node", "publish", "send", "table", "tail", "trust");
+        Set.of("keygen", "metrics", "node", "publish", "send", "table", "tail", "trust");
 
     @TempDir
     Path directory;
