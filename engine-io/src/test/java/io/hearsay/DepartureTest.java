@@ -1,13 +1,9 @@
 package io.hearsay;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.testing.Await;
@@ -21,6 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import static io.hearsay.internal.core.testing.TimeUnits.HOUR_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /**
  * Messages that are accepted right before an engine closes arrive, over real sockets, with any runner and any order of
  * closes. The timeouts are an hour, so nothing here ends by one.
@@ -30,7 +30,6 @@ class DepartureTest
 {
     private static final int ROUNDS = 3;
     private static final int MESSAGES = 10_000;
-    private static final long HOUR_NS = TimeUnit.HOURS.toNanos(1);
 
     @TempDir
     Path parent;

@@ -1,10 +1,5 @@
 package io.hearsay;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -30,13 +25,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /**
  * Who is there, as an engine and its clients see it, over real sockets.
  */
 @Timeout(60)
 class MembersTest
 {
-    private static final long MS_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long EVER_NS = TimeUnit.DAYS.toNanos(1);
 
     @TempDir

@@ -1,15 +1,14 @@
 package io.hearsay.internal.crypto;
 
+import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.Test;
-
 class DerivationBudgetTest
 {
-    private static final long MS_NS = 1_000_000;
-
     private final DerivationBudget budget = new DerivationBudget();
     private long nowNs = Long.MAX_VALUE - MS_NS;
 

@@ -1,9 +1,5 @@
 package io.hearsay.internal.crypto;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -12,21 +8,25 @@ import java.util.function.Consumer;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
-import io.hearsay.internal.core.sim.SimulatedClient;
-import io.hearsay.internal.core.sim.SimulatedCluster;
-import io.hearsay.internal.core.sim.SimulatedLink;
-import io.hearsay.internal.core.sim.SimulatedNode;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * A whole cluster, with real keys, that changes its key and its algorithm while every node publishes.
  */
 class RotationScenarioTest
 {
-    private static final long MS_NS = 1_000_000L;
     private static final long OFFER_INTERVAL_NS = 100_000;
     private static final long STEP_NS = 50 * MS_NS;
     private static final int KEY_A = 1;

@@ -1,17 +1,5 @@
 package io.hearsay.internal.crypto;
 
-import static io.hearsay.internal.core.spi.PacketProtection.DERIVATIONS_EXHAUSTED;
-import static io.hearsay.internal.core.spi.PacketProtection.NOT_AUTHENTIC;
-import static io.hearsay.internal.core.spi.PacketProtection.REPLAYED;
-import static io.hearsay.internal.core.spi.PacketProtection.SENDERS_FULL;
-import static io.hearsay.internal.core.spi.PacketProtection.STALE;
-import static io.hearsay.internal.core.spi.PacketProtection.TOO_OLD;
-import static io.hearsay.internal.core.spi.PacketProtection.UNKNOWN_KEY;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.nio.ByteOrder;
 
 import io.hearsay.internal.core.config.EngineOption;
@@ -21,13 +9,25 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import static io.hearsay.internal.core.spi.PacketProtection.DERIVATIONS_EXHAUSTED;
+import static io.hearsay.internal.core.spi.PacketProtection.NOT_AUTHENTIC;
+import static io.hearsay.internal.core.spi.PacketProtection.REPLAYED;
+import static io.hearsay.internal.core.spi.PacketProtection.SENDERS_FULL;
+import static io.hearsay.internal.core.spi.PacketProtection.STALE;
+import static io.hearsay.internal.core.spi.PacketProtection.TOO_OLD;
+import static io.hearsay.internal.core.spi.PacketProtection.UNKNOWN_KEY;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /**
  * What a receiver remembers and when it refuses, with both algorithms where it is the same.
  */
 class SuiteProtectionTest
 {
     private static final long SECOND_US = 1_000_000;
-    private static final long SECOND_NS = 1_000_000_000;
     private static final long NOW_US = TestPacket.NOW_US;
     private static final long EPOCH = 1L << 32;
     private static final int BODY_LENGTH = 43;

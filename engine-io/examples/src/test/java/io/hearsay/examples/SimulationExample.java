@@ -2,9 +2,9 @@ package io.hearsay.examples;
 
 import java.util.List;
 
-import io.hearsay.internal.core.sim.SimulatedCluster;
-import io.hearsay.internal.core.sim.SimulatedLink;
-import io.hearsay.internal.core.sim.SimulatedNetwork;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.SimulatedNetwork;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 
 /**
  * Injects faults into a simulated cluster. Shown in SIMULATION.md.

@@ -1,16 +1,15 @@
 package io.hearsay.internal.engine;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.SplittableRandom;
 
 import org.junit.jupiter.api.Test;
 
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 class EngineClockTest
 {
-    private static final long SECOND_NS = 1_000_000_000L;
-
     private long ns = -5 * SECOND_NS;
     private long epochUs = 1_700_000_000_123_456L;
     private int pauseUs;

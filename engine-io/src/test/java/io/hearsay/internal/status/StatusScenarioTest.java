@@ -1,9 +1,5 @@
 package io.hearsay.internal.status;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -13,20 +9,24 @@ import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.LatencyDescriptor;
 import io.hearsay.internal.core.counters.LatencyHistogramDescriptor;
 import io.hearsay.internal.core.counters.StatusDescriptor;
-import io.hearsay.internal.core.sim.SimulatedClient;
-import io.hearsay.internal.core.sim.SimulatedCluster;
-import io.hearsay.internal.core.sim.SimulatedNode;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * What the nodes of a simulated cluster show is what happened to them.
  */
 class StatusScenarioTest
 {
-    private static final long MS_NS = 1_000_000L;
     private static final int ROWS = SimulatedNode.STATUS_ROWS;
 
     private final SimulatedCluster cluster = new SimulatedCluster(3);

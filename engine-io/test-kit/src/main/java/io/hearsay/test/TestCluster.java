@@ -15,10 +15,10 @@ import java.util.function.Supplier;
 
 import io.hearsay.GossipEngine;
 import io.hearsay.Hearsay;
-import io.hearsay.internal.core.sim.SimulatedClock;
-import io.hearsay.internal.core.sim.SimulatedNetwork;
 import io.hearsay.internal.sim.SimulatedHost;
 import io.hearsay.internal.sim.Simulation;
+import io.hearsay.internal.simnet.SimulatedClock;
+import io.hearsay.internal.simnet.SimulatedNetwork;
 
 /**
  * A cluster in the test's own thread, on a simulated network and in virtual time. Its nodes are real: services get the

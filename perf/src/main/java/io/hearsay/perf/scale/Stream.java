@@ -9,10 +9,10 @@ import java.util.SplittableRandom;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
-import io.hearsay.internal.core.sim.ReceivedMessage;
-import io.hearsay.internal.core.sim.SimulatedClient;
-import io.hearsay.internal.core.sim.SimulatedCluster;
-import io.hearsay.internal.core.sim.SimulatedLink;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.ReceivedMessage;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.perf.rig.Row;
 import org.HdrHistogram.Histogram;
 

@@ -1,17 +1,15 @@
 package io.hearsay.perf.rig;
 
+import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.concurrent.TimeUnit;
-
-import org.junit.jupiter.api.Test;
-
 class PacingTest
 {
     private static final long START_NS = Long.MAX_VALUE - 10;
-    private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 
     @Test
     void shouldNotDriftByRounding()

@@ -8,6 +8,8 @@ import io.hearsay.internal.core.testing.Datagram;
 import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.testing.TestMembers;
 
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+
 /**
  * A whole agent, stepped by a test that speaks for all of its peers.
  */
@@ -41,16 +43,16 @@ public final class AgentFixture
     public void receive(final int address, final Datagram datagram)
     {
         node.transport.receive(address, datagram.bytes());
-        run(NodeFixture.MS);
+        run(MS_NS);
         agent.doWork(); // answers what the cycle before took
     }
 
     /** Let time pass, a millisecond a cycle. */
     public void run(final long ns)
     {
-        for (long passedNs = 0; passedNs < ns; passedNs += NodeFixture.MS)
+        for (long passedNs = 0; passedNs < ns; passedNs += MS_NS)
         {
-            node.advance(NodeFixture.MS);
+            node.advance(MS_NS);
             agent.doWork();
         }
     }

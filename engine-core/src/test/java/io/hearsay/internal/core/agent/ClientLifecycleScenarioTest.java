@@ -1,33 +1,32 @@
 package io.hearsay.internal.core.agent;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import java.util.ArrayList;
+import java.util.List;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
-import io.hearsay.internal.core.sim.ClearProtection;
-import io.hearsay.internal.core.sim.ReceivedMessage;
-import io.hearsay.internal.core.sim.SimulatedClient;
-import io.hearsay.internal.core.sim.SimulatedCluster;
-import io.hearsay.internal.core.sim.SimulatedLink;
-import io.hearsay.internal.core.sim.SimulatedNode;
 import io.hearsay.internal.core.spi.ClientPort;
-
-import java.util.ArrayList;
-import java.util.List;
-
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.ClearProtection;
+import io.hearsay.internal.simnet.cluster.ReceivedMessage;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Clients come and go while messages flow; own messages travel in runs.
  */
 class ClientLifecycleScenarioTest
 {
-    private static final long MS_NS = 1_000_000L;
-    private static final long SECOND_NS = 1_000 * MS_NS;
     private static final int SMALLEST = 64 * 1024;
 
     @Test

@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.agent;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.nio.ByteOrder;
 import java.util.List;
 
@@ -15,6 +13,9 @@ import io.hearsay.internal.core.wire.AckFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
  * A node that was not met yet speaks from the address of a peer that is live, as far as is known: its next life, or
@@ -126,7 +127,7 @@ class ContestedAddressTest
             fixture.discover(ADDRESS);
         }
         fixture.receive(ADDRESS, fixture.node.from(OLD, PUSH));
-        fixture.run(10 * NodeFixture.MS);
+        fixture.run(10 * MS_NS);
         fixture.node.transport.takeSent();
     }
 }

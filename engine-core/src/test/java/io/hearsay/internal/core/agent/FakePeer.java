@@ -3,13 +3,13 @@ package io.hearsay.internal.core.agent;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.internal.core.sim.ClearProtection;
-import io.hearsay.internal.core.sim.SimulatedCluster;
-import io.hearsay.internal.core.sim.SimulatedNode;
 import io.hearsay.internal.core.testing.TestMembers;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
+import io.hearsay.internal.simnet.cluster.ClearProtection;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**

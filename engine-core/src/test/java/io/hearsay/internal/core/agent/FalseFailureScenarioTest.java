@@ -1,29 +1,29 @@
 package io.hearsay.internal.core.agent;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.sim.SimulatedCluster;
-import io.hearsay.internal.core.sim.SimulatedLink;
-import io.hearsay.internal.core.sim.SimulatedNode;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.hearsay.internal.core.testing.TimeUnits.MINUTE_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /** A living node is not taken for dead, whatever it loses and however often it pauses; a dead one is, within 5 s. */
 class FalseFailureScenarioTest
 {
-    private static final long MS_NS = 1_000_000L;
-    private static final long SECOND_NS = 1_000 * MS_NS;
-    private static final long MINUTE_NS = 60 * SECOND_NS;
     private static final long MAX_PAUSE_NS = 2 * SECOND_NS;
     private static final int NODES = 4;
 

@@ -1,10 +1,10 @@
 package io.hearsay.internal.core.agent;
 
-import io.hearsay.internal.core.sim.ClearProtection;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
+import io.hearsay.internal.simnet.cluster.ClearProtection;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 

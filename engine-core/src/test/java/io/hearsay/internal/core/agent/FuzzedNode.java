@@ -1,8 +1,5 @@
 package io.hearsay.internal.core.agent;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -22,6 +19,10 @@ import io.hearsay.internal.core.testing.TestMembers;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /**
  * One node of a {@link FuzzedWorld}: a real agent with everything small and every timeout short, so that few bytes of
  * input fill it and little virtual time heals it.
@@ -36,7 +37,6 @@ final class FuzzedNode
     private static final List<String> EXPECTED =
         List.of("no other node ", "not heard: ", "this node goes on under a new id");
 
-    private static final long MS_NS = 1_000_000L;
     private static final CounterDescriptor[] COPIES = {
         CounterDescriptor.MESSAGES_BY_PUSH, CounterDescriptor.MESSAGES_BY_PULL, CounterDescriptor.DUPLICATES_DROPPED,
         CounterDescriptor.BELOW_BASE, CounterDescriptor.REJECTED_LOG_FULL, CounterDescriptor.REJECTED_BEYOND_WINDOW,

@@ -1,9 +1,5 @@
 package io.hearsay.internal.core.agent;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.List;
 
 import io.hearsay.internal.core.rings.PublicationDescriptor;
@@ -13,6 +9,11 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Two nodes that know each other, in virtual time: a victim, which a fuzzer torments, and an honest one. Whatever
@@ -28,7 +29,6 @@ final class FuzzedWorld
     static final int HONEST_ADDRESS = 9;
     static final int VICTIM_ADDRESS = 7;
 
-    private static final long MS_NS = 1_000_000L;
     private static final int LAST_MESSAGES = 3;
     private static final int MAX_LAST_STEPS = 3_000;
     private static final UnsafeBuffer VICTIM_LOG = FuzzedNode.logMemory();

@@ -22,6 +22,8 @@ import io.hearsay.internal.core.wire.PacketValidator;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -68,7 +70,7 @@ class GossipAgentTest
         assertEquals(2, node.count(CounterDescriptor.DUPLICATES_DROPPED));
         assertEquals(7, node.count(CounterDescriptor.PAYLOAD_COPIES));
         receive(node.from(PEER, SYNC).range(8, 5, 5));
-        node.advance(2 * NodeFixture.SECOND);
+        node.advance(2 * SECOND_NS);
         agent.doWork();
         node.transport.takeSent();
         receive(node.from(PEER, PUSH).run(8, 4, 1, payload(0), payload(1), payload(2)));
@@ -205,7 +207,7 @@ class GossipAgentTest
         node.transport.receive(ADDRESS, node.from(PEER, PUSH).run(9, 1, 1, payload(1)).bytes());
         agent.doWork();
         assertTrue(node.transport.takeSent().isEmpty(), "a nonce must never repeat");
-        node.advance(100 * NodeFixture.MS);
+        node.advance(100 * MS_NS);
         agent.doWork();
         assertFalse(node.transport.takeSent().isEmpty());
         assertNotEquals(NodeFixture.NODE_ID, agent.nodeId());
@@ -268,7 +270,7 @@ class GossipAgentTest
         boolean isOtherRelayed = false;
         for (int i = 0; i < 20; i++)
         {
-            node.advance(NodeFixture.MS);
+            node.advance(MS_NS);
             agent.doWork();
         }
         for (final FakeTransport.Packet packet : node.transport.takeSent())
@@ -291,7 +293,7 @@ class GossipAgentTest
     void shouldWorkWhateverItsClockShows()
     {
         for (final long startNs : new long[] {
-            Long.MIN_VALUE, Long.MIN_VALUE / 2, -5, 0, Long.MAX_VALUE / 2 + 5, Long.MAX_VALUE - NodeFixture.MS})
+            Long.MIN_VALUE, Long.MIN_VALUE / 2, -5, 0, Long.MAX_VALUE / 2 + 5, Long.MAX_VALUE - MS_NS})
         {
             final NodeFixture other = new NodeFixture();
             other.nowNs = startNs;
@@ -301,7 +303,7 @@ class GossipAgentTest
             other.transport.receive(3, other.from(PEER, PUSH).run(9, 1, 200, payload(1)).bytes());
             for (int i = 0; i < 500; i++)
             {
-                other.advance(NodeFixture.MS);
+                other.advance(MS_NS);
                 tested.doWork();
             }
             assertTrue(other.count(CounterDescriptor.PROBES_SENT) >= 2, "probes at " + startNs);
@@ -321,15 +323,15 @@ class GossipAgentTest
             final Settings settings = new Settings()
                 .set(EngineOption.LOG_LENGTH, 64 * 1024)
                 .set(EngineOption.MAX_ORIGINS, 4)
-                .set(EngineOption.ORIGIN_LINGER, 10 * NodeFixture.MS)
+                .set(EngineOption.ORIGIN_LINGER, 10 * MS_NS)
                 .set(EngineOption.RECEIVE_WINDOW, 1_024)
-                .set(EngineOption.GAP_TIMEOUT, 20 * NodeFixture.MS);
+                .set(EngineOption.GAP_TIMEOUT, 20 * MS_NS);
             final GossipAgent tested = new GossipAgent(other.context(settings), TestMembers.LOCAL);
             final HostilePeer peer = new HostilePeer(other, random);
             for (int i = 0; i < 5_000; i++)
             {
                 peer.speak();
-                other.advance(random.nextInt((int)NodeFixture.MS));
+                other.advance(random.nextInt((int)MS_NS));
                 other.transport.sendResult(random.nextInt(10) == 0 ? PacketTransport.BACK_PRESSURED : 0);
                 if (random.nextInt(500) == 0)
                 {
@@ -354,7 +356,7 @@ class GossipAgentTest
     {
         discover(ADDRESS);
         receive(node.from(PEER, PUSH));
-        node.advance(10 * NodeFixture.MS);
+        node.advance(10 * MS_NS);
         agent.doWork();
         node.transport.takeSent();
     }
@@ -378,7 +380,7 @@ class GossipAgentTest
     private void receive(final int address, final byte[] bytes)
     {
         node.transport.receive(address, bytes);
-        node.advance(NodeFixture.MS);
+        node.advance(MS_NS);
         agent.doWork();
         agent.doWork(); // answers what the cycle before took
     }
@@ -388,7 +390,7 @@ class GossipAgentTest
         final long before = node.count(cause);
         receive(ADDRESS, bytes);
         assertEquals(before + 1, node.count(cause), cause.label());
-        node.advance(NodeFixture.SECOND);
+        node.advance(SECOND_NS);
         agent.doWork();
         assertEquals(0, node.count(CounterDescriptor.PAYLOAD_COPIES));
         assertEquals(0, node.count(CounterDescriptor.PEERS_LIVE));

@@ -1,26 +1,26 @@
 package io.hearsay.internal.core.agent;
 
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.rings.PublicationDescriptor;
-import io.hearsay.internal.core.sim.SimulatedClient;
-import io.hearsay.internal.core.sim.SimulatedCluster;
-import io.hearsay.internal.core.sim.SimulatedNode;
-import io.hearsay.internal.core.wire.PacketFlyweight;
-import org.junit.jupiter.api.Test;
 
 /**
  * Own reliable messages are held until enough peers have them; best-effort ones are dropped where there is no room.
  */
 class HeldMessagesScenarioTest
 {
-    private static final long MS_NS = 1_000_000L;
-    private static final long SECOND_NS = 1_000 * MS_NS;
     private static final int SMALLEST = 64 * 1024;
 
     @Test

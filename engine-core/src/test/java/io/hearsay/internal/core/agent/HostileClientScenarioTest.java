@@ -1,34 +1,32 @@
 package io.hearsay.internal.core.agent;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.rings.PublicationDescriptor;
-import io.hearsay.internal.core.sim.SimulatedClient;
-import io.hearsay.internal.core.sim.SimulatedCluster;
-import io.hearsay.internal.core.sim.SimulatedLink;
-import io.hearsay.internal.core.sim.SimulatedNode;
-import io.hearsay.internal.core.spi.ClientPort;
-import io.hearsay.internal.core.testing.TestPort;
-
 import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.spi.ClientPort;
+import io.hearsay.internal.core.testing.TestPort;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 import org.junit.jupiter.api.Test;
 
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /**
  * Clients share memory with the engine, and the engine treats what they write there as hostile.
  */
 class HostileClientScenarioTest
 {
-    private static final long MS_NS = 1_000_000L;
-    private static final long SECOND_NS = 1_000 * MS_NS;
-
     @Test
     void shouldRefuseRecordsThatAreNoMessages()
     {

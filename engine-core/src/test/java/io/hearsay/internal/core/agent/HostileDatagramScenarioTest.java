@@ -1,23 +1,24 @@
 package io.hearsay.internal.core.agent;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.CounterScope;
-import io.hearsay.internal.core.sim.NetworkEvent;
-import io.hearsay.internal.core.sim.SimulatedCluster;
-import io.hearsay.internal.core.sim.SimulatedLink;
-import io.hearsay.internal.core.sim.SimulatedNode;
-import io.hearsay.internal.core.wire.PacketFlyweight;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
 
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.simnet.NetworkEvent;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * What is wrong with a datagram is counted, changes nothing, and is never answered. The datagrams are real ones of a
@@ -25,8 +26,6 @@ import org.junit.jupiter.api.Test;
  */
 class HostileDatagramScenarioTest
 {
-    private static final long MS_NS = 1_000_000L;
-    private static final long SECOND_NS = 1_000 * MS_NS;
     private static final String STRANGER = "10.9.9.9:9";
 
     private final List<byte[]> recorded = new ArrayList<>();

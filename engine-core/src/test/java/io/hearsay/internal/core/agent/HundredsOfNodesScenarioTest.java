@@ -1,14 +1,15 @@
 package io.hearsay.internal.core.agent;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.sim.SimulatedCluster;
-import io.hearsay.internal.core.sim.SimulatedLink;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * One message in a cluster of 300 members: bounds on its latency and on the number of copies.
@@ -17,7 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HundredsOfNodesScenarioTest
 {
     private static final int NODES = 300;
-    private static final long MS_NS = 1_000_000L;
     private static final long ROUND_TRIP_NS = 10 * MS_NS;
 
     @ParameterizedTest

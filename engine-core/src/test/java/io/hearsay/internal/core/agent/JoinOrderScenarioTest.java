@@ -1,34 +1,33 @@
 package io.hearsay.internal.core.agent;
 
-import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_FAILED;
-import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_JOINED;
-import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_LEFT;
-import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_UPDATED;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
 
-import io.hearsay.internal.core.sim.MemberEvent;
-import io.hearsay.internal.core.sim.SimulatedClient;
-import io.hearsay.internal.core.sim.SimulatedCluster;
-import io.hearsay.internal.core.sim.SimulatedLink;
-import io.hearsay.internal.core.sim.SimulatedNode;
 import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.MemberEvent;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_FAILED;
+import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_JOINED;
+import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_LEFT;
+import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_UPDATED;
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** A member's join event precedes its first message, for ordered and unordered clients. */
 @ParameterizedClass
 @ValueSource(booleans = {false, true})
 class JoinOrderScenarioTest
 {
-    private static final long MS_NS = 1_000_000L;
-    private static final long SECOND_NS = 1_000 * MS_NS;
-
     private final boolean isOrdered;
     private SimulatedCluster cluster;
     private SimulatedClient client;

@@ -1,13 +1,14 @@
 package io.hearsay.internal.core.agent;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.sim.SimulatedCluster;
-import io.hearsay.internal.core.sim.SimulatedNode;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * A journal that failed for good: its node goes on without it and holds up nobody, and after a restart it gets from
@@ -15,7 +16,6 @@ import org.junit.jupiter.api.Test;
  */
 class JournalFailureScenarioTest
 {
-    private static final long SECOND_NS = 1_000_000_000L;
     private static final int LOG_LENGTH = 1 << 17;
     private static final int MESSAGES = 5_000;
 

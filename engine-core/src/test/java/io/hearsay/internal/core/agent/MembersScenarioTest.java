@@ -1,8 +1,5 @@
 package io.hearsay.internal.core.agent;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -10,24 +7,26 @@ import java.util.List;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
-import io.hearsay.internal.core.sim.MemberEvent;
-import io.hearsay.internal.core.sim.SimulatedClient;
-import io.hearsay.internal.core.sim.SimulatedCluster;
-import io.hearsay.internal.core.sim.SimulatedLink;
-import io.hearsay.internal.core.sim.SimulatedNetwork;
-import io.hearsay.internal.core.sim.SimulatedNode;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.SimulatedNetwork;
+import io.hearsay.internal.simnet.cluster.MemberEvent;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /** Nodes know who else is there. */
 class MembersScenarioTest
 {
-    private static final long MS_NS = 1_000_000L;
-    private static final long SECOND_NS = 1_000 * MS_NS;
-
     @ParameterizedTest
     @ValueSource(ints = {2, 5, 31})
     void shouldMeetAllThroughOneSeed(final int count)

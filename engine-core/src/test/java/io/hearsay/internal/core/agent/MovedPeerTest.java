@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.agent;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.util.List;
 
 import io.hearsay.internal.core.config.EngineOption;
@@ -11,6 +9,9 @@ import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
  * A probe of a peer comes from where it is not believed to stand: it moved, or somebody sends on what was caught.
@@ -23,10 +24,10 @@ class MovedPeerTest
     private static final int NAMED = 4;
     private static final int UNNAMED = 5;
     private static final long PEER = 77;
-    private static final long QUIET_NS = 1_000 * NodeFixture.MS;
-    private static final long PROBE_INTERVAL_NS = 100 * NodeFixture.MS;
+    private static final long QUIET_NS = 1_000 * MS_NS;
+    private static final long PROBE_INTERVAL_NS = 100 * MS_NS;
     /** A tenth of <code>peerTimeout</code>. */
-    private static final long MISSED_NS = 200 * NodeFixture.MS;
+    private static final long MISSED_NS = 200 * MS_NS;
 
     private final AgentFixture fixture = new AgentFixture(new Settings()
         .set(EngineOption.MAX_PEERS, 10)
@@ -38,7 +39,7 @@ class MovedPeerTest
     {
         fixture.discover(KNOWN, NAMED);
         fixture.receive(KNOWN, fixture.node.from(PEER, PUSH));
-        fixture.run(QUIET_NS + MISSED_NS - 30 * NodeFixture.MS);
+        fixture.run(QUIET_NS + MISSED_NS - 30 * MS_NS);
         assertEquals(List.of(KNOWN), answersTo(NAMED), "a few probes are not answered, which may be on their way");
         assertEquals(List.of(KNOWN), answersTo(UNNAMED));
     }
@@ -48,7 +49,7 @@ class MovedPeerTest
     {
         fixture.discover(KNOWN, NAMED);
         fixture.receive(KNOWN, fixture.node.from(PEER, PUSH));
-        fixture.run(QUIET_NS + MISSED_NS + 30 * NodeFixture.MS);
+        fixture.run(QUIET_NS + MISSED_NS + 30 * MS_NS);
         assertEquals(List.of(NAMED), answersTo(NAMED));
         assertEquals(List.of(KNOWN), answersTo(UNNAMED), "it may not be sent what did not come from there");
         fixture.run(10 * PROBE_INTERVAL_NS);

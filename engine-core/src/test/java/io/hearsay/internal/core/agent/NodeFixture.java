@@ -14,20 +14,20 @@ import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.testing.TestCounters;
 
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+
 /**
  * All that a node works with, in the hands of a test.
  */
 public final class NodeFixture
 {
     public static final long NODE_ID = 1_000;
-    public static final long MS = 1_000_000L;
-    public static final long SECOND = 1_000 * MS;
 
     public final FakeTransport transport = new FakeTransport();
     public final PassThroughProtection protection = new PassThroughProtection();
     final EngineCounters counters = TestCounters.create(4);
     public final List<Throwable> errors = new ArrayList<>();
-    public long nowNs = 50 * SECOND;
+    public long nowNs = 50 * SECOND_NS;
     public long nowUs = 1_700_000_000_000_000L;
 
     private final long[] packetNumbers = new long[256];

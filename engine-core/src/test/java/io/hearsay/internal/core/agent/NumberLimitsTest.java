@@ -1,8 +1,5 @@
 package io.hearsay.internal.core.agent;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-
 import java.util.List;
 
 import io.hearsay.internal.core.config.Settings;
@@ -11,6 +8,10 @@ import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 /**
  * Numbers that must never come again: what a node does when it has used them all.
@@ -57,11 +58,11 @@ class NumberLimitsTest
     {
         meet();
         final Origin own = fixture.agent.state().own;
-        fixture.run(NodeFixture.MS);
+        fixture.run(MS_NS);
         final long last = Origin.MAX_SEQUENCE - (1L << 31) + 1;
         own.accept(last, last, fixture.node.nowNs);
 
-        fixture.run(NodeFixture.MS);
+        fixture.run(MS_NS);
 
         assertNotEquals(NodeFixture.NODE_ID, fixture.agent.nodeId());
         assertEquals(1, fixture.agent.state().own.window.highest(), "only the member entry");
@@ -71,7 +72,7 @@ class NumberLimitsTest
     {
         fixture.discover(ADDRESS);
         probe();
-        fixture.run(10 * NodeFixture.MS);
+        fixture.run(10 * MS_NS);
         fixture.node.transport.takeSent();
     }
 

@@ -1,9 +1,5 @@
 package io.hearsay.internal.core.agent;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -16,6 +12,11 @@ import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Who said that it does not hold a message is kept in 64 bits. Whoever takes the place of a peer, or shares a bit with
@@ -31,7 +32,7 @@ class PeerBitsScenarioTest
     private static final int MANY = 70;
 
     private final AgentFixture fixture =
-        new AgentFixture(new Settings().set(EngineOption.GAP_TIMEOUT, 3_600 * NodeFixture.SECOND));
+        new AgentFixture(new Settings().set(EngineOption.GAP_TIMEOUT, 3_600 * SECOND_NS));
 
     @Test
     void shouldNotTakeWhatAnEarlierLifeSaidForWhatTheNextOneSays()
@@ -40,12 +41,12 @@ class PeerBitsScenarioTest
         deny(FIRST + 1);
         restart(FIRST + 1, 200);
         deny(FIRST);
-        fixture.run(NodeFixture.SECOND);
+        fixture.run(SECOND_NS);
         assertEquals(2, fixture.count(CounterDescriptor.PEERS_LIVE));
         assertGaps(0, "the new one may hold it");
 
         deny(FIRST + 1, 200);
-        fixture.run(NodeFixture.SECOND);
+        fixture.run(SECOND_NS);
         assertGaps(1, "both said so");
     }
 
@@ -57,17 +58,17 @@ class PeerBitsScenarioTest
         for (int i = 0; i < 6; i++)
         {
             fixture.receive(FIRST, fixture.node.from(idOf(FIRST), PUSH));
-            fixture.run(NodeFixture.SECOND);
+            fixture.run(SECOND_NS);
         }
         assertEquals(1, fixture.count(CounterDescriptor.PEERS_LIVE));
         fixture.receive(FIRST + 1, fixture.node.from(idOf(FIRST + 1), PUSH));
         deny(FIRST);
-        fixture.run(NodeFixture.SECOND);
+        fixture.run(SECOND_NS);
         assertEquals(2, fixture.count(CounterDescriptor.PEERS_LIVE));
         assertGaps(0, "it may have got it meanwhile");
 
         deny(FIRST + 1);
-        fixture.run(NodeFixture.SECOND);
+        fixture.run(SECOND_NS);
         assertGaps(1, "it did not");
     }
 
@@ -83,11 +84,11 @@ class PeerBitsScenarioTest
         assertEquals(3, fixture.agent.state().peers.candidateCount(), "the address that it left is still named");
         deny(moved, idOf(FIRST + 1));
         deny(FIRST);
-        fixture.run(NodeFixture.SECOND);
+        fixture.run(SECOND_NS);
         assertGaps(0, "two of three said so, one of them twice");
 
         deny(FIRST + 1, 200);
-        fixture.run(NodeFixture.SECOND);
+        fixture.run(SECOND_NS);
         assertGaps(1, "all three said so");
     }
 
@@ -101,11 +102,11 @@ class PeerBitsScenarioTest
         deny(pair.get(1).address());
         final List<Integer> others = others(pair, needed - 1);
         others.subList(1, others.size()).forEach(this::deny);
-        fixture.run(NodeFixture.SECOND);
+        fixture.run(SECOND_NS);
         assertGaps(0, "eight peers, seven bits");
 
         deny(others.get(0));
-        fixture.run(NodeFixture.SECOND);
+        fixture.run(SECOND_NS);
         assertGaps(1, "eight bits");
     }
 
@@ -119,12 +120,12 @@ class PeerBitsScenarioTest
         restart(pair.get(0).address(), 200);
         final List<Integer> others = others(pair, needed - 1);
         others.forEach(this::deny);
-        fixture.run(NodeFixture.SECOND);
+        fixture.run(SECOND_NS);
         assertTrue(fixture.agent.state().peers.isCandidate(pair.get(1).address()));
         assertGaps(0, "the one that is left did not say so");
 
         deny(pair.get(1).address());
-        fixture.run(NodeFixture.SECOND);
+        fixture.run(SECOND_NS);
         assertGaps(1, "now it did");
     }
 
@@ -136,12 +137,12 @@ class PeerBitsScenarioTest
         for (int i = 0; i < 7; i++)
         {
             fixture.receive(FIRST, fixture.node.from(idOf(FIRST), PUSH));
-            fixture.run(NodeFixture.SECOND);
+            fixture.run(SECOND_NS);
         }
         assertTrue(fixture.node.transport.wasReleased(50));
         fixture.receive(50, fixture.node.from(151, PUSH));
         deny(FIRST);
-        fixture.run(NodeFixture.SECOND);
+        fixture.run(SECOND_NS);
         assertEquals(2, fixture.count(CounterDescriptor.PEERS_LIVE));
         assertGaps(0, "the next one did not say so");
     }

@@ -1,21 +1,20 @@
 package io.hearsay.internal.core.agent;
 
-import io.hearsay.internal.core.sim.SecondAddress;
-import io.hearsay.internal.core.sim.SimulatedCluster;
-import io.hearsay.internal.core.sim.SimulatedNode;
 import io.hearsay.internal.core.testing.TestMembers;
+import io.hearsay.internal.simnet.cluster.SecondAddress;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A member with several addresses is one peer. */
 class SecondAddressScenarioTest
 {
-    private static final long MS_NS = 1_000_000L;
-    private static final long SECOND_NS = 1_000 * MS_NS;
-
     private final SimulatedCluster cluster = new SimulatedCluster(1).dutyCycle(MS_NS).start(2);
     private final SimulatedNode seed = cluster.node(0);
     private final SimulatedNode node = cluster.node(1);

@@ -1,26 +1,25 @@
 package io.hearsay.internal.core.agent;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.List;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.sim.SimulatedClient;
-import io.hearsay.internal.core.sim.SimulatedCluster;
-import io.hearsay.internal.core.sim.SimulatedLink;
-import io.hearsay.internal.core.sim.SimulatedNode;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /** Receipts on a node without peers depend on whether other nodes are expected. */
 class SingleNodeScenarioTest
 {
-    private static final long MS_NS = 1_000_000L;
-    private static final long SECOND_NS = 1_000 * MS_NS;
-
     private final SimulatedCluster cluster = new SimulatedCluster(1).link(SimulatedLink.LAN).dutyCycle(MS_NS);
     private final SimulatedNode node = cluster.add();
     private final SimulatedClient client = node.attach(new SimulatedClient());

@@ -1,24 +1,24 @@
 package io.hearsay.internal.core.agent;
 
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.spi.ClientPort;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.sim.SimulatedClient;
-import io.hearsay.internal.core.sim.SimulatedCluster;
-import io.hearsay.internal.core.sim.SimulatedNode;
-import io.hearsay.internal.core.spi.ClientPort;
-import org.junit.jupiter.api.Test;
 
 /**
  * A client that does not poll, or too slowly, stops its node and its peers for no longer than the timeout.
  */
 class SlowClientScenarioTest
 {
-    private static final long MS_NS = 1_000_000L;
-    private static final long SECOND_NS = 1_000 * MS_NS;
     private static final int SMALLEST = 64 * 1024;
     private static final long TIMEOUT_NS = 500 * MS_NS;
 

@@ -2,18 +2,19 @@ package io.hearsay.internal.core.agent;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.sim.SimulatedCluster;
-import io.hearsay.internal.core.sim.SimulatedNode;
-import io.hearsay.internal.core.sim.TableClient;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import io.hearsay.internal.simnet.cluster.TableClient;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -23,7 +24,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** Future-dated entries and wrong clocks must not disable table writes or cause false receipts. */
 class TableVersionScenarioTest
 {
-    private static final long SECOND_NS = 1_000_000_000L;
     private static final long SECOND_US = 1_000_000L;
     private static final long HOUR_US = 3_600 * SECOND_US;
     private static final int ENTRY = BatchFlyweight.ENTRY_HEADER_LENGTH;

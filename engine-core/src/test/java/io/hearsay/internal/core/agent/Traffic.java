@@ -1,11 +1,11 @@
 package io.hearsay.internal.core.agent;
 
-import io.hearsay.internal.core.rings.PublicationDescriptor;
-import io.hearsay.internal.core.sim.SimulatedClient;
-import io.hearsay.internal.core.sim.SimulatedCluster;
-import io.hearsay.internal.core.sim.SimulatedNode;
-
 import java.util.SplittableRandom;
+
+import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
 
 /**
  * Clients of a {@link SimulatedCluster} that offer as fast as their rings take it: what finds the ring full is offered

@@ -1,13 +1,14 @@
 package io.hearsay.internal.core.agent;
 
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.sim.SimulatedCluster;
-import io.hearsay.internal.core.sim.SimulatedLink;
-import io.hearsay.internal.core.sim.SimulatedNode;
-import org.junit.jupiter.api.Test;
 
 /**
  * Four hosts publish 20 messages a second each, and one of them gets no IP packet above 1 000 bytes, while messages
@@ -15,7 +16,6 @@ import org.junit.jupiter.api.Test;
  */
 class VainRequestScenarioTest
 {
-    private static final long MS_NS = 1_000_000L;
     private static final int MAX_DATAGRAM_LENGTH = 1_000 - 28;
     private static final int MESSAGE_COUNT = 600;
     private static final int MESSAGE_LENGTH = 1_200;

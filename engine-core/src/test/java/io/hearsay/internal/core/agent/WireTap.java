@@ -5,14 +5,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-import io.hearsay.internal.core.sim.ClearProtection;
-import io.hearsay.internal.core.sim.NetworkEvent;
-import io.hearsay.internal.core.sim.NetworkObserver;
-import io.hearsay.internal.core.sim.SimulatedCluster;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
 import io.hearsay.internal.core.wire.RangeFlyweight;
+import io.hearsay.internal.simnet.NetworkEvent;
+import io.hearsay.internal.simnet.NetworkObserver;
+import io.hearsay.internal.simnet.cluster.ClearProtection;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**

@@ -1,24 +1,26 @@
 package io.hearsay.internal.core.lessons;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import io.hearsay.internal.core.agent.Traffic;
-import io.hearsay.internal.core.agent.WireTap;
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.sim.NetworkEvent;
-import io.hearsay.internal.core.sim.SimulatedClient;
-import io.hearsay.internal.core.sim.SimulatedCluster;
-import io.hearsay.internal.core.sim.SimulatedNode;
-import io.hearsay.internal.core.wire.PacketFlyweight;
-import org.junit.jupiter.api.Test;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+
+import io.hearsay.internal.core.agent.Traffic;
+import io.hearsay.internal.core.agent.WireTap;
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.simnet.NetworkEvent;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Whoever asks gets answers in turn, however many ask, and for however much. The lesson: places that are given to who
@@ -26,8 +28,6 @@ import java.util.stream.IntStream;
  */
 class FairAnswersTest
 {
-    private static final long MS_NS = 1_000_000L;
-    private static final long SECOND_NS = 1_000 * MS_NS;
     private static final int MESSAGE_COUNT = 9_000;
     private static final int GREEDY_COUNT = 80;
     private static final long ASK_INTERVAL_NS = 5 * MS_NS;

@@ -1,15 +1,16 @@
 package io.hearsay.internal.core.lessons;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import java.util.List;
 
 import io.hearsay.internal.core.agent.WireTap;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.sim.SimulatedCluster;
-import io.hearsay.internal.core.sim.SimulatedNode;
 import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
 
-import java.util.List;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * What a cluster at rest is: nothing waits, and on the wire there is nothing but idle syncs, what each of them is
@@ -17,7 +18,6 @@ import java.util.List;
  */
 final class QuiescenceCheck
 {
-    private static final long SECOND_NS = 1_000_000_000L;
     private static final long IDLE_SYNCS_PER_SECOND = 5;
 
     private QuiescenceCheck()

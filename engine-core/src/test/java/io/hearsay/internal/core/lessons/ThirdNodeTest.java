@@ -1,18 +1,20 @@
 package io.hearsay.internal.core.lessons;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 import io.hearsay.internal.core.agent.WireTap;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.origin.Origin;
-import io.hearsay.internal.core.sim.SimulatedCluster;
-import io.hearsay.internal.core.sim.SimulatedNode;
 import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
  * Attacks of a third node, which has the cluster's key, on messages from Alice to Bob alone. It sends Bob messages for
@@ -20,8 +22,6 @@ import org.junit.jupiter.api.Test;
  */
 class ThirdNodeTest
 {
-    private static final long MS_NS = 1_000_000L;
-    private static final long SECOND_NS = 1_000 * MS_NS;
     private static final long FIRST = Origin.MAX_SEQUENCE + 1;
 
     private final SimulatedCluster cluster = new SimulatedCluster(1).key(Voice.KEY_ID).start(3);

@@ -1,17 +1,17 @@
 package io.hearsay.internal.core.lessons;
 
-import io.hearsay.internal.core.sim.ClearProtection;
-import io.hearsay.internal.core.sim.SimulatedCluster;
-import io.hearsay.internal.core.sim.SimulatedNode;
-import io.hearsay.internal.core.sim.SimulatedTransport;
-import io.hearsay.internal.core.testing.Datagram;
-import io.hearsay.internal.core.testing.PassThroughProtection;
-import io.hearsay.internal.core.wire.PacketFlyweight;
-import org.agrona.concurrent.UnsafeBuffer;
-
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.stream.Stream;
+
+import io.hearsay.internal.core.testing.Datagram;
+import io.hearsay.internal.core.testing.PassThroughProtection;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.simnet.SimulatedTransport;
+import io.hearsay.internal.simnet.cluster.ClearProtection;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A node that exists only in what a test lets it say: it holds the key of the cluster, so that its packets are

@@ -1,18 +1,17 @@
 package io.hearsay.internal.core.node;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class FormulasTest
 {
-    private static final long MS = 1_000_000;
-
     @Test
     void shouldGiveAMessageTheRoundsOfAHotOriginToSpread()
     {
-        assertEquals(8 * 220_000, Formulas.spreadNs(8, 220_000, 300 * MS));
-        assertEquals(300 * MS, Formulas.spreadNs(8, 100 * MS, 300 * MS), "then it is pushed again");
+        assertEquals(8 * 220_000, Formulas.spreadNs(8, 220_000, 300 * MS_NS));
+        assertEquals(300 * MS_NS, Formulas.spreadNs(8, 100 * MS_NS, 300 * MS_NS), "then it is pushed again");
     }
 
     @Test
@@ -42,35 +41,35 @@ class FormulasTest
     @Test
     void shouldSyncEveryTwoRoundTrips()
     {
-        assertEquals(10 * MS, Formulas.syncIntervalNs(0));
+        assertEquals(10 * MS_NS, Formulas.syncIntervalNs(0));
         assertEquals(100_000, Formulas.syncIntervalNs(1));
         assertEquals(100_000, Formulas.syncIntervalNs(50_000));
-        assertEquals(2 * MS, Formulas.syncIntervalNs(MS));
+        assertEquals(2 * MS_NS, Formulas.syncIntervalNs(MS_NS));
     }
 
     @Test
     void shouldSyncEachRoundTripWhenThereIsNoNews()
     {
-        assertEquals(10 * MS, Formulas.quietSyncIntervalNs(0));
+        assertEquals(10 * MS_NS, Formulas.quietSyncIntervalNs(0));
         assertEquals(100_000, Formulas.quietSyncIntervalNs(1));
-        assertEquals(MS, Formulas.quietSyncIntervalNs(MS));
+        assertEquals(MS_NS, Formulas.quietSyncIntervalNs(MS_NS));
     }
 
     @Test
     void shouldBoundDeadlines()
     {
-        assertEquals(300 * MS, Formulas.ackDeadlineNs(0, 500_000, 300 * MS));
-        assertEquals(5 * MS, Formulas.ackDeadlineNs(1, 500_000, 300 * MS));
-        assertEquals(31 * MS, Formulas.ackDeadlineNs(10 * MS, 500_000, 300 * MS));
-        assertEquals(300 * MS, Formulas.ackDeadlineNs(1_000 * MS, 500_000, 300 * MS));
-        assertEquals(MS, Formulas.ackDeadlineNs(1, 500_000, MS), "never above the timeout");
-        assertEquals(300 * MS, Formulas.pullDeadlineNs(0, false, 300 * MS));
-        assertEquals(10 * MS, Formulas.pullDeadlineNs(1, false, 300 * MS));
-        assertEquals(30 * MS, Formulas.pullDeadlineNs(10 * MS, false, 300 * MS));
-        assertEquals(300 * MS, Formulas.pullDeadlineNs(101 * MS, false, 300 * MS));
-        assertEquals(300 * MS, Formulas.pullDeadlineNs(0, true, 300 * MS));
-        assertEquals(2 * MS, Formulas.pullDeadlineNs(1, true, 300 * MS));
-        assertEquals(30 * MS, Formulas.pullDeadlineNs(10 * MS, true, 300 * MS), "far away");
+        assertEquals(300 * MS_NS, Formulas.ackDeadlineNs(0, 500_000, 300 * MS_NS));
+        assertEquals(5 * MS_NS, Formulas.ackDeadlineNs(1, 500_000, 300 * MS_NS));
+        assertEquals(31 * MS_NS, Formulas.ackDeadlineNs(10 * MS_NS, 500_000, 300 * MS_NS));
+        assertEquals(300 * MS_NS, Formulas.ackDeadlineNs(1_000 * MS_NS, 500_000, 300 * MS_NS));
+        assertEquals(MS_NS, Formulas.ackDeadlineNs(1, 500_000, MS_NS), "never above the timeout");
+        assertEquals(300 * MS_NS, Formulas.pullDeadlineNs(0, false, 300 * MS_NS));
+        assertEquals(10 * MS_NS, Formulas.pullDeadlineNs(1, false, 300 * MS_NS));
+        assertEquals(30 * MS_NS, Formulas.pullDeadlineNs(10 * MS_NS, false, 300 * MS_NS));
+        assertEquals(300 * MS_NS, Formulas.pullDeadlineNs(101 * MS_NS, false, 300 * MS_NS));
+        assertEquals(300 * MS_NS, Formulas.pullDeadlineNs(0, true, 300 * MS_NS));
+        assertEquals(2 * MS_NS, Formulas.pullDeadlineNs(1, true, 300 * MS_NS));
+        assertEquals(30 * MS_NS, Formulas.pullDeadlineNs(10 * MS_NS, true, 300 * MS_NS), "far away");
     }
 
     @Test

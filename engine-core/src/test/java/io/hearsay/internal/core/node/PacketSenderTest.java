@@ -1,15 +1,15 @@
 package io.hearsay.internal.core.node;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.hearsay.internal.core.agent.AgentFixture;
-import io.hearsay.internal.core.agent.NodeFixture;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class PacketSenderTest
 {
@@ -25,7 +25,7 @@ class PacketSenderTest
     {
         fixture.discover(3);
         fixture.receive(3, fixture.node.from(PEER, PUSH));
-        fixture.run(10 * NodeFixture.MS);
+        fixture.run(10 * MS_NS);
         fixture.node.transport.takeSent();
 
         // it moves: it is probed at an address whose handle is valid in this cycle only
@@ -33,11 +33,11 @@ class PacketSenderTest
         fixture.receive(5, fixture.node.from(PEER, SYNC));
         assertEquals(1, fixture.count(CounterDescriptor.SEND_ABANDONED));
         fixture.node.transport.sendResult(0);
-        fixture.run(500 * NodeFixture.MS);
+        fixture.run(500 * MS_NS);
 
         assertTrue(fixture.node.transport.takeSent().stream().noneMatch((packet) -> packet.address() == 5));
         fixture.receive(5, fixture.node.from(PEER, SYNC));
-        fixture.run(600 * NodeFixture.MS);
+        fixture.run(600 * MS_NS);
         fixture.receive(5, fixture.node.from(PEER, SYNC));
         assertTrue(
             fixture.takeSent(PUSH).stream().anyMatch((packet) -> packet.address() == 5), "probed after an interval");
@@ -48,15 +48,15 @@ class PacketSenderTest
     {
         fixture.discover(3);
         fixture.receive(3, fixture.node.from(PEER, PUSH));
-        fixture.run(10 * NodeFixture.MS);
+        fixture.run(10 * MS_NS);
         fixture.node.transport.takeSent();
 
         fixture.node.transport.sendResult(PacketTransport.BACK_PRESSURED);
         fixture.receive(3, fixture.node.from(PEER, PUSH));
-        fixture.run(10 * NodeFixture.MS);
+        fixture.run(10 * MS_NS);
         assertTrue(fixture.count(CounterDescriptor.SEND_BACK_PRESSURED) > 1);
         fixture.node.transport.sendResult(0);
-        fixture.run(NodeFixture.MS);
+        fixture.run(MS_NS);
 
         assertEquals(1, fixture.takeSent(ACK).size());
         assertEquals(0, fixture.count(CounterDescriptor.SEND_ABANDONED));

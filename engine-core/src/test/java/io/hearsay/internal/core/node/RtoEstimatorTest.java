@@ -1,14 +1,13 @@
 package io.hearsay.internal.core.node;
 
+import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.Test;
-
 class RtoEstimatorTest
 {
-    private static final long MS = 1_000_000;
-
     private final RtoEstimator answerTime = new RtoEstimator();
 
     @Test
@@ -20,8 +19,8 @@ class RtoEstimatorTest
     @Test
     void shouldBeThreeTimesTheFirstSample()
     {
-        answerTime.onSample(10 * MS);
-        assertEquals(30 * MS, answerTime.overdueNs());
+        answerTime.onSample(10 * MS_NS);
+        assertEquals(30 * MS_NS, answerTime.overdueNs());
     }
 
     @Test
@@ -29,9 +28,9 @@ class RtoEstimatorTest
     {
         for (int i = 0; i < 100; i++)
         {
-            answerTime.onSample(10 * MS);
+            answerTime.onSample(10 * MS_NS);
         }
-        assertEquals(10 * MS, answerTime.overdueNs(), 100);
+        assertEquals(10 * MS_NS, answerTime.overdueNs(), 100);
     }
 
     @Test
@@ -39,13 +38,13 @@ class RtoEstimatorTest
     {
         for (int i = 0; i < 100; i++)
         {
-            answerTime.onSample(i % 2 == 0 ? MS : 20 * MS);
+            answerTime.onSample(i % 2 == 0 ? MS_NS : 20 * MS_NS);
         }
-        assertTrue(answerTime.overdueNs() > 40 * MS, "overdue after " + answerTime.overdueNs());
+        assertTrue(answerTime.overdueNs() > 40 * MS_NS, "overdue after " + answerTime.overdueNs());
         for (int i = 0; i < 100; i++)
         {
-            answerTime.onSample(MS);
+            answerTime.onSample(MS_NS);
         }
-        assertTrue(answerTime.overdueNs() < 2 * MS, "overdue after " + answerTime.overdueNs());
+        assertTrue(answerTime.overdueNs() < 2 * MS_NS, "overdue after " + answerTime.overdueNs());
     }
 }

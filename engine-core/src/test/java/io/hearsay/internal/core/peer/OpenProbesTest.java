@@ -1,13 +1,12 @@
 package io.hearsay.internal.core.peer;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class OpenProbesTest
 {
-    private static final long SECOND = 1_000_000_000L;
-
     private final OpenProbes probes = new OpenProbes();
 
     @Test
@@ -15,13 +14,13 @@ class OpenProbesTest
     {
         for (int i = 0; i < 300; i++)
         {
-            probes.add(i % 7, i, SECOND + i);
+            probes.add(i % 7, i, SECOND_NS + i);
         }
         assertEquals(PeerTable.NO_PROBE, probes.remove(43 % 7, 43), "one more than that are newer");
         for (int i = 299; i >= 44; i--)
         {
             assertEquals(PeerTable.NO_PROBE, probes.remove((i + 1) % 7, i), "of another address");
-            assertEquals(SECOND + i, probes.remove(i % 7, i));
+            assertEquals(SECOND_NS + i, probes.remove(i % 7, i));
             assertEquals(PeerTable.NO_PROBE, probes.remove(i % 7, i), "acknowledged");
         }
     }
@@ -31,28 +30,28 @@ class OpenProbesTest
     {
         for (int i = 0; i < 20; i++)
         {
-            probes.add(i % 2, i, SECOND);
+            probes.add(i % 2, i, SECOND_NS);
         }
         probes.removeAll(1);
         for (int i = 0; i < 20; i++)
         {
-            assertEquals(i % 2 == 0 ? SECOND : PeerTable.NO_PROBE, probes.remove(i % 2, i));
+            assertEquals(i % 2 == 0 ? SECOND_NS : PeerTable.NO_PROBE, probes.remove(i % 2, i));
         }
     }
 
     @Test
     void shouldTellWhenALaterOneToTheSameAddressIsOpen()
     {
-        probes.add(1, 0, SECOND);
-        probes.add(1, 1, SECOND); // at the same time, to verify the address
-        probes.add(2, 2, 2 * SECOND);
-        assertEquals(SECOND, probes.remove(1, 0));
-        probes.add(1, 3, 2 * SECOND);
-        probes.add(1, 4, 3 * SECOND);
+        probes.add(1, 0, SECOND_NS);
+        probes.add(1, 1, SECOND_NS); // at the same time, to verify the address
+        probes.add(2, 2, 2 * SECOND_NS);
+        assertEquals(SECOND_NS, probes.remove(1, 0));
+        probes.add(1, 3, 2 * SECOND_NS);
+        probes.add(1, 4, 3 * SECOND_NS);
         assertEquals(PeerTable.LATE, probes.remove(1, 1));
         assertEquals(PeerTable.NO_PROBE, probes.remove(1, 1));
         assertEquals(PeerTable.LATE, probes.remove(1, 3));
-        assertEquals(3 * SECOND, probes.remove(1, 4));
-        assertEquals(2 * SECOND, probes.remove(2, 2));
+        assertEquals(3 * SECOND_NS, probes.remove(1, 4));
+        assertEquals(2 * SECOND_NS, probes.remove(2, 2));
     }
 }

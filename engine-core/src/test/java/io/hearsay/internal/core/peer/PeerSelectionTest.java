@@ -1,8 +1,5 @@
 package io.hearsay.internal.core.peer;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -15,18 +12,20 @@ import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.core.testing.TestCounters;
 import org.junit.jupiter.api.Test;
 
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /**
  * Who is chosen when something is sent to a few of many.
  */
 class PeerSelectionTest
 {
-    private static final long MS = 1_000_000L;
-    private static final long SECOND = 1_000 * MS;
     private static final int NONE = -1;
 
     private final FakeTransport transport = new FakeTransport();
     private final PeerTable table = newTable(new Settings().set(EngineOption.MAX_PEERS, 1_000), 1);
-    private long nowNs = 100 * SECOND;
+    private long nowNs = 100 * SECOND_NS;
 
     @Test
     void shouldSelectWithoutBias()

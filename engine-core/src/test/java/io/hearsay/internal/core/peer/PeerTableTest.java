@@ -1,13 +1,5 @@
 package io.hearsay.internal.core.peer;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNotSame;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertSame;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -21,10 +13,18 @@ import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.testing.TestCounters;
 import org.junit.jupiter.api.Test;
 
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 class PeerTableTest
 {
-    private static final long MS = 1_000_000L;
-    private static final long SECOND = 1_000 * MS;
     private static final int NONE = -1;
 
     private final FakeTransport transport = new FakeTransport();
@@ -45,7 +45,7 @@ class PeerTableTest
         }
     };
     private final PeerTable table = newTable(new Settings().set(EngineOption.MAX_PEERS, 1_000), 1);
-    private long nowNs = 100 * SECOND;
+    private long nowNs = 100 * SECOND_NS;
     private long packetNumber;
 
     @Test
@@ -72,16 +72,16 @@ class PeerTableTest
     {
         table.discover(3);
         hear(3, 77);
-        assertTrue(probesUntil(nowNs + 2_500 * MS - 1).isEmpty());
+        assertTrue(probesUntil(nowNs + 2_500 * MS_NS - 1).isEmpty());
         assertEquals(List.of(3), probesUntil(nowNs + 1));
-        assertEquals(48, probesUntil(nowNs + 2_450 * MS - 1).size());
+        assertEquals(48, probesUntil(nowNs + 2_450 * MS_NS - 1).size());
         assertTrue(table.isCandidate(3));
         assertEquals(List.of(3), probesUntil(nowNs + 1));
         assertFalse(table.isCandidate(3), "49 probes went unanswered, and the next one would be due after 5 s");
-        assertEquals(5, probesUntil(nowNs + 5 * SECOND).size(), "one per probe interval from then on");
+        assertEquals(5, probesUntil(nowNs + 5 * SECOND_NS).size(), "one per probe interval from then on");
         hear(3, 77);
         assertTrue(table.isCandidate(3));
-        assertTrue(probesUntil(nowNs + 2 * SECOND).isEmpty());
+        assertTrue(probesUntil(nowNs + 2 * SECOND_NS).isEmpty());
     }
 
     @Test
@@ -90,14 +90,14 @@ class PeerTableTest
         table.discover(3);
         hear(3, 77);
         hear(9, 78); // discovery does not name this one
-        nowNs += 3_600 * SECOND;
+        nowNs += 3_600 * SECOND_NS;
         assertEquals(List.of(3, 9), probesUntil(nowNs));
-        probesUntil(nowNs + SECOND);
-        nowNs += 3_600 * SECOND;
+        probesUntil(nowNs + SECOND_NS);
+        nowNs += 3_600 * SECOND_NS;
         assertEquals(List.of(3, 9), probesUntil(nowNs));
-        probesUntil(nowNs + 449 * MS);
+        probesUntil(nowNs + 449 * MS_NS);
         assertEquals(2, table.livePeerCount());
-        probesUntil(nowNs + MS);
+        probesUntil(nowNs + MS_NS);
         assertEquals(0, table.livePeerCount());
     }
 
@@ -106,13 +106,13 @@ class PeerTableTest
     {
         table.discover(3);
         assertEquals(List.of(3), probesUntil(nowNs));
-        assertTrue(probesUntil(nowNs + SECOND - 1).isEmpty());
+        assertTrue(probesUntil(nowNs + SECOND_NS - 1).isEmpty());
         assertEquals(List.of(3), probesUntil(nowNs + 1));
         assertTrue(table.isCandidate(3));
-        assertEquals(List.of(3), probesUntil(nowNs + SECOND));
+        assertEquals(List.of(3), probesUntil(nowNs + SECOND_NS));
         assertFalse(table.isCandidate(3));
         assertEquals(1, table.clusterSize());
-        assertEquals(3, probesUntil(nowNs + 3 * SECOND).size());
+        assertEquals(3, probesUntil(nowNs + 3 * SECOND_NS).size());
     }
 
     @Test
@@ -124,7 +124,7 @@ class PeerTableTest
         }
         for (int second = 0; second < 10; second++)
         {
-            assertEquals(100, probesUntil(nowNs + SECOND - 1).size());
+            assertEquals(100, probesUntil(nowNs + SECOND_NS - 1).size());
             nowNs++;
         }
     }
@@ -139,7 +139,7 @@ class PeerTableTest
         final int[] probes = new int[300];
         for (int second = 0; second < 30; second++)
         {
-            probesUntil(nowNs + SECOND).forEach((address) -> probes[address]++);
+            probesUntil(nowNs + SECOND_NS).forEach((address) -> probes[address]++);
         }
         Arrays.sort(probes);
         assertTrue(probes[0] >= 9 && probes[299] <= 11, probes[0] + " … " + probes[299]);
@@ -155,10 +155,10 @@ class PeerTableTest
         for (final int address : new int[] {2, 0, 4, 1, 3})
         {
             hear(address, 100 + address);
-            nowNs += MS;
+            nowNs += MS_NS;
         }
         hear(0, 100);
-        assertEquals(List.of(2, 4, 1, 3, 0), probesUntil(nowNs + 2_500 * MS));
+        assertEquals(List.of(2, 4, 1, 3, 0), probesUntil(nowNs + 2_500 * MS_NS));
     }
 
     @Test
@@ -174,7 +174,7 @@ class PeerTableTest
         table.discover(3);
         transport.retain(3);
         probesUntil(nowNs);
-        assertEquals(10, probesUntil(nowNs + 10 * SECOND).size());
+        assertEquals(10, probesUntil(nowNs + 10 * SECOND_NS).size());
     }
 
     @Test
@@ -187,7 +187,7 @@ class PeerTableTest
         int probes = 0;
         for (int ms = 0; ms < 10_000; ms++)
         {
-            nowNs += MS;
+            nowNs += MS_NS;
             for (int address = table.nextProbe(nowNs); address != NONE; address = table.nextProbe(nowNs))
             {
                 probes++;
@@ -204,13 +204,13 @@ class PeerTableTest
     void shouldOnlyProbeASilentPeerThatDiscoveryNamesAnew()
     {
         hear(3, 77);
-        probesUntil(nowNs + 4_960 * MS);
+        probesUntil(nowNs + 4_960 * MS_NS);
         assertFalse(table.isCandidate(3));
         assertEquals(List.of("silent 77"), ended);
         table.discover(3);
         transport.retain(3);
         assertFalse(table.isCandidate(3));
-        assertEquals(2, probesUntil(nowNs + 2_000 * MS).size());
+        assertEquals(2, probesUntil(nowNs + 2_000 * MS_NS).size());
         hear(3, 77);
         assertTrue(table.isCandidate(3));
         assertEquals(1, table.livePeerCount());
@@ -225,11 +225,11 @@ class PeerTableTest
         final Peer peer = hear(3, 77);
         for (int i = 0; i < 10; i++)
         {
-            probesUntil(nowNs + SECOND);
+            probesUntil(nowNs + SECOND_NS);
         }
         assertFalse(table.isCandidate(3));
 
-        assertEquals(List.of(3), probesUntil(nowNs + SECOND));
+        assertEquals(List.of(3), probesUntil(nowNs + SECOND_NS));
         assertSame(peer, table.toVerify(77, 9, nowNs));
         table.onProbeSent(9, peer, 40, nowNs);
         assertNull(table.toVerify(77, 9, nowNs), "one probe an interval");
@@ -280,7 +280,7 @@ class PeerTableTest
         assertEquals(PeerTable.NO_PROBE, table.onProbeAck(77, 3, 40, nowNs));
         assertEquals(78, table.at(3).id());
 
-        probesUntil(nowNs + 5 * SECOND);
+        probesUntil(nowNs + 5 * SECOND_NS);
         table.onProbeSent(3, table.at(3), 42, nowNs);
         assertFalse(table.isCandidate(3));
         assertEquals(79, hear(3, 79).id(), "it is silent, so the next one takes its place at once");
@@ -306,7 +306,7 @@ class PeerTableTest
     {
         table.discover(3);
         final Peer old = hear(3, 77);
-        probesUntil(nowNs + 5 * SECOND);
+        probesUntil(nowNs + 5 * SECOND_NS);
         assertFalse(table.isCandidate(3));
         final Peer next = hear(3, 78);
         assertNotSame(old, next);
@@ -358,14 +358,14 @@ class PeerTableTest
         table.onProbeAck(77, 9, 5, nowNs);
         assertTrue(stranger.isVerified());
         assertTrue(table.takeCredit(9, 100_000));
-        assertNull(table.toVerify(77, 9, nowNs + SECOND));
+        assertNull(table.toVerify(77, 9, nowNs + SECOND_NS));
     }
 
     @Test
     void shouldForgetASilentStranger()
     {
         table.onPacket(9, 77, 100, nowNs);
-        probesUntil(nowNs + 5 * SECOND + 10 * MS);
+        probesUntil(nowNs + 5 * SECOND_NS + 10 * MS_NS);
         assertNull(table.find(77));
         assertFalse(table.isCandidate(9));
         assertFalse(transport.isRetained(9));
@@ -387,7 +387,7 @@ class PeerTableTest
         hear(3, 77);
         table.undiscover(3);
         assertTrue(table.isCandidate(3), "it still speaks");
-        probesUntil(nowNs + 5 * SECOND + 10 * MS);
+        probesUntil(nowNs + 5 * SECOND_NS + 10 * MS_NS);
         assertNull(table.at(3));
         assertFalse(transport.isRetained(3));
         transport.retain(3);
@@ -403,11 +403,11 @@ class PeerTableTest
         table.onReflected(3, nowNs);
         assertFalse(table.isCandidate(3));
         assertEquals(1, table.clusterSize());
-        final long endNs = nowNs + 10 * SECOND;
-        assertTrue(probesUntil(nowNs + 5 * SECOND).isEmpty());
+        final long endNs = nowNs + 10 * SECOND_NS;
+        assertTrue(probesUntil(nowNs + 5 * SECOND_NS).isEmpty());
         table.onReflected(3, nowNs);
         assertTrue(probesUntil(endNs).isEmpty());
-        assertEquals(1, probesUntil(endNs + 10 * MS).size(), "what comes from there meanwhile prolongs nothing");
+        assertEquals(1, probesUntil(endNs + 10 * MS_NS).size(), "what comes from there meanwhile prolongs nothing");
         assertTrue(table.isCandidate(3));
         table.onReflected(3, nowNs);
         hear(3, 77);
@@ -436,11 +436,11 @@ class PeerTableTest
         peer.onRoundTrip(300, 10);
         peer.onRoundTrip(900, 20);
         assertEquals(300, peer.roundTripNs());
-        peer.onRoundTrip(800, SECOND);
+        peer.onRoundTrip(800, SECOND_NS);
         assertEquals(300, peer.roundTripNs());
-        peer.onRoundTrip(850, 2 * SECOND);
+        peer.onRoundTrip(850, 2 * SECOND_NS);
         assertEquals(800, peer.roundTripNs());
-        peer.onRoundTrip(0, 2 * SECOND);
+        peer.onRoundTrip(0, 2 * SECOND_NS);
         assertEquals(1, peer.roundTripNs());
     }
 
@@ -451,11 +451,11 @@ class PeerTableTest
         final Peer peer = hear(3, 77);
         for (int i = 0; i < 10; i++)
         {
-            peer.onAckTimeout(100, nowNs + i, nowNs + 300 * MS); // one burst
+            peer.onAckTimeout(100, nowNs + i, nowNs + 300 * MS_NS); // one burst
         }
-        peer.onAckTimeout(100, nowNs + 300 * MS, nowNs + 600 * MS);
+        peer.onAckTimeout(100, nowNs + 300 * MS_NS, nowNs + 600 * MS_NS);
         assertEquals(Integer.MAX_VALUE, peer.askedLength());
-        peer.onAckTimeout(100, nowNs + 600 * MS, nowNs + 900 * MS);
+        peer.onAckTimeout(100, nowNs + 600 * MS_NS, nowNs + 900 * MS_NS);
         assertEquals(100, peer.askedLength());
         hear(3, 77);
         assertEquals(100, peer.askedLength(), "that it speaks does not show that it gets anything");
@@ -464,7 +464,7 @@ class PeerTableTest
         for (int i = 3; i < 6; i++)
         {
             assertEquals(100, peer.askedLength());
-            peer.onAckTimeout(50, nowNs + i * 300 * MS, nowNs + (i + 1) * 300 * MS);
+            peer.onAckTimeout(50, nowNs + i * 300 * MS_NS, nowNs + (i + 1) * 300 * MS_NS);
         }
         assertEquals(0, peer.askedLength(), "nothing gets there");
         peer.onPushAck(50);
@@ -498,7 +498,7 @@ class PeerTableTest
             {
                 return probed;
             }
-            nowNs = Math.min(untilNs, nowNs + 10 * MS);
+            nowNs = Math.min(untilNs, nowNs + 10 * MS_NS);
         }
     }
 

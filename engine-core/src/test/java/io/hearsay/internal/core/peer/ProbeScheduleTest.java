@@ -1,9 +1,5 @@
 package io.hearsay.internal.core.peer;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
@@ -13,13 +9,17 @@ import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.testing.TestCounters;
 import org.junit.jupiter.api.Test;
 
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /**
  * More addresses want to be probed than a node sends probes: nobody waits for others for ever.
  */
 class ProbeScheduleTest implements PeerHandler
 {
-    private static final long MS = 1_000_000L;
-    private static final long SECOND = 1_000 * MS;
     private static final int NONE = -1;
     private static final int DEAD_COUNT = 400;
 
@@ -30,14 +30,14 @@ class ProbeScheduleTest implements PeerHandler
         TestCounters.create(),
         this);
     private final int[] probes = new int[2_000];
-    private long nowNs = 100 * SECOND;
+    private long nowNs = 100 * SECOND_NS;
 
     @Test
     void shouldProbeAPeerThatFallsSilentThoughManyAreDead()
     {
         addTombstone(0, DEAD_COUNT);
         discoverAndHear(1_000, 1_010);
-        runUntilNs(nowNs + 8 * SECOND);
+        runUntilNs(nowNs + 8 * SECOND_NS);
         for (int address = 1_000; address < 1_010; address++)
         {
             assertTrue(probes[address] >= 3, "probes of " + address + ": " + probes[address]);
@@ -50,9 +50,9 @@ class ProbeScheduleTest implements PeerHandler
     {
         addTombstone(0, DEAD_COUNT);
         table.discover(1_000);
-        runUntilNs(nowNs + SECOND);
+        runUntilNs(nowNs + SECOND_NS);
         assertEquals(1, probes[1_000]);
-        runUntilNs(nowNs + 3 * SECOND);
+        runUntilNs(nowNs + 3 * SECOND_NS);
         assertTrue(probes[1_000] >= 3);
         assertFalse(table.isCandidate(1_000));
     }
@@ -65,7 +65,7 @@ class ProbeScheduleTest implements PeerHandler
         {
             table.discover(address);
         }
-        runUntilNs(nowNs + 5 * SECOND);
+        runUntilNs(nowNs + 5 * SECOND_NS);
         for (int address = 0; address < 10; address++)
         {
             assertTrue(probes[address] >= 4, "probes of " + address + ": " + probes[address]);
@@ -80,7 +80,7 @@ class ProbeScheduleTest implements PeerHandler
         {
             table.discover(address);
         }
-        runUntilNs(nowNs + 30 * SECOND);
+        runUntilNs(nowNs + 30 * SECOND_NS);
         assertEquals(3_000, sum(0, 2_000), 100);
         assertEquals(1_500, sum(0, DEAD_COUNT), 50);
         for (int address = 0; address < DEAD_COUNT; address++)
@@ -98,7 +98,8 @@ class ProbeScheduleTest implements PeerHandler
         {
             table.onPacket(address, 10_000 + address, 100, nowNs);
         }
-        runUntilNs(nowNs + 2_500 * MS + 12 * SECOND); // each is probed five times, and the dead get half of the probes
+        // each is probed five times, and the dead get half of the probes
+        runUntilNs(nowNs + 2_500 * MS_NS + 12 * SECOND_NS);
         assertEquals(DEAD_COUNT, table.provenCount());
     }
 
@@ -117,7 +118,7 @@ class ProbeScheduleTest implements PeerHandler
     private void addTombstone(final int from, final int to)
     {
         discoverAndHear(from, to);
-        runUntilNs(nowNs + 40 * SECOND);
+        runUntilNs(nowNs + 40 * SECOND_NS);
         for (int address = from; address < to; address++)
         {
             assertFalse(table.isCandidate(address));
@@ -136,7 +137,7 @@ class ProbeScheduleTest implements PeerHandler
     private void runUntilNs(final long untilNs)
     {
         Arrays.fill(probes, 0);
-        for (; nowNs < untilNs; nowNs += 10 * MS)
+        for (; nowNs < untilNs; nowNs += 10 * MS_NS)
         {
             for (int address = table.nextProbe(nowNs); address != NONE; address = table.nextProbe(nowNs))
             {

@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.probe;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.util.ArrayDeque;
 
 import io.hearsay.internal.core.agent.AgentFixture;
@@ -16,11 +14,14 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 class PathMtuProberTest
 {
     private static final byte PUSH = PacketFlyweight.PUSH_MESSAGE;
     private static final int PEERS = 300;
-    private static final long ROUND_TRIP_NS = 100 * NodeFixture.MS;
+    private static final long ROUND_TRIP_NS = 100 * MS_NS;
 
     private final AgentFixture fixture = new AgentFixture(new Settings().set(EngineOption.MAX_PEERS, PEERS + 1));
     private final ArrayDeque<Answer> answers = new ArrayDeque<>();
@@ -48,7 +49,7 @@ class PathMtuProberTest
         final PacketSender sender = fixture.agent.state().sender;
         for (int i = 0; i < 3_000; i++)
         {
-            fixture.run(NodeFixture.MS);
+            fixture.run(MS_NS);
             fixture.node.transport.takeSent().forEach(this::answer);
             while (!answers.isEmpty() && answers.peek().atNs <= fixture.node.nowNs)
             {

@@ -19,6 +19,7 @@ import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -33,7 +34,7 @@ class JournalResponderTest
     private static final long ORIGIN = 9;
     private static final int LENGTH = 1_000;
     /** A quarter of <code>gapTimeout</code>. */
-    private static final long SILENCE = 2_500 * NodeFixture.MS;
+    private static final long SILENCE = 2_500 * MS_NS;
 
     private final NodeFixture fixture = new NodeFixture();
     private final Script journal = new Script();
@@ -224,11 +225,11 @@ class JournalResponderTest
         request(meet(3, 77), 1, 5);
         answerer.onCycle();
         fixture.transport.sendResult(PacketTransport.BACK_PRESSURED);
-        for (long ns = 0; ns < SILENCE; ns += NodeFixture.MS)
+        for (long ns = 0; ns < SILENCE; ns += MS_NS)
         {
             node.sender.seal(PacketFlyweight.PULL_SYNC, 0, node.nowUs);
             node.sender.sendTo(3, node.nowNs);
-            advance(NodeFixture.MS);
+            advance(MS_NS);
             assertFalse(node.sender.isReady(node.nowNs));
             answerer.onCycle();
         }

@@ -1,11 +1,8 @@
 package io.hearsay.internal.core.pull;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.util.List;
 
 import io.hearsay.internal.core.agent.AgentFixture;
-import io.hearsay.internal.core.agent.NodeFixture;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -13,6 +10,10 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class OriginLifecycleTest
 {
@@ -22,22 +23,22 @@ class OriginLifecycleTest
     private static final byte RESPONSE = PacketFlyweight.PULL_RESPONSE;
     private static final long PEER = 77;
     private static final long ORIGIN = 9;
-    private static final long GAP_TIMEOUT_NS = NodeFixture.SECOND / 2;
+    private static final long GAP_TIMEOUT_NS = SECOND_NS / 2;
 
     @Test
     void shouldLoseNothingOfAnOriginThatReturnsThoughItsDatagramsAreReordered()
     {
         final AgentFixture fixture = new AgentFixture(new Settings()
             .set(EngineOption.LOG_LENGTH, 64 * 1024)
-            .set(EngineOption.ORIGIN_LINGER, 10 * NodeFixture.MS));
+            .set(EngineOption.ORIGIN_LINGER, 10 * MS_NS));
         fixture.discover(3);
         fixture.receive(3, fixture.node.from(PEER, PUSH).run(ORIGIN, 1, 1, new byte[10], new byte[10]));
-        fixture.run(2 * NodeFixture.SECOND);
+        fixture.run(2 * SECOND_NS);
         for (int i = 1; i <= 100; i++)
         {
             fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, i, 1, new byte[1_000]));
         }
-        fixture.run(NodeFixture.SECOND);
+        fixture.run(SECOND_NS);
         assertEquals(1, fixture.count(CounterDescriptor.ORIGINS_EVICTED));
         final long before = fixture.count(CounterDescriptor.MESSAGES_BY_PUSH);
 
@@ -49,7 +50,7 @@ class OriginLifecycleTest
         fixture.receive(3, fixture.node.from(PEER, PUSH).run(ORIGIN, 1, 1, new byte[10], new byte[10]));
         assertEquals(before + 3, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH), "it had these before");
         assertEquals(2, fixture.count(CounterDescriptor.BELOW_BASE));
-        fixture.run(20 * NodeFixture.SECOND);
+        fixture.run(20 * SECOND_NS);
         assertEquals(0, fixture.count(CounterDescriptor.GAPS_DECLARED));
         assertEquals(0, fixture.count(CounterDescriptor.HISTORY_SKIPPED), "what is up to a tombstone was told");
     }
@@ -100,14 +101,14 @@ class OriginLifecycleTest
     {
         final AgentFixture fixture = narrowWindow();
         fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 50, 1, new byte[1]));
-        fixture.run(2 * NodeFixture.SECOND);
+        fixture.run(2 * SECOND_NS);
         assertEquals(0, fixture.count(CounterDescriptor.HISTORY_SKIPPED), "nobody said that it is gone");
 
         fixture.receive(3, fixture.node.from(PEER, SYNC).range(PEER, 42, 50));
-        fixture.run(2 * NodeFixture.MS);
+        fixture.run(2 * MS_NS);
         assertEquals(41, fixture.count(CounterDescriptor.HISTORY_SKIPPED));
         fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 51, 1, new byte[1]));
-        fixture.run(2 * NodeFixture.SECOND);
+        fixture.run(2 * SECOND_NS);
         assertEquals(41, fixture.count(CounterDescriptor.HISTORY_SKIPPED), "once");
     }
 
@@ -115,7 +116,7 @@ class OriginLifecycleTest
     void shouldNotCountWhatPeersSaidThatAreNotLiveAnyMore()
     {
         final AgentFixture fixture =
-            new AgentFixture(new Settings().set(EngineOption.GAP_TIMEOUT, 3_600 * NodeFixture.SECOND));
+            new AgentFixture(new Settings().set(EngineOption.GAP_TIMEOUT, 3_600 * SECOND_NS));
         fixture.discover(3, 4, 5);
         fixture.receive(3, fixture.node.from(PEER, PUSH).run(ORIGIN, 1, 1, new byte[1]).run(ORIGIN, 3, 1, new byte[1]));
         fixture.receive(4, fixture.node.from(PEER + 1, SYNC).range(ORIGIN, 3, 3));
@@ -123,13 +124,13 @@ class OriginLifecycleTest
         for (int i = 0; i < 10; i++)
         {
             fixture.receive(3, fixture.node.from(PEER, PUSH));
-            fixture.run(NodeFixture.SECOND);
+            fixture.run(SECOND_NS);
         }
         assertEquals(1, fixture.count(CounterDescriptor.PEERS_LIVE));
         assertEquals(0, fixture.count(CounterDescriptor.GAPS_DECLARED), "the live one was not asked");
 
         fixture.receive(3, fixture.node.from(PEER, SYNC).range(ORIGIN, 3, 3));
-        fixture.run(NodeFixture.SECOND);
+        fixture.run(SECOND_NS);
         assertEquals(1, fixture.count(CounterDescriptor.GAPS_DECLARED));
     }
 
@@ -140,7 +141,7 @@ class OriginLifecycleTest
         fixture.discover(3);
         fixture.receive(3, fixture.node.from(PEER, SYNC).range(ORIGIN, 1, 90));
         fixture.receive(3, fixture.node.from(PEER, RESPONSE).run(ORIGIN, 90, 1, new byte[1]));
-        fixture.run(2 * NodeFixture.SECOND);
+        fixture.run(2 * SECOND_NS);
 
         assertEquals(List.of(), fixture.takeSent(REQUEST));
         assertEquals(1, fixture.count(CounterDescriptor.BELOW_BASE), "not even if it is given");
@@ -163,7 +164,7 @@ class OriginLifecycleTest
         assertEquals(0, fixture.count(CounterDescriptor.BELOW_BASE));
 
         fixture.receive(3, fixture.node.from(PEER, SYNC).range(ORIGIN, 89, 89).range(PEER, 51, 52));
-        fixture.run(2 * NodeFixture.SECOND);
+        fixture.run(2 * SECOND_NS);
         assertEquals(88 + 50, fixture.count(CounterDescriptor.HISTORY_SKIPPED));
     }
 
@@ -177,7 +178,7 @@ class OriginLifecycleTest
         fixture.receive(3, fixture.node.from(PEER, SYNC).range(ORIGIN, 1L << 40, 1L << 41));
         fixture.receive(3, fixture.node.from(PEER, SYNC).range(PEER, 1L << 40, 1L << 41));
         fixture.receive(3, fixture.node.from(PEER, PUSH).run(ORIGIN, 7, 1, new byte[1]));
-        fixture.run(3 * NodeFixture.SECOND);
+        fixture.run(3 * SECOND_NS);
         fixture.receive(3, fixture.node.from(PEER, PUSH).run(ORIGIN, 8, 1, new byte[1]).run(PEER, 31, 1, new byte[1]));
         fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 30, 1, new byte[1]));
 
@@ -185,7 +186,7 @@ class OriginLifecycleTest
 
         fixture.receive(3, fixture.node.from(PEER, SYNC).range(ORIGIN, 7, 8).range(PEER, 30, 31));
         fixture.receive(4, fixture.node.from(PEER + 1, SYNC).range(ORIGIN, 7, 8).range(PEER, 30, 31));
-        fixture.run(3 * NodeFixture.SECOND);
+        fixture.run(3 * SECOND_NS);
         assertEquals(6 + 29, fixture.count(CounterDescriptor.HISTORY_SKIPPED));
         assertEquals(0, fixture.count(CounterDescriptor.BELOW_BASE));
     }
@@ -198,7 +199,7 @@ class OriginLifecycleTest
         fixture.receive(3, fixture.node.from(PEER, SYNC).range(ORIGIN, 1L << 40, 1L << 41));
         fixture.receive(4, fixture.node.from(PEER + 1, SYNC).range(ORIGIN, 5, 9));
         assertEquals(1, fixture.takeSent(REQUEST).size(), "the first claim counts");
-        fixture.run(2 * NodeFixture.SECOND);
+        fixture.run(2 * SECOND_NS);
         fixture.takeSent(REQUEST);
 
         fixture.receive(4, fixture.node.from(PEER + 1, SYNC).range(ORIGIN, 5, 9));
@@ -209,7 +210,7 @@ class OriginLifecycleTest
 
         fixture.receive(3, fixture.node.from(PEER, SYNC).range(ORIGIN, 5, 5));
         fixture.receive(4, fixture.node.from(PEER + 1, SYNC).range(ORIGIN, 5, 9));
-        fixture.run(2 * NodeFixture.SECOND);
+        fixture.run(2 * SECOND_NS);
         assertEquals(4, fixture.count(CounterDescriptor.HISTORY_SKIPPED));
     }
 
@@ -221,7 +222,7 @@ class OriginLifecycleTest
         fixture.receive(3, fixture.node.from(PEER, SYNC).range(ORIGIN, 86, 90));
         fixture.receive(4, fixture.node.from(PEER + 1, SYNC).range(ORIGIN, 50, 90));
         fixture.receive(3, fixture.node.from(PEER, SYNC).range(ORIGIN, 60, 95));
-        fixture.run(2 * NodeFixture.SECOND);
+        fixture.run(2 * SECOND_NS);
         assertEquals(70, fixture.count(CounterDescriptor.HISTORY_SKIPPED));
     }
 
@@ -260,7 +261,7 @@ class OriginLifecycleTest
         final AgentFixture fixture = new AgentFixture(new Settings().set(EngineOption.GAP_TIMEOUT, GAP_TIMEOUT_NS));
         fixture.discover(3);
         fixture.receive(3, fixture.node.from(PEER, PUSH).run(ORIGIN, 1, 1, new byte[1]));
-        fixture.run(2 * NodeFixture.SECOND);
+        fixture.run(2 * SECOND_NS);
         fixture.receive(
             3, fixture.node.from(PEER, PUSH).run(ORIGIN, 100, 1, new byte[1]).run(ORIGIN, 102, 1, new byte[1]));
         fixture.receive(3, fixture.node.from(PEER, SYNC).range(ORIGIN, 1, 102));

@@ -21,7 +21,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class PullResponderTest
 {
     private static final int BODY = PacketFlyweight.BODY_OFFSET;
-    private static final long MS_NS = 1_000_000;
 
     private final NodeFixture fixture = new NodeFixture();
     private final NodeState node = new NodeState(fixture.context(new Settings()));

@@ -19,6 +19,7 @@ import io.hearsay.internal.core.wire.PacketValidator;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -58,7 +59,7 @@ class PusherTest
         }
         for (int i = 0; i < 60 && own.size() < OWN_COUNT; i++)
         {
-            fixture.run(NodeFixture.SECOND);
+            fixture.run(SECOND_NS);
             takePushes();
             client.drain();
         }

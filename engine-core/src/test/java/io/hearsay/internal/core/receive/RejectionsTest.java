@@ -1,15 +1,15 @@
 package io.hearsay.internal.core.receive;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.hearsay.internal.core.agent.AgentFixture;
-import io.hearsay.internal.core.agent.NodeFixture;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.testing.Datagram;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class RejectionsTest
 {
@@ -58,7 +58,7 @@ class RejectionsTest
         {
             assertEquals(0, fixture.node.errors.size());
             fixture.node.transport.receive(ADDRESS, packet);
-            fixture.run(NodeFixture.MS);
+            fixture.run(MS_NS);
         }
         assertTrue(message(0).contains("version 9"), message(0));
     }

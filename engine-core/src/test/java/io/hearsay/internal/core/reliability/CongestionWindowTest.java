@@ -1,16 +1,16 @@
 package io.hearsay.internal.core.reliability;
 
+import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import org.junit.jupiter.api.Test;
 
 class CongestionWindowTest
 {
     private static final int DATAGRAM = 1_000;
     private static final long ROUND_TRIP = 100;
-    private static final long MS = 1_000_000;
     private static final int SAFE = 40 * DATAGRAM;
 
     private final CongestionWindow limit = new CongestionWindow(DATAGRAM, 1_000_000, SAFE);
@@ -89,33 +89,33 @@ class CongestionWindowTest
     void shouldFollowTheQueueOfTheQuickest()
     {
         reach();
-        end(1, 0, ROUND_TRIP + MS);
-        end(1, 0, 10 * MS);
-        nowNs += MS;
+        end(1, 0, ROUND_TRIP + MS_NS);
+        end(1, 0, 10 * MS_NS);
+        nowNs += MS_NS;
         cycle();
         assertEquals(64 * DATAGRAM, limit.limit(), "no queue");
         reach();
-        end(2, 0, ROUND_TRIP + 3 * MS);
-        nowNs += 10 * MS;
+        end(2, 0, ROUND_TRIP + 3 * MS_NS);
+        nowNs += 10 * MS_NS;
         cycle();
         assertEquals(64 * DATAGRAM, limit.limit(), "neither short nor long");
-        end(2, 0, ROUND_TRIP + 3 * MS + 1);
-        nowNs += 10 * MS;
+        end(2, 0, ROUND_TRIP + 3 * MS_NS + 1);
+        nowNs += 10 * MS_NS;
         cycle();
         assertEquals(56 * DATAGRAM, limit.limit(), "lowered, whether it was reached or not");
         for (int i = 0; i < 100; i++)
         {
-            end(1, 0, 10 * MS);
-            nowNs += 10 * MS;
+            end(1, 0, 10 * MS_NS);
+            nowNs += 10 * MS_NS;
             cycle();
         }
         assertEquals(SAFE, limit.limit(), "so much every socket takes");
         limit.onNoRoom();
-        nowNs += 10 * MS;
+        nowNs += 10 * MS_NS;
         cycle();
         reach();
-        end(1, 0, 10 * MS);
-        nowNs += 10 * MS;
+        end(1, 0, 10 * MS_NS);
+        nowNs += 10 * MS_NS;
         cycle();
         assertEquals(SAFE / 2 + DATAGRAM, limit.limit(), "whatever queues");
     }
@@ -145,16 +145,16 @@ class CongestionWindowTest
         assertEquals(256 * DATAGRAM, limit.limit());
         for (int i = 0; i < 4; i++)
         {
-            nowNs += 50 * MS;
+            nowNs += 50 * MS_NS;
             cycle();
-            end(0, 10, 50 * MS);
+            end(0, 10, 50 * MS_NS);
             cycle();
         }
         assertEquals(16 * DATAGRAM, limit.limit());
         final long lastLostNs = nowNs - 1;
         for (int i = 5; i <= 7; i++)
         {
-            nowNs += 50 * MS;
+            nowNs += 50 * MS_NS;
             cycle();
             reach();
             end(1, 0);
@@ -171,7 +171,7 @@ class CongestionWindowTest
     @Test
     void shouldComeBackToWhatWorkedInASecondWhereRoundTripsAreLong()
     {
-        final long roundTripNs = 50 * MS;
+        final long roundTripNs = 50 * MS_NS;
         final CongestionWindow far = new CongestionWindow(DATAGRAM, 1_000_000, SAFE);
         boolean isLost = false;
         int rounds = 0;

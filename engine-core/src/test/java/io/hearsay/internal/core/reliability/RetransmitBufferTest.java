@@ -21,13 +21,13 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class RetransmitBufferTest
 {
-    private static final long MS_NS = 1_000_000L;
     /** One sync confirms 256 runs. */
     private static final int RUNS = 3 * 256;
     private static final int SYNCS = 3;

@@ -1,28 +1,27 @@
 package io.hearsay.internal.crypto.hostile;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.sim.SimulatedNode;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.crypto.Algorithm;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * A node sends in its own algorithm, whatever its peers and its enemies use.
  */
 class AlgorithmScenarioTest
 {
-    private static final long MS_NS = ProtectedCluster.MS_NS;
-
     @ParameterizedTest(allowZeroInvocations = true)
     @MethodSource("pairs")
     void shouldAnswerInItsOwnAlgorithm(final Algorithm ours, final Algorithm theirs)

@@ -1,23 +1,23 @@
 package io.hearsay.internal.crypto.hostile;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-
 import java.util.SplittableRandom;
 
 import io.hearsay.internal.core.agent.GossipAgent;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.node.GossipContext;
-import io.hearsay.internal.core.sim.SimulatedClock;
-import io.hearsay.internal.core.sim.SimulatedNetwork;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.testing.TestCounters;
 import io.hearsay.internal.core.testing.TestMembers;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.crypto.Algorithm;
+import io.hearsay.internal.simnet.SimulatedClock;
+import io.hearsay.internal.simnet.SimulatedNetwork;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 /**
  * Keys go with the agent, whatever else goes wrong.

@@ -1,26 +1,26 @@
 package io.hearsay.internal.crypto.hostile;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.List;
 import java.util.SplittableRandom;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.sim.SimulatedNode;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.crypto.Algorithm;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * A cluster at work under a flood: who is a member goes on, and who is to become one gets in.
  */
 class FloodScenarioTest
 {
-    private static final long MS_NS = ProtectedCluster.MS_NS;
     private static final long STEP_NS = 50_000;
     private static final int FORGED_PER_STEP = 40;
 

@@ -1,30 +1,30 @@
 package io.hearsay.internal.crypto.hostile;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.sim.SimulatedNode;
 import io.hearsay.internal.core.testing.Datagram;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.crypto.Algorithm;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Packets in a node's own name, and packets of which the clear text makes no sense; with real protection.
  */
 class IdentityScenarioTest
 {
-    private static final long MS_NS = ProtectedCluster.MS_NS;
     private static final byte PUSH = PacketFlyweight.PUSH_MESSAGE;
 
     @ParameterizedTest

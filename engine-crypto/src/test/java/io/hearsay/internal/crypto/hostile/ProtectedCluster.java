@@ -7,24 +7,24 @@ import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
-import io.hearsay.internal.core.sim.NetworkEvent;
-import io.hearsay.internal.core.sim.SimulatedClient;
-import io.hearsay.internal.core.sim.SimulatedClock;
-import io.hearsay.internal.core.sim.SimulatedCluster;
-import io.hearsay.internal.core.sim.SimulatedLink;
-import io.hearsay.internal.core.sim.SimulatedNetwork;
-import io.hearsay.internal.core.sim.SimulatedNode;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.crypto.Algorithm;
+import io.hearsay.internal.simnet.NetworkEvent;
+import io.hearsay.internal.simnet.SimulatedClock;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.SimulatedNetwork;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 
 /**
  * A simulated cluster with real protection, and an attacker who hears every datagram.
  */
 final class ProtectedCluster implements AutoCloseable
 {
-    static final long MS_NS = 1_000_000;
-    static final long SECOND_NS = 1_000 * MS_NS;
     static final String STRANGER = "10.9.9.9:9";
 
     private static final long DUTY_CYCLE_NS = 50_000;

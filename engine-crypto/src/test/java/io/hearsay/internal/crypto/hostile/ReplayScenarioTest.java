@@ -1,28 +1,28 @@
 package io.hearsay.internal.crypto.hostile;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.sim.SimulatedNode;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.crypto.Algorithm;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * What somebody without the key can do with recordings: nodes with real protection, in virtual time.
  */
 class ReplayScenarioTest
 {
-    private static final long MS_NS = ProtectedCluster.MS_NS;
-    private static final long SECOND_NS = ProtectedCluster.SECOND_NS;
     private static final int REPLAY_WINDOW = 1_024;
 
     @ParameterizedTest

@@ -1,27 +1,26 @@
 package io.hearsay.internal.crypto.hostile;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-
 import java.util.List;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.sim.SimulatedNode;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.crypto.Algorithm;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /**
  * A receiver that restarted and a sender that did not: what was recorded before.
  */
 class RestartScenarioTest
 {
-    private static final long MS_NS = ProtectedCluster.MS_NS;
-    private static final long SECOND_NS = ProtectedCluster.SECOND_NS;
-
     /**
      * The sender still lives, and its recordings are behind its present packet number but not behind the window: they
      * are as old as those of a sender that is not known.

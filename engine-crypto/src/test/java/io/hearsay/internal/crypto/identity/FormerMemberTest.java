@@ -7,10 +7,6 @@ import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.sim.NetworkEvent;
-import io.hearsay.internal.core.sim.SimulatedClock;
-import io.hearsay.internal.core.sim.SimulatedLink;
-import io.hearsay.internal.core.sim.SimulatedNode;
 import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.table.EntryFlyweight;
@@ -20,16 +16,20 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
 import io.hearsay.internal.crypto.ClusterKey;
 import io.hearsay.internal.crypto.ClusterProtection;
+import io.hearsay.internal.simnet.NetworkEvent;
+import io.hearsay.internal.simnet.SimulatedClock;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** A member that was taken over, and then removed. It keeps all that it got, and wrote whatever it wanted before. */
 class FormerMemberTest
 {
-    private static final long MS_NS = MemberCluster.MS_NS;
-    private static final long SECOND_NS = MemberCluster.SECOND_NS;
     private static final int FORMER = 3;
 
     private final UnsafeBuffer packet = new UnsafeBuffer(new byte[PacketFlyweight.MAX_PACKET_LENGTH]);

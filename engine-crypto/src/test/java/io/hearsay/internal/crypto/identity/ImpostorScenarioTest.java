@@ -1,31 +1,31 @@
 package io.hearsay.internal.crypto.identity;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.sim.NetworkEvent;
-import io.hearsay.internal.core.sim.SimulatedClock;
-import io.hearsay.internal.core.sim.SimulatedNode;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.wire.KeyFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.crypto.ClusterKey;
 import io.hearsay.internal.crypto.ClusterProtection;
+import io.hearsay.internal.simnet.NetworkEvent;
+import io.hearsay.internal.simnet.SimulatedClock;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Whole nodes that have the cluster's key and claim to be who they are not. */
 class ImpostorScenarioTest
 {
-    private static final long MS_NS = MemberCluster.MS_NS;
-
     private static final String THIEF = "10.9.9.9:9";
 
     private final Identity stranger = Identity.generate(new Random(7));
@@ -103,7 +103,7 @@ class ImpostorScenarioTest
             assertEquals(id, twin.agent().nodeId());
             cluster.nodes.runUntil(
                 () -> cluster.nodes.node(0).agent().nodeId() != twin.agent().nodeId() &&
-                    cluster.nodes.sum(CounterDescriptor.PEERS_LIVE) >= 12, 20 * MemberCluster.SECOND_NS);
+                    cluster.nodes.sum(CounterDescriptor.PEERS_LIVE) >= 12, 20 * SECOND_NS);
             assertNotEquals(0, cluster.nodes.sum(CounterDescriptor.IDS_RENEWED));
         }
     }
@@ -120,7 +120,7 @@ class ImpostorScenarioTest
             cluster.nodes.crash(2);
             cluster.start(cluster.identity(2), old);
             assertEquals(old.serial(), cluster.handshakes.get(3).serial());
-            cluster.nodes.run(3 * MemberCluster.SECOND_NS);
+            cluster.nodes.run(3 * SECOND_NS);
 
             cluster.handshakes.forEach(node -> assertEquals(cluster.list.serial(), node.serial()));
         }
@@ -228,9 +228,9 @@ class ImpostorScenarioTest
                 }
             }
 
-            cluster.nodes.settle(MemberCluster.SECOND_NS);
+            cluster.nodes.settle(SECOND_NS);
             cluster.remove(3, 0); // now all change their keys
-            cluster.nodes.run(MemberCluster.SECOND_NS);
+            cluster.nodes.run(SECOND_NS);
             cluster.nodes.node(1).client().offer("it goes on");
             cluster.nodes.run(10 * MS_NS);
             assertTrue(cluster.nodes.node(2).client().texts().contains("it goes on"));

@@ -9,21 +9,18 @@ import java.util.function.Supplier;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
-import io.hearsay.internal.core.sim.SimulatedClient;
-import io.hearsay.internal.core.sim.SimulatedCluster;
-import io.hearsay.internal.core.sim.SimulatedNode;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.spi.SenderKeys;
 import io.hearsay.internal.crypto.ClusterKey;
 import io.hearsay.internal.crypto.ClusterProtection;
 import io.hearsay.internal.crypto.NodeKeys;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
 
 /** A simulated cluster whose nodes have identities, with real handshakes: member 0 is node 0, and so on. */
 final class MemberCluster implements AutoCloseable
 {
-    static final long MS_NS = 1_000_000;
-    static final long SECOND_NS = 1_000 * MS_NS;
-
     final SimulatedCluster nodes;
     final OperatorKey operator = new OperatorKey(bytes(99));
     final List<Handshakes> handshakes = new ArrayList<>();

@@ -1,11 +1,13 @@
 package io.hearsay.internal.crypto.identity;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
-import io.hearsay.internal.core.sim.SecondAddress;
-import io.hearsay.internal.core.sim.SimulatedClient;
-import io.hearsay.internal.core.sim.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SecondAddress;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** Nodes with identities recognize which node is behind a seed address. */
 class SeedAddressTest
@@ -15,12 +17,12 @@ class SeedAddressTest
     {
         try (MemberCluster members = new MemberCluster(1, 2))
         {
-            final SimulatedCluster cluster = members.nodes.dutyCycle(MemberCluster.MS_NS).start(2);
+            final SimulatedCluster cluster = members.nodes.dutyCycle(MS_NS).start(2);
             SecondAddress.assign(cluster.node(0));
             cluster.node(0).discover();
             cluster.node(1).discover(SecondAddress.ADDRESS);
 
-            cluster.awaitMembers().run(MemberCluster.SECOND_NS); // until the next probe
+            cluster.awaitMembers().run(SECOND_NS); // until the next probe
 
             assertEquals(1, SecondAddress.listedPeers(cluster.node(1)));
             cluster.assertNoErrors();
@@ -36,7 +38,7 @@ class SeedAddressTest
 
             client.offer("alone");
 
-            members.nodes.runUntil(client::isConfirmed, 10 * MemberCluster.MS_NS);
+            members.nodes.runUntil(client::isConfirmed, 10 * MS_NS);
         }
     }
 }

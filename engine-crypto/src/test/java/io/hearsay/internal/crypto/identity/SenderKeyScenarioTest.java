@@ -1,22 +1,22 @@
 package io.hearsay.internal.crypto.identity;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.ArrayList;
 import java.util.List;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.sim.NetworkEvent;
-import io.hearsay.internal.core.sim.SimulatedLink;
+import io.hearsay.internal.simnet.NetworkEvent;
+import io.hearsay.internal.simnet.SimulatedLink;
 import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Nodes that exchange sender keys, with real handshakes. */
 class SenderKeyScenarioTest
 {
-    private static final long MS_NS = MemberCluster.MS_NS;
-
     @Test
     void shouldMeetWithinAFewRoundTrips()
     {
@@ -43,9 +43,9 @@ class SenderKeyScenarioTest
             {
                 cluster.nodes.link(SimulatedLink.LAN.withLoss(0.2)).start(3);
                 cluster.nodes.runUntil(
-                    () -> cluster.nodes.sum(CounterDescriptor.PEERS_LIVE) == 6, 2 * MemberCluster.SECOND_NS);
+                    () -> cluster.nodes.sum(CounterDescriptor.PEERS_LIVE) == 6, 2 * SECOND_NS);
                 cluster.nodes.node(0).client().offer("hello");
-                cluster.nodes.settle(10 * MemberCluster.SECOND_NS);
+                cluster.nodes.settle(10 * SECOND_NS);
             }
         }
     }
@@ -63,7 +63,7 @@ class SenderKeyScenarioTest
             cluster.workers = () -> new SlowWorker(cluster.nodes.network(), MS_NS, stepCount);
             cluster.nodes.start(32);
             final long tookNs = cluster.nodes.runUntil(
-                () -> cluster.nodes.sum(CounterDescriptor.PEERS_LIVE) == 32 * 31, 2 * MemberCluster.SECOND_NS);
+                () -> cluster.nodes.sum(CounterDescriptor.PEERS_LIVE) == 32 * 31, 2 * SECOND_NS);
             final int least = 4 * 32 * 31 / 2;
             assertTrue(stepCount[0] <= 1.01 * least, () -> stepCount[0] + " steps, " + least + " are enough");
             assertTrue(tookNs < 70 * MS_NS, () -> "took " + tookNs + " ns, each node had 62 ms of work");
@@ -77,14 +77,14 @@ class SenderKeyScenarioTest
         try (MemberCluster cluster = new MemberCluster(1, 3))
         {
             cluster.nodes.dutyCycle(100 * MS_NS).start(3);
-            cluster.nodes.run(3_599 * MemberCluster.SECOND_NS);
+            cluster.nodes.run(3_599 * SECOND_NS);
             final List<Integer> before = cluster.handshakes.stream().map(Handshakes::ownKeyId).toList();
             for (int i = 0; i < 3_000; i++)
             {
                 cluster.nodes.node(i % 3).client().offer("message " + i);
                 cluster.nodes.run(MS_NS);
             }
-            cluster.nodes.settle(MemberCluster.SECOND_NS);
+            cluster.nodes.settle(SECOND_NS);
 
             for (int i = 0; i < 3; i++)
             {

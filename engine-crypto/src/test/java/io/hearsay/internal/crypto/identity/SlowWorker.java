@@ -1,6 +1,6 @@
 package io.hearsay.internal.crypto.identity;
 
-import io.hearsay.internal.core.sim.SimulatedNetwork;
+import io.hearsay.internal.simnet.SimulatedNetwork;
 
 /** Computes one step after the other, in virtual time. */
 final class SlowWorker implements Handshakes.Worker

@@ -1,17 +1,16 @@
 package io.hearsay.internal.cli;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.PrintWriter;
 import java.io.StringWriter;
 
 import org.junit.jupiter.api.Test;
 
+import static io.hearsay.internal.core.testing.TimeUnits.MINUTE_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 class ErrorPrinterTest
 {
-    private static final long MINUTE_NS = 60_000_000_000L;
-
     private final StringWriter errors = new StringWriter();
     private long nowNs = Long.MAX_VALUE - MINUTE_NS / 2;
     private final ErrorPrinter printer = new ErrorPrinter(new PrintWriter(errors, true), () -> nowNs);

@@ -6,7 +6,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 
-import io.hearsay.internal.core.sim.SimulatedNetwork;
+import io.hearsay.internal.simnet.SimulatedNetwork;
 import org.agrona.LangUtil;
 
 /**

@@ -1,6 +1,6 @@
 package io.hearsay.internal.sim;
 
-import io.hearsay.internal.core.sim.SimulatedNetwork;
+import io.hearsay.internal.simnet.SimulatedNetwork;
 
 /**
  * Runs the event loop on the stack of the waiting code. Everything stays on the test's thread, so an application's

@@ -14,10 +14,10 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 import io.hearsay.internal.core.config.EngineProperty;
-import io.hearsay.internal.core.sim.SimulatedClock;
-import io.hearsay.internal.core.sim.SimulatedNetwork;
-import io.hearsay.internal.core.sim.SimulatedTransport;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.simnet.SimulatedClock;
+import io.hearsay.internal.simnet.SimulatedNetwork;
+import io.hearsay.internal.simnet.SimulatedTransport;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 

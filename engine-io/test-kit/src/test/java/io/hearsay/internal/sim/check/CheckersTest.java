@@ -6,7 +6,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 import io.hearsay.GapCause;
@@ -15,13 +14,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Shows that a correct history passes, and that every rule rejects a history that breaks it. */
 class CheckersTest
 {
-    private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final long A = 1;
     private static final long B = 2;
 
@@ -33,8 +32,8 @@ class CheckersTest
     private final Set<Long> viewOfB = new HashSet<>(Set.of(A, B));
     private final List<String> problemsOfB = new ArrayList<>();
     private Map<String, String> watchedByB = tableOfB;
-    private History.Performance finalPerformance = new History.Performance(0, SECOND, 1_000);
-    private long nowNs = SECOND;
+    private History.Performance finalPerformance = new History.Performance(0, SECOND_NS, 1_000);
+    private long nowNs = SECOND_NS;
 
     @Test
     void shouldAcceptCorrectHistory()
@@ -98,7 +97,7 @@ class CheckersTest
             case STARTED_TOO_LATE, FAILURE_NOT_REPORTED -> this::publish;
             case JOURNAL_REDELIVERY -> () -> deliverToLaterProcess(a);
             case FALSE_RECEIPT -> this::confirmDuringPartition;
-            case LATE_COMPLETION -> () -> request().fail(nowNs + 5 * SECOND, "timed out");
+            case LATE_COMPLETION -> () -> request().fail(nowNs + 5 * SECOND_NS, "timed out");
             case NEEDLESS_FAILURE -> () -> request().fail(nowNs, "refused");
             case WRONG_RESPONSE -> () -> request().succeed(nowNs, "another payload");
             case LEAKED_THREAD -> () -> b.onThreadsAfterClose(1);
@@ -111,9 +110,9 @@ class CheckersTest
             case MESSAGE_BEFORE_JOIN -> () -> b.listener().add(new Subscriber.Delivery(nowNs, publish(), 7, true));
             case INCONSISTENT_MEMBER_EVENT ->
                 () -> b.listener().add(new Subscriber.MemberChange(nowNs, Member.Event.JOINED, A));
-            case THROUGHPUT_NOT_RECOVERED -> () -> finalPerformance = new History.Performance(0, 5 * SECOND, 1_000);
-            case SLOW_RAMP_UP -> () -> finalPerformance = new History.Performance(5 * SECOND, SECOND, 1_000);
-            case IDLE_TRAFFIC_NOT_RECOVERED -> () -> finalPerformance = new History.Performance(0, SECOND, 20_000);
+            case THROUGHPUT_NOT_RECOVERED -> () -> finalPerformance = new History.Performance(0, 5 * SECOND_NS, 1_000);
+            case SLOW_RAMP_UP -> () -> finalPerformance = new History.Performance(5 * SECOND_NS, SECOND_NS, 1_000);
+            case IDLE_TRAFFIC_NOT_RECOVERED -> () -> finalPerformance = new History.Performance(0, SECOND_NS, 20_000);
             case HEALTH_NOT_RECOVERED -> () -> problemsOfB.add("stalled");
             case INTERNAL_ERROR -> () -> b.errors.add(new NodeHistory.ErrorReport(nowNs, new NullPointerException()));
         };
@@ -137,14 +136,14 @@ class CheckersTest
     private void deliverToLaterProcess(final NodeHistory journalPredecessor)
     {
         final Operation message = publish();
-        final NodeHistory later = join("c", 3, nowNs + SECOND, journalPredecessor);
+        final NodeHistory later = join("c", 3, nowNs + SECOND_NS, journalPredecessor);
         deliver(later, message);
-        later.onKilled(nowNs + 2 * SECOND);
+        later.onKilled(nowNs + 2 * SECOND_NS);
     }
 
     private void confirmDuringPartition()
     {
-        history.partitions.add(new History.Partition(Set.of(b), new Interval(0, 10 * SECOND)));
+        history.partitions.add(new History.Partition(Set.of(b), new Interval(0, 10 * SECOND_NS)));
         deliver(b, publish());
     }
 
@@ -172,7 +171,7 @@ class CheckersTest
 
     private Operation write(final Operation.Type type)
     {
-        nowNs += SECOND;
+        nowNs += SECOND_NS;
         final Operation operation = history.begin(a, type, "key", 20, nowNs);
         operation.succeed(nowNs, null);
         return operation;
@@ -201,9 +200,9 @@ class CheckersTest
 
     private Set<Rule> brokenRules()
     {
-        history.performance.addAll(List.of(new History.Performance(0, SECOND, 1_000), finalPerformance));
+        history.performance.addAll(List.of(new History.Performance(0, SECOND_NS, 1_000), finalPerformance));
         a.onFinished(new NodeHistory.Snapshot(Set.of(A, B), tableOfA, tableOfA, List.of()));
         b.onFinished(new NodeHistory.Snapshot(viewOfB, tableOfB, watchedByB, problemsOfB));
-        return history.check(nowNs + 100 * SECOND).stream().map(Violation::rule).collect(Collectors.toSet());
+        return history.check(nowNs + 100 * SECOND_NS).stream().map(Violation::rule).collect(Collectors.toSet());
     }
 }

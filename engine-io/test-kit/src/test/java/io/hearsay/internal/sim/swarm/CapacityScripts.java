@@ -3,8 +3,8 @@ package io.hearsay.internal.sim.swarm;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
-import io.hearsay.internal.core.sim.NetworkEvent;
-import io.hearsay.internal.core.sim.SimulatedLink;
+import io.hearsay.internal.simnet.NetworkEvent;
+import io.hearsay.internal.simnet.SimulatedLink;
 
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertThrows;

@@ -19,7 +19,6 @@ import java.util.stream.Collectors;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.EngineProperty;
-import io.hearsay.internal.core.sim.SimulatedClock;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.sim.SimulatedHost;
 import io.hearsay.internal.sim.Simulation;
@@ -28,6 +27,7 @@ import io.hearsay.internal.sim.check.Interval;
 import io.hearsay.internal.sim.check.NodeHistory;
 import io.hearsay.internal.sim.check.Operation;
 import io.hearsay.internal.sim.check.Violation;
+import io.hearsay.internal.simnet.SimulatedClock;
 import org.agrona.CloseHelper;
 
 import static java.time.Duration.ofMillis;

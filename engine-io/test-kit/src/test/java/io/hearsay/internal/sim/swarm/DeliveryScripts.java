@@ -2,9 +2,9 @@ package io.hearsay.internal.sim.swarm;
 
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.internal.core.sim.LinkRate;
-import io.hearsay.internal.core.sim.NetworkEvent;
 import io.hearsay.internal.sim.check.Responder;
+import io.hearsay.internal.simnet.LinkRate;
+import io.hearsay.internal.simnet.NetworkEvent;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;

@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-import io.hearsay.internal.core.sim.LinkRate;
-import io.hearsay.internal.core.sim.NetworkEvent;
-import io.hearsay.internal.core.sim.SimulatedLink;
-import io.hearsay.internal.core.sim.SimulatedNetwork;
-import io.hearsay.internal.core.sim.SimulatedTransport;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.sim.check.History;
 import io.hearsay.internal.sim.check.Interval;
 import io.hearsay.internal.sim.check.NodeHistory;
+import io.hearsay.internal.simnet.LinkRate;
+import io.hearsay.internal.simnet.NetworkEvent;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.SimulatedNetwork;
+import io.hearsay.internal.simnet.SimulatedTransport;
 
 /** The network of a {@link Cluster}. Faults can overlap, and each one ends by itself. */
 final class NetworkFaults

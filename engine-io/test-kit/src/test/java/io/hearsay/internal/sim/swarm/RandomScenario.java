@@ -10,9 +10,9 @@ import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
-import io.hearsay.internal.core.sim.LinkRate;
-import io.hearsay.internal.core.sim.SimulatedLink;
 import io.hearsay.internal.sim.check.Responder;
+import io.hearsay.internal.simnet.LinkRate;
+import io.hearsay.internal.simnet.SimulatedLink;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;

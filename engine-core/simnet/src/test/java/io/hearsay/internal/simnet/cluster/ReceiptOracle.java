@@ -1,0 +1,239 @@
+package io.hearsay.internal.simnet.cluster;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.table.EntryFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Checks each receipt of one node's clients: a confirmed message is on every node that was live when it was published
+ * and ever since. Reads sequences from the log and peers from the table of peers, and nothing of what the engine notes
+ * about receipts. Where not all peers are asked, it checks nothing.
+ */
+final class ReceiptOracle
+{
+    private final SimulatedNode node;
+    private final Map<PublishingClient, ArrayDeque<Offer>> offered = new IdentityHashMap<>();
+    private final Map<PublishingClient, ArrayDeque<Published>> published = new IdentityHashMap<>();
+    /** The peers that are live, with the look at them from which on each one was. */
+    private Map<Peer, Long> live = new IdentityHashMap<>();
+    private long liveBits;
+    private long look;
+    private long publishedLook;
+    private long originId;
+    private long highest;
+    private boolean isDirect;
+
+    ReceiptOracle(final SimulatedNode node)
+    {
+        this.node = node;
+    }
+
+    /** A client offered a reliable message. */
+    void onOffered(final PublishingClient client, final int topic, final byte[] payload)
+    {
+        final List<byte[]> parts = node.ledger().partsOf(payload);
+        for (final byte[] part : parts)
+        {
+            offered.computeIfAbsent(client, (key) -> new ArrayDeque<>()).add(new Offer(
+                new Content(topic, ByteBuffer.wrap(part)),
+                client.publication().producerPosition(),
+                parts.size() > 1));
+        }
+    }
+
+    void beforeCycle()
+    {
+        if (offered.isEmpty() && published.isEmpty())
+        {
+            return;
+        }
+
+        final NodeState state = node.agent().state();
+        originId = state.nodeId;
+        highest = state.own.window.highest();
+        isDirect = state.isFullMesh() && state.eagerHops() > 0;
+        look();
+        publishedLook = look;
+    }
+
+    /** Notes which peers are live. */
+    private void look()
+    {
+        look++;
+        final NodeState state = node.agent().state();
+        long bits = 0;
+        int count = 0;
+        for (int i = 0; i < state.peers.candidateCount(); i++)
+        {
+            final Peer peer = state.peers.candidatePeer(i);
+            if (peer != null)
+            {
+                bits |= 1L << peer.bit();
+                count += live.containsKey(peer) ? 1 : 0;
+            }
+        }
+        if (bits == liveBits && count == live.size())
+        {
+            return;
+        }
+
+        final Map<Peer, Long> now = new IdentityHashMap<>();
+        for (int i = 0; i < state.peers.candidateCount(); i++)
+        {
+            final Peer peer = state.peers.candidatePeer(i);
+            if (peer != null)
+            {
+                now.put(peer, live.getOrDefault(peer, look));
+            }
+        }
+        live = now;
+        liveBits = bits;
+    }
+
+    void afterCycle()
+    {
+        if (offered.isEmpty() && published.isEmpty())
+        {
+            return;
+        }
+
+        look();
+        final Map<Content, Long> sequences = offered.isEmpty() ? Map.of() : publishedNow();
+        for (final var entry : offered.entrySet())
+        {
+            final PublishingClient client = entry.getKey();
+            final ArrayDeque<Offer> offers = entry.getValue();
+            while (!offers.isEmpty() && (offers.peek().position <= client.publication().consumerPosition() ||
+                offers.peek().isPart && sequences.containsKey(offers.peek().content)))
+            {
+                final Offer offer = offers.poll();
+                final Long sequence = sequences.get(offer.content);
+                if (sequence != null && sequence > 0)
+                {
+                    published.computeIfAbsent(client, (key) -> new ArrayDeque<>()).add(new Published(
+                        node.agent().nodeId(), sequence, offer.position, isDirect, publishedLook));
+                }
+            }
+        }
+        offered.values().removeIf(ArrayDeque::isEmpty);
+        for (final var entry : published.entrySet())
+        {
+            final PublishingClient client = entry.getKey();
+            final ArrayDeque<Published> messages = entry.getValue();
+            while (!messages.isEmpty() &&
+                messages.peek().position <= Math.max(client.confirmedPosition(), client.unconfirmedPosition()))
+            {
+                final Published message = messages.poll();
+                if (message.position > client.unconfirmedPosition())
+                {
+                    check(client, message);
+                }
+            }
+        }
+        published.values().removeIf(ArrayDeque::isEmpty);
+    }
+
+    /** Sequences that were published in this cycle, by content; 0 if several messages have the same. */
+    private Map<Content, Long> publishedNow()
+    {
+        final NodeState state = node.agent().state();
+        final Map<Content, Long> sequences = new HashMap<>();
+        final long first = state.nodeId == originId ? highest + 1 : 1;
+        for (long sequence = first; sequence <= state.own.window.highest(); sequence++)
+        {
+            final int record = state.index.get(state.own.index(), sequence);
+            if (record < 0)
+            {
+                continue;
+            }
+
+            final int run = record + RecordDescriptor.BODY_OFFSET;
+            int entry = run + BatchFlyweight.HEADER_LENGTH;
+            for (long i = BatchFlyweight.firstSequence(state.log.buffer(), run); i < sequence; i++)
+            {
+                entry += BatchFlyweight.ENTRY_HEADER_LENGTH + BatchFlyweight.entryLength(state.log.buffer(), entry);
+            }
+            final byte[] payload = new byte[BatchFlyweight.entryLength(state.log.buffer(), entry)];
+            state.log.buffer().getBytes(entry + BatchFlyweight.ENTRY_HEADER_LENGTH, payload);
+            if (BatchFlyweight.isFragment(state.log.buffer(), entry))
+            {
+                // nobody knew the distance when it was offered
+                Arrays.fill(payload, FragmentFlyweight.DISTANCE_OFFSET, FragmentFlyweight.OFFSET_OFFSET, (byte)0);
+            }
+            if (BatchFlyweight.topic(state.log.buffer(), run) == BatchFlyweight.TABLE_TOPIC)
+            {
+                clearVersion(new UnsafeBuffer(payload), BatchFlyweight.isFragment(state.log.buffer(), entry));
+            }
+            sequences.merge(
+                new Content(BatchFlyweight.topic(state.log.buffer(), run), ByteBuffer.wrap(payload)),
+                sequence,
+                (a, b) -> 0L);
+        }
+
+        return sequences;
+    }
+
+    /** The engine assigns the version and the writer of a table entry after it was offered. */
+    private static void clearVersion(final UnsafeBuffer payload, final boolean isPart)
+    {
+        if (!isPart || FragmentFlyweight.offsetInMessage(payload, 0) == 0)
+        {
+            EntryFlyweight.stamp(payload, isPart ? FragmentFlyweight.HEADER_LENGTH : 0, 0, 0);
+        }
+    }
+
+    private void check(final PublishingClient client, final Published message)
+    {
+        final List<SimulatedNode> others = message.isForAll ? node.others() : List.of();
+        for (final SimulatedNode other : others)
+        {
+            final Peer peer = node.agent().state().peers.find(other.agent().nodeId());
+            final boolean isOwed = other.isRunning() && !other.ledger().hasForgeries(other.nodeId()) &&
+                live.getOrDefault(peer, Long.MAX_VALUE) <= message.look;
+            if (isOwed && lacks(other, message))
+            {
+                throw new AssertionError("client " + client.id() + " of " + node.address() + " was told that all " +
+                    "have " + Long.toHexString(message.origin) + "/" + message.sequence + ", but " +
+                    other.address() + " lacks it");
+            }
+        }
+    }
+
+    private static boolean lacks(final SimulatedNode other, final Published message)
+    {
+        final NodeState state = other.agent().state();
+        final Origin origin = state.origins.find(message.origin);
+        final boolean isAccepted = origin == null ?
+            state.origins.tombstone(message.origin) >= message.sequence :
+            origin.window.nextMissing(message.sequence) > message.sequence;
+        return !isAccepted || other.clients().stream()
+            .anyMatch((client) -> !client.isOrdered() && // that one may have skipped what others got
+                other.ledger().isToldLost(client, message.origin, message.sequence));
+    }
+
+    private record Content(int topic, ByteBuffer payload)
+    {
+    }
+
+    /** A short message, or a part of a long one that ends at the position. */
+    private record Offer(Content content, long position, boolean isPart)
+    {
+    }
+
+    private record Published(long origin, long sequence, long position, boolean isForAll, long look)
+    {
+    }
+}

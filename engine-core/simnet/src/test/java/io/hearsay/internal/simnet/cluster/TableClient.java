@@ -1,0 +1,163 @@
+package io.hearsay.internal.simnet.cluster;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
+
+import io.hearsay.internal.core.rings.Fragmenter;
+import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.table.EntryFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
+import org.agrona.concurrent.ringbuffer.RingBuffer;
+import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
+
+/**
+ * Client of a simulated node that puts and removes values, and sees what the table of its node holds.
+ */
+public final class TableClient implements PublishingClient
+{
+    private static final byte[] NAME = "limits".getBytes(StandardCharsets.UTF_8);
+
+    private final SimulatedNode node;
+    private final ManyToOneRingBuffer ring = new ManyToOneRingBuffer(
+        new UnsafeBuffer(ByteBuffer.allocateDirect(1024 * 1024 + RingBufferDescriptor.TRAILER_LENGTH)));
+    private long confirmedPosition;
+    private long failedPosition = -1;
+
+    /**
+     * Attach to a node.
+     *
+     * @param index of the node.
+     */
+    public TableClient(final SimulatedCluster cluster, final int index)
+    {
+        node = cluster.node(index);
+        if (!node.agent().attach(this))
+        {
+            throw new AssertionError("refused");
+        }
+    }
+
+    /**
+     * Give a key a value.
+     *
+     * @return false if the publication ring is full.
+     */
+    public boolean put(final String key, final String value)
+    {
+        return write(key, value, 0);
+    }
+
+    /**
+     * Remove a key.
+     *
+     * @return false if the publication ring is full.
+     */
+    public boolean remove(final String key)
+    {
+        return write(key, "", EntryFlyweight.REMOVED);
+    }
+
+    private boolean write(final String key, final String value, final int flags)
+    {
+        final UnsafeBuffer keyBuffer = new UnsafeBuffer(key.getBytes(StandardCharsets.UTF_8));
+        final int payload = PublicationDescriptor.PAYLOAD_OFFSET;
+        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[payload + 1_000 + value.length()]);
+        final int valueAt = EntryFlyweight.put(buffer, payload, flags, NAME, keyBuffer, 0, keyBuffer.capacity());
+        final int length = valueAt - payload + buffer.putStringWithoutLengthAscii(valueAt, value);
+        buffer.putInt(PublicationDescriptor.TOPIC_OFFSET, BatchFlyweight.TABLE_TOPIC);
+        final boolean isWritten = length > BatchFlyweight.MAX_PAYLOAD_LENGTH ?
+            Fragmenter.write(ring, BatchFlyweight.TABLE_TOPIC, 0, buffer, payload, length) > 0 :
+            ring.write(PublicationDescriptor.MESSAGE_TYPE_ID, buffer, 0, payload + length);
+        if (isWritten)
+        {
+            node.receipts().onOffered(
+                this, BatchFlyweight.TABLE_TOPIC, Arrays.copyOfRange(buffer.byteArray(), payload, payload + length));
+        }
+        node.wake();
+        return isWritten;
+    }
+
+    /** All values that the node holds. */
+    public static Map<String, String> values(final SimulatedNode node)
+    {
+        final Map<String, String> values = new TreeMap<>();
+        node.agent().state().table.forEach((buffer, offset, length) ->
+        {
+            if (!EntryFlyweight.isRemoved(buffer, offset) && EntryFlyweight.nameLength(buffer, offset) > 0)
+            {
+                final int keyAt = offset + EntryFlyweight.HEADER_LENGTH + NAME.length;
+                final int keyEnd = EntryFlyweight.keyEnd(buffer, offset);
+                values.put(
+                    buffer.getStringWithoutLengthAscii(keyAt, EntryFlyweight.keyLength(buffer, offset)),
+                    buffer.getStringWithoutLengthAscii(offset + keyEnd, length - keyEnd));
+            }
+            return true;
+        });
+        return values;
+    }
+
+    /** Returns whether the latest write was confirmed. */
+    public boolean isConfirmed()
+    {
+        return confirmedPosition == ring.producerPosition();
+    }
+
+    /** Returns whether the receipt of the latest write failed. */
+    public boolean hasFailed()
+    {
+        return failedPosition == ring.producerPosition();
+    }
+
+    @Override
+    public long confirmedPosition()
+    {
+        return confirmedPosition;
+    }
+
+    @Override
+    public long unconfirmedPosition()
+    {
+        return failedPosition;
+    }
+
+    @Override
+    public void onSettled(final long confirmed, final long givenUp)
+    {
+        confirmedPosition = confirmed;
+        failedPosition = givenUp;
+    }
+
+    @Override
+    public long id()
+    {
+        return 1_000_000;
+    }
+
+    @Override
+    public RingBuffer publication()
+    {
+        return ring;
+    }
+
+    @Override
+    public RingBuffer delivery()
+    {
+        return ring;
+    }
+
+    @Override
+    public int[] topics()
+    {
+        return new int[0];
+    }
+
+    @Override
+    public void onClosed(final int reason)
+    {
+    }
+}

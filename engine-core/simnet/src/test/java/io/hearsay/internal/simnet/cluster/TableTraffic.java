@@ -1,0 +1,90 @@
+package io.hearsay.internal.simnet.cluster;
+
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.log.MessageLog;
+import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.origin.OriginTable;
+import io.hearsay.internal.core.replication.TablePublisher;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Finds the table messages in one node's log, such as member entries. They use sequences and appear in counters but
+ * are not delivered to clients, so the checkers have to account for them.
+ */
+final class TableTraffic
+{
+    private final Map<CounterDescriptor, Long> counts = new EnumMap<>(CounterDescriptor.class);
+    private long scannedHead;
+    /** The last record is scanned again because a local batch can still grow. */
+    private long lastPosition;
+    private int lastCount;
+
+    /** Returns the share of table messages in a counter of published or accepted messages; 0 for other counters. */
+    long count(final CounterDescriptor counter)
+    {
+        return counts.getOrDefault(counter, 0L);
+    }
+
+    /** Returns the number of table messages that precede the receive windows of a node. */
+    static long skippedCount(final OriginTable origins, final DeliveryLedger ledger)
+    {
+        return IntStream.range(0, origins.indexLimit()).mapToObj(origins::at)
+            .filter((origin) -> origin != null && !origin.isPointToPoint())
+            .mapToLong((origin) -> ledger.tableCount(origin.publisher(), 1, origin.window.base())).sum();
+    }
+
+    void scan(final MessageLog log, final DeliveryLedger ledger)
+    {
+        if (scannedHead == log.head())
+        {
+            return;
+        }
+
+        scannedHead = log.head();
+        final UnsafeBuffer buffer = log.buffer();
+        for (long position = Math.max(lastPosition, log.tail()); position < log.head(); position = log.next(position))
+        {
+            lastCount = position == lastPosition ? lastCount : 0;
+            lastPosition = position;
+            final int record = log.offset(position);
+            final int run = record + RecordDescriptor.BODY_OFFSET;
+            if (RecordDescriptor.kind(buffer, record) == RecordDescriptor.BATCH &&
+                !RecordDescriptor.is(buffer, record, RecordDescriptor.MOVED) &&
+                BatchFlyweight.topic(buffer, run) == BatchFlyweight.TABLE_TOPIC)
+            {
+                final CounterDescriptor counter = counterOf(buffer, record);
+                for (; lastCount < BatchFlyweight.count(buffer, run); lastCount++)
+                {
+                    counts.merge(counter, 1L, Long::sum);
+                    if (counter == CounterDescriptor.MESSAGES_PUBLISHED)
+                    {
+                        ledger.onTableMessage(
+                            BatchFlyweight.origin(buffer, run), BatchFlyweight.firstSequence(buffer, run) + lastCount);
+                    }
+                }
+            }
+            else if (RecordDescriptor.isReport(buffer, record) &&
+                RecordDescriptor.isReportFor(buffer, record, TablePublisher.ID) && lastCount++ == 0)
+            {
+                counts.merge(
+                    CounterDescriptor.MESSAGES_UNDELIVERABLE, RecordDescriptor.last(buffer, record), Long::sum);
+            }
+        }
+    }
+
+    private static CounterDescriptor counterOf(final UnsafeBuffer buffer, final int record)
+    {
+        if (RecordDescriptor.is(buffer, record, RecordDescriptor.LOCAL))
+        {
+            return BatchFlyweight.isPointToPoint(buffer, record + RecordDescriptor.BODY_OFFSET) ?
+                CounterDescriptor.MESSAGES_POINT_TO_POINT : CounterDescriptor.MESSAGES_PUBLISHED;
+        }
+        return RecordDescriptor.is(buffer, record, RecordDescriptor.BY_PULL) ?
+            CounterDescriptor.MESSAGES_BY_PULL : CounterDescriptor.MESSAGES_BY_PUSH;
+    }
+}
