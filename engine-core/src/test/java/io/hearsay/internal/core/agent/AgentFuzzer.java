@@ -28,7 +28,7 @@ class AgentFuzzer
 
     private FuzzBytes bytes;
     private FuzzedWorld world;
-    private HostileSpeech speech;
+    private FuzzPacketDecoder speech;
     private boolean[] isAttached;
     private long nextClientId;
 
@@ -38,7 +38,7 @@ class AgentFuzzer
     {
         bytes = new FuzzBytes(input);
         world = new FuzzedWorld();
-        speech = new HostileSpeech(world);
+        speech = new FuzzPacketDecoder(world);
         isAttached = new boolean[CLIENTS];
         nextClientId = 100;
         try

@@ -1,0 +1,142 @@
+package io.hearsay.internal.scenario.allocation;
+
+import java.util.SplittableRandom;
+
+import io.hearsay.internal.core.agent.GossipAgent;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.GossipContext;
+import io.hearsay.internal.core.rings.DeliveryDescriptor;
+import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.spi.MessageJournal;
+import io.hearsay.internal.core.testing.InMemoryNetwork;
+import io.hearsay.internal.core.testing.TestCounters;
+import io.hearsay.internal.core.testing.TestMembers;
+import io.hearsay.internal.core.testing.TestPort;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.simnet.cluster.ClearProtection;
+import io.hearsay.internal.simnet.cluster.SimulatedAuthenticator;
+import org.agrona.BufferUtil;
+import org.agrona.concurrent.MessageHandler;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * Agents on a {@link InMemoryNetwork}, each with a client, in virtual time. Once they are started, only the agents can
+ * allocate anything.
+ */
+final class AllocationFreeCluster
+{
+    private final InMemoryNetwork lossySwitch;
+    private final GossipAgent[] agents;
+    private final TestPort[] ports;
+    private final EngineCounters[] counters;
+    private final UnsafeBuffer message = new UnsafeBuffer(BufferUtil.allocateDirectAligned(1_024, 64));
+    private final UnsafeBuffer directed = new UnsafeBuffer(BufferUtil.allocateDirectAligned(1_024, 64));
+    private SimulatedAuthenticator.Members members;
+    private long nowNs = 1;
+    private long receivedCount;
+    private final MessageHandler handler = (type, buffer, index, length) ->
+        receivedCount += DeliveryDescriptor.isBatch(type) ? BatchFlyweight.count(buffer, index) :
+            type == DeliveryDescriptor.MEMBER_TYPE_ID ? 0 :
+            buffer.getLong(index + DeliveryDescriptor.GAP_LAST_OFFSET) -
+                buffer.getLong(index + DeliveryDescriptor.GAP_FIRST_OFFSET) + 1;
+
+    AllocationFreeCluster(final InMemoryNetwork lossySwitch, final int count)
+    {
+        this.lossySwitch = lossySwitch;
+        agents = new GossipAgent[count];
+        ports = new TestPort[count];
+        counters = new EngineCounters[count];
+    }
+
+    /** Accept only messages that prove where they come from. */
+    void proofs()
+    {
+        members = new SimulatedAuthenticator.Members(agents.length);
+    }
+
+    void start(final int i, final Settings settings, final MessageJournal journal, final TestPort port)
+    {
+        counters[i] = TestCounters.create(2 * agents.length);
+        agents[i] = new GossipAgent(new GossipContext(
+            SimulatedAuthenticator.nodeId(256, i),
+            lossySwitch.end(i),
+            new ClearProtection(1, Long.MAX_VALUE),
+            () -> nowNs,
+            () -> nowNs / 1_000,
+            new SplittableRandom(i),
+            settings.conclude(),
+            counters[i],
+            (throwable) -> { throw new AssertionError(throwable); },
+            null,
+            null,
+            journal,
+            members == null ? null : new SimulatedAuthenticator(i, members)),
+            TestMembers.entry("node-" + i, lossySwitch.end(i).describe(i)));
+        final String[] addresses = new String[agents.length];
+        for (int j = 0; j < addresses.length; j++)
+        {
+            addresses[j] = lossySwitch.end(i).describe(j);
+        }
+        agents[i].discovered(addresses);
+        ports[i] = port;
+        assertTrue(agents[i].attach(port));
+    }
+
+    /** Offer a message at a node; false if its client has no room for it. */
+    boolean offer(final int i, final int length)
+    {
+        return ports[i].publication().write(
+            PublicationDescriptor.MESSAGE_TYPE_ID, message, 0, PublicationDescriptor.PAYLOAD_OFFSET + length);
+    }
+
+    /** Offer a message for another node alone; false if the client has no room for it. */
+    boolean offerTo(final int i, final int to, final int length)
+    {
+        directed.putInt(PublicationDescriptor.FLAGS_OFFSET, PublicationDescriptor.POINT_TO_POINT);
+        directed.putLong(PublicationDescriptor.PAYLOAD_OFFSET, agents[to].nodeId());
+        return ports[i].publication().write(
+            PublicationDescriptor.MESSAGE_TYPE_ID,
+            directed,
+            0,
+            PublicationDescriptor.PAYLOAD_OFFSET + PublicationDescriptor.TO_LENGTH + length);
+    }
+
+    /** One duty cycle of each node and, but for a stalled one, of its client. */
+    void cycle(final long ns, final int stalled)
+    {
+        for (int i = 0; i < agents.length; i++)
+        {
+            agents[i].doWork();
+            if (i != stalled)
+            {
+                ports[i].delivery().read(handler);
+            }
+        }
+        nowNs += ns;
+    }
+
+    /** Messages that clients got or were told to be lost, all in all. */
+    long receivedCount()
+    {
+        return receivedCount;
+    }
+
+    long count(final int i, final CounterDescriptor counter)
+    {
+        return counters[i].get(counter);
+    }
+
+    long sum(final CounterDescriptor counter)
+    {
+        long result = 0;
+        for (final EngineCounters each : counters)
+        {
+            result += each.get(counter);
+        }
+        return result;
+    }
+}

@@ -1,0 +1,110 @@
+package io.hearsay.internal.scenario.allocation;
+
+import java.util.List;
+import java.util.SplittableRandom;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.testing.Allocation;
+import io.hearsay.internal.core.testing.InMemoryNetwork;
+import io.hearsay.internal.core.testing.TestPort;
+import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * The ways that {@link SteadyStateAllocationTest} does not take: a cluster in which messages are relayed, and get lost,
+ * come twice or spoilt, so that there are syncs, requests, responses, windows that expire, holes and duplicates; with
+ * one client that is too slow at times, so that logs refuse; with status rows, and pauses in which nothing is to do.
+ */
+class LossRecoveryAllocationTest
+{
+    private static final int NODES = 8;
+    private static final int PUBLISHERS = 4;
+    private static final int MESSAGES = 4_000;
+    private static final int BURST = 64;
+    private static final int PAUSE_CYCLES = 2_000;
+    private static final int MAX_BATCHES = 60;
+    private static final int SLOW_PERIOD = 400;
+    private static final long CYCLE_NS = 50_000;
+    private static final List<CounterDescriptor> WAYS = List.of(
+        CounterDescriptor.MESSAGES_BY_PULL,
+        CounterDescriptor.DUPLICATES_DROPPED,
+        CounterDescriptor.PUSHES_ACKNOWLEDGED,
+        CounterDescriptor.PUSHES_WITHOUT_MAJORITY,
+        CounterDescriptor.MESSAGES_CONFIRMED,
+        CounterDescriptor.HOT_SYNCS_SENT,
+        CounterDescriptor.PERIODIC_SYNCS_SENT,
+        CounterDescriptor.REQUESTS_SENT,
+        CounterDescriptor.RESPONSES_SENT,
+        CounterDescriptor.REJECTED_NOT_AUTHENTIC,
+        CounterDescriptor.REJECTED_REPLAYED,
+        CounterDescriptor.REJECTED_LOG_FULL,
+        CounterDescriptor.BACK_PRESSURE_RECEIVED,
+        CounterDescriptor.DELIVERY_BACK_PRESSURED,
+        CounterDescriptor.PUBLISH_BACK_PRESSURED);
+
+    private final AllocationFreeCluster nodes =
+        new AllocationFreeCluster(new InMemoryNetwork(NODES, new SplittableRandom(1), 30, 10), NODES);
+    private long cycles;
+
+    @Test
+    void shouldAllocateNothingOnceItIsWarm()
+    {
+        for (int i = 0; i < NODES; i++)
+        {
+            nodes.start(
+                i,
+                new Settings()
+                    .set(EngineOption.LOG_LENGTH, 1 << 18)
+                    .set(EngineOption.FULL_MESH_MAX_PEERS, 0)
+                    .set(EngineOption.MAX_ORIGINS, 64)
+                    .set(EngineOption.MAX_PEERS, 64),
+                null,
+                new TestPort(1 << 16).own(true).retained(true));
+        }
+        run(PAUSE_CYCLES);
+
+        exchange();
+        Allocation.assertEndsAtZero(MAX_BATCHES - 1, this::exchange);
+
+        for (final CounterDescriptor way : WAYS)
+        {
+            assertTrue(nodes.sum(way) > 0, "not measured: " + way);
+        }
+        assertEquals(0, nodes.sum(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
+    }
+
+    private void exchange()
+    {
+        final long end = nodes.receivedCount() + (long)(NODES - 1) * MESSAGES;
+        final long startCycle = cycles;
+        int offered = 0;
+        while (nodes.receivedCount() < end)
+        {
+            assertTrue(cycles - startCycle < 100L * MESSAGES, "stands still");
+            for (int i = 0; i < BURST && offered < MESSAGES; i++)
+            {
+                if (!nodes.offer(offered % PUBLISHERS, offered & 511))
+                {
+                    break;
+                }
+                offered++;
+            }
+            run(1);
+        }
+        run(PAUSE_CYCLES);
+    }
+
+    private void run(final int count)
+    {
+        for (int cycle = 0; cycle < count; cycle++)
+        {
+            final boolean isSlow = cycles / SLOW_PERIOD % 2 == 0;
+            nodes.cycle(CYCLE_NS, isSlow ? NODES - 1 : -1);
+            cycles++;
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package io.hearsay.internal.scenario.allocation;
+
+import java.util.SplittableRandom;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.testing.AcceptingJournal;
+import io.hearsay.internal.core.testing.Allocation;
+import io.hearsay.internal.core.testing.InMemoryNetwork;
+import io.hearsay.internal.core.testing.TestPort;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * Two agents, their rings, log, windows and acknowledgements: not a byte is allocated once they are warm.
+ */
+class SteadyStateAllocationTest
+{
+    private static final int MESSAGE_COUNT = 100_000;
+    private static final int MAX_BATCHES = 12;
+    private static final long CYCLE_NS = 20_000;
+    private static final int NOBODY = -1;
+
+    private final AllocationFreeCluster nodes =
+        new AllocationFreeCluster(new InMemoryNetwork(2, new SplittableRandom(1), 0, 0), 2);
+
+    @ParameterizedTest
+    @CsvSource({"false, false, false", "true, false, false", "false, true, false", "false, false, true"})
+    void shouldAllocateNothingOnceItIsWarm(final boolean isOrdered, final boolean isJournaled, final boolean isProven)
+    {
+        if (isProven)
+        {
+            nodes.proofs();
+        }
+        for (int i = 0; i < 2; i++)
+        {
+            nodes.start(
+                i,
+                new Settings()
+                    .set(EngineOption.LOG_LENGTH, 1 << 20)
+                    .set(EngineOption.MAX_ORIGINS, 64)
+                    .set(EngineOption.MAX_PEERS, 64),
+                isJournaled ? new AcceptingJournal() : null,
+                new TestPort(1 << 18).own(true).retained(true).ordered(isOrdered)
+                    .onlyTopics(isOrdered ? new int[]{0, 7} : null));
+        }
+
+        exchange();
+        Allocation.assertEndsAtZero(MAX_BATCHES - 1, this::exchange);
+
+        assertTrue(nodes.count(0, CounterDescriptor.MESSAGES_CONFIRMED) > 0);
+        assertEquals(0, nodes.count(0, CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
+        assertEquals(0, nodes.sum(CounterDescriptor.GAPS_DECLARED));
+        assertEquals(isJournaled, nodes.count(0, CounterDescriptor.JOURNAL_APPENDED) >= MESSAGE_COUNT);
+    }
+
+    @Test
+    void shouldAllocateNothingForMessagesToOneNode()
+    {
+        for (int i = 0; i < 2; i++)
+        {
+            nodes.start(
+                i,
+                new Settings()
+                    .set(EngineOption.LOG_LENGTH, 1 << 20)
+                    .set(EngineOption.MAX_ORIGINS, 64)
+                    .set(EngineOption.MAX_PEERS, 64),
+                null,
+                new TestPort(1 << 18));
+        }
+        while (nodes.sum(CounterDescriptor.PEERS_LIVE) < 2)
+        {
+            nodes.cycle(CYCLE_NS, NOBODY);
+        }
+
+        exchangeDirected();
+        Allocation.assertEndsAtZero(MAX_BATCHES - 1, this::exchangeDirected);
+
+        assertEquals(2, nodes.sum(CounterDescriptor.MESSAGES_PUBLISHED), "only the member entries");
+        assertEquals(0, nodes.sum(CounterDescriptor.MESSAGES_UNDELIVERABLE));
+    }
+
+    private void exchangeDirected()
+    {
+        final long end = nodes.receivedCount() + MESSAGE_COUNT;
+        int offered = 0;
+        for (int cycles = 0; nodes.receivedCount() < end; cycles++)
+        {
+            assertTrue(cycles < 10 * MESSAGE_COUNT, "stands still");
+            for (int i = 0; i < 16 && offered < MESSAGE_COUNT; i++)
+            {
+                final int from = offered & 1;
+                offered += nodes.offerTo(from, 1 - from, offered & 63) ? 1 : 0;
+            }
+            nodes.cycle(CYCLE_NS, NOBODY);
+        }
+    }
+
+    private void exchange()
+    {
+        // each message comes out at the other node, and at its own, which asked for that
+        final long end = nodes.receivedCount() + 2L * MESSAGE_COUNT;
+        int offered = 0;
+        for (int cycles = 0; nodes.receivedCount() < end; cycles++)
+        {
+            assertTrue(cycles < 10 * MESSAGE_COUNT, "stands still");
+            for (int i = 0; i < 16 && offered < MESSAGE_COUNT && nodes.offer(offered & 1, offered & 63); i++)
+            {
+                offered++;
+            }
+            nodes.cycle(CYCLE_NS, NOBODY);
+        }
+    }
+}

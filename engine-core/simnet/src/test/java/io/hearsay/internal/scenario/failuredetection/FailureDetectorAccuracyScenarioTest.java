@@ -1,0 +1,148 @@
+package io.hearsay.internal.scenario.failuredetection;
+
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MINUTE_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** A living node is not taken for dead, whatever it loses and however often it pauses; a dead one is, within 5 s. */
+class FailureDetectorAccuracyScenarioTest
+{
+    private static final long MAX_PAUSE_NS = 2 * SECOND_NS;
+    private static final int NODES = 4;
+
+    /** Ten hours each. */
+    static LongStream longSeeds()
+    {
+        final Long seed = Long.getLong("hearsay.sim.seed");
+        return seed == null ? LongStream.rangeClosed(1, 10) : LongStream.of(seed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void shouldNotTakeAPeerForDeadThatLosesPacketsAndPauses(final long seed)
+    {
+        final SimulatedCluster cluster = cluster(seed);
+        final String weak = cluster.node(0).address();
+        final SimulatedLink weakLink = SimulatedLink.LAN.withLoss(0.3);
+        for (int i = 1; i < NODES; i++)
+        {
+            cluster.network().link(weak, cluster.node(i).address(), weakLink);
+            cluster.network().link(cluster.node(i).address(), weak, weakLink);
+        }
+        runWithPauses(cluster, 10 * SECOND_NS, 2 * MINUTE_NS);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @MethodSource("longSeeds")
+    void shouldNotTakeAPeerForDeadInHours(final long seed)
+    {
+        runWithPauses(cluster(seed), MINUTE_NS, 10 * 60 * MINUTE_NS);
+    }
+
+    /** Nodes with nothing to say, which know each other. */
+    private static SimulatedCluster cluster(final long seed)
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(seed).dutyCycle(10 * MS_NS)
+            .set(EngineOption.LOG_LENGTH, 1 << 16).statusRows(0).withoutClients().start(NODES)
+            .link(SimulatedLink.LAN.withLoss(0.1));
+        cluster.runUntil(() -> liveCount(cluster) == NODES * (NODES - 1), 10 * SECOND_NS);
+        return cluster;
+    }
+
+    /** Let each node pause now and then, and fail if any takes another one for dead. */
+    private static void runWithPauses(
+        final SimulatedCluster cluster, final long meanIntervalNs, final long durationNs)
+    {
+        // whoever takes a peer for dead probes it in the same cycle, so it is enough to look at each datagram
+        cluster.network().observer((nowNs, event, from, to, packet) ->
+            assertEquals(NODES * (NODES - 1), liveCount(cluster), "live peers of all nodes"));
+        final SplittableRandom random = new SplittableRandom(cluster.network().seed());
+        cluster.nodes().forEach((node) -> pauseLater(cluster, node, random, meanIntervalNs));
+        cluster.run(durationNs);
+    }
+
+    private static int liveCount(final SimulatedCluster cluster)
+    {
+        int count = 0;
+        for (final SimulatedNode node : cluster.nodes())
+        {
+            count += node.agent().state().peers.livePeerCount();
+        }
+
+        return count;
+    }
+
+    private static void pauseLater(
+        final SimulatedCluster cluster, final SimulatedNode node, final SplittableRandom random, final long intervalNs)
+    {
+        cluster.network().schedule(
+            MAX_PAUSE_NS + random.nextLong(2 * intervalNs),
+            () ->
+            {
+                node.pause(random.nextLong(MAX_PAUSE_NS));
+                pauseLater(cluster, node, random, intervalNs);
+            });
+    }
+
+    /** Nothing of what the others sent meanwhile is left in its socket, so it has to ask them. */
+    @Test
+    void shouldNotTakeOthersForDeadAfterItsOwnPause()
+    {
+        final SimulatedCluster cluster = cluster(1);
+        final SimulatedNode node = cluster.node(0);
+        final List<String> others = cluster.nodes().stream().map(SimulatedNode::address).skip(1).toList();
+        cluster.network().observer((nowNs, event, from, to, packet) ->
+            assertEquals(NODES - 1, node.agent().state().peers.livePeerCount()));
+        for (int i = 0; i < 50; i++)
+        {
+            cluster.network().partition(List.of(node.address()), others);
+            node.pause(MINUTE_NS);
+            cluster.run(MINUTE_NS - MS_NS);
+            cluster.network().heal();
+            cluster.run(4 * SECOND_NS);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNoticeADeadPeerWithinFiveSeconds(final boolean isBusy)
+    {
+        final int seeds = 200;
+        int late = 0;
+        for (int seed = 1; seed <= seeds; seed++)
+        {
+            final SimulatedCluster cluster = new SimulatedCluster(seed).dutyCycle(MS_NS)
+                .set(EngineOption.LOG_LENGTH, 1 << 16).statusRows(0).start(2)
+                .link(SimulatedLink.LAN.withLoss(0.1));
+            cluster.run(5 * SECOND_NS + new SplittableRandom(seed).nextLong(3 * SECOND_NS));
+            if (isBusy)
+            {
+                cluster.node(1).client().offer("last words");
+                cluster.run(MS_NS);
+            }
+            cluster.crash(1);
+            late += cluster.runUntil(
+                () -> cluster.node(0).counter(CounterDescriptor.PEERS_LIVE) == 0, 10 * SECOND_NS) > 5 * SECOND_NS ?
+                1 : 0;
+        }
+        assertTrue(late <= seeds / 100, late + " of " + seeds + " later than after 5 s");
+    }
+}

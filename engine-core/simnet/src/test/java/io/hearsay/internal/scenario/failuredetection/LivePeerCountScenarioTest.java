@@ -1,0 +1,112 @@
+package io.hearsay.internal.scenario.failuredetection;
+
+import java.util.List;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.scenario.support.Traffic;
+import io.hearsay.internal.scenario.support.WireTap;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * "Am I connected?": <code>peers-live</code> counts who is heard from, and nobody else.
+ */
+class LivePeerCountScenarioTest
+{
+    /** A probe every 50 ms after 2.5 s of silence stays unanswered; the one after 4.95 s ends it. */
+    private static final long SILENCE_MS = 4_950;
+
+    private final SimulatedCluster cluster = new SimulatedCluster(1);
+
+    private static long live(final SimulatedNode node)
+    {
+        return node.counter(CounterDescriptor.PEERS_LIVE);
+    }
+
+    @Test
+    void shouldCountNobodyWhereNobodyIs()
+    {
+        final SimulatedNode node = cluster.add();
+        node.agent().discovered(new String[]{"10.9.9.1:7400", "10.9.9.2:7400", "10.9.9.3:7400"});
+        for (int ms = 0; ms < 10_000; ms++)
+        {
+            cluster.run(MS_NS);
+            assertEquals(0, live(node), "after " + ms + " ms");
+        }
+    }
+
+    @Test
+    void shouldCountWhoIsHeardFromAtOnce()
+    {
+        cluster.start(4).run(5 * MS_NS);
+        for (final SimulatedNode node : cluster.nodes())
+        {
+            assertEquals(3, live(node));
+        }
+    }
+
+    @Test
+    void shouldCountNobodyOnceAllFellSilent()
+    {
+        cluster.start(4).run(SECOND_NS);
+        final SimulatedNode node = cluster.node(0);
+        cluster.crash(1);
+        cluster.crash(2);
+        cluster.crash(3);
+        cluster.run(2 * SECOND_NS);
+        assertEquals(3, live(node), "not given up yet");
+
+        cluster.run((SILENCE_MS - 2_000 + 10) * MS_NS);
+        for (int ms = 0; ms < 10_000; ms++)
+        {
+            assertEquals(0, live(node), "after " + ms + " ms");
+            cluster.run(MS_NS);
+        }
+
+        cluster.restart(2);
+        cluster.run(100 * MS_NS);
+        assertEquals(1, live(node), "one is back");
+    }
+
+    /** Whoever changes a name server's answer could else have a busy node send its stream to any address. */
+    @Test
+    void shouldSendNothingButProbesToWhoWasOnlyNamed()
+    {
+        final String named = "10.9.9.9:7400";
+        cluster.start(3).run(SECOND_NS);
+        final WireTap tap = WireTap.on(cluster);
+        for (int i = 0; i < 3; i++)
+        {
+            cluster.discoverOthers(named);
+            final Traffic traffic = new Traffic(cluster).fromAll(500);
+            cluster.run(SECOND_NS);
+            assertTrue(traffic.isComplete());
+            cluster.discoverOthers();
+            cluster.run(100 * MS_NS);
+        }
+
+        final List<WireTap.Packet> sent = tap.select((packet) -> packet.to().equals(named));
+        assertTrue(sent.size() >= 9 && sent.size() < 30, sent.size() + " datagrams");
+        assertTrue(tap.probes().containsAll(sent));
+    }
+
+    /** Nobody was heard from when the first message is offered, so it can not be pushed to anybody. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 5, 20, 60})
+    void shouldBringTheFirstMessageOfAClusterThatStartsEverywhereAtOnce(final int nodeCount)
+    {
+        cluster.set(EngineOption.LOG_LENGTH, 1 << 20).start(nodeCount);
+        assertTrue(cluster.node(0).client().offer("first"));
+        final long tookNs = cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
+        assertTrue(tookNs < 50 * MS_NS, tookNs + " ns");
+    }
+}

@@ -1,0 +1,222 @@
+package io.hearsay.internal.scenario.membership;
+
+import java.util.SplittableRandom;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.scenario.support.Traffic;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * A node leaves: what its clients offered arrives, whenever it leaves, and the others know at once that it left.
+ */
+class GracefulLeaveScenarioTest
+{
+    private static final int CLOSES = 1_000;
+    private static final int MAX_MESSAGES = 10_000;
+
+    @Test
+    void shouldDeliverWhatWasOfferedRightBeforeEachOfAThousandCloses()
+    {
+        final SplittableRandom random = new SplittableRandom(1);
+        final SimulatedCluster cluster = new SimulatedCluster(1)
+            .link(SimulatedLink.LAN.withLoss(0.05))
+            .rings(1 << 19, 1 << 18)
+            .dutyCycle(MS_NS)
+            .forgetful()
+            .start(3);
+        for (int i = 0; i < CLOSES; i++)
+        {
+            final SimulatedNode node = cluster.restart(0);
+            cluster.run(random.nextLong(10) > 0 ? 0 : random.nextLong(300 * MS_NS));
+            final int count = i == 0 ? MAX_MESSAGES : (int)Math.pow(MAX_MESSAGES, Math.pow(random.nextDouble(), 3));
+            offer(node, count);
+
+            cluster.stop(0);
+
+            assertEquals(0, node.counter(CounterDescriptor.CLOSE_ABANDONED));
+            cluster.runUntil(
+                () -> received(cluster, 1, node) == count && received(cluster, 2, node) == count, SECOND_NS);
+        }
+        cluster.assertNoErrors();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void shouldTellTheOthersAtOnce(final long seed)
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(seed)
+            .link(SimulatedLink.LAN.withLoss(0.05).withReordering(0.2, 50 * MS_NS)).start(5);
+        cluster.run(300 * MS_NS);
+        new Traffic(cluster).fromAll(1_000);
+        cluster.run(MS_NS);
+
+        cluster.stop(0);
+        cluster.run(MS_NS + MS_NS / 10); // gauges are updated in the first cycle after each millisecond
+        assertLive(3, cluster);
+
+        cluster.run(100 * MS_NS); // late datagrams of it come
+        assertLive(3, cluster);
+        cluster.rest(10 * SECOND_NS);
+        assertLive(3, cluster);
+        assertTrue(cluster.isComplete());
+
+        cluster.network().defaultLink(SimulatedLink.LAN);
+        cluster.restart(0);
+        cluster.run(5 * MS_NS);
+        assertLive(4, cluster);
+    }
+
+    @Test
+    void shouldNotLetAPublisherWaitForWhoLeft()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(1).set(EngineOption.LOG_LENGTH, 1 << 16).start(4);
+        cluster.run(300 * MS_NS);
+        for (int i = 0; i < 30_000; i++)
+        {
+            cluster.network().schedule(i * MS_NS / 10, () -> cluster.node(1).client().offer("message"));
+        }
+        cluster.run(100 * MS_NS);
+
+        assertTrue(longestPauseNs(cluster, () -> cluster.leave(0)) < 10 * MS_NS, "it waits for who left");
+        assertTrue(longestPauseNs(cluster, () -> cluster.crash(2)) > 100 * MS_NS, "it need not wait at all");
+    }
+
+    @Test
+    void shouldCloseAtOnceIfNobodyIsThere()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(1).start(1);
+        cluster.discoverOthers("10.9.9.9:1");
+        final SimulatedNode node = cluster.node(0);
+        cluster.rest(5 * SECOND_NS);
+        offer(node, 10);
+        final long startNs = cluster.network().nowNs();
+
+        cluster.stop(0);
+
+        assertTrue(cluster.network().nowNs() - startNs < MS_NS);
+        assertEquals(10, node.messages(CounterDescriptor.MESSAGES_PUBLISHED));
+        assertEquals(10, node.counter(CounterDescriptor.CLOSE_ABANDONED), "held for the first to come");
+        assertEquals(1, node.errors().size());
+    }
+
+    @Test
+    void shouldCountAndTellWhatWasOfferedAfterAllOthersDied()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(1).start(2);
+        final SimulatedNode node = cluster.node(0);
+        cluster.run(300 * MS_NS);
+        cluster.crash(1);
+        cluster.rest(6 * SECOND_NS);
+        offer(node, 10);
+
+        cluster.stop(0);
+
+        assertEquals(10, node.counter(CounterDescriptor.CLOSE_ABANDONED));
+        assertEquals(1, node.errors().size());
+    }
+
+    @Test
+    void shouldCountNothingOfWhatWasOfferedAloneAndPulledLater()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(1).start(2);
+        final SimulatedNode node = cluster.node(0);
+        cluster.run(300 * MS_NS);
+        cluster.crash(1);
+        cluster.rest(6 * SECOND_NS);
+        offer(node, 10);
+        cluster.restart(1);
+        cluster.run(SECOND_NS);
+        assertEquals(10, received(cluster, 1, node));
+
+        cluster.stop(0);
+
+        assertEquals(0, node.counter(CounterDescriptor.CLOSE_ABANDONED));
+        cluster.assertNoErrors();
+    }
+
+    /** Half of the log is held for the first to come, so most is still in the ring. */
+    @Test
+    void shouldCountAllThatWasOfferedIfNobodyEverCame()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(1).set(EngineOption.LOG_LENGTH, 1 << 16).start(1);
+        cluster.discoverOthers("10.9.9.9:1");
+        final SimulatedNode node = cluster.node(0);
+        long offered = 0;
+        for (int i = 0; i < 10; i++)
+        {
+            cluster.run(MS_NS);
+            while (node.client().offer(0, 0, new byte[500]))
+            {
+                offered++;
+            }
+        }
+
+        cluster.stop(0);
+
+        assertEquals(offered, node.counter(CounterDescriptor.CLOSE_ABANDONED));
+        assertEquals(1, node.errors().size());
+    }
+
+    @Test
+    void shouldCountAndTellWhatNobodyConfirmedInTime()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(1).set(EngineOption.CLOSE_TIMEOUT, SECOND_NS).start(2);
+        final SimulatedNode node = cluster.node(0);
+        cluster.run(300 * MS_NS);
+        cluster.network().block(node.address(), cluster.node(1).address());
+        offer(node, 10);
+        final long startNs = cluster.network().nowNs();
+
+        cluster.stop(0);
+
+        assertEquals(SECOND_NS, cluster.network().nowNs() - startNs, 10 * MS_NS);
+        assertEquals(10, node.counter(CounterDescriptor.CLOSE_ABANDONED));
+        assertEquals(1, node.errors().size());
+        assertTrue(node.errors().get(0).getMessage().contains("lost: 10."), node.errors().toString());
+    }
+
+    private static void offer(final SimulatedNode node, final int count)
+    {
+        for (int number = 0; number < count; number++)
+        {
+            assertTrue(node.client().offer("message " + number));
+        }
+    }
+
+    private static long received(final SimulatedCluster cluster, final int index, final SimulatedNode origin)
+    {
+        return cluster.ledger().receivedCount(cluster.node(index).client(), origin.nodeId());
+    }
+
+    private static void assertLive(final long count, final SimulatedCluster cluster)
+    {
+        cluster.nodes().stream().filter(SimulatedNode::isRunning)
+            .forEach((node) -> assertEquals(count, node.counter(CounterDescriptor.PEERS_LIVE), node.address()));
+    }
+
+    /** Between two messages that node 3 gets in the second after an event. */
+    private static long longestPauseNs(final SimulatedCluster cluster, final Runnable event)
+    {
+        event.run();
+        long longestNs = 0;
+        for (final long endNs = cluster.network().nowNs() + SECOND_NS; cluster.network().nowNs() < endNs;)
+        {
+            final long received = cluster.node(3).client().receivedCount();
+            longestNs = Math.max(longestNs, cluster.runUntil(
+                () -> cluster.node(3).client().receivedCount() > received, 10 * SECOND_NS));
+        }
+
+        return longestNs;
+    }
+}

@@ -1,0 +1,159 @@
+package io.hearsay.internal.scenario.membership;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.scenario.support.WireTap;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.ClearProtection;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * A node takes a new id while it publishes: nothing is lost, nothing comes twice, and no packet number is used again.
+ */
+class IdRenewalScenarioTest
+{
+    private static final String STRANGER = "10.9.9.9:7400";
+    private static final int NODES = 4;
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
+    void shouldGoOnUnderANewIdWhenAnotherNodeUsesIts(final long seed)
+    {
+        final SimulatedCluster cluster = start(seed);
+        final SimulatedNode victim = cluster.node(0);
+
+        for (int i = 0; i < 5; i++) // one may get lost
+        {
+            forge(cluster, victim, (1 << 30) + i);
+        }
+
+        assertGoesOn(cluster, victim);
+        assertEquals(1, victim.counter(CounterDescriptor.IDS_RENEWED));
+        final String message = victim.errors().get(0).getMessage();
+        assertTrue(message.contains(STRANGER) && message.contains("cloned"), message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-20_000_000, -1_100_000, 1_100_000, 20_000_000})
+    void shouldGoOnUnderANewIdWhenTheClockWasSet(final long stepUs)
+    {
+        final SimulatedCluster cluster = start(stepUs);
+        final SimulatedNode victim = cluster.node(0);
+
+        victim.clock().jumpUs(stepUs);
+
+        assertGoesOn(cluster, victim);
+    }
+
+    @Test
+    void shouldGoOnWhileItLacksMessagesOfAllTheOriginsThatItHasRoomFor()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(3).set(EngineOption.MAX_ORIGINS, NODES).start(1)
+            .set(EngineOption.MAX_ORIGINS, 1_024).start(NODES - 1);
+        final SimulatedNode victim = cluster.node(0);
+        cluster.run(SECOND_NS);
+        cluster.network().filter((from, to, packet) ->
+            !to.equals(victim.address()) || WireTap.type(packet) == PacketFlyweight.PULL_SYNC);
+        publish(cluster);
+        cluster.network().filter(null);
+
+        victim.clock().jumpUs(2_000_000);
+
+        assertGoesOn(cluster, victim);
+    }
+
+    @Test
+    void shouldKeepItsIdWhenTheClockIsAdjusted()
+    {
+        final SimulatedCluster cluster = start(1);
+        final SimulatedNode node = cluster.node(0);
+        for (int i = 0; i < 100; i++)
+        {
+            node.clock().jumpUs(i % 2 == 0 ? 900_000 : -900_000);
+            cluster.run(10 * MS_NS);
+        }
+        assertEquals(0, node.counter(CounterDescriptor.IDS_RENEWED));
+    }
+
+    @Test
+    void shouldStayKnownWhileSomebodyForgesItsPackets()
+    {
+        final SimulatedCluster cluster = start(2);
+        final SimulatedNode victim = cluster.node(0);
+        final int seconds = 25;
+        for (int i = 0; i < seconds * 1_000; i++)
+        {
+            forge(cluster, victim, (1L << 40) + i);
+            cluster.run(MS_NS);
+        }
+
+        assertEquals(3, victim.counter(CounterDescriptor.IDS_RENEWED), "at once, then each 10 s");
+        assertTrue(victim.counter(CounterDescriptor.ID_CONFLICTS) > seconds * 900);
+        assertGoesOn(cluster, victim);
+    }
+
+    private static SimulatedCluster start(final long seed)
+    {
+        final SimulatedCluster cluster =
+            new SimulatedCluster(seed).link(SimulatedLink.LAN.withLoss(0.02)).start(NODES);
+        cluster.node(1).attach(new SimulatedClient().ordered(true));
+        cluster.node(0).attach(new SimulatedClient().ordered(true));
+        cluster.node(0).attach(new SimulatedClient().own(true));
+        cluster.run(SECOND_NS);
+        publish(cluster);
+        return cluster;
+    }
+
+    private static void publish(final SimulatedCluster cluster)
+    {
+        for (int i = 0; i < 200; i++)
+        {
+            for (final SimulatedNode node : cluster.nodes())
+            {
+                assertTrue(node.client().offer("message " + node.client().offeredCount()));
+            }
+            cluster.run(MS_NS / 10);
+        }
+    }
+
+    private static void forge(final SimulatedCluster cluster, final SimulatedNode victim, final long packetNumber)
+    {
+        final byte[] packet = new byte[PacketFlyweight.BODY_OFFSET + ClearProtection.CHECKSUM_LENGTH];
+        final UnsafeBuffer buffer = new UnsafeBuffer(packet);
+        PacketFlyweight.putHeader(
+            buffer,
+            0,
+            PacketFlyweight.PUSH_MESSAGE,
+            victim.agent().nodeId(),
+            packetNumber,
+            victim.clock().microTime());
+        victim.protection().seal(buffer, 0, 0);
+        cluster.network().inject(STRANGER, victim.address(), packet);
+    }
+
+    private static void assertGoesOn(final SimulatedCluster cluster, final SimulatedNode victim)
+    {
+        cluster.run(MS_NS / 10);
+        assertNotEquals(victim.nodeId(), victim.agent().nodeId());
+        publish(cluster);
+        cluster.runUntil(cluster::isComplete, 5 * SECOND_NS);
+        for (final SimulatedNode node : cluster.nodes())
+        {
+            assertEquals(0, node.counter(CounterDescriptor.GAPS_DECLARED), node.address());
+            assertTrue(node.counter(CounterDescriptor.PEERS_LIVE) >= NODES - 1, node.address());
+        }
+    }
+}

@@ -1,0 +1,258 @@
+package io.hearsay.internal.scenario.membership;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.rings.DeliveryDescriptor;
+import io.hearsay.internal.core.table.EntryFlyweight;
+import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.SimulatedNetwork;
+import io.hearsay.internal.simnet.cluster.MemberEvent;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Nodes know who else is there. */
+class MemberListScenarioTest
+{
+    @ParameterizedTest
+    @ValueSource(ints = {2, 5, 31})
+    void shouldMeetAllThroughOneSeed(final int count)
+    {
+        final SimulatedCluster cluster = newCluster(1);
+        for (int i = 0; i < count; i++)
+        {
+            cluster.add().discover("10.0.0.0:7400");
+        }
+
+        cluster.runUntil(() -> hasMembers(cluster, count), 2 * SECOND_NS);
+
+        cluster.assertNoErrors();
+    }
+
+    @Test
+    void shouldBeAsFastThroughOneSeedAsWithFullLists()
+    {
+        final SimulatedCluster full = newCluster(8).start(31);
+        final SimulatedCluster seeded = newCluster(8);
+        for (int i = 0; i < 31; i++)
+        {
+            final SimulatedNode node = seeded.add();
+            node.attach(new SimulatedClient());
+            node.discover("10.0.0.0:7400");
+        }
+
+        final long fullNs = medianLatencyNs(full);
+        final long seededNs = medianLatencyNs(seeded);
+
+        assertTrue(seededNs <= fullNs * 11 / 10, seededNs + " ns instead of " + fullNs);
+    }
+
+    /** Time until every node has a message, two seconds after the start. */
+    private static long medianLatencyNs(final SimulatedCluster cluster)
+    {
+        cluster.run(2 * SECOND_NS);
+        final long[] times = new long[21];
+        for (int i = 0; i < times.length; i++)
+        {
+            final SimulatedNode publisher = cluster.node(i);
+            final int count = i + 1;
+            publisher.client().offer("message");
+            times[i] = cluster.runUntil(() -> cluster.nodes().stream().allMatch((node) ->
+                node.client().messages().size() + (node.index() < count ? 1 : 0) == count), SECOND_NS);
+        }
+        Arrays.sort(times);
+        return times[times.length / 2];
+    }
+
+    @Test
+    void shouldTellClientsInTheOrderOfTheMembersMessages()
+    {
+        final SimulatedCluster cluster = newCluster(2).start(3);
+        cluster.runUntil(() -> hasMembers(cluster, 3), SECOND_NS);
+        final SimulatedNode comer = cluster.add();
+        cluster.discoverAll();
+        final SimulatedClient publisher = comer.attach(new SimulatedClient());
+        final SimulatedClient client = cluster.node(0).attach(new SimulatedClient().ordered(true));
+
+        cluster.runUntil(() -> hasMembers(cluster, 4), SECOND_NS);
+        for (int i = 0; i < 100; i++)
+        {
+            publisher.offer("message " + i);
+        }
+        cluster.stop(3);
+        cluster.runUntil(() -> hasMembers(cluster, 3), 10 * MS_NS);
+        cluster.run(MS_NS);
+
+        assertEquals(
+            List.of(
+                new MemberEvent(comer.nodeId(), DeliveryDescriptor.MEMBER_JOINED, 0),
+                new MemberEvent(comer.nodeId(), DeliveryDescriptor.MEMBER_LEFT, 100)),
+            client.memberEvents().stream().skip(3).toList());
+        assertEquals(List.of(), client.gaps());
+    }
+
+    @Test
+    void shouldTellOfTheDeathOfANodeWithinFiveSeconds()
+    {
+        final SimulatedCluster cluster = newCluster(3).link(SimulatedLink.LAN.withLoss(0.1)).start(5);
+        cluster.runUntil(() -> hasMembers(cluster, 5), 2 * SECOND_NS);
+        cluster.run(3 * SECOND_NS);
+        final long deadId = cluster.node(4).nodeId();
+        cluster.crash(4);
+
+        cluster.runUntil(() -> hasMembers(cluster, 4), 5 * SECOND_NS);
+
+        cluster.run(MS_NS);
+        for (int i = 0; i < 4; i++)
+        {
+            final List<MemberEvent> events = cluster.node(i).client().memberEvents();
+            assertEquals(
+                new MemberEvent(deadId, DeliveryDescriptor.MEMBER_FAILED, 0), events.get(events.size() - 1));
+        }
+    }
+
+    @Test
+    void shouldCountARestartedNodeOnce()
+    {
+        final SimulatedCluster cluster = newCluster(4).start(4);
+        cluster.runUntil(() -> hasMembers(cluster, 4), SECOND_NS);
+        final long formerId = cluster.node(3).nodeId();
+        cluster.crash(3);
+        cluster.run(500 * MS_NS);
+        cluster.restart(3);
+
+        cluster.runUntil(() -> told(cluster.node(0)).equals(List.of(
+            DeliveryDescriptor.MEMBER_FAILED, DeliveryDescriptor.MEMBER_JOINED)), SECOND_NS);
+        cluster.run(SECOND_NS);
+
+        assertTrue(hasMembers(cluster, 4));
+        assertEquals(formerId, cluster.node(0).client().memberEvents().get(4).nodeId());
+        // the former life is forgotten, though its address lives
+        cluster.runUntil(
+            () -> cluster.nodes().stream().allMatch((node) -> memberEntryCount(node) == 4), 10 * SECOND_NS);
+    }
+
+    @Test
+    void shouldMeetAgainAfterAPartitionWithoutDiscovery()
+    {
+        final SimulatedCluster cluster = newCluster(5);
+        for (int i = 0; i < 6; i++)
+        {
+            cluster.add().discover("10.0.0.0:7400");
+        }
+        cluster.runUntil(() -> hasMembers(cluster, 6), 2 * SECOND_NS);
+        cluster.network().group("island", List.of(cluster.node(4).address(), cluster.node(5).address()));
+        cluster.network().separate("island", SimulatedNetwork.OTHERS);
+        cluster.rest(60 * SECOND_NS);
+        assertEquals(4, cluster.node(0).counter(CounterDescriptor.MEMBERS));
+        assertEquals(2, cluster.node(5).counter(CounterDescriptor.MEMBERS));
+
+        cluster.network().heal();
+
+        cluster.runUntil(() -> hasMembers(cluster, 6), 3 * SECOND_NS);
+    }
+
+    @Test
+    void shouldShowWhereTheNetworkIsCut()
+    {
+        final SimulatedCluster cluster = newCluster(9).start(3);
+        cluster.runUntil(() -> hasMembers(cluster, 3), SECOND_NS);
+        cluster.network().group("a", List.of(cluster.node(0).address()));
+        cluster.network().group("b", List.of(cluster.node(1).address()));
+        cluster.network().separate("a", "b");
+
+        cluster.run(11 * SECOND_NS);
+
+        assertEquals(List.of("node-0: node-1", "node-1: node-0", "node-2: "), unheard(cluster.node(2)));
+        cluster.network().heal();
+        cluster.run(5 * SECOND_NS);
+        assertEquals(List.of("node-0: ", "node-1: ", "node-2: "), unheard(cluster.node(2)));
+    }
+
+    /** Whom each node does not hear, as another one knows it. */
+    private static List<String> unheard(final SimulatedNode node)
+    {
+        final List<String> all = new ArrayList<>();
+        node.agent().state().table.forEach((buffer, offset, length) ->
+        {
+            final int keyEnd = EntryFlyweight.keyEnd(buffer, offset);
+            final MemberEntry entry = MemberEntry.read(buffer, offset + keyEnd, length - keyEnd);
+            all.add(entry.get(MemberEntry.NAME) + ": " + String.join(" ", entry.unreachable()));
+            return true;
+        });
+        return all.stream().sorted().toList();
+    }
+
+    @Test
+    void shouldForgetANodeAfterAnHour()
+    {
+        final SimulatedCluster cluster = newCluster(6).dutyCycle(10 * MS_NS).start(3);
+        cluster.runUntil(() -> hasMembers(cluster, 3), SECOND_NS);
+        cluster.crash(2);
+        cluster.run(3_590 * SECOND_NS);
+        assertEquals(3, memberEntryCount(cluster.node(0)));
+
+        cluster.run(30 * SECOND_NS);
+
+        assertEquals(2, memberEntryCount(cluster.node(0)));
+        assertEquals(2, memberEntryCount(cluster.node(1)));
+    }
+
+    @Test
+    void shouldSayWhichOptionsDiffer()
+    {
+        final SimulatedCluster cluster = newCluster(7).start(2);
+        cluster.set(EngineOption.FANOUT, 5).start(1);
+        cluster.run(SECOND_NS);
+
+        for (int i = 0; i < 2; i++)
+        {
+            assertEquals(
+                List.of("node-2 at 10.0.0.2:7400 has hearsay.fanout=5 (here 3): set the same on all nodes"),
+                cluster.node(i).errors().stream().map(Throwable::getMessage).toList());
+        }
+        assertEquals(2, cluster.node(2).errors().size());
+    }
+
+    private static List<Integer> told(final SimulatedNode node)
+    {
+        return node.client().memberEvents().stream().skip(4).map(MemberEvent::event).toList();
+    }
+
+    private static int memberEntryCount(final SimulatedNode node)
+    {
+        final int[] count = new int[1];
+        node.agent().state().table.forEach((buffer, offset, length) ->
+        {
+            count[0] += EntryFlyweight.isRemoved(buffer, offset) ? 0 : 1;
+            return true;
+        });
+        return count[0];
+    }
+
+    private static SimulatedCluster newCluster(final long seed)
+    {
+        return new SimulatedCluster(seed)
+            .link(SimulatedLink.LAN)
+            .set(EngineOption.TABLE_LENGTH, 256 * 1024);
+    }
+
+    private static boolean hasMembers(final SimulatedCluster cluster, final int count)
+    {
+        return cluster.nodes().stream().filter(SimulatedNode::isRunning)
+            .allMatch((node) -> node.counter(CounterDescriptor.MEMBERS) == count);
+    }
+}

@@ -1,0 +1,129 @@
+package io.hearsay.internal.scenario.mtu;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.scenario.support.Traffic;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * One of four hosts gets no datagram above 972 bytes. The others publish as if it were not there; it is told what it
+ * misses.
+ */
+class BelowMinimumMtuScenarioTest
+{
+    private static final SimulatedLink LINK = SimulatedLink.LAN.withDelay(400_000, 600_000);
+    private static final int HEALTHY = 3;
+    private static final int LONG = 1_000;
+    private static final int SHORT = 100;
+    private static final int EACH = 200;
+    private static final long INTERVAL_NS = 50 * MS_NS;
+
+    private final SimulatedCluster cluster = new SimulatedCluster(18).link(LINK).start(HEALTHY + 1);
+    private final SimulatedNode narrow = cluster.node(HEALTHY);
+    private final SimulatedClient ordered = narrow.attach(new SimulatedClient().ordered(true));
+    private long slowestNs;
+
+    @Test
+    void shouldNotSlowDownTheOthers()
+    {
+        startNarrow();
+
+        publish(EACH, LONG, LONG);
+
+        assertEquals(HEALTHY * EACH, cluster.messages(CounterDescriptor.MESSAGES_PUBLISHED));
+        assertTrue(slowestNs < MS_NS, "the others had a message after " + slowestNs + " ns");
+        cluster.assertNoErrors();
+    }
+
+    @Test
+    void shouldNotSlowDownTheOthersIfOnlySomeMessagesAreTooLong()
+    {
+        startNarrow();
+
+        publish(EACH, LONG, SHORT);
+
+        assertEquals(HEALTHY * EACH, cluster.messages(CounterDescriptor.MESSAGES_PUBLISHED));
+        assertTrue(slowestNs < MS_NS, "the others had a message after " + slowestNs + " ns");
+        assertEquals(HEALTHY * EACH / 2, narrow.client().receivedCount());
+        cluster.rest(12 * SECOND_NS);
+        assertEquals(HEALTHY * EACH / 2, lost(narrow.client()));
+        assertEquals(HEALTHY * EACH / 2, lost(ordered));
+        cluster.assertNoErrors();
+    }
+
+    @Test
+    void shouldTellWhatNeverCame()
+    {
+        startNarrow();
+        publish(EACH, LONG, LONG);
+        final long endNs = cluster.network().nowNs();
+
+        cluster.runUntil(() -> lost(narrow.client()) == HEALTHY * EACH, 12 * SECOND_NS);
+
+        cluster.run(MS_NS);
+        assertEquals(HEALTHY * EACH, lost(ordered));
+        assertEquals(0, narrow.client().receivedCount());
+        final long firstNs = narrow.client().gaps().get(0).atNs();
+        assertTrue(firstNs < endNs + SECOND_NS, "told first at " + firstNs);
+
+        linkToNarrow(LINK);
+        publish(10, LONG, LONG);
+        assertEquals(HEALTHY * 10, narrow.client().receivedCount());
+        assertEquals(HEALTHY * 10, ordered.receivedCount());
+        assertTrue(slowestNs < MS_NS, "the others had a message after " + slowestNs + " ns");
+        cluster.assertNoErrors();
+    }
+
+    /** Its first answers take long, as when a process starts; then it is as near as the others. */
+    private void startNarrow()
+    {
+        linkToNarrow(LINK.withDelay(100 * MS_NS, 102 * MS_NS));
+        cluster.run(SECOND_NS);
+        linkToNarrow(LINK.withMaxLength(972));
+    }
+
+    private void linkToNarrow(final SimulatedLink link)
+    {
+        for (int i = 0; i < HEALTHY; i++)
+        {
+            cluster.network().link(cluster.node(i).address(), narrow.address(), link);
+        }
+    }
+
+    /** Each of the others offers messages, of two lengths in turn. */
+    private void publish(final int count, final int evenLength, final int oddLength)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            final long expected = received() + HEALTHY * (HEALTHY - 1);
+            for (int node = 0; node < HEALTHY; node++)
+            {
+                final SimulatedClient client = cluster.node(node).client();
+                assertTrue(client.offer(0, PublicationDescriptor.RELIABLE,
+                    Traffic.payload(client, i, i % 2 == 0 ? evenLength : oddLength)));
+            }
+            final long tookNs = cluster.runUntil(() -> received() == expected, SECOND_NS);
+            slowestNs = Math.max(slowestNs, tookNs);
+            cluster.run(INTERVAL_NS - tookNs);
+        }
+    }
+
+    private long received()
+    {
+        return cluster.nodes().subList(0, HEALTHY).stream().mapToLong((node) -> node.client().receivedCount()).sum();
+    }
+
+    private static long lost(final SimulatedClient client)
+    {
+        return client.gaps().stream().mapToLong((gap) -> gap.last() - gap.first() + 1).sum();
+    }
+}

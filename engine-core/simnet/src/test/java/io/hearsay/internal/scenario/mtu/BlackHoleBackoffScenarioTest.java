@@ -1,0 +1,60 @@
+package io.hearsay.internal.scenario.mtu;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * Four hosts publish 20 messages a second each, and one of them gets no IP packet above 1 000 bytes, while messages
+ * have 1 200: it hears of them and asks, and every answer vanishes.
+ */
+class BlackHoleBackoffScenarioTest
+{
+    private static final int MAX_DATAGRAM_LENGTH = 1_000 - 28;
+    private static final int MESSAGE_COUNT = 600;
+    private static final int MESSAGE_LENGTH = 1_200;
+
+    @Test
+    void shouldNotAskAndAnswerForEverWhatDoesNotArrive()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(9).start(4);
+        cluster.run(500 * MS_NS);
+        for (int i = 0; i < 3; i++)
+        {
+            cluster.network().link(
+                cluster.node(i).address(),
+                cluster.node(3).address(),
+                SimulatedLink.LAN.withMaxLength(MAX_DATAGRAM_LENGTH));
+        }
+        final long[] before = cluster.nodes().stream().mapToLong(BlackHoleBackoffScenarioTest::bytesSent).toArray();
+        for (int i = 0; i < MESSAGE_COUNT; i++)
+        {
+            for (final SimulatedNode node : cluster.nodes())
+            {
+                assertTrue(node.client().offer("x".repeat(MESSAGE_LENGTH)));
+            }
+            cluster.run(50 * MS_NS);
+        }
+
+        for (final SimulatedNode node : cluster.nodes())
+        {
+            final long sent = bytesSent(node) - before[node.index()];
+            assertTrue(sent < 30L * MESSAGE_COUNT * MESSAGE_LENGTH, "bytes sent for 720 000 of messages: " + sent);
+            if (node.index() < 3)
+            {
+                assertEquals(3 * MESSAGE_COUNT, node.client().messages().size(), "the others have everything");
+            }
+        }
+    }
+
+    private static long bytesSent(final SimulatedNode node)
+    {
+        return node.counter(CounterDescriptor.BYTES_SENT);
+    }
+}

@@ -1,0 +1,159 @@
+package io.hearsay.internal.scenario.mtu;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * Paths that carry shorter datagrams than the interface says, and do not tell: overlays, tunnels, filtered ICMP.
+ */
+class PathMtuDiscoveryScenarioTest
+{
+    private static final int INTERFACE_LENGTH = 1_472;
+    private static final int PATH_LENGTH = 1_372;
+    private static final SimulatedLink THIN = SimulatedLink.LAN.withMaxLength(PATH_LENGTH);
+
+    @ParameterizedTest
+    @CsvSource({"2, 1003", "4, 1003", "40, 200"})
+    void shouldReachEverybodyWhereAllPathsCarryLessThanTheInterface(final int nodes, final int messageCount)
+    {
+        final SimulatedCluster cluster = start(nodes).link(THIN);
+
+        offer(cluster, messageCount, 100);
+
+        cluster.runUntil(cluster::isComplete, SECOND_NS);
+        cluster.run(200 * MS_NS);
+        assertEquals(PATH_LENGTH, sender(cluster).sharedLength());
+        assertNothingWasLost(cluster);
+    }
+
+    @Test
+    void shouldShortenBatchesToTheThinnestPathAndGrowBackWhenItHeals()
+    {
+        final SimulatedCluster cluster = start(4);
+        link(cluster, 3, THIN);
+        offer(cluster, 1_003, 100);
+        cluster.runUntil(cluster::isComplete, SECOND_NS);
+        cluster.run(100 * MS_NS);
+        assertEquals(PATH_LENGTH, sender(cluster).sharedLength());
+        assertEquals(PATH_LENGTH, pathLength(cluster, 3));
+        assertEquals(INTERFACE_LENGTH, pathLength(cluster, 1));
+
+        final long unanswered = cluster.node(0).counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY);
+        offer(cluster, 1_003, 100);
+        cluster.runUntil(cluster::isComplete, SECOND_NS);
+        assertEquals(
+            unanswered, cluster.node(0).counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY), "all fits from now on");
+
+        link(cluster, 3, SimulatedLink.LAN);
+        cluster.rest(11 * SECOND_NS);
+        assertEquals(INTERFACE_LENGTH, sender(cluster).sharedLength());
+        assertEquals(INTERFACE_LENGTH, pathLength(cluster, 3));
+        assertNothingWasLost(cluster);
+    }
+
+    @Test
+    void shouldNotLetAPathThatCarriesNearlyNothingGovernTheOthers()
+    {
+        final SimulatedCluster cluster = start(4);
+        link(cluster, 3, SimulatedLink.LAN.withMaxLength(972));
+
+        offer(cluster, 1_003, 100);
+
+        cluster.runUntil(cluster::isComplete, 5 * SECOND_NS);
+        cluster.run(100 * MS_NS);
+        assertEquals(972, pathLength(cluster, 3));
+        assertEquals(INTERFACE_LENGTH, sender(cluster).sharedLength());
+        assertNothingWasLost(cluster);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1_000, 1_050, 1_051, 1_300, 1_390, 1_420, 5_000})
+    void shouldBringMessagesOfAnyLengthWithoutIpFragments(final int messageLength)
+    {
+        final SimulatedCluster cluster = start(4);
+        link(cluster, 3, SimulatedLink.LAN.withMaxLength(PacketFlyweight.BASE_PACKET_LENGTH));
+
+        offer(cluster, 10, messageLength);
+
+        cluster.runUntil(cluster::isComplete, SECOND_NS);
+        assertNothingWasLost(cluster);
+        assertEquals(messageLength, cluster.node(3).client().messages().get(9).payload().length);
+    }
+
+    @Test
+    void shouldTellWhichPathIsTooThin()
+    {
+        final SimulatedCluster cluster = start(4);
+        link(cluster, 3, SimulatedLink.LAN.withMaxLength(PacketFlyweight.BASE_PACKET_LENGTH - 100));
+
+        offer(cluster, 10, 1_050);
+        cluster.rest(5 * SECOND_NS);
+
+        final SimulatedNode node = cluster.node(0);
+        assertEquals(1, node.errors().size());
+        assertEquals(
+            "10.0.0.3:7400 does not get messages of more than 974 bytes: the path there drops IP packets of 1200 " +
+                "bytes; let it carry them",
+            node.errors().get(0).getMessage());
+        assertTrue(node.counter(CounterDescriptor.SEND_TOO_LONG) > 0);
+    }
+
+    private static SimulatedCluster start(final int nodes)
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(21)
+            .transports((transport) -> transport.maxDatagramLength(INTERFACE_LENGTH)).start(nodes);
+        cluster.run(500 * MS_NS);
+        return cluster;
+    }
+
+    /** All ways from and to a node. */
+    private static void link(final SimulatedCluster cluster, final int index, final SimulatedLink link)
+    {
+        final String address = cluster.node(index).address();
+        for (final SimulatedNode other : cluster.nodes())
+        {
+            cluster.network().link(address, other.address(), link);
+            cluster.network().link(other.address(), address, link);
+        }
+    }
+
+    private static void offer(final SimulatedCluster cluster, final int count, final int messageLength)
+    {
+        final byte[] message = new byte[messageLength];
+        for (int i = 0; i < count; i++)
+        {
+            cluster.runUntil(() -> cluster.node(0).client().offer(0, 0, message), SECOND_NS);
+        }
+    }
+
+    private static PacketSender sender(final SimulatedCluster cluster)
+    {
+        return cluster.node(0).agent().state().sender;
+    }
+
+    private static int pathLength(final SimulatedCluster cluster, final int index)
+    {
+        return sender(cluster).pathLength(
+            cluster.node(0).agent().state().peers.find(cluster.node(index).nodeId()));
+    }
+
+    private static void assertNothingWasLost(final SimulatedCluster cluster)
+    {
+        assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
+        assertEquals(0, cluster.sum(CounterDescriptor.DELIVERY_TIMEOUTS));
+        cluster.assertNoErrors();
+    }
+}

@@ -1,0 +1,134 @@
+package io.hearsay.internal.scenario.pull;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.scenario.support.Traffic;
+import io.hearsay.internal.scenario.support.Voice;
+import io.hearsay.internal.scenario.support.WireTap;
+import io.hearsay.internal.simnet.NetworkEvent;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * Whoever asks gets answers in turn, however many ask, and for however much. The lesson: places that are given to who
+ * comes first belong to who never leaves.
+ */
+class PullFairnessScenarioTest
+{
+    private static final int MESSAGE_COUNT = 9_000;
+    private static final int GREEDY_COUNT = 80;
+    private static final long ASK_INTERVAL_NS = 5 * MS_NS;
+
+    private long bytesToStrangers;
+    private long askedForNs;
+
+    @Test
+    void shouldGiveALateJoinerEverythingWhileStrangersAskForAllAgainAndAgain()
+    {
+        final long aloneNs = joinBeside(0);
+        final long besideNs = joinBeside(GREEDY_COUNT);
+
+        assertTrue(besideNs < 2 * aloneNs, besideNs + " ns beside the greedy, " + aloneNs + " without them");
+        assertTrue(bytesToStrangers < 20_000_000 * askedForNs / SECOND_NS + 1_000_000,
+            bytesToStrangers + " bytes went to strangers in " + askedForNs + " ns");
+    }
+
+    /** Afterwards one node has it, and knows that the other one had it, too: so it has to be asked for it. */
+    private static void publish(final SimulatedCluster cluster, final int count, final int length)
+    {
+        cluster.start(2).run(50 * MS_NS);
+        final Traffic traffic = new Traffic(cluster).lengths(length, length).from(cluster.node(0).client(), count);
+        cluster.runUntil(traffic::isComplete, 10 * SECOND_NS);
+        cluster.run(50 * MS_NS);
+        cluster.crash(1);
+    }
+
+    private long joinBeside(final int greedyCount)
+    {
+        final SimulatedCluster cluster =
+            new SimulatedCluster(1).key(Voice.KEY_ID).set(EngineOption.SYNC_INTERVAL, MS_NS);
+        publish(cluster, MESSAGE_COUNT, 100);
+        final List<Voice> greedy = IntStream.range(0, greedyCount)
+            .mapToObj((i) -> new Voice(cluster, "10.9.9." + i + ":1", 0xBAD00 + i)).toList();
+        meet(cluster, greedy);
+        bytesToStrangers = 0;
+        final long startNs = cluster.network().nowNs();
+        final Set<String> strangers = greedy.stream().map(Voice::address).collect(Collectors.toSet());
+        cluster.network().observer((nowNs, event, from, to, packet) ->
+            bytesToStrangers += event == NetworkEvent.SENT && strangers.contains(to) ? packet.length : 0);
+        askForEver(cluster, greedy);
+        cluster.run(20 * MS_NS);
+
+        final SimulatedNode late = cluster.add();
+        late.attach(new SimulatedClient());
+        cluster.discoverAll();
+
+        cluster.runUntil(() -> late.client().receivedCount() > 0, SECOND_NS / 2);
+        final long tookNs = cluster.runUntil(() -> late.client().receivedCount() == MESSAGE_COUNT, SECOND_NS / 2);
+        askedForNs = cluster.network().nowNs() - startNs;
+        return tookNs;
+    }
+
+    /** They answer the probes that are to verify where they stand, so nothing is withheld from them. */
+    private static void meet(final SimulatedCluster cluster, final List<Voice> voices)
+    {
+        final SimulatedNode node = cluster.node(0);
+        final WireTap tap = WireTap.on(cluster);
+        voices.forEach((voice) -> voice.greet(node));
+        cluster.run(MS_NS);
+        for (final Voice voice : voices)
+        {
+            final long probe = tap.probes().stream()
+                .filter((packet) -> packet.to().equals(voice.address())).findFirst().orElseThrow().number();
+            voice.say(node, voice.packet(PacketFlyweight.PUSH_ACK).to(node.nodeId()).ack(probe));
+        }
+        cluster.run(MS_NS);
+    }
+
+    private static void askForEver(final SimulatedCluster cluster, final List<Voice> voices)
+    {
+        final SimulatedNode node = cluster.node(0);
+        voices.forEach((voice) -> voice.say(node, voice.packet(PacketFlyweight.PULL_REQUEST).to(node.nodeId())
+            .range(node.nodeId(), 1, Long.MAX_VALUE)));
+        if (!voices.isEmpty())
+        {
+            cluster.network().schedule(ASK_INTERVAL_NS, () -> askForEver(cluster, voices));
+        }
+    }
+
+    @Test
+    void shouldServeMoreNodesThanThereArePlaces()
+    {
+        final int joinerCount = 100;
+        final int messageCount = 300;
+        final SimulatedCluster cluster = new SimulatedCluster(2).set(EngineOption.SYNC_INTERVAL, 10 * MS_NS)
+            .set(EngineOption.LOG_LENGTH, 1 << 21).statusRows(0);
+        publish(cluster, messageCount, 1_000);
+
+        final List<SimulatedNode> late = new ArrayList<>();
+        for (int i = 0; i < joinerCount; i++)
+        {
+            late.add(cluster.add());
+            late.get(i).attach(new SimulatedClient().keepsMessages(false));
+        }
+        cluster.discoverAll();
+
+        cluster.runUntil(
+            () -> late.stream().allMatch((node) -> node.client().receivedCount() == messageCount), 5 * SECOND_NS);
+        assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
+    }
+}

@@ -1,0 +1,304 @@
+package io.hearsay.internal.scenario.push;
+
+import java.util.List;
+import java.util.SplittableRandom;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.scenario.support.WireTap;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.ReceivedMessage;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.agrona.concurrent.AtomicBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Long messages travel in parts, and arrive whole or not at all. */
+class FragmentationScenarioTest
+{
+    private static final int MIB = 1024 * 1024;
+
+    /** Pushes wait for acknowledgements, so short messages always queue. */
+    @Test
+    void shouldNotWaitForTheEndOfAFloodOfShortMessages()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(3).set(EngineOption.ACK_WINDOWS, 16)
+            .link(SimulatedLink.LAN.withDelay(MS_NS, MS_NS)).rings(2 * MIB, 4 * MIB).start(2);
+        cluster.run(300 * MS_NS);
+        final SimulatedClient flooding = cluster.node(0).attach(new SimulatedClient().rings(2 * MIB, 2 * MIB));
+        assertTrue(cluster.node(0).client().offer(0, 0, message(1, 100_000)));
+
+        cluster.runUntil(() ->
+        {
+            while (flooding.offer(0, 0, new byte[1_000]))
+            {
+                // as much as there is room for
+            }
+            return cluster.node(1).client().messages().stream().anyMatch((m) -> m.payload().length == 100_000);
+        }, SECOND_NS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5})
+    void shouldBringAMebibyteToEverybodyWhatEverIsLost(final long seed)
+    {
+        final SimulatedCluster cluster = start(seed, 5, SimulatedLink.LAN.withLoss(0.05));
+        final byte[] message = message(seed, MIB);
+
+        assertTrue(cluster.node(0).client().offer(0, PublicationDescriptor.RELIABLE, message));
+        cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
+
+        for (final SimulatedNode node : cluster.nodes().subList(1, 5))
+        {
+            assertEquals(1, node.client().messages().size());
+            assertArrayEquals(message, node.client().messages().get(0).payload());
+        }
+        cluster.settle(10 * SECOND_NS);
+        cluster.assertNoErrors();
+    }
+
+    @Test
+    void shouldConfirmAMessageWhenAllOfItsPartsAre()
+    {
+        final SimulatedCluster cluster = start(3, 4, SimulatedLink.LAN.withLoss(0.05));
+        final SimulatedClient client = cluster.node(0).client();
+        assertTrue(client.offer(0, PublicationDescriptor.RELIABLE, message(1, MIB)));
+
+        cluster.runUntil(client::isConfirmed, 10 * SECOND_NS);
+
+        for (final SimulatedNode node : cluster.nodes().subList(1, 4))
+        {
+            assertEquals(1, node.client().messages().size());
+        }
+    }
+
+    /** The log holds an eighth of the message at a time. */
+    @Test
+    void shouldGiveUpAMessageOfWhichTheFirstPartsWereGivenUp()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(4).link(SimulatedLink.LAN).rings(2 * MIB, 4 * MIB)
+            .set(EngineOption.LOG_LENGTH, MIB / 4).set(EngineOption.DELIVERY_TIMEOUT, SECOND_NS)
+            .set(EngineOption.PEER_TIMEOUT, 10 * SECOND_NS).start(2);
+        cluster.run(300 * MS_NS);
+        final SimulatedClient client = cluster.node(0).client();
+        cluster.node(1).pause(3 * SECOND_NS / 2);
+        assertTrue(client.offer(0, PublicationDescriptor.RELIABLE, message(1, MIB)));
+        cluster.runUntil(() -> client.unconfirmedPosition() > 0, 2 * SECOND_NS);
+        final long end = client.publication().producerPosition();
+        assertTrue(client.publication().consumerPosition() < end);
+
+        cluster.runUntil(
+            () -> Math.max(client.confirmedPosition(), client.unconfirmedPosition()) == end, 10 * SECOND_NS);
+
+        assertEquals(end, client.unconfirmedPosition());
+        assertTrue(client.offer("short"));
+        cluster.runUntil(() -> client.confirmedPosition() > end, SECOND_NS);
+        assertEquals(end, client.unconfirmedPosition());
+    }
+
+    /** The parts that are left cannot follow under another id. */
+    @Test
+    void shouldGiveUpAMessageInWhichTheNodeTakesANewId()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(5).link(SimulatedLink.LAN).rings(2 * MIB, 4 * MIB)
+            .set(EngineOption.PUBLISH_LIMIT, 64).start(2);
+        cluster.run(300 * MS_NS);
+        final SimulatedNode node = cluster.node(0);
+        final SimulatedClient client = node.client();
+        assertTrue(client.offer(0, PublicationDescriptor.RELIABLE, message(1, MIB)));
+        final long end = client.publication().producerPosition();
+        cluster.run(MS_NS / 5);
+        assertTrue(client.publication().consumerPosition() < end);
+        node.clock().jumpUs(2_000_000);
+
+        cluster.runUntil(() -> Math.max(client.confirmedPosition(), client.unconfirmedPosition()) == end, SECOND_NS);
+
+        assertEquals(1, node.counter(CounterDescriptor.IDS_RENEWED));
+        assertEquals(end, client.unconfirmedPosition());
+    }
+
+    @Test
+    void shouldLetShortMessagesOfOthersInBetween()
+    {
+        final SimulatedCluster cluster = start(1, 2, SimulatedLink.LAN);
+        final SimulatedClient other = cluster.node(0).attach(new SimulatedClient());
+        assertTrue(cluster.node(0).client().offer(0, PublicationDescriptor.RELIABLE, message(1, MIB)));
+        cluster.run(100_000);
+        final long offeredNs = cluster.network().nowNs();
+        final long sentBefore = cluster.node(0).counter(CounterDescriptor.BYTES_SENT);
+
+        assertTrue(other.offer("short"));
+        cluster.runUntil(() -> !cluster.node(1).client().messages().isEmpty(), SECOND_NS);
+
+        final ReceivedMessage first = cluster.node(1).client().messages().get(0);
+        assertEquals("short", first.text());
+        assertTrue(first.atNs() - offeredNs < MS_NS, "after " + (first.atNs() - offeredNs) + " ns");
+        assertTrue(cluster.node(0).counter(CounterDescriptor.BYTES_SENT) - sentBefore < MIB / 8);
+        cluster.runUntil(cluster::isComplete, SECOND_NS);
+        assertEquals(MIB, cluster.node(1).client().messages().get(1).payload().length);
+    }
+
+    @Test
+    void shouldKeepLongAndShortMessagesOfAClientInOrder()
+    {
+        final SimulatedCluster cluster = start(7, 3, SimulatedLink.LAN.withLoss(0.1));
+        final SimulatedClient reader = cluster.node(1).attach(new SimulatedClient().ordered(true));
+        cluster.run(10 * MS_NS);
+        for (int i = 0; i < 20; i++)
+        {
+            final int length = i % 3 == 0 ? 10 + i : 5_000 * i;
+            cluster.runUntil(() -> cluster.node(0).client().offer(0, 0, new byte[length]), SECOND_NS);
+        }
+
+        cluster.runUntil(cluster::isComplete, 5 * SECOND_NS);
+
+        assertEquals(20, reader.messages().size());
+        for (int i = 0; i < 20; i++)
+        {
+            assertEquals(i % 3 == 0 ? 10 + i : 5_000 * i, reader.messages().get(i).payload().length);
+        }
+    }
+
+    @Test
+    void shouldPublishOneLongMessageAtATimeAndTakeTurns()
+    {
+        final SimulatedCluster cluster = start(3, 2, SimulatedLink.LAN);
+        final SimulatedClient other = cluster.node(0).attach(new SimulatedClient().rings(2 * MIB, 2 * MIB));
+        for (int i = 0; i < 8; i++)
+        {
+            assertTrue(cluster.node(0).client().offer(0, 0, new byte[100_000]));
+            assertTrue(other.offer(0, 0, new byte[50_000]));
+        }
+
+        cluster.runUntil(cluster::isComplete, SECOND_NS);
+
+        final List<Integer> lengths =
+            cluster.node(1).client().messages().stream().map((message) -> message.payload().length).toList();
+        assertEquals(16, lengths.size());
+        for (int i = 1; i < 16; i++)
+        {
+            assertFalse(lengths.get(i).equals(lengths.get(i - 1)), lengths.toString());
+        }
+    }
+
+    /** A log that is far shorter than the message. */
+    @Test
+    void shouldStreamThroughTheSmallestLog()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(5).set(EngineOption.LOG_LENGTH, 64 * 1024)
+            .rings(2 * MIB, 64 * 1024).link(SimulatedLink.LAN.withLoss(0.01)).start(3);
+        cluster.run(300 * MS_NS);
+        final SimulatedClient ordered = cluster.node(1).attach(new SimulatedClient().ordered(true));
+        cluster.run(MS_NS);
+
+        assertTrue(cluster.node(0).client().offer(0, 0, message(9, MIB)));
+        cluster.runUntil(cluster::isComplete, 60 * SECOND_NS);
+
+        assertArrayEquals(message(9, MIB), ordered.messages().get(0).payload());
+        assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
+    }
+
+    @Test
+    void shouldGiveUpAMessageOfWhichAPartIsLost()
+    {
+        final SimulatedCluster cluster = start(2, 4, SimulatedLink.LAN);
+        final long origin = cluster.node(0).nodeId();
+        final int[] count = new int[1];
+        cluster.network().filter((from, to, packet) ->
+            !from.equals(cluster.node(0).address()) || WireTap.type(packet) != PacketFlyweight.PUSH_MESSAGE ||
+                packet.length < 1_000 || ++count[0] < 10 || count[0] > 12);
+        assertTrue(cluster.node(0).client().offer(0, 0, message(1, 20_000)));
+        cluster.run(200_000);
+        cluster.crash(0);
+        cluster.network().filter(null);
+
+        cluster.rest(15 * SECOND_NS);
+
+        for (final SimulatedNode node : cluster.nodes().subList(1, 4))
+        {
+            assertEquals(List.of(), node.client().messages());
+            assertEquals(1, node.client().gaps().size(), node.client().gaps().toString());
+            assertEquals(origin, node.client().gaps().get(0).origin());
+        }
+    }
+
+    @Test
+    void shouldPublishNothingOfAClientThatDiesWhileItOffers()
+    {
+        final SimulatedCluster cluster = start(4, 2, SimulatedLink.LAN);
+        final SimulatedClient dying = cluster.node(0).attach(new SimulatedClient());
+        assertTrue(dying.offer(0, 0, message(1, 20_000)));
+        final AtomicBuffer ring = dying.publication().buffer();
+        ring.putInt(0, -ring.getInt(0)); // the first part is committed last
+        dying.die(100 * MS_NS);
+
+        assertTrue(cluster.node(0).client().offer(0, 0, message(2, 30_000)));
+        cluster.runUntil(() -> dying.isClosed() && !cluster.node(1).client().messages().isEmpty(), SECOND_NS);
+        cluster.run(SECOND_NS);
+
+        assertEquals(1, cluster.node(1).client().messages().size());
+        assertArrayEquals(message(2, 30_000), cluster.node(1).client().messages().get(0).payload());
+        assertEquals(30_000 / 640 + 1, cluster.node(0).messages(CounterDescriptor.MESSAGES_PUBLISHED));
+        assertEquals(20_000 / 640, cluster.node(0).counter(CounterDescriptor.PUBLICATIONS_REJECTED));
+    }
+
+    /** A client that publishes beginnings and parts out of turn keeps nobody else from publishing. */
+    @Test
+    void shouldNotLetAHostileClientHoldUpTheOthers()
+    {
+        final SimulatedCluster cluster = start(4, 2, SimulatedLink.LAN);
+        cluster.ledger().expectForgeries(cluster.node(0).nodeId());
+        final SimulatedClient hostile = cluster.node(0).attach(new SimulatedClient());
+        final int[][] parts = {
+            {640, 2_000}, {0, 600}, {0, -1}, {-640, 2_000}, {0, Integer.MAX_VALUE}, // refused
+            {0, 2_000}, {0, 3_000}, // two beginnings
+            {1_280, 3_000}, {640, 2_000}, {640, 3_000}, // refused: the first one out of turn ended the message
+            {0, 4_000} // never ended
+        };
+        for (final int[] part : parts)
+        {
+            final UnsafeBuffer buffer = new UnsafeBuffer(new byte[PublicationDescriptor.PAYLOAD_OFFSET + 652]);
+            buffer.putInt(PublicationDescriptor.FLAGS_OFFSET, PublicationDescriptor.FRAGMENT);
+            FragmentFlyweight.putHeader(buffer, PublicationDescriptor.PAYLOAD_OFFSET, 77, part[0], part[1]);
+            assertTrue(hostile.publication().write(
+                PublicationDescriptor.MESSAGE_TYPE_ID, buffer, 0, buffer.capacity()));
+        }
+        cluster.node(0).wake();
+        cluster.run(MS_NS);
+        assertEquals(8, cluster.node(0).counter(CounterDescriptor.PUBLICATIONS_REJECTED));
+        assertEquals(3, cluster.node(0).messages(CounterDescriptor.MESSAGES_PUBLISHED));
+
+        assertTrue(cluster.node(0).client().offer(0, 0, message(2, 30_000)));
+        cluster.runUntil(() -> !cluster.node(1).client().messages().isEmpty(), SECOND_NS);
+        assertArrayEquals(message(2, 30_000), cluster.node(1).client().messages().get(0).payload());
+    }
+
+    private static SimulatedCluster start(final long seed, final int nodes, final SimulatedLink link)
+    {
+        final SimulatedCluster cluster =
+            new SimulatedCluster(seed).link(link).rings(2 * MIB, 4 * MIB).start(nodes);
+        cluster.run(300 * MS_NS);
+        return cluster;
+    }
+
+    private static byte[] message(final long seed, final int length)
+    {
+        final byte[] message = new byte[length];
+        new SplittableRandom(seed).nextBytes(message);
+        return message;
+    }
+}

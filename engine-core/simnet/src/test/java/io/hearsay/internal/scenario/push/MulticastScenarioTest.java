@@ -1,0 +1,114 @@
+package io.hearsay.internal.scenario.push;
+
+import java.util.function.Consumer;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.scenario.support.Traffic;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.SimulatedTransport;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * What goes to everybody leaves once for those who hear the multicast group.
+ */
+class MulticastScenarioTest
+{
+    private static final int NODES = 8;
+    private static final int COUNT = 200;
+
+    private final SimulatedCluster cluster = new SimulatedCluster(21);
+
+    @Test
+    void shouldSendOneDatagramToAllThatHearTheGroup()
+    {
+        start((transport) -> transport.group(Integer.MAX_VALUE));
+
+        assertEquals(COUNT, datagramsFor(COUNT));
+        cluster.assertNoErrors();
+    }
+
+    @Test
+    void shouldSendCopiesToThoseThatDoNotHearIt()
+    {
+        start((transport) -> transport.group(transport.address().contains("0.2:") ? 0 : Integer.MAX_VALUE));
+
+        assertEquals(2 * COUNT, datagramsFor(COUNT));
+        assertEquals(1, cluster.nodes().stream().skip(1).filter((node) -> !hears(node)).count());
+        cluster.assertNoErrors();
+    }
+
+    @Test
+    void shouldSendCopiesToAllIfTheGroupCarriesShortDatagramsOnly()
+    {
+        start((transport) -> transport.group(500));
+
+        assertEquals((NODES - 1) * COUNT, datagramsFor(COUNT));
+        cluster.assertNoErrors();
+    }
+
+    @Test
+    void shouldLoseNothingIfTheGroupFallsSilentInAFlood()
+    {
+        cluster.link(SimulatedLink.LAN.withLoss(0.01));
+        start((transport) -> transport.group(Integer.MAX_VALUE));
+
+        for (int i = 0; i < 20_000; i++)
+        {
+            if (i == 5_000)
+            {
+                cluster.nodes().forEach((node) -> node.transport().group(0));
+            }
+            if (i == 15_000)
+            {
+                cluster.nodes().forEach((node) -> node.transport().group(Integer.MAX_VALUE));
+            }
+            offer(i);
+            cluster.run(MS_NS / 50);
+        }
+
+        cluster.runUntil(cluster::isComplete, SECOND_NS);
+        assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
+        assertEquals(NODES * (NODES - 1), cluster.sum(CounterDescriptor.PEERS_LIVE));
+        cluster.run(11 * SECOND_NS);
+        assertEquals(COUNT, datagramsFor(COUNT), COUNT / 10.0);
+        cluster.assertNoErrors();
+    }
+
+    private void start(final Consumer<SimulatedTransport> configuration)
+    {
+        cluster.transports(configuration).start(NODES);
+        cluster.run(5 * SECOND_NS);
+    }
+
+    /** Pushed datagrams, each as often as it left the publisher. */
+    private long datagramsFor(final int count)
+    {
+        final long before = cluster.node(0).counter(CounterDescriptor.PUSHES_SENT);
+        for (int i = 0; i < count; i++)
+        {
+            offer(i);
+            cluster.run(MS_NS);
+        }
+        cluster.runUntil(cluster::isComplete, SECOND_NS);
+        return cluster.node(0).counter(CounterDescriptor.PUSHES_SENT) - before;
+    }
+
+    private boolean hears(final SimulatedNode node)
+    {
+        return cluster.node(0).agent().state().peers.find(node.nodeId()).isMulticastReachable;
+    }
+
+    private void offer(final int number)
+    {
+        assertTrue(cluster.node(0).client().offer(
+            0, PublicationDescriptor.RELIABLE, Traffic.payload(cluster.node(0).client(), number, 100)));
+    }
+}

@@ -1,0 +1,82 @@
+package io.hearsay.internal.scenario.push;
+
+import java.util.List;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.ReceivedMessage;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * Every node shows the time at which a message was published by the clock of its origin, however it came. That all
+ * clients get the same time, each simulation has from the ledger.
+ */
+class PublicationTimeScenarioTest
+{
+    private static final int COUNT = 50;
+
+    private final long[] offeredMs = new long[COUNT];
+
+    @Test
+    void shouldKeepTheTimeOverRelaysRepeatsAndPulls()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(31)
+            .link(SimulatedLink.LAN.withLoss(0.1)).set(EngineOption.FULL_MESH_MAX_PEERS, 0).start(12);
+        cluster.run(500 * MS_NS);
+        publish(cluster, 5 * MS_NS);
+
+        cluster.runUntil(cluster::isComplete, 2 * SECOND_NS);
+        final SimulatedNode late = cluster.add();
+        late.attach(new SimulatedClient());
+        cluster.discoverAll();
+        cluster.runUntil(() -> late.client().messages().size() == COUNT, 5 * SECOND_NS);
+
+        assertTrue(cluster.messages(CounterDescriptor.MESSAGES_BY_PULL) > COUNT);
+        for (int i = 1; i < cluster.nodes().size(); i++)
+        {
+            assertTimes(cluster.node(i).client().messages());
+        }
+    }
+
+    @Test
+    void shouldShowAnyTimeOfAWrongClock()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(32).start(3);
+        cluster.run(500 * MS_NS);
+        cluster.node(0).clock().skewUs(-400_000);
+        publish(cluster, MS_NS);
+
+        cluster.runUntil(cluster::isComplete, SECOND_NS);
+        assertTimes(cluster.node(1).client().messages());
+        assertTimes(cluster.node(2).client().messages());
+    }
+
+    private void publish(final SimulatedCluster cluster, final long intervalNs)
+    {
+        for (int i = 0; i < COUNT; i++)
+        {
+            offeredMs[i] = cluster.node(0).clock().microTime() / 1_000;
+            cluster.node(0).client().offer("message " + i);
+            cluster.run(intervalNs);
+        }
+    }
+
+    private void assertTimes(final List<ReceivedMessage> messages)
+    {
+        assertEquals(COUNT, messages.size());
+        for (final ReceivedMessage message : messages)
+        {
+            final long afterMs = message.publishedMs() - offeredMs[(int)message.sequence() - 2]; // 1: member entry
+            assertTrue(afterMs == 0 || afterMs == 1, message.sequence() + " was published " + afterMs + " ms later");
+        }
+    }
+}

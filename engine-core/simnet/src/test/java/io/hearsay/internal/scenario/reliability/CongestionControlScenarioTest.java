@@ -1,0 +1,170 @@
+package io.hearsay.internal.scenario.reliability;
+
+import java.util.List;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.scenario.support.Traffic;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * Everybody floods everybody: nothing is lost, nothing stands still (FAB-10469), and those who offer feel it.
+ */
+class CongestionControlScenarioTest
+{
+    private static final int SMALLEST = 64 * 1024;
+
+    @Test
+    void shouldKeepTwoFullNodesGoingWhoseApplicationsAreSlow()
+    {
+        final SimulatedCluster cluster = flooded(2, 2, SMALLEST, SimulatedLink.LAN, 4_000);
+        final Traffic traffic = new Traffic(cluster).lengths(8, 200).fromAll(3_000);
+
+        cluster.runUntil(traffic::isComplete, 30 * SECOND_NS);
+
+        assertTrue(traffic.backPressuredCount() > 0, "the rings were never full");
+        assertTrue(cluster.sum(CounterDescriptor.PUBLISH_BACK_PRESSURED) > 0);
+        assertLossless(cluster);
+        assertTrue(cluster.sum(CounterDescriptor.DELIVERY_BACK_PRESSURED) > 0, "the applications were not slow");
+    }
+
+    @Test
+    void shouldRefuseWhatANodeHasNoRoomForAndDeliverItLater()
+    {
+        final SimulatedCluster cluster = flooded(1, 2, SMALLEST, SimulatedLink.LAN, 2_000);
+        final SimulatedClient slow = cluster.node(1).client();
+        final Traffic traffic = new Traffic(cluster).lengths(400, 800).from(cluster.node(0).client(), 2_000);
+
+        cluster.runUntil(traffic::isComplete, 30 * SECOND_NS);
+
+        assertTrue(cluster.node(1).counter(CounterDescriptor.REJECTED_LOG_FULL) > 0);
+        assertTrue(cluster.node(0).counter(CounterDescriptor.BACK_PRESSURE_RECEIVED) > 0);
+        assertEquals(2_000, slow.messages().size());
+        assertLossless(cluster);
+    }
+
+    @Test
+    void shouldKeepTwoFullNodesGoingInSpiteOfLoss()
+    {
+        final SimulatedLink link = SimulatedLink.LAN.withLoss(0.02).withReordering(0.05, MS_NS);
+        final SimulatedCluster cluster = flooded(3, 2, 4 * SMALLEST, link, 20_000);
+        final Traffic traffic = new Traffic(cluster).lengths(8, 100).fromAll(1_500);
+
+        cluster.runUntil(traffic::isComplete, 60 * SECOND_NS);
+
+        assertLossless(cluster);
+    }
+
+    @Test
+    void shouldLoseNothingAmongThreeNodesAllToAll()
+    {
+        final SimulatedLink link = SimulatedLink.LAN.withLoss(0.03).withDuplication(0.02).withReordering(0.05, MS_NS);
+        final SimulatedCluster cluster = flooded(4, 3, 1 << 20, link, SimulatedClient.UNLIMITED);
+        final Traffic traffic = new Traffic(cluster).lengths(8, 100).fromAll(1_500);
+
+        cluster.runUntil(traffic::isComplete, 20 * SECOND_NS);
+
+        assertLossless(cluster);
+    }
+
+    @Test
+    void shouldLoseNothingAmongEightNodesAllToAll()
+    {
+        final SimulatedCluster cluster =
+            flooded(5, 8, 1 << 21, SimulatedLink.LAN.withLoss(0.02), SimulatedClient.UNLIMITED);
+        final Traffic traffic = new Traffic(cluster).lengths(8, 60).fromAll(1_000);
+
+        cluster.runUntil(traffic::isComplete, 20 * SECOND_NS);
+
+        assertLossless(cluster);
+    }
+
+    @Test
+    void shouldBoundWhatIsInFlightAndAdaptIt()
+    {
+        final SimulatedCluster cluster = flooded(6, 2, 1 << 20, SimulatedLink.LAN, SimulatedClient.UNLIMITED);
+        final SimulatedNode sender = cluster.node(0);
+        cluster.run(2 * MS_NS);
+        final long initial = sender.counter(CounterDescriptor.CONGESTION_WINDOW);
+        final Traffic traffic = new Traffic(cluster).lengths(1_000, 1_200).from(sender.client(), 6_000);
+        final long[] most = new long[1];
+        cluster.runUntil(() -> peak(sender, most) && traffic.isComplete(), 20 * SECOND_NS);
+
+        assertTrue(most[0] >= 2 * initial, "did not grow from " + initial + ": " + most[0]);
+        assertTrue(most[0] <= 1 << 19, "grew beyond half of the log: " + most[0]);
+
+        // nobody polls there: no room is heard, and the limit falls to its floor of eight datagrams
+        cluster.node(1).client().rate(0);
+        new Traffic(cluster).lengths(1_000, 1_200).from(sender.client(), 6_000);
+        cluster.runUntil(() -> sender.counter(CounterDescriptor.BACK_PRESSURE_RECEIVED) > 20, 5 * SECOND_NS);
+        cluster.run(5 * MS_NS);
+
+        assertTrue(sender.counter(CounterDescriptor.CONGESTION_WINDOW) < most[0], "did not shrink");
+        assertTrue(sender.counter(CounterDescriptor.CONGESTION_WINDOW) >= 8 * 1_408);
+    }
+
+    @Test
+    void shouldBeAsFastAsBeforeTwoSecondsAfterAnOutageOfALongLink()
+    {
+        final SimulatedLink link = SimulatedLink.LAN.withDelay(25 * MS_NS, 25 * MS_NS + 100_000)
+            .withBandwidth(100_000_000, 1 << 20);
+        final SimulatedCluster cluster = flooded(7, 2, 1 << 19, link, SimulatedClient.UNLIMITED);
+        final SimulatedNode receiver = cluster.node(1);
+        new Traffic(cluster).lengths(1_000, 1_200).from(cluster.node(0).client(), Integer.MAX_VALUE);
+        cluster.run(2 * SECOND_NS);
+        final long before = deliveredIn(SECOND_NS / 2, cluster, receiver);
+
+        cluster.network().partition(List.of(cluster.node(0).address()), List.of(receiver.address()));
+        cluster.run(SECOND_NS);
+        cluster.network().heal();
+        cluster.run(2 * SECOND_NS);
+        final long after = deliveredIn(SECOND_NS / 2, cluster, receiver);
+
+        assertTrue(before > 1_000, "delivered before the outage: " + before);
+        assertTrue(after >= 0.9 * before, "delivered in half a second: " + before + ", after the outage " + after);
+        assertLossless(cluster);
+    }
+
+    private static long deliveredIn(final long durationNs, final SimulatedCluster cluster, final SimulatedNode node)
+    {
+        final long before = node.counter(CounterDescriptor.MESSAGES_DELIVERED);
+        cluster.run(durationNs);
+        return node.counter(CounterDescriptor.MESSAGES_DELIVERED) - before;
+    }
+
+    private static boolean peak(final SimulatedNode node, final long[] most)
+    {
+        most[0] = Math.max(most[0], node.counter(CounterDescriptor.CONGESTION_WINDOW));
+        return true;
+    }
+
+    private static SimulatedCluster flooded(
+        final long seed, final int nodeCount, final int logLength, final SimulatedLink link, final double rate)
+    {
+        final SimulatedCluster cluster =
+            new SimulatedCluster(seed).set(EngineOption.LOG_LENGTH, logLength).link(link);
+        for (int i = 0; i < nodeCount; i++)
+        {
+            cluster.add().attach(new SimulatedClient().rings(SMALLEST, SMALLEST).rate(rate));
+        }
+        cluster.discoverAll();
+        cluster.run(50 * MS_NS);
+        return cluster;
+    }
+
+    private static void assertLossless(final SimulatedCluster cluster)
+    {
+        assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
+        assertEquals(0, cluster.sum(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
+        cluster.assertNoErrors();
+    }
+}

@@ -1,0 +1,205 @@
+package io.hearsay.internal.scenario.reliability;
+
+import java.util.SplittableRandom;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.scenario.support.WireTap;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * Receipts: what a client is told that every live node has, and what it is told to be uncertain. In all simulations
+ * each receipt is compared with what the other nodes have.
+ */
+class ReceiptScenarioTest
+{
+    @Test
+    void shouldConfirmALoneMessageWithinARoundTrip()
+    {
+        final SimulatedCluster cluster = start(1, 2);
+        final SimulatedClient client = cluster.node(0).client();
+        client.offer("once");
+
+        final long durationNs = cluster.runUntil(client::isConfirmed, SECOND_NS);
+
+        assertTrue(durationNs < MS_NS, durationNs + " ns");
+    }
+
+    @Test
+    void shouldConfirmOnlyWhatTheSlowestNodeHas()
+    {
+        final SimulatedCluster cluster = start(2, 5);
+        final SimulatedClient client = cluster.node(0).client();
+        cluster.node(3).pause(2 * SECOND_NS);
+        client.offer("wait for it");
+
+        cluster.run(SECOND_NS);
+        assertEquals(0, client.confirmedPosition());
+        assertEquals(0, cluster.node(0).counter(CounterDescriptor.UNACKED_BYTES), "the log waits no longer");
+
+        cluster.runUntil(client::isConfirmed, 3 * SECOND_NS);
+        assertEquals("wait for it", cluster.node(3).client().texts().get(0));
+    }
+
+    @Test
+    void shouldNotWaitForADeadNode()
+    {
+        final SimulatedCluster cluster = start(3, 3);
+        final SimulatedClient client = cluster.node(0).client();
+        cluster.crash(2);
+        client.offer("for who lives");
+
+        cluster.runUntil(client::isConfirmed, 6 * SECOND_NS);
+    }
+
+    @Test
+    void shouldGiveUpWhenTheOthersCannotBeReached()
+    {
+        final SimulatedCluster cluster = start(4, 2);
+        final SimulatedClient client = cluster.node(0).client();
+        client.offer("arrives");
+        cluster.runUntil(client::isConfirmed, SECOND_NS);
+        final long confirmed = client.confirmedPosition();
+        cluster.crash(1);
+        client.offer("reaches nobody");
+
+        cluster.runUntil(() -> client.unconfirmedPosition() == client.publication().producerPosition(), 11 * SECOND_NS);
+        assertEquals(confirmed, client.confirmedPosition());
+
+        client.offer("nobody is there");
+        cluster.runUntil(() -> client.unconfirmedPosition() == client.publication().producerPosition(), MS_NS);
+        assertEquals(confirmed, client.confirmedPosition());
+
+        cluster.restart(1);
+        cluster.run(SECOND_NS);
+        client.offer("somebody is back");
+        cluster.runUntil(
+            () -> client.confirmedPosition() == client.publication().producerPosition(), SECOND_NS);
+        assertTrue(client.unconfirmedPosition() < client.confirmedPosition());
+    }
+
+    @Test
+    void shouldConfirmEachClientItsOwn()
+    {
+        final SimulatedCluster cluster = start(5, 3);
+        final SimulatedNode node = cluster.node(0);
+        final SimulatedClient first = node.client();
+        final SimulatedClient second = node.attach(new SimulatedClient());
+        final SimulatedClient idle = node.attach(new SimulatedClient());
+        for (int i = 0; i < 200; i++)
+        {
+            first.offer("first " + i);
+            second.offer(0, i % 2 == 0 ? PublicationDescriptor.BEST_EFFORT : PublicationDescriptor.RELIABLE,
+                new byte[i * 7]);
+            cluster.run(i % 3 * 1_000);
+        }
+
+        cluster.runUntil(() -> first.isConfirmed() && second.isConfirmed(), SECOND_NS);
+        assertEquals(0, idle.confirmedPosition());
+    }
+
+    @Test
+    void shouldGiveUpWhatWasUnderWayWhenTheNodeTakesANewId()
+    {
+        final SimulatedCluster cluster = start(6, 3);
+        final SimulatedNode node = cluster.node(0);
+        final SimulatedClient client = node.client();
+        client.offer("under the old id");
+        cluster.runUntil(client::isConfirmed, SECOND_NS);
+        cluster.network().filter((from, to, packet) -> WireTap.type(packet) != PacketFlyweight.PUSH_ACK);
+        client.offer("under way");
+        cluster.run(MS_NS);
+        node.clock().jumpUs(2_000_000);
+
+        cluster.runUntil(() -> client.unconfirmedPosition() == client.publication().producerPosition(), MS_NS);
+
+        cluster.network().filter(null);
+        cluster.run(SECOND_NS);
+        client.offer("under the new id");
+        cluster.runUntil(
+            () -> client.confirmedPosition() == client.publication().producerPosition(), SECOND_NS);
+        assertEquals(1, node.counter(CounterDescriptor.IDS_RENEWED));
+    }
+
+    @Test
+    void shouldConfirmWhatAMajorityOfTheAskedHasInALargeCluster()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(7).set(EngineOption.FULL_MESH_MAX_PEERS, 8).start(12);
+        cluster.run(300 * MS_NS);
+        final WireTap tap = WireTap.on(cluster);
+        final String origin = cluster.node(0).address();
+        // of the three that are asked, only the first gets its push; nobody pulls
+        cluster.network().filter((from, to, packet) -> WireTap.type(packet) == PacketFlyweight.PUSH_ACK ||
+            WireTap.type(packet) == PacketFlyweight.PUSH_MESSAGE && from.equals(origin) &&
+            tap.pushes().stream().filter((push) -> push.from().equals(origin)).findFirst().orElseThrow()
+                .to().equals(to));
+        final SimulatedClient client = cluster.node(0).client();
+        client.offer("for a majority");
+        cluster.run(100 * MS_NS);
+        assertFalse(client.isConfirmed());
+
+        cluster.network().filter(null);
+        cluster.runUntil(client::isConfirmed, SECOND_NS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {11, 12, 13, 14})
+    void shouldNeverConfirmWhatALiveNodeLacks(final long seed)
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(seed)
+            .set(EngineOption.LOG_LENGTH, 256 * 1024)
+            .link(SimulatedLink.LAN.withLoss(0.2))
+            .start(5);
+        final SplittableRandom random = new SplittableRandom(seed);
+        cluster.node(0).attach(new SimulatedClient());
+        for (int i = 0; i < 1_000; i++)
+        {
+            final SimulatedNode node = cluster.node(random.nextInt(2));
+            node.clients().get(random.nextInt(node.clients().size())).offer("message " + i);
+            cluster.run(random.nextInt(2) * random.nextInt((int)(10 * MS_NS)));
+            final int other = 2 + random.nextInt(3);
+            if (i % 100 == 0 && cluster.node(other).isRunning())
+            {
+                cluster.crash(other);
+                cluster.run(random.nextInt((int)SECOND_NS));
+                cluster.restart(other);
+            }
+            else if (i % 100 == 50)
+            {
+                cluster.node(other).pause(random.nextInt((int)SECOND_NS));
+            }
+        }
+        cluster.settle(20 * SECOND_NS);
+
+        for (final SimulatedNode node : cluster.nodes().subList(0, 2))
+        {
+            for (final SimulatedClient client : node.clients())
+            {
+                cluster.runUntil(
+                    () -> client.confirmedPosition() == client.publication().producerPosition(), 11 * SECOND_NS);
+                assertEquals(0, client.unconfirmedPosition());
+            }
+        }
+    }
+
+    private static SimulatedCluster start(final long seed, final int nodes)
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(seed).start(nodes);
+        cluster.run(300 * MS_NS);
+        return cluster;
+    }
+}

@@ -1,0 +1,276 @@
+package io.hearsay.internal.scenario.reliability;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.scenario.support.FakePeer;
+import io.hearsay.internal.scenario.support.Traffic;
+import io.hearsay.internal.scenario.support.WireTap;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * Own reliable messages are held until enough peers have them; best-effort ones are dropped where there is no room.
+ */
+class RetransmissionScenarioTest
+{
+    private static final int SMALLEST = 64 * 1024;
+
+    @Test
+    void shouldReleaseWhatAMajorityAcknowledged()
+    {
+        final SimulatedCluster cluster = cluster(1, 5, SMALLEST);
+        final Traffic traffic = new Traffic(cluster).from(cluster.node(0).client(), 50);
+
+        cluster.runUntil(traffic::isComplete, SECOND_NS);
+        cluster.run(MS_NS);
+
+        assertEquals(50, cluster.node(0).messages(CounterDescriptor.MESSAGES_CONFIRMED));
+        assertEquals(0, cluster.node(0).counter(CounterDescriptor.DELIVERY_TIMEOUTS));
+    }
+
+    @Test
+    void shouldReleaseWhatASyncNames()
+    {
+        // the acknowledgement is lost, the message is not: the peer's next sync names it
+        final SimulatedCluster cluster = cluster(2, 2, SMALLEST);
+        final SimulatedNode publisher = cluster.node(0);
+        final SimulatedNode receiver = cluster.node(1);
+        assertTrue(publisher.client().offer("held"));
+        cluster.run(20_000);
+        cluster.network().block(receiver.address(), publisher.address());
+        cluster.run(100 * MS_NS);
+        assertEquals(1, receiver.client().messages().size());
+        assertEquals(0, publisher.messages(CounterDescriptor.MESSAGES_CONFIRMED));
+        cluster.network().heal();
+
+        cluster.runUntil(() -> publisher.messages(CounterDescriptor.MESSAGES_CONFIRMED) == 1, SECOND_NS);
+
+        assertEquals(0, publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
+    }
+
+    @Test
+    void shouldPushAgainWhatNobodyConfirmedAndNoSyncNames()
+    {
+        // as when the receiver has delivered and evicted the message before its acknowledgement got lost
+        final SimulatedCluster cluster = cluster(8, 2, SMALLEST);
+        final SimulatedNode publisher = cluster.node(0);
+        cluster.network().filter((from, to, packet) -> WireTap.type(packet) == PacketFlyweight.PUSH_MESSAGE);
+        assertTrue(publisher.client().offer("held"));
+        cluster.run(100 * MS_NS);
+        assertEquals(1, cluster.node(1).client().messages().size());
+        assertEquals(0, publisher.messages(CounterDescriptor.MESSAGES_CONFIRMED));
+        cluster.network().filter((from, to, packet) -> WireTap.type(packet) != PacketFlyweight.PULL_SYNC);
+
+        cluster.runUntil(() -> publisher.messages(CounterDescriptor.MESSAGES_CONFIRMED) == 1, SECOND_NS);
+
+        assertEquals(1, publisher.counter(CounterDescriptor.RETRANSMITS));
+        assertEquals(0, publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
+        assertEquals(1, cluster.node(1).client().messages().size());
+        assertEquals(1, cluster.node(1).counter(CounterDescriptor.DUPLICATES_DROPPED));
+    }
+
+    @Test
+    void shouldPushAgainOnlyToWhoIsNotKnownToHaveIt()
+    {
+        final SimulatedCluster cluster = cluster(9, 5, SMALLEST);
+        final SimulatedNode publisher = cluster.node(0);
+        final String silent = cluster.node(4).address();
+        cluster.network().filter((from, to, packet) -> !from.equals(silent) || !to.equals(publisher.address()));
+        assertTrue(publisher.client().offer("held"));
+        cluster.run(100 * MS_NS);
+        assertEquals(0, publisher.messages(CounterDescriptor.MESSAGES_CONFIRMED));
+
+        cluster.runUntil(() -> publisher.counter(CounterDescriptor.RETRANSMITS) == 1, SECOND_NS);
+        cluster.network().filter(null);
+        cluster.runUntil(() -> publisher.messages(CounterDescriptor.MESSAGES_CONFIRMED) == 1, SECOND_NS);
+        cluster.run(10 * MS_NS);
+
+        for (int i = 1; i < 5; i++)
+        {
+            assertEquals(i == 4 ? 1 : 0, cluster.node(i).counter(CounterDescriptor.DUPLICATES_DROPPED), "node " + i);
+        }
+    }
+
+    @Test
+    void shouldHoldAtMostHalfOfTheLogAndAdmitOthersMeanwhile()
+    {
+        final SimulatedCluster cluster =
+            new SimulatedCluster(3).key(FakePeer.KEY_ID).set(EngineOption.LOG_LENGTH, SMALLEST).start(2);
+        cluster.run(50 * MS_NS);
+        final SimulatedNode publisher = cluster.node(0);
+        cluster.network().block(publisher.address(), cluster.node(1).address());
+        final Traffic held = new Traffic(cluster).lengths(500, 500).from(publisher.client(), 200);
+        cluster.run(100 * MS_NS);
+        final long appended = publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED);
+        assertTrue(appended > 40 && appended * 500 <= SMALLEST / 2, appended + " messages");
+
+        final FakePeer peer = new FakePeer(cluster, "10.9.0.1:1", 77);
+        for (int i = 1; i <= 300; i += 2)
+        {
+            peer.push(publisher, i, 2, 500);
+        }
+
+        assertEquals(300, publisher.client().messages().size());
+        assertEquals(0, publisher.counter(CounterDescriptor.REJECTED_LOG_FULL));
+        assertEquals(appended, publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED));
+        assertEquals(0, publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
+        assertFalse(held.isComplete());
+    }
+
+    @Test
+    void shouldGiveUpHoldingAfterTheTimeout()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(4)
+            .set(EngineOption.DELIVERY_TIMEOUT, SECOND_NS)
+            .set(EngineOption.PEER_TIMEOUT, 3_600 * SECOND_NS)
+            .start(2);
+        cluster.run(50 * MS_NS);
+        final SimulatedNode publisher = cluster.node(0);
+        cluster.network().block(cluster.node(1).address(), publisher.address());
+        assertTrue(publisher.client().offer("nobody will say that it came"));
+
+        cluster.run(990 * MS_NS);
+        assertEquals(0, publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
+        cluster.run(20 * MS_NS);
+        assertEquals(1, publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
+    }
+
+    @Test
+    void shouldCountTheHoldTimeoutFromTheLastNoRoom()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(5)
+            .set(EngineOption.DELIVERY_TIMEOUT, SECOND_NS)
+            .set(EngineOption.LOG_LENGTH, SMALLEST)
+            .set(EngineOption.CLIENT_LIVENESS_TIMEOUT, 60 * SECOND_NS);
+        for (int i = 0; i < 2; i++)
+        {
+            cluster.add().attach(new SimulatedClient().rings(SMALLEST, SMALLEST).rate(i == 0 ? 1e9 : 0));
+        }
+        cluster.discoverAll();
+        cluster.run(50 * MS_NS);
+        final SimulatedNode publisher = cluster.node(0);
+        final Traffic traffic = new Traffic(cluster).lengths(500, 500).from(publisher.client(), 600);
+        cluster.runUntil(() -> publisher.counter(CounterDescriptor.BACK_PRESSURE_RECEIVED) > 0, SECOND_NS);
+        cluster.run(900 * MS_NS);
+        assertEquals(0, publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
+
+        cluster.node(1).client().rate(SimulatedClient.UNLIMITED);
+        cluster.runUntil(traffic::isComplete, 10 * SECOND_NS);
+        assertEquals(600, cluster.node(1).client().messages().size());
+    }
+
+    @Test
+    void shouldHoldNothingWithoutLivePeers()
+    {
+        final SimulatedCluster cluster = cluster(6, 1, SMALLEST);
+        final Traffic traffic = new Traffic(cluster).lengths(500, 500).from(cluster.node(0).client(), 1_000);
+
+        cluster.runUntil(traffic::isOffered, SECOND_NS);
+        cluster.run(MS_NS);
+
+        assertEquals(1_000, cluster.node(0).messages(CounterDescriptor.MESSAGES_PUBLISHED));
+        assertEquals(0, cluster.node(0).counter(CounterDescriptor.DELIVERY_TIMEOUTS));
+    }
+
+    @Test
+    void shouldHoldWhatIsPublishedBeforeAnybodyIsUp()
+    {
+        final SimulatedCluster cluster = alone(10);
+        final SimulatedNode publisher = cluster.node(0);
+        final Traffic traffic = new Traffic(cluster).lengths(500, 500).from(publisher.client(), 300);
+        cluster.rest(8 * SECOND_NS);
+        assertFalse(traffic.isOffered(), "half of the log is held, and the ring is full");
+        final long published = publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED);
+        assertTrue(published > 40 && published * 500 <= SMALLEST / 2, published + " messages");
+
+        final SimulatedNode late = cluster.restart(1);
+        final long tookNs = cluster.runUntil(() -> late.client().receivedCount() == 300, SECOND_NS);
+
+        assertTrue(tookNs < 100 * MS_NS, "all came " + tookNs + " ns after it was up");
+        assertEquals(0, publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
+        cluster.assertNoErrors();
+    }
+
+    @Test
+    void shouldSayOnceThatNobodyIsThere()
+    {
+        final SimulatedCluster cluster = alone(11);
+        final SimulatedNode publisher = cluster.node(0);
+        final Traffic traffic = new Traffic(cluster).lengths(500, 500).from(publisher.client(), 1_000);
+        cluster.rest(9 * SECOND_NS);
+        assertEquals(0, publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
+        final long held = publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED);
+
+        cluster.rest(12 * SECOND_NS);
+
+        assertTrue(traffic.isOffered(), "it is alone, and goes on");
+        assertEquals(1_000, publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED));
+        assertTrue(publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS) >= held);
+        assertEquals(2, publisher.errors().size(), publisher.errors().toString());
+        assertTrue(publisher.errors().get(0).getMessage().startsWith("no other node was heard from"));
+        assertTrue(publisher.errors().get(1).getMessage().startsWith("no other node confirmed"));
+    }
+
+    @Test
+    void shouldDropBestEffortMessagesWithoutRoomAndKeepMustDeliverOnesInTheRing()
+    {
+        final SimulatedCluster cluster = cluster(7, 1, SMALLEST);
+        final SimulatedNode node = cluster.node(0);
+        final SimulatedClient reader = node.attach(new SimulatedClient().rings(SMALLEST, SMALLEST).own(true).rate(0));
+        final SimulatedClient hasty = node.attach(new SimulatedClient());
+        new Traffic(cluster).lengths(500, 500).flags(PublicationDescriptor.BEST_EFFORT).from(hasty, 1_000);
+        cluster.run(100 * MS_NS);
+        final long dropped = node.counter(CounterDescriptor.BEST_EFFORT_DROPPED);
+        assertTrue(dropped > 700, dropped + " dropped");
+        assertEquals(1_000, dropped + node.messages(CounterDescriptor.MESSAGES_PUBLISHED));
+
+        for (int i = 0; i < 50; i++)
+        {
+            final byte[] payload = Traffic.payload(node.client(), i, 500);
+            assertTrue(node.client().offer(0, PublicationDescriptor.RELIABLE, payload));
+        }
+        cluster.run(100 * MS_NS);
+        assertEquals(1_000 - dropped, node.messages(CounterDescriptor.MESSAGES_PUBLISHED));
+        assertEquals(dropped, node.counter(CounterDescriptor.BEST_EFFORT_DROPPED));
+
+        reader.rate(SimulatedClient.UNLIMITED);
+        cluster.run(100 * MS_NS);
+        final int count = reader.messages().size();
+        assertEquals(1_050 - dropped, count);
+        for (int i = 0; i < 50; i++)
+        {
+            assertArrayEquals(
+                Traffic.payload(node.client(), i, 500), reader.messages().get(count - 50 + i).payload());
+        }
+    }
+
+    /** One node that is told of another one, which is not up. */
+    private static SimulatedCluster alone(final long seed)
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(seed).set(EngineOption.LOG_LENGTH, SMALLEST);
+        cluster.add().attach(new SimulatedClient());
+        cluster.add();
+        cluster.crash(1);
+        cluster.discoverAll();
+        return cluster;
+    }
+
+    private static SimulatedCluster cluster(final long seed, final int nodeCount, final int logLength)
+    {
+        final SimulatedCluster cluster =
+            new SimulatedCluster(seed).set(EngineOption.LOG_LENGTH, logLength).start(nodeCount);
+        cluster.run(50 * MS_NS);
+        return cluster;
+    }
+}

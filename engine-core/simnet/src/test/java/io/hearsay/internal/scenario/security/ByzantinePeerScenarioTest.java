@@ -1,0 +1,276 @@
+package io.hearsay.internal.scenario.security;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.scenario.support.QuiescenceCheck;
+import io.hearsay.internal.scenario.support.Voice;
+import io.hearsay.internal.scenario.support.WireTap;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * Fabric's reviewers asked what an answer does that nobody asked for; in the original it could block the push that it
+ * named for ever, or bring it down. The lesson: an answer counts only if it answers something that is open, once, from
+ * who was asked; what it claims is a rumour until it is honoured; and the messages that it brings are as good as any,
+ * since it is the window that knows what is new. All that is said here is authentic: it comes from who holds the key.
+ */
+class ByzantinePeerScenarioTest
+{
+    private static final long GHOST = 0x6057L;
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5})
+    void shouldCountEachAcknowledgementOnceAndOnlyOfThoseWhoWereAsked(final long seed)
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(seed).key(Voice.KEY_ID);
+        final SimulatedNode node = cluster.add().attach(new SimulatedClient()).node();
+        final List<Voice> asked = new ArrayList<>();
+        for (int i = 0; i < 3; i++)
+        {
+            asked.add(new Voice(cluster, "10.9.9." + i + ":1", 0xA000 + i));
+        }
+        Voice.discover(cluster, asked);
+        asked.forEach((voice) -> voice.greet(node));
+        cluster.run(MS_NS);
+        final WireTap tap = WireTap.on(cluster);
+        assertTrue(node.client().offer("who has this?"));
+        cluster.run(10_000);
+        final long number = tap.pushes().get(0).number();
+        assertEquals(3, tap.pushes().size());
+        final Voice stranger = new Voice(cluster, "10.9.9.9:1", 0xB000);
+        stranger.greet(node);
+
+        // one good answer, and around it, in any order, all that is none
+        final Voice first = asked.get(0);
+        final Voice second = asked.get(1);
+        final List<Runnable> answers = new ArrayList<>();
+        answers.add(() -> ack(node, first, node.nodeId(), number, 1));
+        answers.add(() -> ack(node, first, node.nodeId(), number, 1));
+        answers.add(() -> ack(node, first, node.nodeId(), number, 0));
+        answers.add(() -> ack(node, stranger, node.nodeId(), number, 1));
+        answers.add(() -> ack(node, second, node.nodeId(), number, 2));
+        answers.add(() -> ack(node, second, node.nodeId(), number + 1_000, 1));
+        answers.add(() -> ack(node, second, node.nodeId(), -1, 1));
+        answers.add(() -> ack(node, second, GHOST, number, 1));
+        Collections.shuffle(answers, new Random(seed));
+        answers.forEach(Runnable::run);
+        cluster.run(MS_NS);
+
+        assertEquals(1, node.counter(CounterDescriptor.ACKS_RECEIVED));
+        assertEquals(6, node.counter(CounterDescriptor.ACKS_UNSOLICITED));
+        assertEquals(1, node.counter(CounterDescriptor.ACKS_MISDIRECTED));
+        assertEquals(0, node.messages(CounterDescriptor.MESSAGES_CONFIRMED), "one of three is not all");
+        assertEquals(0, node.counter(CounterDescriptor.PUSHES_ACKNOWLEDGED));
+
+        ack(node, second, node.nodeId(), number, 1);
+        cluster.run(MS_NS);
+        assertEquals(0, node.messages(CounterDescriptor.MESSAGES_CONFIRMED), "two of three are not all");
+        ack(node, asked.get(2), node.nodeId(), number, 0);
+        cluster.run(MS_NS);
+        assertEquals(1, node.messages(CounterDescriptor.MESSAGES_CONFIRMED));
+        assertEquals(1, node.counter(CounterDescriptor.PUSHES_ACKNOWLEDGED));
+        assertEquals(0, node.counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
+        ack(node, asked.get(2), node.nodeId(), number, 0);
+        cluster.run(MS_NS);
+        assertEquals(3, node.counter(CounterDescriptor.ACKS_RECEIVED));
+        assertEquals(7, node.counter(CounterDescriptor.ACKS_UNSOLICITED));
+        assertEquals(List.of(), node.client().messages());
+        cluster.assertNoErrors();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {11, 12, 13, 14})
+    void shouldNotBeMovedBySyncsOfAbsurdRanges(final long seed)
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(seed).key(Voice.KEY_ID).start(4);
+        cluster.run(300 * MS_NS);
+        final Random random = new Random(seed);
+        final Voice liar = new Voice(cluster, "10.9.9.9:9", 0x11A4L);
+        Voice.discover(cluster, List.of(liar));
+        long ignored = 0; // records that are beyond all sequences, or not in ascending order
+        for (int i = 0; i < 200; i++)
+        {
+            final SimulatedNode victim = cluster.node(random.nextInt(4));
+            final long origin = cluster.node(random.nextInt(4)).nodeId();
+            final long known = cluster.ledger().offeredCount(origin);
+            switch (random.nextInt(6))
+            {
+                case 0:
+                    liar.claim(victim, origin, 1, Long.MAX_VALUE);
+                    ignored += origin == victim.nodeId() ? 0 : 1;
+                    break;
+
+                case 1:
+                    liar.claim(victim, origin, Long.MAX_VALUE, Long.MAX_VALUE); // of the victim's id: for it alone
+                    ignored++;
+                    break;
+
+                case 2:
+                    liar.say(victim, liar.packet(PacketFlyweight.PULL_SYNC)
+                        .range(origin, 1, known + 100).range(origin, 50, known + 50));
+                    ignored += 2;
+                    break;
+
+                case 3:
+                    liar.say(victim, liar.packet(PacketFlyweight.PULL_SYNC)
+                        .range(origin, known + 1_000_000, known + 2_000_000).range(origin, 1, 2));
+                    ignored += 2;
+                    break;
+
+                case 4:
+                    liar.claim(victim, GHOST + random.nextInt(5), 1L << random.nextInt(62), (1L << 62) + 1 + i);
+                    ignored++;
+                    break;
+
+                default:
+                    liar.say(victim, liar.packet(PacketFlyweight.PULL_SYNC)
+                        .range(origin, known + 2, known + 2).range(origin, known + 4, known + 4)
+                        .range(origin, known + 6, 1L << 61).range(victim.nodeId(), 1, 1L << 40));
+                    ignored += origin == victim.nodeId() ? 4 : 0;
+                    break;
+            }
+            assertTrue(cluster.node(i % 4).client().offer("message " + i));
+            cluster.run(MS_NS);
+        }
+
+        cluster.runUntil(cluster::isComplete, 100 * MS_NS);
+        QuiescenceCheck.pass(cluster, 15); // every gap would be declared by now
+
+        for (final SimulatedNode node : cluster.nodes())
+        {
+            assertEquals(150, node.client().messages().size());
+            assertEquals(List.of(), node.client().gaps());
+        }
+        assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
+        assertEquals(ignored, cluster.sum(CounterDescriptor.SYNC_RECORDS_IGNORED));
+        cluster.assertNoErrors();
+        QuiescenceCheck.assertAtRest(cluster, 3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {21, 22, 23, 24})
+    void shouldGetFromTheHonestWhatALiarClaimsAndNeverSends(final long seed)
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(seed).key(Voice.KEY_ID).start(3);
+        cluster.run(300 * MS_NS);
+        final SimulatedNode victim = cluster.node(0);
+        final Voice liar = new Voice(cluster, "10.9.9.9:9", 0x11A4L);
+        Voice.discover(cluster, List.of(liar));
+        liar.greet(victim);
+        cluster.run(MS_NS);
+        // it misses all pushes, and the liar is always the first to claim what it misses
+        cluster.network().filter((from, to, packet) -> !to.equals(victim.address()) ||
+            WireTap.type(packet) != PacketFlyweight.PUSH_MESSAGE || WireTap.isProbe(packet));
+        final WireTap tap = WireTap.on(cluster);
+        int claims = 0;
+        for (int i = 1; i <= 60; i++)
+        {
+            final SimulatedNode origin = cluster.node(1 + i % 2);
+            assertTrue(origin.client().offer("message " + i));
+            if (i % 10 < 2)
+            {
+                liar.claim(victim, origin.nodeId(), 1, i);
+                claims++;
+            }
+            cluster.run(MS_NS);
+        }
+
+        // three times unanswered, 2, 10 and 10 ms on this network, and the others are asked
+        cluster.runUntil(() -> victim.client().messages().size() == 60, 600 * MS_NS);
+        cluster.network().filter(null);
+        QuiescenceCheck.pass(cluster, 12);
+
+        assertEquals(60, victim.messages(CounterDescriptor.MESSAGES_BY_PULL));
+        // not by the copies: what the victim had not confirmed by then is pushed to it once more
+        final int answered = tap.select((packet) -> packet.type() == PacketFlyweight.PULL_RESPONSE &&
+            packet.to().equals(victim.address())).stream().mapToInt(WireTap.Packet::messageCount).sum();
+        assertEquals(60, answered, "no message was asked for twice");
+        final long asked = tap.select((packet) -> packet.type() == PacketFlyweight.PULL_REQUEST &&
+            packet.to().equals(liar.address())).size();
+        assertTrue(asked > 0 && asked <= 3 * claims, "the liar was asked " + asked + " times for " + claims);
+        assertEquals(List.of(), victim.client().gaps());
+        cluster.assertNoErrors();
+        QuiescenceCheck.assertAtRest(cluster, 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {31, 32, 33})
+    void shouldForgetAClaimThatNobodyEverHonours(final long seed)
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(seed).key(Voice.KEY_ID).start(2);
+        cluster.awaitMembers().mark();
+        final SimulatedNode victim = cluster.node(0);
+        final Voice liar = new Voice(cluster, "10.9.9.9:9", 0x11A4L);
+        Voice.discover(cluster, List.of(liar));
+        final int claims = 5;
+        for (int i = 0; i < claims; i++)
+        {
+            liar.claim(victim, GHOST, 1, 1_000 + seed);
+            cluster.rest(8 * SECOND_NS); // three times after the longest back-off
+            assertEquals(3 * (i + 1), victim.since(CounterDescriptor.REQUESTS_SENT));
+            assertEquals(i + 1, victim.counter(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
+        }
+
+        assertTrue(cluster.node(0).client().offer("all is well"));
+        cluster.runUntil(cluster::isComplete, MS_NS);
+        QuiescenceCheck.pass(cluster, 12);
+        assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED), "what was only claimed is not missing");
+        assertEquals(0, cluster.node(1).since(CounterDescriptor.REQUESTS_SENT), "a rumour is not passed on");
+        QuiescenceCheck.assertAtRest(cluster, 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {41, 42, 43})
+    void shouldTakeAnUnsolicitedResponseLikeAnyOther(final long seed)
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(seed).key(Voice.KEY_ID).start(3);
+        cluster.awaitMembers().mark();
+        final SimulatedNode node = cluster.node((int)(seed % 3));
+        Voice.offered(cluster, GHOST, 20);
+        final Voice voice = new Voice(cluster, "10.9.9.9:9", 0x11A4L);
+        voice.greet(node);
+        cluster.run(MS_NS);
+        final long acks = node.counter(CounterDescriptor.ACKS_SENT);
+
+        voice.say(node, voice.run(PacketFlyweight.PULL_RESPONSE, GHOST, 1, 10));
+        voice.say(node, voice.run(PacketFlyweight.PULL_RESPONSE, GHOST, 1, 10));
+        voice.say(node, voice.run(PacketFlyweight.PULL_RESPONSE, GHOST, 6, 10));
+        cluster.run(40_000);
+        assertEquals(List.of(), node.client().messages());
+        cluster.run(100_000);
+
+        assertEquals(15, node.client().messages().size());
+        assertEquals(15, node.messages(CounterDescriptor.MESSAGES_BY_PULL));
+        assertEquals(15, node.counter(CounterDescriptor.DUPLICATES_DROPPED));
+        assertEquals(30, node.since(CounterDescriptor.PAYLOAD_COPIES));
+        cluster.run(20 * MS_NS);
+        assertEquals(acks, node.counter(CounterDescriptor.ACKS_SENT), "a response is not acknowledged");
+        cluster.runUntil(
+            () -> cluster.nodes().stream().allMatch((other) -> other.client().messages().size() == 15), SECOND_NS);
+        voice.say(node, voice.run(PacketFlyweight.PULL_RESPONSE, GHOST, 11, 10));
+        cluster.runUntil(
+            () -> cluster.nodes().stream().allMatch((other) -> other.client().messages().size() == 20), SECOND_NS);
+        assertEquals(20, node.counter(CounterDescriptor.DUPLICATES_DROPPED));
+        cluster.assertNoErrors();
+        QuiescenceCheck.assertAtRest(cluster, 2);
+    }
+
+    private static void ack(
+        final SimulatedNode node, final Voice from, final long to, final long number, final int newCount)
+    {
+        from.say(node, from.packet(PacketFlyweight.PUSH_ACK).to(to).ack(number, newCount));
+    }
+}

@@ -1,0 +1,202 @@
+package io.hearsay.internal.scenario.security;
+
+import java.util.List;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.scenario.support.WireTap;
+import io.hearsay.internal.simnet.DatagramFilter;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.ClearProtection;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Messages are accepted only with a proof that their origin alone can make, whoever hands them over. */
+class OriginAuthenticationScenarioTest
+{
+    /** Last byte of what is for the third of four members. */
+    private static final int PROOF_OF_LAST = -Long.BYTES - 1;
+
+    @Test
+    void shouldPublishInTwoPartsWhatDoesNotFitIntoARunWithItsProof()
+    {
+        final SimulatedCluster cluster =
+            new SimulatedCluster(2).proofs(8).link(SimulatedLink.LAN.withLoss(0.1)).start(3);
+        cluster.run(SECOND_NS);
+        for (int length = 900; length <= 1_050; length += 10)
+        {
+            assertTrue(cluster.node(0).client().offer("x".repeat(length)));
+        }
+
+        cluster.settle(10 * SECOND_NS);
+
+        // 1 050 bytes without a proof, 66 less with one of 8 members
+        assertEquals(16 + 7, cluster.node(0).messages(CounterDescriptor.MESSAGES_PUBLISHED));
+        assertEquals(0, cluster.sum(CounterDescriptor.REJECTED_ORIGIN_MAC));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {
+        BatchFlyweight.ORIGIN_OFFSET, BatchFlyweight.ORIGIN_OFFSET + 7, BatchFlyweight.FIRST_SEQUENCE_OFFSET + 6,
+        BatchFlyweight.FLAGS_OFFSET, BatchFlyweight.PUBLISHED_OFFSET + 5, BatchFlyweight.TOPIC_OFFSET,
+        BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH, PROOF_OF_LAST})
+    void shouldTakeNothingThatWasChangedOnItsWayAndThenTheGenuineMessage(final int change)
+    {
+        final TamperingProtection forger = new TamperingProtection(change);
+        final SimulatedCluster cluster = clusterWith(forger);
+        final SimulatedNode origin = cluster.node(0);
+        final SimulatedNode last = cluster.node(2);
+        cluster.network().block(origin.address(), last.address());
+        for (int i = 0; i < 10; i++)
+        {
+            origin.client().offer("genuine " + i);
+            cluster.run(100 * MS_NS);
+        }
+
+        assertEquals(10, cluster.node(1).client().messages().size());
+        assertTrue(forger.forgedCount > 0);
+        assertTrue(last.counter(CounterDescriptor.REJECTED_ORIGIN_MAC) > 0);
+        assertEquals(0, last.client().messages().size());
+        assertTrue(last.counter(CounterDescriptor.REQUESTS_SENT) < 20, "the forger is not asked without end");
+
+        cluster.network().unblock(origin.address(), last.address());
+        cluster.run(SECOND_NS);
+        assertEquals(10, last.client().messages().size());
+        cluster.assertNoErrors();
+    }
+
+    @Test
+    void shouldAskAnotherNodeForWhatOneForges()
+    {
+        final SimulatedCluster cluster = clusterWith(new TamperingProtection(PROOF_OF_LAST));
+        final SimulatedNode last = cluster.node(2);
+        cluster.add().attach(new SimulatedClient());
+        cluster.discoverAll();
+        cluster.run(SECOND_NS);
+        cluster.network().block(cluster.node(0).address(), last.address());
+        for (int i = 0; i < 100; i++)
+        {
+            cluster.node(0).client().offer("genuine " + i);
+            cluster.run(10 * MS_NS);
+        }
+        cluster.run(5 * SECOND_NS);
+
+        assertEquals(100, last.client().messages().size());
+        assertTrue(last.counter(CounterDescriptor.REJECTED_ORIGIN_MAC) > 0);
+        cluster.assertNoErrors();
+    }
+
+    @Test
+    void shouldNotTakeForHistoryWhatAnotherNodeCallsThat()
+    {
+        // The last node receives the publisher's first message, its member entry, only from the forger.
+        final SimulatedCluster cluster =
+            clusterWith(new TamperingProtection(TamperingProtection.CUT), (from, to, packet) ->
+            !from.equals("10.0.0.0:7400") || !to.equals("10.0.0.2:7400") ||
+                WireTap.type(packet) != PacketFlyweight.PULL_RESPONSE);
+        final SimulatedNode last = cluster.node(2);
+        cluster.network().filter(null);
+        cluster.network().block(cluster.node(0).address(), last.address());
+        cluster.runUntil(() -> last.counter(CounterDescriptor.HISTORY_SKIPPED) == 1, 2 * SECOND_NS);
+        cluster.node(0).client().offer("genuine");
+        cluster.run(SECOND_NS);
+        assertEquals(List.of(), last.client().messages());
+
+        cluster.network().unblock(cluster.node(0).address(), last.address());
+        cluster.run(SECOND_NS);
+        assertEquals(1, last.client().messages().size());
+        assertEquals(0, last.counter(CounterDescriptor.HISTORY_SKIPPED));
+        cluster.assertNoErrors();
+    }
+
+    /** An origin, a forger, and a node that may get from the forger what it does not get from the origin. */
+    private static SimulatedCluster clusterWith(final TamperingProtection forger)
+    {
+        return clusterWith(forger, null);
+    }
+
+    private static SimulatedCluster clusterWith(final TamperingProtection forger, final DatagramFilter filter)
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(3).proofs(4).start(1);
+        cluster.protections((settings) -> forger).add().attach(new SimulatedClient());
+        cluster.protections((settings) -> new ClearProtection(TamperingProtection.KEY_ID, Long.MAX_VALUE));
+        cluster.add().attach(new SimulatedClient());
+        cluster.network().filter(filter);
+        cluster.discoverAll();
+        cluster.run(SECOND_NS);
+        return cluster;
+    }
+
+    @Test
+    void shouldTakeWhatWasPublishedBeforeANodeBecameAMemberForHistory()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(4).proofs(2).journals()
+            .set(EngineOption.LOG_LENGTH, 1 << 17).start(2);
+        cluster.run(SECOND_NS);
+        offer(cluster, 2_000);
+
+        final WireTap tap = WireTap.on(cluster);
+        final SimulatedNode late = cluster.add().attach(new SimulatedClient().ordered(true)).node();
+        cluster.discoverAll();
+        cluster.run(100 * MS_NS);
+        offer(cluster, 100);
+        cluster.run(5 * SECOND_NS);
+
+        assertEquals(100, late.client().messages().size());
+        assertEquals(List.of(), late.client().gaps());
+        assertEquals(2_000, late.messages(CounterDescriptor.HISTORY_SKIPPED));
+        final long requests = tap.ofType(PacketFlyweight.PULL_REQUEST).stream()
+            .filter((request) -> request.names(cluster.node(0).nodeId())).count();
+        assertTrue(requests < 20, "it went on asking");
+        cluster.mark().run(3 * SECOND_NS);
+        assertEquals(0, late.since(CounterDescriptor.REQUESTS_SENT));
+        cluster.assertNoErrors();
+    }
+
+    @Test
+    void shouldHaveWholeRunsOnlyThoughItsHistoryBeginsInTheMidstOfOne()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(5).proofs(4).set(EngineOption.JOIN_HISTORY, 10).start(2);
+        cluster.run(SECOND_NS);
+        for (int i = 0; i < 100; i++)
+        {
+            cluster.node(0).client().offer("message " + i); // all in few runs
+        }
+        cluster.run(SECOND_NS);
+
+        final SimulatedNode late = cluster.add().attach(new SimulatedClient().retained(true)).node();
+        cluster.discoverAll();
+        cluster.run(2 * SECOND_NS);
+        final int count = late.client().messages().size();
+        assertTrue(count >= 10 && count < 60, () -> "got " + count);
+
+        cluster.crash(0);
+        cluster.crash(1);
+        final SimulatedNode last = cluster.add().attach(new SimulatedClient().retained(true)).node();
+        cluster.discoverAll();
+        cluster.run(5 * SECOND_NS);
+        assertEquals(count, last.client().messages().size(), "from the late one alone");
+        assertEquals(0, cluster.sum(CounterDescriptor.REJECTED_ORIGIN_MAC));
+        cluster.assertNoErrors();
+    }
+
+    private static void offer(final SimulatedCluster cluster, final int count)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            cluster.node(0).client().offer("message " + i);
+            cluster.run(MS_NS / 10);
+        }
+    }
+}

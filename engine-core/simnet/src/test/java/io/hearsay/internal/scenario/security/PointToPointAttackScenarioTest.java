@@ -1,0 +1,104 @@
+package io.hearsay.internal.scenario.security;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.scenario.support.Voice;
+import io.hearsay.internal.scenario.support.WireTap;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+/**
+ * Attacks of a third node, which has the cluster's key, on messages from Alice to Bob alone. It sends Bob messages for
+ * Alice, requests those for Bob, confirms them in Bob's place, and leaves out its own first message to Bob.
+ */
+class PointToPointAttackScenarioTest
+{
+    private static final long FIRST = Origin.MAX_SEQUENCE + 1;
+
+    private final SimulatedCluster cluster = new SimulatedCluster(1).key(Voice.KEY_ID).start(3);
+    private final Voice third = new Voice(cluster, "10.9.9.9:9", 0x11A4L);
+    private final SimulatedNode alice = cluster.node(0);
+    private final SimulatedNode bob = cluster.node(1);
+
+    @BeforeEach
+    void meet()
+    {
+        Voice.discover(cluster, List.of(third));
+        cluster.run(300 * MS_NS);
+        third.greet(alice);
+        third.greet(bob);
+        cluster.run(MS_NS);
+    }
+
+    @Test
+    void shouldRefuseMessagesThatAreForAnotherNode()
+    {
+        third.say(bob, third.packet(PacketFlyweight.PUSH_MESSAGE).run(alice.nodeId(), FIRST, 1, bytes("stray")));
+        third.say(bob, third.packet(PacketFlyweight.PULL_RESPONSE).run(alice.nodeId(), FIRST, 1, bytes("stray")));
+        cluster.run(SECOND_NS);
+
+        assertEquals(2, bob.counter(CounterDescriptor.REJECTED_BEYOND_WINDOW));
+        assertEquals(0, cluster.sum(CounterDescriptor.MESSAGES_DELIVERED));
+        cluster.settle(SECOND_NS);
+    }
+
+    @Test
+    void shouldNotAnswerItsRequests()
+    {
+        alice.client().offerTo(bob, "for Bob");
+        cluster.run(MS_NS);
+        final WireTap tap = WireTap.on(cluster);
+        for (final long id : new long[] {bob.nodeId(), alice.nodeId(), third.nodeId()})
+        {
+            third.say(alice, third.packet(PacketFlyweight.PULL_REQUEST).to(alice.nodeId()).range(id, FIRST, FIRST));
+        }
+        cluster.run(SECOND_NS);
+
+        assertEquals(List.of(), tap.ofType(PacketFlyweight.PULL_RESPONSE));
+        assertEquals(List.of("for Bob"), bob.client().texts());
+    }
+
+    @Test
+    void shouldHoldMessagesThatItConfirms()
+    {
+        cluster.network().filter((from, to, packet) -> !to.equals(bob.address()));
+        alice.client().offerTo(bob, "for Bob");
+        cluster.run(MS_NS);
+        third.claim(alice, bob.nodeId(), FIRST, FIRST); // as if it were Bob
+        third.claim(alice, third.nodeId(), FIRST, FIRST);
+        third.claim(alice, alice.nodeId(), FIRST + 10, Long.MAX_VALUE);
+        cluster.run(MS_NS);
+        cluster.network().filter(null);
+
+        cluster.runUntil(() -> bob.client().receivedCount() == 1, SECOND_NS);
+        assertEquals(List.of("for Bob"), bob.client().texts());
+    }
+
+    @Test
+    void shouldKeepItsMessagesApartFromThoseOfAlice()
+    {
+        third.say(bob, third.packet(PacketFlyweight.PUSH_MESSAGE).run(bob.nodeId(), FIRST + 1, 1, bytes("second")));
+        cluster.directedLedger().onOffered(third.nodeId(), bob.nodeId(), 0, bytes("second"));
+        alice.client().offerTo(bob, "first of Alice");
+        cluster.runUntil(() -> bob.client().receivedCount() == 2, SECOND_NS);
+        cluster.run(15 * SECOND_NS); // the first one never comes
+
+        assertEquals(1, bob.client().gaps().size());
+        assertEquals(third.nodeId(), bob.client().gaps().get(0).origin());
+    }
+
+    private static byte[] bytes(final String text)
+    {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+}

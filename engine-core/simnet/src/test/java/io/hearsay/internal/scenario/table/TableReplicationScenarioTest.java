@@ -1,0 +1,290 @@
+package io.hearsay.internal.scenario.table;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.SimulatedNetwork;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import io.hearsay.internal.simnet.cluster.TableClient;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Whatever happens, all nodes come to hold the newest value of each key. */
+class TableReplicationScenarioTest
+{
+    @Test
+    void shouldBringAValueToEveryNodeAsFastAsAMessage()
+    {
+        final SimulatedCluster cluster = start(1, 4, SimulatedLink.LAN.withDelay(MS_NS, MS_NS));
+        final TableClient client = new TableClient(cluster, 0);
+
+        assertTrue(client.put("EURUSD", "1000000"));
+        cluster.run(11 * MS_NS / 10);
+
+        for (final SimulatedNode node : cluster.nodes())
+        {
+            assertEquals(Map.of("EURUSD", "1000000"), TableClient.values(node));
+            assertEquals(List.of(), node.client().messages());
+        }
+        assertEquals(0, cluster.sum(CounterDescriptor.TABLE_REPAIRED));
+        cluster.assertNoErrors();
+    }
+
+    @Test
+    void shouldGiveTheTableToALateJoinerOnce()
+    {
+        final SimulatedCluster cluster = start(2, 5, SimulatedLink.LAN.withLoss(0.01));
+        final TableClient client = new TableClient(cluster, 0);
+        final int count = 3_000;
+        for (int i = 0; i < count; i++)
+        {
+            assertTrue(client.put("key " + i, "v".repeat(100)));
+        }
+        while (TableClient.values(cluster.node(0)).size() < count)
+        {
+            cluster.run(10 * MS_NS);
+        }
+        settle(cluster, 5 * SECOND_NS);
+
+        final SimulatedNode joiner = cluster.add();
+        new TableClient(cluster, 5).put("mine", "5"); // so it lacks nearly all, but not all
+        cluster.run(10 * MS_NS);
+        cluster.discoverAll();
+        final long tookNs = settle(cluster, 2 * SECOND_NS);
+
+        assertEquals(count + 1, TableClient.values(joiner).size());
+        assertTrue(tookNs < 1_500 * MS_NS, "after " + tookNs / MS_NS + " ms");
+        // some of it comes as history, too
+        final long sent = cluster.sum(CounterDescriptor.MESSAGES_POINT_TO_POINT);
+        assertTrue(sent < 3 * count / 2, "entries sent: " + sent);
+        cluster.assertNoErrors();
+    }
+
+    /** Two nodes start at once while others write, some keys without a pause, so no two tables are ever the same. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void shouldKnowWhenANewNodeHasTheTable(final long seed)
+    {
+        final SimulatedCluster cluster =
+            start(seed, 4, SimulatedLink.LAN.withDelay(5 * MS_NS, 10 * MS_NS).withLoss(0.05));
+        final List<TableClient> clients = IntStream.range(0, 4).mapToObj((i) -> new TableClient(cluster, i)).toList();
+        for (int i = 0; i < 1_000; i++)
+        {
+            clients.get(i % 4).put("old " + i, "v".repeat(100));
+        }
+        forget(cluster);
+        settle(cluster, 20 * SECOND_NS);
+        cluster.nodes().forEach((node) -> assertTrue(node.agent().state().table.isComplete()));
+
+        final List<SimulatedNode> joiners = List.of(cluster.add(), cluster.add());
+        cluster.discoverAll();
+        final List<SimulatedNode> waiting = new ArrayList<>(joiners);
+        final long startNs = cluster.network().nowNs();
+        for (int i = 0; !waiting.isEmpty(); i++)
+        {
+            clients.get(i % 4).put("busy " + i % 4, "v" + i);
+            cluster.run(MS_NS);
+            for (final SimulatedNode node : joiners)
+            {
+                if (node.agent().state().table.isComplete() && waiting.remove(node))
+                {
+                    final Map<String, String> values = TableClient.values(node);
+                    assertEquals(1_000, values.keySet().stream().filter((key) -> key.startsWith("old ")).count());
+                }
+            }
+            assertTrue(cluster.network().nowNs() - startNs < 10 * SECOND_NS, "not complete");
+        }
+    }
+
+    /** It need not wait until a node that has the table happens to choose it for an idle sync. */
+    @Test
+    void shouldKnowAtOnceThatANewNodeHasTheTable()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(1).start(5);
+        cluster.run(2 * SECOND_NS);
+
+        for (int i = 0; i < 10; i++)
+        {
+            final SimulatedNode joiner = cluster.add();
+            cluster.discoverAll();
+            cluster.runUntil(() -> joiner.agent().state().table.isComplete(), 50 * MS_NS);
+        }
+    }
+
+    @Test
+    void shouldKnowThatThereIsNoOlderTable()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(1).start(5);
+        cluster.run(2 * SECOND_NS);
+        cluster.nodes().forEach((node) -> assertTrue(node.agent().state().table.isComplete()));
+
+        final SimulatedCluster single = new SimulatedCluster(1).start(1);
+        single.run(SECOND_NS);
+        assertTrue(single.node(0).agent().state().table.isComplete());
+        final SimulatedCluster waiting = new SimulatedCluster(1);
+        waiting.add().discover("10.9.9.9:7400");
+        waiting.run(20 * SECOND_NS);
+        assertFalse(waiting.node(0).agent().state().table.isComplete());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void shouldAgreeAfterAPartition(final long seed)
+    {
+        final SimulatedCluster cluster = start(seed, 6, SimulatedLink.LAN.withLoss(0.05));
+        final SplittableRandom random = new SplittableRandom(seed);
+        final List<TableClient> clients = IntStream.range(0, 6).mapToObj((i) -> new TableClient(cluster, i)).toList();
+        write(cluster, clients, random, 300);
+        cluster.network().group("island", List.of(cluster.node(0).address(), cluster.node(1).address()));
+        cluster.network().separate("island", SimulatedNetwork.OTHERS);
+        write(cluster, clients, random, 300);
+        forget(cluster);
+        cluster.network().heal();
+
+        settle(cluster, 20 * SECOND_NS);
+        assertTrue(cluster.sum(CounterDescriptor.TABLE_REPAIRED) > 10);
+        assertTrue(TableClient.values(cluster.node(0)).size() > 10);
+    }
+
+    @Test
+    void shouldNotBringBackWhatWasRemovedWhileANodeWasAway()
+    {
+        final SimulatedCluster cluster = start(5, 3, SimulatedLink.LAN);
+        final TableClient client = new TableClient(cluster, 0);
+        client.put("a", "1");
+        client.put("b", "2");
+        cluster.run(SECOND_NS);
+        cluster.network().group("island", List.of(cluster.node(2).address()));
+        cluster.network().separate("island", SimulatedNetwork.OTHERS);
+        client.remove("a");
+        client.remove("b");
+        forget(cluster);
+        cluster.network().heal();
+
+        settle(cluster, 20 * SECOND_NS);
+
+        assertEquals(Map.of(), TableClient.values(cluster.node(2)));
+    }
+
+    @Test
+    void shouldOutliveTheRestartOfAllNodesOneAfterTheOther()
+    {
+        final SimulatedCluster cluster = start(6, 3, SimulatedLink.LAN);
+        final TableClient client = new TableClient(cluster, 0);
+        client.put("a", "1");
+        client.put("long", "v".repeat(60_000));
+        cluster.run(SECOND_NS);
+
+        for (int i = 0; i < 3; i++)
+        {
+            cluster.restart(i);
+            settle(cluster, 10 * SECOND_NS);
+        }
+
+        assertEquals(Map.of("a", "1", "long", "v".repeat(60_000)), TableClient.values(cluster.node(1)));
+    }
+
+    /** The digest rides on the idle syncs that go anyway. */
+    @Test
+    void shouldCostNoDatagramWhileNothingChanges()
+    {
+        final SimulatedCluster cluster = start(7, 3, SimulatedLink.LAN).mark();
+        new TableClient(cluster, 0).put("a", "1");
+        final SimulatedCluster other = start(7, 3, SimulatedLink.LAN).mark();
+        other.node(0).client().offer("a message instead");
+
+        final long sent = sentInTenSeconds(cluster);
+
+        assertEquals(sentInTenSeconds(other), sent, 3);
+        assertEquals(0, cluster.since(CounterDescriptor.REQUESTS_SENT));
+    }
+
+    private static long sentInTenSeconds(final SimulatedCluster cluster)
+    {
+        cluster.run(10 * SECOND_NS);
+        final long before = cluster.sum(CounterDescriptor.PACKETS_SENT);
+        cluster.run(10 * SECOND_NS);
+        return cluster.sum(CounterDescriptor.PACKETS_SENT) - before;
+    }
+
+    /** Other messages drive the entries out of all logs. */
+    private static void forget(final SimulatedCluster cluster)
+    {
+        for (final SimulatedNode node : cluster.nodes())
+        {
+            for (int i = 0; i < 100; i++)
+            {
+                assertTrue(node.client().offer(0, PublicationDescriptor.BEST_EFFORT, new byte[1_000]));
+                cluster.run(MS_NS);
+            }
+        }
+        cluster.run(12 * SECOND_NS); // and nobody repeats them
+    }
+
+    private static void write(
+        final SimulatedCluster cluster,
+        final List<TableClient> clients,
+        final SplittableRandom random,
+        final int count)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            final TableClient client = clients.get(random.nextInt(clients.size()));
+            final String key = "key " + random.nextInt(50);
+            if (random.nextInt(4) == 0)
+            {
+                client.remove(key);
+            }
+            else
+            {
+                client.put(key, "v".repeat(random.nextInt(20) == 0 ? 5_000 : 20) + i);
+            }
+            cluster.run(random.nextLong(MS_NS));
+        }
+    }
+
+    /** Runs until all tables are the same. Returns the time that took. */
+    private static long settle(final SimulatedCluster cluster, final long maxDurationNs)
+    {
+        long tookNs = 0;
+        while (!isSame(cluster))
+        {
+            assertTrue(tookNs < maxDurationNs, () -> "still different after " + maxDurationNs + " ns: " +
+                cluster.nodes().stream().map((node) -> TableClient.values(node).size()).toList());
+            cluster.run(10 * MS_NS);
+            tookNs += 10 * MS_NS;
+        }
+
+        return tookNs;
+    }
+
+    private static boolean isSame(final SimulatedCluster cluster)
+    {
+        final Map<String, String> first = TableClient.values(cluster.node(0));
+        return cluster.nodes().stream().allMatch((node) -> TableClient.values(node).equals(first));
+    }
+
+    private static SimulatedCluster start(final long seed, final int nodes, final SimulatedLink link)
+    {
+        final SimulatedCluster cluster =
+            new SimulatedCluster(seed).link(link).set(EngineOption.LOG_LENGTH, 64 * 1024)
+                .set(EngineOption.TABLE_LENGTH, EngineOption.TABLE_LENGTH.defaultValue()).start(nodes);
+        cluster.run(300 * MS_NS);
+        return cluster;
+    }
+}

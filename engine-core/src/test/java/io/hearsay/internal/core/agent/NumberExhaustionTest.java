@@ -1,0 +1,93 @@
+package io.hearsay.internal.core.agent;
+
+import java.util.List;
+
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.testing.FakeTransport;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+/**
+ * Numbers that must never come again: what a node does when it has used them all.
+ */
+class NumberExhaustionTest
+{
+    private static final long PEER = 77;
+    private static final int ADDRESS = 3;
+    private static final long EPOCH = 1L << 32;
+
+    private final AgentFixture fixture = new AgentFixture(new Settings());
+
+    @Test
+    void shouldGoOnCountingWhereThePacketKeyIsRenewed()
+    {
+        meet();
+        fixture.agent.state().sender.nextPacketNumber(EPOCH - 1);
+
+        probe();
+        probe();
+
+        assertEquals(List.of(EPOCH - 1, EPOCH), sentNumbers());
+    }
+
+    @Test
+    void shouldTakeANewIdRatherThanUseAPacketNumberAgain()
+    {
+        meet();
+        fixture.agent.state().sender.nextPacketNumber(-3);
+
+        probe();
+        probe();
+        // the very last number stays unused, so that it is known that there is none left
+        assertEquals(List.of(-3L, -2L), sentNumbers());
+        assertEquals(NodeFixture.NODE_ID, fixture.agent.nodeId());
+
+        probe();
+        assertEquals(0L, sentNumbers().get(0));
+        assertNotEquals(NodeFixture.NODE_ID, fixture.agent.nodeId());
+    }
+
+    @Test
+    void shouldTakeANewIdRatherThanRunOutOfSequences()
+    {
+        meet();
+        final Origin own = fixture.agent.state().own;
+        fixture.run(MS_NS);
+        final long last = Origin.MAX_SEQUENCE - (1L << 31) + 1;
+        own.accept(last, last, fixture.node.nowNs);
+
+        fixture.run(MS_NS);
+
+        assertNotEquals(NodeFixture.NODE_ID, fixture.agent.nodeId());
+        assertEquals(1, fixture.agent.state().own.window.highest(), "only the member entry");
+    }
+
+    private void meet()
+    {
+        fixture.discover(ADDRESS);
+        probe();
+        fixture.run(10 * MS_NS);
+        fixture.node.transport.takeSent();
+    }
+
+    private void probe()
+    {
+        fixture.receive(ADDRESS, fixture.node.from(PEER, PacketFlyweight.PUSH_MESSAGE));
+    }
+
+    private List<Long> sentNumbers()
+    {
+        return fixture.node.transport.takeSent().stream().map(NumberExhaustionTest::packetNumber).toList();
+    }
+
+    private static Long packetNumber(final FakeTransport.Packet packet)
+    {
+        return PacketFlyweight.packetNumber(new UnsafeBuffer(packet.bytes()), 0);
+    }
+}

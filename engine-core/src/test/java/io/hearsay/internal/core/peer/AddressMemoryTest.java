@@ -1,0 +1,96 @@
+package io.hearsay.internal.core.peer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Arrays;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.testing.Allocation;
+import io.hearsay.internal.core.testing.MeasuredNode;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Cost of an address that discovery names and that is never heard from: all bytes that a whole agent allocates from the
+ * first time that it takes the list until long after it has probed each of them. That is more than it keeps, never
+ * less.
+ */
+class AddressMemoryTest
+{
+    private static final int COUNT = 10_000;
+    private static final int MAX_BYTES_PER_ADDRESS = 16;
+    private static final long CYCLE_NS = 10_000_000;
+    private static final int CYCLES = 40_000; // 400 s, of which 300 s are taken by three probes of each
+
+    @Test
+    void shouldTakeAtMostSixteenBytesForAnAddressNeverHeardFrom()
+    {
+        final String[] addresses = MeasuredNode.addresses(COUNT);
+        MeasuredNode node = null;
+        long allocated = 0;
+        for (int i = 0; i < 2; i++) // the first one loads classes
+        {
+            final MeasuredNode measured = newNode();
+            run(measured, new String[]{"n1:1"}, 200);
+            allocated = Allocation.of(() -> run(measured, addresses, CYCLES));
+            node = measured;
+        }
+
+        assertEquals(0, node.agent().state().peers.candidateCount(), "each was probed three times");
+        assertTrue(
+            allocated <= (long)MAX_BYTES_PER_ADDRESS * COUNT, (double)allocated / COUNT + " bytes for each address");
+        assertTrue(node.agent().state().peers.addressBytes() <= allocated);
+    }
+
+    @Test
+    void shouldAllocateNothingWhenDiscoverySaysTheSameAgain()
+    {
+        final String[] addresses = MeasuredNode.addresses(COUNT);
+        final MeasuredNode node = newNode();
+        run(node, addresses, 10);
+
+        Allocation.assertEndsAtZero(12, () ->
+        {
+            for (int i = 0; i < 20; i++)
+            {
+                run(node, addresses, 1);
+            }
+        });
+
+        assertEquals(0, node.releasedCount());
+    }
+
+    @Test
+    void shouldFollowAListWhateverItsOrder()
+    {
+        final MeasuredNode node = newNode();
+        run(node, MeasuredNode.addresses(100), 1);
+        final String[] some = Arrays.copyOfRange(MeasuredNode.addresses(1_000), 50, 1_000);
+        some[10] = some[500]; // and one of them twice
+        run(node, some, 1);
+
+        assertEquals(949, node.agent().state().peers.candidateCount());
+        assertEquals(51, node.releasedCount());
+        for (int i = 0; i < 1_000; i++)
+        {
+            assertEquals(i >= 50 && i != 60, node.agent().state().peers.isDiscovered(i), "address " + i);
+        }
+        run(node, new String[0], 1);
+        assertEquals(0, node.agent().state().peers.candidateCount());
+        assertEquals(1_000, node.count(CounterDescriptor.PEERS_EVICTED));
+    }
+
+    private static MeasuredNode newNode()
+    {
+        return new MeasuredNode(
+            new Settings().set(EngineOption.LOG_LENGTH, 64 * 1_024).set(EngineOption.MAX_ORIGINS, 16));
+    }
+
+    private static void run(final MeasuredNode node, final String[] addresses, final int cycles)
+    {
+        node.agent().discovered(addresses);
+        node.run(cycles, CYCLE_NS);
+    }
+}
