@@ -30,7 +30,7 @@ final class ClientRegistry implements MessageHandler
 
     private final ArrayList<AttachedClient> clients = new ArrayList<>();
     private final Path directory;
-    private final Gossip gossip;
+    private final ProtocolAgent gossip;
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
     private final NanoClock clock;
@@ -40,7 +40,7 @@ final class ClientRegistry implements MessageHandler
     private int detailedCount;
     private boolean isLeaving;
 
-    ClientRegistry(final EngineResources resources, final Gossip gossip)
+    ClientRegistry(final EngineResources resources, final ProtocolAgent gossip)
     {
         this.gossip = gossip;
         directory = resources.directory().path();

@@ -35,7 +35,7 @@ public final class EngineAgent implements Agent
     private final EngineCounters counters;
     private final EngineErrors errors;
     private final Journal journal;
-    private final Gossip gossip;
+    private final ProtocolAgent gossip;
     private final ClientRegistry clients;
     private final KeyringCommands keys;
     private final CommandRing commands;
@@ -55,10 +55,11 @@ public final class EngineAgent implements Agent
     public EngineAgent(
         final EngineResources resources, final GossipAgent agent, final KeyringCommands keys, final String roleName)
     {
-        this(resources, Gossip.of(agent), keys, roleName);
+        this(resources, ProtocolAgent.of(agent), keys, roleName);
     }
 
-    EngineAgent(final EngineResources resources, final Gossip gossip, final KeyringCommands keys, final String roleName)
+    EngineAgent(
+        final EngineResources resources, final ProtocolAgent gossip, final KeyringCommands keys, final String roleName)
     {
         this.resources = resources;
         file = resources.file();

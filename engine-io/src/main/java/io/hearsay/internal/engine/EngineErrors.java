@@ -5,7 +5,7 @@ import java.util.Map;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.host.ErrorLogger;
-import io.hearsay.internal.host.ThreadEndedException;
+import io.hearsay.internal.host.ThreadTerminatedException;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.SystemEpochClock;
@@ -46,7 +46,7 @@ public final class EngineErrors implements ErrorHandler, AutoCloseable
     @Override
     public void onError(final Throwable throwable)
     {
-        if (throwable instanceof ThreadEndedException)
+        if (throwable instanceof ThreadTerminatedException)
         {
             counters.increment(CounterDescriptor.THREADS_FAILED);
         }

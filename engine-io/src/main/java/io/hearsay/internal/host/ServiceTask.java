@@ -19,7 +19,7 @@ public final class ServiceTask implements Runnable
      * @param onFailed declares the service failed; it should allocate nothing, as an OutOfMemoryError may be the
      * reason.
      * @param consequence what no longer works and what to do, the end of a sentence.
-     * @param errorHandler gets a {@link ThreadEndedException}.
+     * @param errorHandler gets a {@link ThreadTerminatedException}.
      */
     public ServiceTask(
         final Runnable work, final Runnable onFailed, final String consequence, final ErrorHandler errorHandler)
@@ -56,7 +56,7 @@ public final class ServiceTask implements Runnable
             finally
             {
                 HeapExhaustion.awaitRecovery(ex);
-                errorHandler.onError(new ThreadEndedException(Thread.currentThread().getName(), consequence, ex));
+                errorHandler.onError(new ThreadTerminatedException(Thread.currentThread().getName(), consequence, ex));
             }
         }
     }

@@ -68,7 +68,7 @@ public final class Journal implements MessageJournal, AutoCloseable
             catalog,
             new SegmentTail(history, damage),
             sync,
-            new Lookup(questions, catalog, damage),
+            new RangeScan(questions, catalog, damage),
             recovery.nextFirst());
         errorHandler = context.errorHandler;
     }

@@ -22,7 +22,7 @@ final class JournalMaintenance implements Agent
     private final SegmentCatalog catalog;
     private final SegmentTail tail;
     private final JournalSync sync;
-    private final Lookup lookup;
+    private final RangeScan lookup;
     private final SegmentPreparation preparation;
     private final JournalContext context;
     private final ArrayList<StoredSegment> pending;
@@ -44,7 +44,7 @@ final class JournalMaintenance implements Agent
         final SegmentCatalog catalog,
         final SegmentTail tail,
         final JournalSync sync,
-        final Lookup lookup,
+        final RangeScan lookup,
         final long nextFirst)
     {
         this.writer = writer;

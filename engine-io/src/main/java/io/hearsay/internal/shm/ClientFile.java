@@ -66,7 +66,7 @@ public final class ClientFile implements AutoCloseable
         this.head = head;
         this.tail = tail;
         this.facts = facts;
-        header = new UnsafeBuffer(head, 0, Pages.LENGTH);
+        header = new UnsafeBuffer(head, 0, PageAlignment.LENGTH);
         publication = new ManyToOneRingBuffer(new UnsafeBuffer(
             head, PUBLICATION_RING_OFFSET, facts.publicationRingLength() + RingBufferDescriptor.TRAILER_LENGTH));
         delivery = new ManyToOneRingBuffer(new UnsafeBuffer(
@@ -92,7 +92,7 @@ public final class ClientFile implements AutoCloseable
         final Path path = directory.resolve(fileName(clientId));
         try (FileChannel channel = MappedFiles.open(path))
         {
-            if (channel.size() < Pages.LENGTH)
+            if (channel.size() < PageAlignment.LENGTH)
             {
                 throw new InvalidFileException(path + " is truncated: it has " + channel.size() + " bytes");
             }
@@ -112,7 +112,7 @@ public final class ClientFile implements AutoCloseable
     private static ClientInfo validated(final Path path, final FileChannel channel, final long clientId)
         throws IOException
     {
-        final MappedByteBuffer mapped = channel.map(READ_WRITE, 0, Pages.LENGTH);
+        final MappedByteBuffer mapped = channel.map(READ_WRITE, 0, PageAlignment.LENGTH);
         try
         {
             final UnsafeBuffer header = new UnsafeBuffer(mapped);
@@ -154,12 +154,12 @@ public final class ClientFile implements AutoCloseable
     {
         try (FileChannel channel = MappedFiles.open(directory.resolve(fileName(clientId))))
         {
-            if (channel.size() < Pages.LENGTH)
+            if (channel.size() < PageAlignment.LENGTH)
             {
                 return;
             }
 
-            final MappedByteBuffer mapped = channel.map(READ_WRITE, 0, Pages.LENGTH);
+            final MappedByteBuffer mapped = channel.map(READ_WRITE, 0, PageAlignment.LENGTH);
             try
             {
                 final UnsafeBuffer header = new UnsafeBuffer(mapped);

@@ -103,7 +103,7 @@ public final class ClientFileDescriptor
 
     /** Number of topics of a client that takes all messages. */
     public static final int ALL_TOPICS = -1;
-    public static final int PUBLICATION_RING_OFFSET = Pages.LENGTH;
+    public static final int PUBLICATION_RING_OFFSET = PageAlignment.LENGTH;
 
     /** Flag: deliver in the order of each origin's sequences. */
     public static final int FLAG_ORDERED = 1;
@@ -168,7 +168,7 @@ public final class ClientFileDescriptor
     /** Length of a ring with its trailer, in whole pages. */
     static long paddedLength(final int ringLength)
     {
-        return Pages.align((long)ringLength + RingBufferDescriptor.TRAILER_LENGTH);
+        return PageAlignment.align((long)ringLength + RingBufferDescriptor.TRAILER_LENGTH);
     }
 
     /** Write the header of a new file, the magic last. */

@@ -69,7 +69,7 @@ public final class EngineFile implements AutoCloseable
     {
         final int metadataOffset = (int)metadataOffset(commandLength, answersLength);
         this.mapped = mapped;
-        header = new UnsafeBuffer(mapped, 0, Pages.LENGTH);
+        header = new UnsafeBuffer(mapped, 0, PageAlignment.LENGTH);
         commands = new ManyToOneRingBuffer(
             new UnsafeBuffer(mapped, COMMAND_RING_OFFSET, commandLength + RingBufferDescriptor.TRAILER_LENGTH));
         responses = new UnsafeBuffer(
@@ -141,7 +141,7 @@ public final class EngineFile implements AutoCloseable
         throws IOException
     {
         final long length = channel.size();
-        if (length < Pages.LENGTH || length > Integer.MAX_VALUE)
+        if (length < PageAlignment.LENGTH || length > Integer.MAX_VALUE)
         {
             throw new InvalidFileException(path + " is no engine file: it has " + length + " bytes");
         }
@@ -160,7 +160,7 @@ public final class EngineFile implements AutoCloseable
 
     private static EngineFile validated(final Path path, final MappedByteBuffer mapped) throws InvalidFileException
     {
-        final UnsafeBuffer header = new UnsafeBuffer(mapped, 0, Pages.LENGTH);
+        final UnsafeBuffer header = new UnsafeBuffer(mapped, 0, PageAlignment.LENGTH);
         MappedFiles.requireLayout(path, "engine file", header, MAGIC, LAYOUT_VERSION);
         final int commandLength = header.getInt(COMMAND_RING_LENGTH_OFFSET);
         final int answersLength = header.getInt(ANSWERS_LENGTH_OFFSET);
@@ -185,7 +185,7 @@ public final class EngineFile implements AutoCloseable
 
     private static boolean isPowerOfTwo(final int length)
     {
-        return length >= Pages.LENGTH && Integer.bitCount(length) == 1;
+        return length >= PageAlignment.LENGTH && Integer.bitCount(length) == 1;
     }
 
     /** As of the start of the engine. */

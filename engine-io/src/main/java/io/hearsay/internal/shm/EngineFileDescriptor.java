@@ -105,7 +105,7 @@ public final class EngineFileDescriptor
 
     /** Activity timestamp of an engine that was closed. */
     public static final long ACTIVITY_CLOSED = -1;
-    public static final int COMMAND_RING_OFFSET = Pages.LENGTH;
+    public static final int COMMAND_RING_OFFSET = PageAlignment.LENGTH;
     public static final int COMMAND_RING_LENGTH = 64 * 1024;
     public static final int ANSWERS_LENGTH = 64 * 1024;
     public static final int METADATA_LENGTH = 256 * 1024;
@@ -120,13 +120,13 @@ public final class EngineFileDescriptor
 
     static long answersOffset(final int commandRingLength)
     {
-        return COMMAND_RING_OFFSET + Pages.align((long)commandRingLength + RingBufferDescriptor.TRAILER_LENGTH);
+        return COMMAND_RING_OFFSET + PageAlignment.align((long)commandRingLength + RingBufferDescriptor.TRAILER_LENGTH);
     }
 
     static long metadataOffset(final int commandRingLength, final int answersLength)
     {
         return answersOffset(commandRingLength) +
-            Pages.align((long)answersLength + BroadcastBufferDescriptor.TRAILER_LENGTH);
+            PageAlignment.align((long)answersLength + BroadcastBufferDescriptor.TRAILER_LENGTH);
     }
 
     /** Write the header of a new file, the magic last. */

@@ -46,7 +46,7 @@ public final class TableFile implements AutoCloseable
     private static final int MAGIC_OFFSET = 0;
     private static final int VERSION_OFFSET = MAGIC_OFFSET + Long.BYTES;
     private static final int LENGTH_OFFSET = VERSION_OFFSET + Integer.BYTES;
-    private static final int MEMORY_OFFSET = Pages.LENGTH;
+    private static final int MEMORY_OFFSET = PageAlignment.LENGTH;
 
     private final MappedByteBuffer mapped;
     private final UnsafeBuffer memory;
@@ -172,7 +172,7 @@ public final class TableFile implements AutoCloseable
 
     private static long fileLength(final int tableLength)
     {
-        return MEMORY_OFFSET + Pages.align(TableStore.memoryLength(tableLength));
+        return MEMORY_OFFSET + PageAlignment.align(TableStore.memoryLength(tableLength));
     }
 
     public UnsafeBuffer memory()

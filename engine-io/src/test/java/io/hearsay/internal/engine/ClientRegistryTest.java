@@ -143,7 +143,7 @@ class ClientRegistryTest
     @Test
     void shouldNotCallAClientSilentThatSaidThatItGoes() throws IOException
     {
-        final ClientRegistry other = new ClientRegistry(engine.resources, new Gossip(
+        final ClientRegistry other = new ClientRegistry(engine.resources, new ProtocolAgent(
             engine,
             () -> 1,
             port -> true,

@@ -49,7 +49,7 @@ public final class FakeEngine implements Agent
     public final OfferedKeys offeredKeys;
     public volatile boolean isDraining = true;
     final EngineResources resources;
-    final Gossip gossip;
+    final ProtocolAgent gossip;
     public int maxClients = 8;
     public int closeCount;
     Error closeFault;
@@ -106,7 +106,7 @@ public final class FakeEngine implements Agent
             null,
             EngineOption.DUTY_CYCLE_THRESHOLD.defaultValue(),
             EngineOption.CLOSE_TIMEOUT.defaultValue());
-        gossip = new Gossip(
+        gossip = new ProtocolAgent(
             this, () -> this.nodeId, this::attach, this::detach, this::abandon, () -> {}, () -> hasLeft);
         agent = new EngineAgent(resources, gossip, keys, "fake");
     }

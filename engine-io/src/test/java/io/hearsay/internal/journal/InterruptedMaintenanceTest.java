@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * An interrupt of the keeper's thread, which would close each file in use, loses nothing, and everything is forced.
  */
 @Timeout(60)
-class InterruptedKeeperTest
+class InterruptedMaintenanceTest
 {
     @TempDir
     Path parent;

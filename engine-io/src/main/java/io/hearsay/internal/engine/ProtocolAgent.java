@@ -14,7 +14,7 @@ import org.agrona.concurrent.Agent;
  * <code>detach</code> and <code>abandon</code> (of a dead client) if it is unknown. The duty cycles that follow
  * <code>leave</code> are needed until <code>hasLeft</code>.
  */
-record Gossip(
+record ProtocolAgent(
     Agent agent,
     LongSupplier nodeId,
     Predicate<ClientPort> attach,
@@ -23,9 +23,9 @@ record Gossip(
     Runnable leave,
     BooleanSupplier hasLeft)
 {
-    static Gossip of(final GossipAgent agent)
+    static ProtocolAgent of(final GossipAgent agent)
     {
-        return new Gossip(
+        return new ProtocolAgent(
             agent, agent::nodeId, agent::attach, agent::detach, agent::abandon, agent::leave, agent::hasLeft);
     }
 }

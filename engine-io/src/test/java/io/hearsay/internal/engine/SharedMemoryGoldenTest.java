@@ -5,7 +5,6 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
@@ -14,7 +13,7 @@ import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.testing.TestMembers;
 import io.hearsay.internal.core.wire.BatchFlyweight;
-import io.hearsay.internal.formats.Recording;
+import io.hearsay.internal.formats.GoldenFiles;
 import io.hearsay.internal.shm.ClientFile;
 import io.hearsay.internal.shm.ClientFileDescriptor;
 import io.hearsay.internal.shm.ClientInfo;
@@ -27,8 +26,6 @@ import org.agrona.concurrent.ringbuffer.RingBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -36,12 +33,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * An engine serves the clients of all recorded layouts. A recording holds the engine's file, which such a client opens,
- * the client's new file, and both rings after some messages.
+ * Compares the shared-memory formats with golden files: the engine file, a new client file, and the client's
+ * publication and delivery rings after a few messages.
  */
-class RecordedClientTest
+class SharedMemoryGoldenTest
 {
-    private static final String FORMAT = "client";
+    private static final String FORMAT = "shared-memory";
     private static final String CLIENT_FILE = "client-7.dat";
     private static final String PUBLICATION = "publication";
     private static final String DELIVERY = "delivery";
@@ -60,33 +57,27 @@ class RecordedClientTest
     }
 
     @Test
-    void shouldWriteWhatIsRecorded() throws IOException
+    void shouldWriteGoldenFiles() throws IOException
     {
         EngineFile.create(directory, ENGINE).close();
         final Map<String, byte[]> files;
         try (ClientFile file = ClientFile.create(
             directory, new ClientInfo(7, 1, RING_LENGTH, RING_LENGTH, ClientFileDescriptor.FLAG_ORDERED, TOPICS)))
         {
-            files = Recording.filesOf(directory);
+            files = GoldenFiles.filesOf(directory);
             offer(file);
             deliver(file.delivery());
             files.put(PUBLICATION, bytes(file.publication().buffer()));
             files.put(DELIVERY, bytes(file.delivery().buffer()));
         }
 
-        Recording.check(FORMAT, ClientFileDescriptor.LAYOUT_VERSION, files);
+        GoldenFiles.check(FORMAT, files);
     }
 
-    static List<Path> recordings() throws IOException
+    @Test
+    void shouldServeGoldenClientFile() throws IOException
     {
-        return Recording.all(FORMAT);
-    }
-
-    @ParameterizedTest
-    @MethodSource("recordings")
-    void shouldServeEachRecordedClient(final Path recording) throws IOException
-    {
-        final Map<String, byte[]> files = Recording.read(recording);
+        final Map<String, byte[]> files = GoldenFiles.read(FORMAT);
         final Path path = directory.resolve("engine");
         final FakeEngine engine = new FakeEngine(path);
         final ClientRegistry registry = new ClientRegistry(engine.resources, engine.gossip);
@@ -102,17 +93,16 @@ class RecordedClientTest
         client.publication().buffer().putBytes(0, files.get(PUBLICATION));
         engine.doWork();
         assertEquals("hello", new String(engine.published.get(0), StandardCharsets.US_ASCII));
-        assertEquals(4, engine.published.size(), "a short message, and a long one in three parts");
+        assertEquals(4, engine.published.size(), "Expected one unfragmented message and three fragments.");
 
         registry.close();
         engine.agent.onClose();
     }
 
-    @ParameterizedTest
-    @MethodSource("recordings")
-    void shouldOpenEachRecordedEngine(final Path recording) throws IOException
+    @Test
+    void shouldOpenGoldenEngineFile() throws IOException
     {
-        Files.write(directory.resolve("engine.dat"), Recording.read(recording).get("engine.dat"));
+        Files.write(directory.resolve("engine.dat"), GoldenFiles.read(FORMAT).get("engine.dat"));
         try (EngineFile file = EngineFile.open(directory))
         {
             assertEquals(ENGINE, file.info());
@@ -126,9 +116,9 @@ class RecordedClientTest
         message.putInt(PublicationDescriptor.FLAGS_OFFSET, PublicationDescriptor.RELIABLE);
         message.putStringWithoutLengthAscii(PublicationDescriptor.PAYLOAD_OFFSET, "hello");
         assertTrue(file.publication().write(PublicationDescriptor.MESSAGE_TYPE_ID, message, 0, message.capacity()));
-        final UnsafeBuffer longOne = new UnsafeBuffer(new byte[1_900]);
+        final UnsafeBuffer fragmented = new UnsafeBuffer(new byte[1_900]);
         assertTrue(Fragmenter.write(
-            file.publication(), 8, PublicationDescriptor.RELIABLE, longOne, 0, longOne.capacity()) > 0);
+            file.publication(), 8, PublicationDescriptor.RELIABLE, fragmented, 0, fragmented.capacity()) > 0);
     }
 
     private static void deliver(final RingBuffer ring)

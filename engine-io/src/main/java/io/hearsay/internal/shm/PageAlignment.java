@@ -1,11 +1,11 @@
 package io.hearsay.internal.shm;
 
 /** Rounds to whole pages: parts of a file start at a page, so that each can be mapped by itself. */
-final class Pages
+final class PageAlignment
 {
     static final int LENGTH = 4_096;
 
-    private Pages()
+    private PageAlignment()
     {
     }
 

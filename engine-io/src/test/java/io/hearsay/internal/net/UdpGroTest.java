@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
  * Several datagrams of a sender that the kernel returns with one call. Only on systems that support it; the build sets
  * the JVM's flags.
  */
-class UdpMergeTest
+class UdpGroTest
 {
     private static final int POLL_LIMIT = 64;
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * continues in the next segment.
  */
 @Timeout(60)
-class CutSegmentTest
+class TruncatedSegmentTest
 {
     @TempDir
     Path parent;

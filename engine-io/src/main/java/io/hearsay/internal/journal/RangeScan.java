@@ -14,7 +14,7 @@ import org.agrona.concurrent.ringbuffer.RingBuffer;
  * these is scanned until it has yielded as much. A node that catches up asks in sequence, so a scan starts where the
  * last one for the same origin ended. A step is bounded. Journal's thread.
  */
-final class Lookup
+final class RangeScan
 {
     private static final int MAX_STEP_LENGTH = 1024 * 1024;
     private static final int MAX_HINTS = 1_024;
@@ -43,7 +43,7 @@ final class Lookup
     private boolean isWrapped;
     private boolean isRunPending;
 
-    Lookup(final ReadRequests questions, final SegmentCatalog catalog, final DamageReport damage)
+    RangeScan(final ReadRequests questions, final SegmentCatalog catalog, final DamageReport damage)
     {
         questionRing = questions.questionRing;
         answerRing = questions.answerRing;

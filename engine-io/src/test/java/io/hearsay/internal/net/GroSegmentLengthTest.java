@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Boundaries between merged datagrams, some of which lie about their length.
  */
-class MergedLengthTest
+class GroSegmentLengthTest
 {
     private static final int LENGTH = 1_000;
     private static final int COUNT = 20;

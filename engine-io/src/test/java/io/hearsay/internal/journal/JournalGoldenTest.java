@@ -1,8 +1,5 @@
 package io.hearsay.internal.journal;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import java.io.IOException;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
@@ -10,15 +7,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-import io.hearsay.internal.formats.Recording;
+import io.hearsay.internal.formats.GoldenFiles;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** The journals of all earlier versions of the format are read and continued. */
-class RecordedJournalTest
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+/** Compares the segment and index formats of the journal with golden files. */
+class JournalGoldenTest
 {
     private static final String FORMAT = "journal";
 
@@ -32,31 +30,25 @@ class RecordedJournalTest
     }
 
     @Test
-    void shouldWriteWhatIsRecorded() throws IOException
+    void shouldWriteGoldenFiles() throws IOException
     {
         try (JournalFixture fixture = new JournalFixture(directory))
         {
             fixture.nowMs = 1_700_000_000_000L;
             fixture.open();
-            fixture.append(1, 1, 2, 5); // own messages
+            fixture.append(1, 1, 2, 5); // Origin 1 is the local node.
             fixture.append(2, 7, 1, 1_000);
             fixture.journal.appendGap(3, fixture.nowMs);
-            fixture.fill(3, 1, 131); // completes a segment
+            fixture.fill(3, 1, 131); // This fills the first segment.
         }
 
-        Recording.check(FORMAT, SegmentDescriptor.VERSION, Recording.filesOf(directory));
+        GoldenFiles.check(FORMAT, GoldenFiles.filesOf(directory));
     }
 
-    static List<Path> recordings() throws IOException
+    @Test
+    void shouldRecoverAndAppendToGoldenJournal() throws IOException
     {
-        return Recording.all(FORMAT);
-    }
-
-    @ParameterizedTest
-    @MethodSource("recordings")
-    void shouldContinueEachRecordedJournal(final Path recording) throws IOException
-    {
-        for (final Map.Entry<String, byte[]> file : Recording.read(recording).entrySet())
+        for (final Map.Entry<String, byte[]> file : GoldenFiles.read(FORMAT).entrySet())
         {
             Files.write(directory.resolve(file.getKey()), file.getValue());
         }
