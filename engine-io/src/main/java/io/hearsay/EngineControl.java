@@ -19,9 +19,8 @@ import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Changes the keys and algorithms of a running engine, from its process or another one of the same user. A cluster
- * changes its key in three steps, each on every node before the next: add the new key, use it, remove the old one; its
- * algorithm likewise.
+ * Changes the keys of a running engine, from its process or another one of the same user. A cluster
+ * changes its key in three steps, each on every node before the next: add the new key, use it, remove the old one.
  * <p>
  * Each call waits for the engine's answer and returns the resulting keys. An IllegalArgumentException has the reason
  * why the engine refused, and nothing has changed; after an IllegalStateException there was no answer in time: check
@@ -164,24 +163,6 @@ public final class EngineControl implements AutoCloseable
     public List<KeyStatus> removeKey(final String keyId)
     {
         return ask(KeyringOperation.REMOVE_KEY, keyId);
-    }
-
-    /** Also accept packets in another algorithm, any but <code>NONE</code>. */
-    public List<KeyStatus> addAlgorithm(final String algorithm)
-    {
-        return ask(KeyringOperation.ADD_ALGORITHM, algorithm);
-    }
-
-    /** Send in an accepted algorithm from the next packet on. */
-    public List<KeyStatus> useAlgorithm(final String algorithm)
-    {
-        return ask(KeyringOperation.USE_ALGORITHM, algorithm);
-    }
-
-    /** No longer accept packets in an algorithm, which must not be the one used for sending. */
-    public List<KeyStatus> removeAlgorithm(final String algorithm)
-    {
-        return ask(KeyringOperation.REMOVE_ALGORITHM, algorithm);
     }
 
     /** Release the engine's file; the engine continues. Idempotent. */

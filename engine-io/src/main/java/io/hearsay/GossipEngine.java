@@ -192,7 +192,7 @@ public final class GossipEngine implements AutoCloseable
     }
 
     /**
-     * Change keys and algorithms from the engine's own process, also with keys that are in no file. Not for the thread
+     * Change keys from the engine's own process, also with keys that are in no file. Not for the thread
      * that runs the engine. The caller closes the control.
      *
      * @throws IllegalStateException if the engine is closed.
@@ -203,7 +203,7 @@ public final class GossipEngine implements AutoCloseable
     }
 
     /**
-     * Change keys and algorithms from the thread that runs the engine, also with keys that are in no file.
+     * Change keys from the thread that runs the engine, also with keys that are in no file.
      *
      * @param engineInvoker of {@link #agent()}, invoked while a call waits.
      * @throws IllegalStateException if the engine is closed.

@@ -129,10 +129,7 @@ class EngineControlTest
         assertEquals(List.of(idOf(first), idOf(second)), ids(control.addKey(second)));
         assertTrue(control.useKey(idOf(second)).get(1).isSending());
         assertEquals(List.of(idOf(second)), ids(control.removeKey(idOf(first))));
-        final List<KeyStatus> same = control.addAlgorithm("AES-256-OCB");
-        assertEquals(same, control.useAlgorithm("AES-256-OCB"));
-        assertEquals("AES-256-OCB", same.get(0).algorithm());
-        assertRefused("used for sending", control, one -> one.removeAlgorithm("AES-256-OCB"));
+        assertEquals("AES-256-OCB", control.keys().get(0).algorithm());
     }
 
     @Test
@@ -154,7 +151,6 @@ class EngineControlTest
         assertRefused("chmod 600", control, one -> one.addPassphrase(open644));
         assertRefused("no key 00000007", control, one -> one.useKey("00000007"));
         assertRefused("used for sending", control, one -> one.removeKey(ids(one.keys()).get(0)));
-        assertRefused("NONE", control, one -> one.addAlgorithm("NONE"));
         final IllegalArgumentException refusal =
             assertThrows(IllegalArgumentException.class, () -> control.addKey(garbage));
         assertFalse(refusal.getMessage().contains("SECRET"), refusal.getMessage());
@@ -184,7 +180,6 @@ class EngineControlTest
         assertEquals("NONE", control.keys().get(0).algorithm());
         assertRefused("clear text", control, one -> one.addKey(key));
         assertRefused("clear text", control, EngineControl::reloadKeys);
-        assertRefused("clear text", control, one -> one.addAlgorithm("AES-256-OCB"));
         assertRefused("clear text", control, one -> one.useKey(ids(one.keys()).get(0)));
     }
 

@@ -1,10 +1,9 @@
 package io.hearsay;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -19,6 +18,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
  * A cluster changes its key, and its algorithm, in the operator's three steps, while all nodes publish.
@@ -108,7 +109,7 @@ class RotationTest
 
     @ParameterizedTest
     @MethodSource("algorithms")
-    void shouldChangeTheAlgorithmWithoutLosingAMessage(final String next) throws IOException
+    void shouldChangeAlgorithmByRollingRestartsWithoutLoss(final String next) throws IOException
     {
         final String before = "AES-256-OCB";
         final Path key = newKey("key");
@@ -117,14 +118,11 @@ class RotationTest
             cluster.join(context -> context.keyFile(key));
         }
 
-        cluster.tellAll(control -> control.addAlgorithm(next));
-        cluster.restart(2, context -> context.keyFile(key).option("hearsay.algorithm", before)
+        restartAll(context -> context.keyFile(key).option("hearsay.algorithm", before)
             .option("hearsay.acceptedAlgorithms", next));
-        cluster.tellAll(control -> control.useAlgorithm(next));
-        cluster.restart(2, context -> context.keyFile(key).option("hearsay.algorithm", next)
+        restartAll(context -> context.keyFile(key).option("hearsay.algorithm", next)
             .option("hearsay.acceptedAlgorithms", before));
-        cluster.tellAll(control -> control.removeAlgorithm(before));
-        cluster.restart(2, context -> context.keyFile(key).option("hearsay.algorithm", next));
+        restartAll(context -> context.keyFile(key).option("hearsay.algorithm", next));
         cluster.tellAll(control -> assertEquals(
             List.of(next), control.keys().stream().map(KeyStatus::algorithm).toList()));
         assertNothingRefused();
@@ -140,6 +138,15 @@ class RotationTest
         left.close();
         cluster.settle();
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
+    }
+
+    private void restartAll(final UnaryOperator<GossipEngine.Context> options)
+    {
+        for (int i = 0; i < cluster.nodes().size(); i++)
+        {
+            cluster.restart(i, options);
+            assertNothingRefused();
+        }
     }
 
     static Stream<String> algorithms()

@@ -133,7 +133,6 @@ public final class ClusterProtection
             if (algorithm.isKeyed())
             {
                 acceptedKeys.forEach(other -> addKey(protection, other));
-                accepted.forEach(protection::addAlgorithm);
             }
             return protection;
         }
@@ -154,7 +153,7 @@ public final class ClusterProtection
     {
         try (ClusterKey named = key.forCluster(clusterName))
         {
-            return SuiteRing.keyed(algorithm, named);
+            return SuiteRing.keyed(algorithm, accepted, named);
         }
     }
 

@@ -39,27 +39,6 @@ public interface Keyring extends PacketProtection
     void removeKey(int keyId);
 
     /**
-     * Accepts packets with another algorithm, with every key of the ring. No effect if it is accepted already.
-     *
-     * @throws IllegalArgumentException if it is NONE.
-     */
-    void addAlgorithm(Algorithm algorithm);
-
-    /**
-     * Sends with an accepted algorithm from the next packet on.
-     *
-     * @throws IllegalArgumentException if it is not accepted.
-     */
-    void useAlgorithm(Algorithm algorithm);
-
-    /**
-     * Stops accepting an algorithm, and overwrites everything derived for it.
-     *
-     * @throws IllegalArgumentException if it is not accepted, or used for sending.
-     */
-    void removeAlgorithm(Algorithm algorithm);
-
-    /**
      * Returns an entry for each key with each algorithm, in the order in which the keys were added. An entry under
      * which packets no longer arrive can be removed. Allocates.
      */

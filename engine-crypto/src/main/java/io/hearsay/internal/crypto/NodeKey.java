@@ -1,5 +1,9 @@
 package io.hearsay.internal.crypto;
 
+import java.util.Arrays;
+
+import org.agrona.CloseHelper;
+
 /** Key of one node, with a suite for each algorithm that it was used with. */
 final class NodeKey implements AutoCloseable
 {
@@ -49,24 +53,12 @@ final class NodeKey implements AutoCloseable
         return count;
     }
 
-    void closeSuite(final Algorithm algorithm)
-    {
-        final int index = algorithm.number();
-        if (suites[index] != null)
-        {
-            suites[index].close();
-            suites[index] = null;
-        }
-    }
-
     /** Wipes the key. Idempotent. */
     @Override
     public void close()
     {
-        for (final Algorithm algorithm : Algorithm.values())
-        {
-            closeSuite(algorithm);
-        }
+        CloseHelper.closeAll(suites);
+        Arrays.fill(suites, null);
         packetKeys.close();
         key.close();
     }

@@ -179,20 +179,6 @@ public final class NodeKeys implements AutoCloseable
         return result;
     }
 
-    void removeAlgorithm(final Algorithm algorithm)
-    {
-        used.closeSuite(algorithm);
-        newest.closeSuite(algorithm);
-        nodes.values().forEach(node ->
-        {
-            node.newest.closeSuite(algorithm);
-            if (node.previous != null)
-            {
-                node.previous.closeSuite(algorithm);
-            }
-        });
-    }
-
     @Override
     public void close()
     {

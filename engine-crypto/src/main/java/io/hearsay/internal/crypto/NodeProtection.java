@@ -128,26 +128,6 @@ final class NodeProtection implements Keyring
     }
 
     @Override
-    public void addAlgorithm(final Algorithm algorithm)
-    {
-        exchange.addAlgorithm(algorithm);
-    }
-
-    @Override
-    public void useAlgorithm(final Algorithm algorithm)
-    {
-        exchange.useAlgorithm(algorithm);
-    }
-
-    @Override
-    public void removeAlgorithm(final Algorithm algorithm)
-    {
-        exchange.removeAlgorithm(algorithm);
-        nodeKeys.removeAlgorithm(algorithm);
-        data.forgetClosedSuites();
-    }
-
-    @Override
     public List<KeyringEntry> entries()
     {
         return exchange.entries();

@@ -189,29 +189,6 @@ final class SuiteProtection implements Keyring
     }
 
     @Override
-    public void addAlgorithm(final Algorithm algorithm)
-    {
-        requireOpen();
-        ring.addAlgorithm(algorithm);
-    }
-
-    @Override
-    public void useAlgorithm(final Algorithm algorithm)
-    {
-        requireOpen();
-        ring.useAlgorithm(algorithm);
-        sealer.wipe();
-    }
-
-    @Override
-    public void removeAlgorithm(final Algorithm algorithm)
-    {
-        requireOpen();
-        ring.removeAlgorithm(algorithm);
-        senders.forgetClosedSuites();
-    }
-
-    @Override
     public List<KeyringEntry> entries()
     {
         return ring.entries();

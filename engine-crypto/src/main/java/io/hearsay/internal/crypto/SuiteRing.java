@@ -37,7 +37,7 @@ final class SuiteRing implements AutoCloseable
     }
 
     /** A ring with one key and one algorithm, both used for sending. */
-    static SuiteRing keyed(final Algorithm algorithm, final ClusterKey key)
+    static SuiteRing keyed(final Algorithm algorithm, final Set<Algorithm> accepted, final ClusterKey key)
     {
         final SuiteRing ring = new SuiteRing(new PacketScratch(PacketFlyweight.MAX_PACKET_LENGTH));
         final PacketKeys first = new PacketKeys(key);
@@ -45,6 +45,8 @@ final class SuiteRing implements AutoCloseable
         ring.algorithms.add(algorithm);
         ring.sending = CipherSuite.keyed(algorithm, first, ring.scratch);
         ring.suites = new CipherSuite[]{ring.sending};
+        ring.algorithms.addAll(accepted);
+        ring.rebuild();
         return ring;
     }
 
@@ -163,12 +165,12 @@ final class SuiteRing implements AutoCloseable
 
     void useKey(final int keyId)
     {
-        sending = require(keyId, sending.algorithm());
+        sending = require(keyId);
     }
 
     void removeKey(final int keyId)
     {
-        require(keyId, sending.algorithm());
+        require(keyId);
         if (sending.keyId() == keyId)
         {
             throw new IllegalArgumentException(
@@ -191,45 +193,6 @@ final class SuiteRing implements AutoCloseable
             }
             return isIt;
         });
-        rebuild();
-    }
-
-    void addAlgorithm(final Algorithm algorithm)
-    {
-        requireKeyed();
-        if (!algorithm.isKeyed())
-        {
-            throw new IllegalArgumentException(
-                "algorithm NONE cannot be combined with another one: anybody could send in clear text");
-        }
-        if (algorithms.add(algorithm))
-        {
-            rebuild();
-        }
-    }
-
-    void useAlgorithm(final Algorithm algorithm)
-    {
-        sending = require(sending.keyId(), algorithm);
-    }
-
-    void removeAlgorithm(final Algorithm algorithm)
-    {
-        require(sending.keyId(), algorithm);
-        if (sending.algorithm() == algorithm)
-        {
-            throw new IllegalArgumentException(
-                "algorithm " + algorithm.label() + " is used for sending: use another one first");
-        }
-
-        for (final CipherSuite suite : suites)
-        {
-            if (suite.algorithm() == algorithm)
-            {
-                suite.close();
-            }
-        }
-        algorithms.remove(algorithm);
         rebuild();
     }
 
@@ -268,7 +231,7 @@ final class SuiteRing implements AutoCloseable
         }
     }
 
-    private CipherSuite require(final int keyId, final Algorithm algorithm)
+    private CipherSuite require(final int keyId)
     {
         requireKeyed();
         if (!hasKey(keyId))
@@ -276,12 +239,7 @@ final class SuiteRing implements AutoCloseable
             throw new IllegalArgumentException("there is no key " + ClusterKey.format(keyId) + " in the ring");
         }
 
-        final CipherSuite suite = find(keyId, algorithm.number());
-        if (suite == null)
-        {
-            throw new IllegalArgumentException("algorithm " + algorithm.label() + " is not accepted: add it first");
-        }
-        return suite;
+        return find(keyId, sending.algorithm().number());
     }
 
     /** Creates the suites of all keys with all algorithms. Existing ones stay, with their counts. */

@@ -1,5 +1,14 @@
 package io.hearsay.internal.crypto;
 
+import java.util.HexFormat;
+import java.util.Set;
+
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 import static io.hearsay.internal.core.spi.PacketProtection.ALGORITHM_NOT_ACCEPTED;
 import static io.hearsay.internal.core.spi.PacketProtection.MALFORMED;
 import static io.hearsay.internal.core.spi.PacketProtection.NOT_AUTHENTIC;
@@ -15,14 +24,6 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import java.util.HexFormat;
-
-import io.hearsay.internal.core.config.Settings;
-import io.hearsay.internal.core.wire.PacketFlyweight;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 
 /**
  * The bytes of whole datagrams, and what becomes of them when somebody changes one.
@@ -238,7 +239,7 @@ class DatagramTest
         receiver.close();
         try (ClusterKey first = TestPacket.key(1); ClusterKey second = TestPacket.key(0))
         {
-            receiver = new SuiteProtection(new Settings(), SuiteRing.keyed(Algorithm.AES_256_OCB, first));
+            receiver = new SuiteProtection(new Settings(), SuiteRing.keyed(Algorithm.AES_256_OCB, Set.of(), first));
             receiver.addKey(second);
         }
         receiver.onCycle(0, SENT_AT_US);
@@ -274,7 +275,7 @@ class DatagramTest
         try (ClusterKey clusterKey = TestPacket.key(key))
         {
             final SuiteProtection protection =
-                new SuiteProtection(new Settings(), SuiteRing.keyed(Algorithm.AES_256_OCB, clusterKey));
+                new SuiteProtection(new Settings(), SuiteRing.keyed(Algorithm.AES_256_OCB, Set.of(), clusterKey));
             protection.onCycle(0, SENT_AT_US);
             return protection;
         }

@@ -136,10 +136,6 @@ class KeyringTest
         assertRefused(() -> receiver.useKey(1), "no key 00000001");
         assertRefused(() -> receiver.removeKey(1), "no key 00000001");
         assertRefused(() -> receiver.removeKey(id(A)), "used for sending");
-        assertRefused(() -> receiver.addAlgorithm(Algorithm.NONE), "NONE cannot be combined");
-        assertRefused(() -> receiver.useAlgorithm(Algorithm.NONE), "not accepted");
-        assertRefused(() -> receiver.removeAlgorithm(Algorithm.NONE), "not accepted");
-        assertRefused(() -> receiver.removeAlgorithm(Algorithm.AES_256_OCB), "used for sending");
 
         assertEquals(before, receiver.entries());
         assertEquals(LENGTH, send());
@@ -173,9 +169,6 @@ class KeyringTest
             assertRefused(() -> add(clear, A), "clear text");
             assertRefused(() -> clear.useKey(0), "clear text");
             assertRefused(() -> clear.removeKey(clear.entries().get(0).keyId()), "clear text");
-            assertRefused(() -> clear.addAlgorithm(Algorithm.AES_256_OCB), "clear text");
-            assertRefused(() -> clear.useAlgorithm(Algorithm.AES_256_OCB), "clear text");
-            assertRefused(() -> clear.removeAlgorithm(Algorithm.NONE), "clear text");
         }
     }
 
@@ -185,7 +178,6 @@ class KeyringTest
         receiver.close();
         assertThrows(IllegalStateException.class, () -> add(receiver, B));
         assertThrows(IllegalStateException.class, () -> receiver.useKey(id(A)));
-        assertThrows(IllegalStateException.class, () -> receiver.addAlgorithm(Algorithm.AES_256_OCB));
         assertEquals(UNKNOWN_KEY, send());
     }
 

@@ -1,8 +1,6 @@
 package io.hearsay.internal.crypto;
 
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
@@ -15,7 +13,6 @@ import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -40,7 +37,7 @@ class RotationScenarioTest
     @CsvSource({"5, 0.0, 1", "5, 0.05, 2", "12, 0.02, 3"})
     void shouldLoseNothingWhileTheClusterChangesItsKey(final int nodes, final double loss, final long seed)
     {
-        start(nodes, loss, seed, Algorithm.AES_256_OCB);
+        start(nodes, loss, seed);
         everywhere((ring) -> add(ring, KEY_B));
         everywhere((ring) -> ring.useKey(idOf(KEY_B)));
         final long openedBefore = openedUnder(idOf(KEY_A));
@@ -60,34 +57,10 @@ class RotationScenarioTest
         }
     }
 
-    @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    void shouldLoseNothingWhileTheClusterChangesItsAlgorithm(final Algorithm to)
-    {
-        final Set<Algorithm> keyed = EnumSet.complementOf(EnumSet.of(Algorithm.NONE, to));
-        for (final Algorithm from : keyed)
-        {
-            isPublishing = true;
-            start(5, 0.02, 11, from);
-            everywhere((ring) -> ring.addAlgorithm(to));
-            everywhere((ring) -> ring.useAlgorithm(to));
-            everywhere((ring) -> ring.removeAlgorithm(from));
-
-            assertEverythingArrives();
-            assertEquals(0, cluster.sum(CounterDescriptor.REJECTED_ALGORITHM));
-            for (final SimulatedNode node : cluster.nodes())
-            {
-                final List<KeyringEntry> entries = ring(node).entries();
-                assertEquals(1, entries.size());
-                assertEquals(to, entries.get(0).algorithm());
-            }
-        }
-    }
-
     @Test
     void shouldNotHearWhoStayedBehindAndShouldHearHimOnceHeFollows()
     {
-        start(4, 0, 21, Algorithm.AES_256_OCB);
+        start(4, 0, 21);
         final SimulatedNode behind = cluster.node(3);
         everywhere((ring) -> add(ring, KEY_B));
         for (int i = 0; i < 3; i++)
@@ -112,7 +85,7 @@ class RotationScenarioTest
     @Test
     void shouldLoseNothingWhenOneNodeUsesTheNewKeyTooEarly()
     {
-        start(5, 0, 31, Algorithm.AES_256_OCB);
+        start(5, 0, 31);
         final Keyring hasty = ring(cluster.node(0));
         add(hasty, KEY_B);
         hasty.useKey(idOf(KEY_B));
@@ -123,7 +96,7 @@ class RotationScenarioTest
         assertEverythingArrives();
     }
 
-    private void start(final int nodes, final double loss, final long seed, final Algorithm algorithm)
+    private void start(final int nodes, final double loss, final long seed)
     {
         random = new SplittableRandom(seed);
         cluster = new SimulatedCluster(seed)
@@ -132,7 +105,7 @@ class RotationScenarioTest
             {
                 try (ClusterKey key = TestPacket.key(KEY_A))
                 {
-                    return new ClusterProtection().algorithm(algorithm).key(key).settings(settings).build();
+                    return new ClusterProtection().key(key).settings(settings).build();
                 }
             });
         for (int i = 0; i < nodes; i++)

@@ -1,17 +1,19 @@
 package io.hearsay.internal.crypto;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertSame;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import java.util.Set;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.testing.MemoryFootprint;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class SenderTableTest
 {
@@ -58,7 +60,7 @@ class SenderTableTest
     @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
     void shouldCountAsMuchForASenderAsItTakesAtMost(final Algorithm algorithm)
     {
-        final SuiteRing ring = SuiteRing.keyed(algorithm, TestPacket.key(1));
+        final SuiteRing ring = SuiteRing.keyed(algorithm, Set.of(), TestPacket.key(1));
         final int count = 20;
         final long length = (lengthOfBusySenders(ring, 2 * count) - lengthOfBusySenders(ring, count)) / count;
         assertTrue(length <= SenderTable.MAX_SENDER_LENGTH, length + " bytes");

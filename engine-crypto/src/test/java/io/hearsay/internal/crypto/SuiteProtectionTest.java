@@ -1,6 +1,7 @@
 package io.hearsay.internal.crypto;
 
 import java.nio.ByteOrder;
+import java.util.Set;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
@@ -413,7 +414,7 @@ class SuiteProtectionTest
         }
         try (ClusterKey key = TestPacket.key(9))
         {
-            return SuiteRing.keyed(algorithm, key);
+            return SuiteRing.keyed(algorithm, Set.of(), key);
         }
     }
 

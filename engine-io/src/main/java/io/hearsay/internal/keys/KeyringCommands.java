@@ -161,9 +161,6 @@ public final class KeyringCommands implements AutoCloseable
             case RELOAD -> reload(correlationId);
             case USE_KEY -> keyring.useKey(keyId(text));
             case REMOVE_KEY -> keyring.removeKey(keyId(text));
-            case ADD_ALGORITHM -> keyring.addAlgorithm(algorithm(text));
-            case USE_ALGORITHM -> keyring.useAlgorithm(algorithm(text));
-            case REMOVE_ALGORITHM -> keyring.removeAlgorithm(algorithm(text));
             case ADD_OFFERED_KEY -> addOffered(correlationId);
             default -> throw new IllegalArgumentException("operation " + operation + " is not supported");
         }
@@ -307,11 +304,6 @@ public final class KeyringCommands implements AutoCloseable
         }
 
         return ClusterKey.parseId(text);
-    }
-
-    private static Algorithm algorithm(final String text)
-    {
-        return Algorithm.named(shown(text));
     }
 
     private static String shown(final String text)

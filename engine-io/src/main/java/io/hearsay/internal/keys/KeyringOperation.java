@@ -21,17 +21,8 @@ public enum KeyringOperation
     /** Text: key id. */
     REMOVE_KEY(6, false),
 
-    /** Accept an algorithm. Text: its name. */
-    ADD_ALGORITHM(7, false),
-
-    /** Send in an algorithm. Text: its name. */
-    USE_ALGORITHM(8, false),
-
-    /** Text: its name. */
-    REMOVE_ALGORITHM(9, false),
-
     /** Add the key that the engine's process offered under the command's correlation id. No text. */
-    ADD_OFFERED_KEY(10, false);
+    ADD_OFFERED_KEY(7, false);
 
     private static final KeyringOperation[] OPERATIONS = values();
 

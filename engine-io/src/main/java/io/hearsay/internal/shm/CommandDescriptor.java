@@ -20,7 +20,7 @@ public final class CommandDescriptor
     /** Publish what the client has offered, then release its file. */
     public static final int DETACH_TYPE_ID = 2;
 
-    /** List or change the keys and algorithms, and answer. */
+    /** List or change the keys, and answer. */
     public static final int KEYRING_TYPE_ID = 3;
     public static final int CLIENT_ID_OFFSET = 0;
     public static final int LENGTH = CLIENT_ID_OFFSET + Long.BYTES;

@@ -176,10 +176,6 @@ class KeyringCommandsTest
         assertRefused("not absolute", KeyringOperation.ADD_PASSPHRASE_FILE, "");
         assertRefused("not a valid path", KeyringOperation.ADD_KEY_FILE, "/keys/\0");
         assertRefused("/keys/none: there is no such", KeyringOperation.ADD_KEY_FILE, "/keys/none");
-        assertRefused("ROT13", KeyringOperation.ADD_ALGORITHM, "ROT13");
-        assertRefused("NONE", KeyringOperation.ADD_ALGORITHM, "NONE");
-        assertRefused("not accepted", KeyringOperation.USE_ALGORITHM, "NONE");
-        assertRefused("used for sending", KeyringOperation.REMOVE_ALGORITHM, "AES-256-OCB");
         assertRefused("no key was offered", KeyringOperation.ADD_OFFERED_KEY, "");
     }
 
@@ -230,9 +226,8 @@ class KeyringCommandsTest
         final KeyringCommands ofClear = commands(clear, this::read);
         for (final KeyringOperation operation : KeyringOperation.values())
         {
-            final boolean isAlgorithm = operation.name().endsWith("ALGORITHM");
             final String text = operation.readsFiles() ?
-                "/keys/first" : isAlgorithm ? "AES-256-OCB" : ClusterKey.format(clear.entries().get(0).keyId());
+                "/keys/first" : ClusterKey.format(clear.entries().get(0).keyId());
             if (operation == KeyringOperation.ADD_OFFERED_KEY)
             {
                 final ClusterKey key = key(3);

@@ -124,7 +124,8 @@ class KeyringResponseTest
             numbers.append(operation.number()).append(' ').append(operation).append(' ');
         }
 
-        assertEquals("1 LIST 2 ADD_KEY_FILE 3 ADD_PASSPHRASE_FILE 4 RELOAD 5 USE_KEY 6 REMOVE_KEY 7 ADD_ALGORITHM " +
-            "8 USE_ALGORITHM 9 REMOVE_ALGORITHM 10 ADD_OFFERED_KEY ", numbers.toString());
+        assertEquals(
+            "1 LIST 2 ADD_KEY_FILE 3 ADD_PASSPHRASE_FILE 4 RELOAD 5 USE_KEY 6 REMOVE_KEY 7 ADD_OFFERED_KEY ",
+            numbers.toString());
     }
 }

@@ -28,7 +28,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     versionProvider = HearsayCommand.Version.class,
     description = "A gossip engine: delivers messages from any node to every node of a cluster.",
     subcommands = {
-        NodeCommand.class, KeygenCommand.class, KeysCommand.class, AlgorithmsCommand.class, TrustCommand.class,
+        NodeCommand.class, KeygenCommand.class, KeysCommand.class, TrustCommand.class,
         PublishCommand.class, SendCommand.class, TailCommand.class, TableCommand.class, MembersCommand.class,
         StatCommand.class, RowCommand.Peers.class, RowCommand.Origins.class, RowCommand.Clients.class,
         LatencyCommand.class, ErrorsCommand.class, MetricsCommand.class, JournalCommand.class})

@@ -47,8 +47,8 @@ final class KeyringView
         return isJson;
     }
 
-    /** Make a request and print the keyring, a line for each key and algorithm or only for each algorithm. */
-    int show(final boolean isByKey, final Request request) throws IOException
+    /** Make a request and print the keyring, a line for each key and algorithm. */
+    int show(final Request request) throws IOException
     {
         final List<KeyStatus> entries;
         try (EngineControl control = EngineControl.connect(target.running()))
@@ -62,61 +62,37 @@ final class KeyringView
         }
 
         final PrintWriter out = spec.commandLine().getOut();
-        lines(entries, isByKey, isJson, System.currentTimeMillis()).forEach(out::println);
+        lines(entries, isJson, System.currentTimeMillis()).forEach(out::println);
         out.flush();
         return 0;
     }
 
     static List<String> lines(
-        final List<KeyStatus> entries, final boolean isByKey, final boolean isJson, final long nowMs)
+        final List<KeyStatus> entries, final boolean isJson, final long nowMs)
     {
-        final List<KeyStatus> rows = isByKey ? entries : sums(entries);
         if (isJson)
         {
-            return rows.stream().map(entry -> json(entry, isByKey)).toList();
+            return entries.stream().map(entry -> json(entry)).toList();
         }
 
-        final Table<KeyStatus> table = new Table<>();
-        if (isByKey)
-        {
-            table.text("key", entry -> entry.keyId());
-        }
-        return table
+        return new Table<KeyStatus>()
+            .text("key", KeyStatus::keyId)
             .text("algorithm", entry -> entry.algorithm())
             .text("sending", entry -> entry.isSending() ? "yes" : "")
             .number("accepted", KeyStatus::acceptedCount)
             .text("last one", entry -> ago(entry.lastAcceptedMs(), nowMs))
-            .lines(rows);
+            .lines(entries);
     }
 
-    private static String json(final KeyStatus entry, final boolean isByKey)
+    private static String json(final KeyStatus entry)
     {
         final Map<String, Object> fields = new LinkedHashMap<>();
-        if (isByKey)
-        {
-            fields.put("key", entry.keyId());
-        }
+        fields.put("key", entry.keyId());
         fields.put("algorithm", entry.algorithm());
         fields.put("sending", entry.isSending());
         fields.put("accepted", entry.acceptedCount());
         fields.put("lastMs", entry.lastAcceptedMs() == 0 ? null : entry.lastAcceptedMs());
         return Json.object(fields);
-    }
-
-    private static List<KeyStatus> sums(final List<KeyStatus> entries)
-    {
-        final Map<String, KeyStatus> sums = new LinkedHashMap<>();
-        for (final KeyStatus entry : entries)
-        {
-            sums.merge(entry.algorithm(), entry, (one, other) -> new KeyStatus(
-                "",
-                one.algorithm(),
-                one.isSending() || other.isSending(),
-                one.acceptedCount() + other.acceptedCount(),
-                Math.max(one.lastAcceptedMs(), other.lastAcceptedMs())));
-        }
-
-        return List.copyOf(sums.values());
     }
 
     static String ago(final long timeMs, final long nowMs)
@@ -125,7 +101,7 @@ final class KeyringView
             "never" : Amounts.duration(nowMs - timeMs) + " ago";
     }
 
-    /** Check that no packet arrived in the last ten seconds under a key or algorithm that is to be removed. */
+    /** Check that no packet arrived in the last ten seconds under a key that is to be removed. */
     static void requireUnused(final String name, final List<KeyStatus> entries, final Predicate<KeyStatus> isIt)
     {
         requireUnused(name, entries, isIt, System.currentTimeMillis());

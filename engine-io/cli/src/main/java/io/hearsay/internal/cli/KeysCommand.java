@@ -58,7 +58,7 @@ final class KeysCommand implements Callable<Integer>
     @Override
     public Integer call() throws IOException
     {
-        return view.show(true, EngineControl::keys);
+        return view.show(EngineControl::keys);
     }
 
     @Command(
@@ -87,7 +87,7 @@ final class KeysCommand implements Callable<Integer>
                 spec.subcommands().get("add"), "name a key FILE, or give --passphrase-file FILE");
         }
 
-        return view.show(true, control ->
+        return view.show(control ->
         {
             List<KeyStatus> entries = List.of();
             for (final Path file : keyFiles)
@@ -105,7 +105,7 @@ final class KeysCommand implements Callable<Integer>
             "Example, after the new key was written to the file of the old one: hearsay keys reload"})
     int reload() throws IOException
     {
-        return view.show(true, EngineControl::reloadKeys);
+        return view.show(EngineControl::reloadKeys);
     }
 
     @Command(
@@ -115,7 +115,7 @@ final class KeysCommand implements Callable<Integer>
         throws IOException
     {
         final String keyId = keyId(key);
-        return view.show(true, control ->
+        return view.show(control ->
         {
             requireAccepted(control.keys(), keyId, key);
             return control.useKey(keyId);
@@ -134,7 +134,7 @@ final class KeysCommand implements Callable<Integer>
         throws IOException
     {
         final String keyId = keyId(key);
-        return view.show(true, control ->
+        return view.show(control ->
         {
             requireAccepted(control.keys(), keyId, key);
             if (!isForced)

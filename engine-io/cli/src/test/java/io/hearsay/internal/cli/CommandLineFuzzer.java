@@ -22,7 +22,7 @@ import picocli.CommandLine;
 class CommandLineFuzzer
 {
     private static final String[] COMMANDS = {
-        "node", "keygen", "keys", "algorithms", "publish", "tail", "stat", "peers", "origins", "clients", "latency",
+        "node", "keygen", "keys", "publish", "tail", "stat", "peers", "origins", "clients", "latency",
         "errors", "metrics", "trust"};
     private static final Set<String> HARMLESS = Set.of("stat", "peers", "origins", "clients", "latency", "errors");
     private static final String NOWHERE = "/nonexistent/hearsay";

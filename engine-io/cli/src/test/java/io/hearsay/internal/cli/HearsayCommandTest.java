@@ -69,8 +69,6 @@ class HearsayCommandTest
         assertUsageError("neither a key id", "keys", "use", "1234567");
         assertUsageError("neither a key id", "keys", "remove", "nowhere");
         assertUsageError("fly", "keys", "fly");
-        assertUsageError("ROT13", "algorithms", "add", "ROT13");
-        assertUsageError("NAME", "algorithms", "use");
         assertUsageError("nowhere", "node", "--bind", "127.0.0.1:0", "--key-file", "nowhere");
         assertUsageError("--journal: the name", "node", "--insecure", "--bind", "127.0.0.1:0", "--journal", "");
         assertUsageError("'noon' is neither", "tail", "--from", "noon");
@@ -89,15 +87,12 @@ class HearsayCommandTest
         for (final String command : List.of("list", "add", "use", "remove"))
         {
             assertEquals(0, run("keys", command, "--help"));
-            assertEquals(0, run("algorithms", command, "--help"));
         }
         assertEquals(0, run("keys", "--help"));
         assertEquals(0, run("keys", "reload", "--help"));
         assertEquals(0, run("keys", "id", "--help"));
-        assertEquals(0, run("algorithms", "--help"));
         for (final String part : List.of(
-            "three steps", "keys add new.key", "keys use new.key", "keys remove old.key",
-            "algorithms add AES-256-GCM", "algorithms use AES-256-GCM", "algorithms remove AES-256-OCB"))
+            "three steps", "keys add new.key", "keys use new.key", "keys remove old.key"))
         {
             assertTrue(out.toString().contains(part), part);
         }
@@ -174,7 +169,7 @@ class HearsayCommandTest
     {
         assertEquals(1, run("keys", "--dir", directory.resolve("nowhere").toString()));
         assertEquals(1, run("keys", "list", "--dir", directory.toString()));
-        assertEquals(1, run("algorithms", "--dir", directory.toString(), "add", "AES-256-OCB"));
+        assertEquals(1, run("keys", "--dir", directory.toString(), "reload"));
         assertEquals(3, err.toString().lines().filter(line -> line.contains("there is no engine in")).count(),
             err.toString());
         assertEquals("", out.toString());
@@ -201,12 +196,10 @@ class HearsayCommandTest
                 assertEquals("{\"key\":\"" + ClusterKey.format(key.id()) + "\",\"algorithm\":\"AES-256-OCB\"," +
                     "\"sending\":true,\"accepted\":0,\"lastMs\":null}\n", out.toString());
             }
-            assertEquals(0, run("algorithms", "use", "aes-256-ocb", "--dir", node));
             assertEquals("", err.toString());
             assertEquals(1, run("keys", "remove", second.toString(), "--dir", node));
             assertEquals(1, run("keys", "add", directory.resolve("third").toString(), "--dir", node));
-            assertEquals(1, run("algorithms", "remove", "AES-256-OCB", "--force", "--dir", node));
-            assertEquals(3, err.toString().lines().count(), err.toString());
+            assertEquals(2, err.toString().lines().count(), err.toString());
             assertTrue(err.toString().contains("third: there is no such key file"), err.toString());
         }
     }

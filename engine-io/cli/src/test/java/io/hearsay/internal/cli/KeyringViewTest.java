@@ -19,9 +19,9 @@ class KeyringViewTest
         new KeyStatus("957bcabe", "NONE", false, 0, 0),
         new KeyStatus("00c0ffee", "AES-256-OCB", true, 42, NOW_MS - 450));
 
-    private static String text(final boolean isByKey, final boolean isJson)
+    private static String text(final boolean isJson)
     {
-        return String.join("\n", KeyringView.lines(ENTRIES, isByKey, isJson, NOW_MS));
+        return String.join("\n", KeyringView.lines(ENTRIES, isJson, NOW_MS));
     }
 
     @Test
@@ -32,17 +32,7 @@ class KeyringViewTest
             957bcabe  AES-256-OCB            1234567  95 s ago
             957bcabe  NONE                         0  never
             00c0ffee  AES-256-OCB  yes            42  0.4 s ago""",
-            text(true, false));
-    }
-
-    @Test
-    void shouldSumUpByAlgorithm()
-    {
-        assertEquals("""
-            algorithm    sending  accepted  last one
-            AES-256-OCB  yes       1234609  0.4 s ago
-            NONE                         0  never""",
-            text(false, false));
+            text(false));
     }
 
     @Test
@@ -54,11 +44,7 @@ class KeyringViewTest
             "{\"key\":\"957bcabe\",\"algorithm\":\"NONE\",\"sending\":false,\"accepted\":0,\"lastMs\":null}\n" +
             "{\"key\":\"00c0ffee\",\"algorithm\":\"AES-256-OCB\",\"sending\":true,\"accepted\":42," +
             "\"lastMs\":1799999999550}",
-            text(true, true));
-        assertEquals(
-            "{\"algorithm\":\"AES-256-OCB\",\"sending\":true,\"accepted\":1234609,\"lastMs\":1799999999550}\n" +
-            "{\"algorithm\":\"NONE\",\"sending\":false,\"accepted\":0,\"lastMs\":null}",
-            text(false, true));
+            text(true));
     }
 
     @Test
@@ -69,7 +55,7 @@ class KeyringViewTest
             final List<KeyStatus> entries =
                 List.of(new KeyStatus(
                     "ffffffff", algorithm.label(), true, 99_999_999_999_999L, NOW_MS - 864_000_000_000L));
-            for (final String line : KeyringView.lines(entries, true, false, NOW_MS))
+            for (final String line : KeyringView.lines(entries, false, NOW_MS))
             {
                 assertTrue(line.length() <= 80, line);
             }

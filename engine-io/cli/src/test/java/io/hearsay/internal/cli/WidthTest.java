@@ -55,7 +55,7 @@ class WidthTest
                     assertFits(name, switch (name)
                     {
                         case "journal" -> call(0, name, "list", journal);
-                        case "keys", "algorithms" -> call(0, name, "list", "--dir", a.toString());
+                        case "keys" -> call(0, name, "list", "--dir", a.toString());
                         case "stat" -> call(0, name, "--zero", "--dir", a.toString());
                         default -> call(0, name, "--dir", a.toString());
                     });
