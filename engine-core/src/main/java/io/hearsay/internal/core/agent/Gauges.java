@@ -3,9 +3,16 @@ package io.hearsay.internal.core.agent;
 import io.hearsay.internal.core.clients.ClientSessions;
 import io.hearsay.internal.core.clients.JournalCursor;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.log.MessageLog;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.node.RttStats;
+import io.hearsay.internal.core.origin.OriginTable;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.reliability.AckWindows;
 import io.hearsay.internal.core.reliability.CongestionWindow;
+import io.hearsay.internal.core.spi.MessageJournal;
 
 /**
  * Updates once per millisecond: counters that show a state instead of a sum, and the tables of peers, origins and
@@ -13,9 +20,15 @@ import io.hearsay.internal.core.reliability.CongestionWindow;
  */
 final class Gauges
 {
-    private static final long INTERVAL_NS = NodeState.MS_NS;
+    private static final long INTERVAL_NS = CycleClock.MS_NS;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final RttStats rtt;
+    private final MessageLog log;
+    private final OriginTable origins;
+    private final MessageJournal journal;
+    private final PeerTable peers;
+    private final EngineCounters counters;
     private final CongestionWindow pushLimit;
     private final AckWindows ackWindows;
     private final ClientSessions clients;
@@ -25,14 +38,24 @@ final class Gauges
     private long shownNs;
 
     Gauges(
-        final NodeState node,
+        final CycleClock clock,
+        final RttStats rtt,
+        final MessageStore store,
+        final PeerTable peers,
+        final EngineCounters counters,
         final CongestionWindow pushLimit,
         final AckWindows ackWindows,
         final ClientSessions clients,
         final JournalCursor journalCursor,
         final StatusTables tables)
     {
-        this.node = node;
+        this.clock = clock;
+        this.rtt = rtt;
+        this.log = store.log();
+        this.origins = store.origins();
+        this.journal = store.journal();
+        this.peers = peers;
+        this.counters = counters;
         this.pushLimit = pushLimit;
         this.ackWindows = ackWindows;
         this.clients = clients;
@@ -42,9 +65,9 @@ final class Gauges
 
     void onCycle()
     {
-        if (node.nowNs - shownNs >= INTERVAL_NS)
+        if (clock.nowNs() - shownNs >= INTERVAL_NS)
         {
-            shownNs = node.nowNs;
+            shownNs = clock.nowNs();
             tables.onCycle(); // first: a peer that the gauge counts is then in the table
             update();
             clients.show();
@@ -53,19 +76,19 @@ final class Gauges
 
     private void update()
     {
-        node.counters.set(CounterDescriptor.PEERS_LIVE, node.peers.livePeerCount());
-        node.counters.set(CounterDescriptor.ORIGINS, node.origins.count());
-        node.counters.set(CounterDescriptor.LOG_USED, node.log.head() - node.log.tail());
-        node.counters.set(CounterDescriptor.LOG_LENGTH, node.log.capacity());
-        node.counters.set(CounterDescriptor.UNACKED_BYTES, node.log.unackedLength());
-        node.counters.set(CounterDescriptor.ACK_WINDOWS_OPEN, ackWindows.openCount());
-        node.counters.set(CounterDescriptor.CLIENTS, clients.count());
-        node.counters.set(CounterDescriptor.RTT, node.roundTripNs());
-        node.counters.set(CounterDescriptor.CONGESTION_WINDOW, pushLimit.limit());
+        counters.set(CounterDescriptor.PEERS_LIVE, peers.livePeerCount());
+        counters.set(CounterDescriptor.ORIGINS, origins.count());
+        counters.set(CounterDescriptor.LOG_USED, log.head() - log.tail());
+        counters.set(CounterDescriptor.LOG_LENGTH, log.capacity());
+        counters.set(CounterDescriptor.UNACKED_BYTES, log.unackedLength());
+        counters.set(CounterDescriptor.ACK_WINDOWS_OPEN, ackWindows.openCount());
+        counters.set(CounterDescriptor.CLIENTS, clients.count());
+        counters.set(CounterDescriptor.RTT, rtt.roundTripNs());
+        counters.set(CounterDescriptor.CONGESTION_WINDOW, pushLimit.limit());
         if (journalCursor != null)
         {
-            node.counters.set(CounterDescriptor.JOURNAL_LAG, journalCursor.lag());
-            node.counters.set(CounterDescriptor.JOURNAL_POSITION, node.journal.position());
+            counters.set(CounterDescriptor.JOURNAL_LAG, journalCursor.lag());
+            counters.set(CounterDescriptor.JOURNAL_POSITION, journal.position());
         }
     }
 }

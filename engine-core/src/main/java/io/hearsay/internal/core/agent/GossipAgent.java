@@ -13,8 +13,8 @@ import io.hearsay.internal.core.membership.Departure;
 import io.hearsay.internal.core.membership.MemberLookup;
 import io.hearsay.internal.core.membership.Members;
 import io.hearsay.internal.core.membership.TrustSpread;
+import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.GossipContext;
-import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.probe.MulticastProber;
 import io.hearsay.internal.core.probe.PathMtuProber;
 import io.hearsay.internal.core.probe.Prober;
@@ -64,7 +64,7 @@ public final class GossipAgent implements Agent
     private final PacketTransport transport;
     private final PacketProtection protection;
 
-    private final NodeState node;
+    private final NodeComponents node;
     private final AddressBook addressBook;
     private final Members members;
     private final MemberLookup memberLookup;
@@ -99,77 +99,114 @@ public final class GossipAgent implements Agent
         epochClock = context.epochClock();
         transport = context.transport();
         protection = context.protection();
-        originNs = nanoClock.nanoTime() - NodeState.START_NS;
-        node = new NodeState(context);
+        originNs = nanoClock.nanoTime() - CycleClock.START_NS;
+        node = new NodeComponents(context);
         pullBudget = node.settings.get(EngineOption.PULL_BUDGET);
         receiveLimit = node.settings.getInt(EngineOption.RECEIVE_LIMIT);
 
-        keyExchange = node.keys == null ? null : new KeyExchange(node, transport);
-        prober = new Prober(node, keyExchange);
-        pathProber = new PathMtuProber(node, transport, prober);
-        groupProber = new MulticastProber(node, prober, transport.hasGroup());
+        keyExchange = node.keys == null ? null :
+            new KeyExchange(
+                node.clock, node.localNode, node.peers, node.sender, node.keys, node.counters, node.errorHandler,
+                transport);
+        prober = new Prober(node.clock, node.peers, node.sender, node.counters, keyExchange);
+        pathProber =
+            new PathMtuProber(node.clock, node.peers, node.sender, node.settings, node.errorHandler, transport, prober);
+        groupProber = new MulticastProber(
+            node.clock, node.topology, node.peers, node.sender, node.settings, prober, transport.hasGroup());
         pushLimit = new CongestionWindow(
             node.sender.maxDatagramLength(),
-            node.log.capacity() / 2,
+            node.store.log().capacity() / 2,
             node.settings.get(EngineOption.SOCKET_BUFFER_LENGTH) / 4);
         final AdvertisedRanges claims =
-            new AdvertisedRanges(node.counters, node.peers, AdvertisedRanges.capacity(node.origins.capacity()));
-        final OrderReserve reserve = new OrderReserve(node, claims);
-        heldMessages = new RetransmitBuffer(node);
-        final PullRequester requester = new PullRequester(node, claims, reserve);
-        lifecycle = new OriginLifecycle(node, claims, requester);
-        final Publisher publisher = new Publisher(node, heldMessages, lifecycle, reserve, pushLimit);
-        final SyncWriter syncWriter = new SyncWriter(node);
-        final HotOrigins hotOrigins = new HotOrigins(node, syncWriter);
+            new AdvertisedRanges(node.counters, node.peers, AdvertisedRanges.capacity(node.store.origins().capacity()));
+        final OrderReserve reserve =
+            new OrderReserve(node.clock, node.topology, node.rtt, node.store, node.settings, claims);
+        heldMessages = new RetransmitBuffer(
+            node.clock, node.localNode, node.topology, node.rtt, node.store, node.peers, node.staleBits, node.sender,
+            node.settings, node.counters, node.errorHandler);
+        final PullRequester requester = new PullRequester(
+            node.clock, node.rtt, node.store, node.peers, node.sender, node.settings, node.counters, claims, reserve);
+        lifecycle = new OriginLifecycle(
+            node.clock, node.localNode, node.topology, node.rtt, node.store, node.peers, node.authenticator,
+            node.settings, node.counters, claims, requester);
+        final Publisher publisher = new Publisher(
+            node.clock, node.localNode, node.store, node.peers, node.sender, node.table, node.authenticator,
+            node.settings, node.counters, heldMessages, lifecycle, reserve, pushLimit);
+        final SyncWriter syncWriter =
+            new SyncWriter(node.clock, node.store.ranges(), node.peers, node.sender, node.table, node.counters);
+        final HotOrigins hotOrigins = new HotOrigins(
+            node.clock, node.topology, node.rtt, node.store.origins(), node.peers, node.sender, node.counters,
+            syncWriter);
         final long clockOffsetUs = epochClock.microTime() - nowNs() / 1_000;
-        idRenewal = new IdRenewal(node, heldMessages, lifecycle, hotOrigins, keyExchange, transport, clockOffsetUs);
+        idRenewal = new IdRenewal(
+            node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.random, node.counters,
+            node.errorHandler, heldMessages, lifecycle, hotOrigins, keyExchange, transport, clockOffsetUs);
         ackWindows = new AckWindows(
             node.settings.getInt(EngineOption.ACK_WINDOWS),
-            node.maxFanout(),
+            node.topology.maxFanout(),
             node.sender.bodyLength(node.sender.maxDatagramLength()),
             node.settings.get(EngineOption.ACK_TIMEOUT),
-            new PushOutcome(node, hotOrigins, heldMessages, pushLimit, pathProber),
+            new PushOutcome(
+                node.clock, node.rtt, node.peers, node.counters, hotOrigins, heldMessages, pushLimit, pathProber),
             node.counters);
-        final AckCollector ackCollector = new AckCollector(node, node.settings.get(EngineOption.ACK_DELAY));
+        final AckCollector ackCollector = new AckCollector(
+            node.clock, node.peers, node.sender, node.counters, node.settings.get(EngineOption.ACK_DELAY));
 
-        final Acceptor acceptor = new Acceptor(node, lifecycle, reserve);
-        final Pusher pusher = new Pusher(node, ackWindows, hotOrigins, heldMessages, publisher, pushLimit);
-        final PullResponder answerer = new PullResponder(node, syncWriter);
-        final TablePublisher tableAnswers = new TablePublisher(node, this::attachInternal);
-        final TableSync tableSync = new TableSync(node, syncWriter, tableAnswers);
-        members = new Members(node, transport, tableAnswers, self, this::onMemberEvent);
-        memberLookup = new MemberLookup(node, members, tableSync);
-        addressBook = new AddressBook(node, transport, members);
-        trustSpread = keyExchange == null ? null : new TrustSpread(node, keyExchange, members, tableAnswers);
+        final Acceptor acceptor = new Acceptor(
+            node.clock, node.localNode, node.store, node.entryReceiver, node.authenticator, node.settings,
+            node.counters, lifecycle, reserve);
+        final Pusher pusher = new Pusher(
+            node.clock, node.localNode, node.topology, node.rtt, node.store, node.peers, node.sender, node.counters,
+            ackWindows, hotOrigins, heldMessages, publisher, pushLimit);
+        final PullResponder answerer = new PullResponder(
+            node.clock, node.localNode, node.store, node.peers, node.sender, node.settings, node.counters, syncWriter);
+        final TablePublisher tableAnswers =
+            new TablePublisher(node.topology, node.table, node.counters, this::attachInternal);
+        final TableSync tableSync = new TableSync(
+            node.clock, node.localNode, node.peers, node.sender, node.table, node.entryReceiver, node.counters,
+            syncWriter, tableAnswers);
+        members = new Members(
+            node.clock, node.localNode, node.store.origins(), node.peers, node.table, node.keys, node.settings,
+            node.counters, node.errorHandler, transport, tableAnswers, self, this::onMemberEvent);
+        memberLookup = new MemberLookup(
+            node.clock, node.localNode, node.rtt, node.store, node.peers, node.table, members, tableSync);
+        addressBook = new AddressBook(
+            node.clock, node.localNode, node.peers, node.counters, node.errorHandler, transport, members);
+        trustSpread = keyExchange == null ? null :
+            new TrustSpread(
+                node.clock, node.localNode, node.topology, node.peers, node.table, node.keys, node.random,
+                node.errorHandler, keyExchange, members, tableAnswers);
         final SyncReceiver syncReceiver =
-            new SyncReceiver(node, lifecycle, claims, requester, heldMessages, syncWriter, tableSync);
+            new SyncReceiver(
+                node.clock, node.localNode, node.rtt, node.store, node.peers, node.sender, node.table, node.settings,
+                node.counters, lifecycle, claims, requester, heldMessages, syncWriter, tableSync);
         final BodyReceiver bodies = new BodyReceiver(
-            node,
-            acceptor,
-            ackCollector,
-            new AckReceiver(node, ackWindows, groupProber),
-            syncReceiver,
-            requester,
-            answerer,
-            tableSync,
-            pathProber);
+            node.localNode, node.peers, node.counters, acceptor, ackCollector,
+            new AckReceiver(
+                node.clock, node.localNode, node.rtt, node.peers, node.sender, node.counters, ackWindows, groupProber),
+                syncReceiver, requester, answerer, tableSync, pathProber);
         packetReceiver = new PacketReceiver(
-            node,
-            protection,
-            new Rejections(node, transport, protection),
-            bodies,
-            idRenewal,
-            keyExchange,
-            prober,
-            hotOrigins);
-        final PeriodicSync idleSync = new PeriodicSync(node, syncWriter, nowNs());
+            node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.authenticator,
+            node.counters, protection,
+            new Rejections(node.peers, node.counters, node.errorHandler, transport, protection), bodies, idRenewal,
+            keyExchange, prober, hotOrigins);
+        final PeriodicSync idleSync = new PeriodicSync(
+            node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.table, node.random,
+            node.settings, node.counters, syncWriter, nowNs());
 
-        journalCursor = node.journal == null ? null : new JournalCursor(node);
-        clients = new ClientSessions(node, publisher, reserve, journalCursor, memberLookup);
+        journalCursor = node.store.journal() == null ? null :
+            new JournalCursor(node.clock, node.store, node.settings, node.counters);
+        clients = new ClientSessions(
+            node.clock, node.localNode, node.topology, node.store, node.peers, node.settings, node.counters,
+            node.errorHandler, publisher, reserve, journalCursor, memberLookup);
         lifecycle.originHandler(clients);
-        departure = new Departure(node, clients, heldMessages, ackCollector);
+        departure = new Departure(
+            node.clock, node.localNode, node.rtt, node.store, node.peers, node.sender, node.settings, node.counters,
+            clients, heldMessages, ackCollector);
         gauges = new Gauges(
-            node, pushLimit, ackWindows, clients, journalCursor, new StatusTables(node, transport));
+            node.clock, node.rtt, node.store, node.peers, node.counters, pushLimit, ackWindows, clients, journalCursor,
+            new StatusTables(
+                node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.counters, transport));
         steps = Stream.of(
             (DutyStep)addressBook::onCycle, // first: messages of the first cycle are for the discovered nodes, too
             this::publish, // before receiving: a single message need not wait for an empty poll
@@ -187,7 +224,8 @@ public final class GossipAgent implements Agent
             clients::deliver, // finds the client that made the log refuse something in this cycle
             ackCollector::onCycle, // after delivery: sending takes longer, and no message waits for this
             this::flush).filter(Objects::nonNull).toArray(DutyStep[]::new);
-        if (node.journal != null && JournalRestore.restore(node))
+        if (node.store.journal() != null &&
+            new JournalRestore(node.localNode, node.store, node.settings, node.counters).restore())
         {
             lifecycle.onRestored();
         }
@@ -273,7 +311,7 @@ public final class GossipAgent implements Agent
     /** Id of this node, which {@link IdRenewal} may change. */
     public long nodeId()
     {
-        return node.nodeId;
+        return node.localNode.id();
     }
 
     @Override
@@ -285,7 +323,7 @@ public final class GossipAgent implements Agent
     private int onCycle()
     {
         node.onCycle(nowNs(), epochClock.microTime());
-        protection.onCycle(node.nowNs, node.nowUs);
+        protection.onCycle(node.clock.nowNs(), node.clock.nowUs());
         idRenewal.onCycle();
 
         int work = 0;
@@ -371,7 +409,7 @@ public final class GossipAgent implements Agent
     }
 
     /** State of the node, for tests. */
-    public NodeState state()
+    public NodeComponents state()
     {
         return node;
     }
@@ -383,8 +421,9 @@ public final class GossipAgent implements Agent
 
     private int onTimers()
     {
-        int work = ackWindows.onCycle(node.nowNs);
-        pushLimit.onCycle(node.nowNs, node.roundTripNs(), node.isFullMesh() ? Long.MAX_VALUE : pullBudget);
+        int work = ackWindows.onCycle(node.clock.nowNs());
+        pushLimit.onCycle(
+            node.clock.nowNs(), node.rtt.roundTripNs(), node.topology.isFullMesh() ? Long.MAX_VALUE : pullBudget);
         work += heldMessages.onCycle();
         work += lifecycle.onCycle();
         if (keyExchange != null)

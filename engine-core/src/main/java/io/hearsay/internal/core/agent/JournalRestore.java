@@ -1,9 +1,15 @@
 package io.hearsay.internal.core.agent;
 
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.OriginTable;
+import io.hearsay.internal.core.spi.MessageJournal;
 import org.agrona.collections.LongArrayList;
 
 /**
@@ -16,7 +22,11 @@ import org.agrona.collections.LongArrayList;
  */
 public final class JournalRestore
 {
-    private final NodeState node;
+    private final LocalNode localNode;
+    private final OriginTable origins;
+    private final MessageJournal journal;
+    private final Settings settings;
+    private final EngineCounters counters;
     private final int maxRestored;
     private final int spareHoles;
     private int forgettableCount;
@@ -28,32 +38,39 @@ public final class JournalRestore
     private long highest;
     private Origin origin;
 
-    private JournalRestore(final NodeState node)
+    public JournalRestore(
+        final LocalNode localNode,
+        final MessageStore store,
+        final Settings settings,
+        final EngineCounters counters)
     {
-        this.node = node;
-        maxRestored = node.origins.capacity() / 2;
-        spareHoles = node.origins.holes().freeCount() / 2;
+        this.localNode = localNode;
+        this.origins = store.origins();
+        this.journal = store.journal();
+        this.settings = settings;
+        this.counters = counters;
+        maxRestored = origins.capacity() / 2;
+        spareHoles = origins.holes().freeCount() / 2;
     }
 
     /** Restore what the journal knows. Returns false if that is nothing. */
-    public static boolean restore(final NodeState node)
+    public boolean restore()
     {
         final LongArrayList ranges = new LongArrayList(); // complete before the journal is asked about origins
-        node.journal.restore((id, first, last) ->
+        journal.restore((id, first, last) ->
         {
             ranges.addLong(id);
             ranges.addLong(first);
             ranges.addLong(last);
         });
 
-        final JournalRestore restore = new JournalRestore(node);
-        restore.count(ranges);
+        count(ranges);
         for (int i = 0; i < ranges.size(); i += 3)
         {
-            restore.onRange(ranges.getLong(i), ranges.getLong(i + 1), ranges.getLong(i + 2));
+            onRange(ranges.getLong(i), ranges.getLong(i + 1), ranges.getLong(i + 2));
         }
-        restore.end();
-        return restore.isBegun;
+        end();
+        return isBegun;
     }
 
     /** The journal names the latest origins last, so the first ones have to leave room for them. */
@@ -72,16 +89,16 @@ public final class JournalRestore
 
     private boolean isStored(final long originId)
     {
-        return node.journal.storedFrom(originId) != Long.MAX_VALUE;
+        return journal.storedFrom(originId) != Long.MAX_VALUE;
     }
 
     private void onRange(final long originId, final long first, final long last)
     {
         final boolean isNew = !isBegun || originId != id;
-        if (first < 1 || first > last || last > Origin.MAX_SEQUENCE || originId == node.nodeId ||
+        if (first < 1 || first > last || last > Origin.MAX_SEQUENCE || originId == localNode.id() ||
             (isNew ? isKnown(originId) : first <= highest))
         {
-            node.counters.increment(CounterDescriptor.JOURNAL_RANGES_IGNORED);
+            counters.increment(CounterDescriptor.JOURNAL_RANGES_IGNORED);
             return;
         }
 
@@ -90,8 +107,8 @@ public final class JournalRestore
             end();
             begin(originId, first);
         }
-        node.counters.add(CounterDescriptor.JOURNAL_RESTORED, last - first + 1);
-        node.counters.add(
+        counters.add(CounterDescriptor.JOURNAL_RESTORED, last - first + 1);
+        counters.add(
             CounterDescriptor.HISTORY_SKIPPED,
             origin != null ? restore(first, last) :
                 isNew ? first - 1 : first - 1 - highest); // a tombstone has no holes
@@ -101,7 +118,7 @@ public final class JournalRestore
     private long restore(final long first, final long last)
     {
         final long base = origin.window.base();
-        final long givenUp = origin.restore(first, last, spareHoles, NodeState.START_NS);
+        final long givenUp = origin.restore(first, last, spareHoles, CycleClock.START_NS);
         final boolean isFirstCut = givenUp > 0 && !isCut;
         isCut |= isFirstCut;
         return isFirstCut ? base + givenUp : givenUp;
@@ -109,7 +126,7 @@ public final class JournalRestore
 
     private boolean isKnown(final long originId)
     {
-        return node.origins.find(originId) != null || node.origins.tombstone(originId) > 0;
+        return origins.find(originId) != null || origins.tombstone(originId) > 0;
     }
 
     private void begin(final long originId, final long first)
@@ -124,13 +141,13 @@ public final class JournalRestore
 
         if (forgettableCount == 0 && restoredCount < maxRestored)
         {
-            origin = node.origins.add(originId, first - 1, NodeState.START_NS);
+            origin = origins.add(originId, first - 1, CycleClock.START_NS);
             isCut = false;
             restoredCount++;
         }
         else
         {
-            node.counters.increment(CounterDescriptor.ORIGINS_EVICTED);
+            counters.increment(CounterDescriptor.ORIGINS_EVICTED);
         }
         forgettableCount = Math.max(0, forgettableCount - 1);
     }
@@ -144,7 +161,7 @@ public final class JournalRestore
         }
         else if (isBegun)
         {
-            node.counters.add(CounterDescriptor.TOMBSTONES_EVICTED, node.origins.addTombstone(id, highest));
+            counters.add(CounterDescriptor.TOMBSTONES_EVICTED, origins.addTombstone(id, highest));
         }
     }
 
@@ -154,11 +171,11 @@ public final class JournalRestore
      */
     private void addHistory()
     {
-        final long base = Math.max(0, highest - node.settings.get(EngineOption.JOIN_HISTORY));
-        if (!isCut && base < origin.window.base() && node.origins.holes().freeCount() > spareHoles)
+        final long base = Math.max(0, highest - settings.get(EngineOption.JOIN_HISTORY));
+        if (!isCut && base < origin.window.base() && origins.holes().freeCount() > spareHoles)
         {
-            origin.window.addHistory(base, NodeState.START_NS);
+            origin.window.addHistory(base, CycleClock.START_NS);
         }
-        node.counters.add(CounterDescriptor.HISTORY_SKIPPED, isCut ? 0 : origin.window.base());
+        counters.add(CounterDescriptor.HISTORY_SKIPPED, isCut ? 0 : origin.window.base());
     }
 }

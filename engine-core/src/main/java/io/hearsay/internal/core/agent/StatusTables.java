@@ -3,9 +3,14 @@ package io.hearsay.internal.core.agent;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.CounterTable;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
 
 /**
@@ -21,31 +26,46 @@ final class StatusTables
     private static final String OUTBOUND_LABEL = "to it alone";
     private static final String INBOUND_LABEL = "for us alone";
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final OriginTable origins;
+    private final PeerTable peers;
+    private final PacketSender sender;
     private final PacketTransport transport;
-    private final CounterTable peers;
-    private final CounterTable origins;
+    private final CounterTable peerRows;
+    private final CounterTable originRows;
     private int nextPeer;
     private int nextOrigin;
 
-    StatusTables(final NodeState node, final PacketTransport transport)
+    StatusTables(
+        final CycleClock clock,
+        final LocalNode localNode,
+        final OriginTable origins,
+        final PeerTable peers,
+        final PacketSender sender,
+        final EngineCounters counters,
+        final PacketTransport transport)
     {
-        this.node = node;
+        this.clock = clock;
+        this.localNode = localNode;
+        this.origins = origins;
+        this.peers = peers;
+        this.sender = sender;
         this.transport = transport;
-        peers = node.counters.table(CounterScope.PEER);
-        origins = node.counters.table(CounterScope.ORIGIN);
+        peerRows = counters.table(CounterScope.PEER);
+        originRows = counters.table(CounterScope.ORIGIN);
     }
 
     void onCycle()
     {
-        final int peerLimit = Math.min(node.peers.addressLimit(), peers.rowCount());
+        final int peerLimit = Math.min(peers.addressLimit(), peerRows.rowCount());
         for (int i = 0; i < Math.min(ROWS_AT_ONCE, peerLimit); i++)
         {
             nextPeer = nextPeer + 1 < peerLimit ? nextPeer + 1 : 0;
             showAddress(nextPeer);
         }
 
-        final int originLimit = Math.min(node.origins.indexLimit(), origins.rowCount());
+        final int originLimit = Math.min(origins.indexLimit(), originRows.rowCount());
         for (int i = 0; i < Math.min(ROWS_AT_ONCE, originLimit); i++)
         {
             nextOrigin = nextOrigin + 1 < originLimit ? nextOrigin + 1 : 0;
@@ -55,45 +75,45 @@ final class StatusTables
 
     private void showAddress(final int address)
     {
-        if (!node.peers.isKept(address) || node.peers.isOwn(address) || node.peers.isRecheckingOwn(address) ||
-            node.peers.isAlias(address))
+        if (!peers.isKept(address) || peers.isOwn(address) || peers.isRecheckingOwn(address) ||
+            peers.isAlias(address))
         {
-            peers.free(address);
+            peerRows.free(address);
             return;
         }
-        if (!peers.isTaken(address))
+        if (!peerRows.isTaken(address))
         {
-            peers.take(address, transport.describe(address));
+            peerRows.take(address, transport.describe(address));
         }
 
-        final Peer peer = node.peers.at(address);
-        peers.begin(address, peer == null ? 0 : peer.id());
-        peers.set(address, CounterDescriptor.PEER_LIVE, peer != null && node.peers.isLive(peer));
-        peers.set(address, CounterDescriptor.PEER_DISCOVERED, node.peers.isDiscovered(address));
+        final Peer peer = peers.at(address);
+        peerRows.begin(address, peer == null ? 0 : peer.id());
+        peerRows.set(address, CounterDescriptor.PEER_LIVE, peer != null && peers.isLive(peer));
+        peerRows.set(address, CounterDescriptor.PEER_DISCOVERED, peers.isDiscovered(address));
         if (peer != null)
         {
-            peer.show(peers, address, node.nowNs, node.nowMs);
-            peers.set(address, CounterDescriptor.PEER_PATH_MTU, node.sender.pathLength(peer));
+            peer.show(peerRows, address, clock.nowNs(), clock.nowMs());
+            peerRows.set(address, CounterDescriptor.PEER_PATH_MTU, sender.pathLength(peer));
         }
-        peers.end(address);
+        peerRows.end(address);
     }
 
     private void showOrigin(final int index)
     {
-        final Origin origin = node.origins.at(index);
+        final Origin origin = origins.at(index);
         if (origin == null)
         {
-            origins.free(index);
+            originRows.free(index);
             return;
         }
-        if (!origins.isTaken(index))
+        if (!originRows.isTaken(index))
         {
-            origins.take(index, origin == node.own ? OWN_LABEL :
+            originRows.take(index, origin == localNode.origin() ? OWN_LABEL :
                 origin.isOutbound() ? OUTBOUND_LABEL : origin.isPointToPoint() ? INBOUND_LABEL : "");
         }
 
-        origins.begin(index, origin.isOutbound() ? origin.wireId() : origin.publisher());
-        origin.show(origins, index, node.nowNs, node.nowMs);
-        origins.end(index);
+        originRows.begin(index, origin.isOutbound() ? origin.wireId() : origin.publisher());
+        origin.show(originRows, index, clock.nowNs(), clock.nowMs());
+        originRows.end(index);
     }
 }

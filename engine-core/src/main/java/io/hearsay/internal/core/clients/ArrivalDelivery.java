@@ -1,8 +1,10 @@
 package io.hearsay.internal.core.clients;
 
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.LogCursor;
+import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -10,7 +12,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** Delivers messages in the order of arrival: a cursor over the log. */
 final class ArrivalDelivery implements Delivery
 {
-    private final NodeState node;
+    private final MessageLog log;
     private final DeliveryRing ring;
     private final MemberFeed members;
     private final TopicFilter topics;
@@ -19,6 +21,7 @@ final class ArrivalDelivery implements Delivery
     private final LogCursor cursor;
     private final MissedMessages missed;
     private final long attachedAt;
+    private final DeliveryLatency latency;
 
     /** Messages of the record at the cursor that are delivered already. */
     private int passedCount;
@@ -28,7 +31,9 @@ final class ArrivalDelivery implements Delivery
      * @param start      position of the first record to deliver.
      */
     ArrivalDelivery(
-        final NodeState node,
+        final CycleClock clock,
+        final MessageLog log,
+        final EngineCounters counters,
         final ClientPort port,
         final DeliveryRing ring,
         final MemberFeed members,
@@ -36,16 +41,17 @@ final class ArrivalDelivery implements Delivery
         final long attachedAt,
         final long start)
     {
-        this.node = node;
+        this.log = log;
         this.topics = topics;
         this.ring = ring;
         this.members = members;
         clientId = port.id();
         this.deliversOwn = port.deliversOwn();
         this.attachedAt = attachedAt;
-        missed = new MissedMessages(node, ring);
+        missed = new MissedMessages(counters, ring);
         cursor = port.isObserver() ? new LogCursor(this::onOvertaken) : new LogCursor();
-        node.log.add(cursor, start);
+        log.add(cursor, start);
+        latency = new DeliveryLatency(clock, log, counters);
     }
 
     @Override
@@ -62,39 +68,40 @@ final class ArrivalDelivery implements Delivery
             return BACK_PRESSURED;
         }
 
-        final UnsafeBuffer log = node.log.buffer();
+        final UnsafeBuffer logBuffer = log.buffer();
         int delivered = 0;
-        for (int i = 0; i < limit && cursor.position() < node.log.head(); i++)
+        for (int i = 0; i < limit && cursor.position() < log.head(); i++)
         {
             if (!members.writeUpTo(cursor.position(), true))
             {
                 return delivered == 0 ? BACK_PRESSURED : delivered;
             }
 
-            final int record = node.log.offset(cursor.position());
-            final byte kind = RecordDescriptor.kind(log, record);
-            if (kind == RecordDescriptor.BATCH && isWanted(log, record))
+            final int record = log.offset(cursor.position());
+            final byte kind = RecordDescriptor.kind(logBuffer, record);
+            if (kind == RecordDescriptor.BATCH && isWanted(logBuffer, record))
             {
                 final int written = members.introduce(record) ?
-                    ring.writeRecord(log, record, passedCount, cursor.position() < attachedAt) : 0;
+                    ring.writeRecord(logBuffer, record, passedCount, cursor.position() < attachedAt) : 0;
                 delivered += written;
                 passedCount += written;
                 if (written == 0)
                 {
                     return delivered == 0 ? BACK_PRESSURED : delivered;
                 }
-                node.onDelivered(record, attachedAt);
-                if (passedCount < BatchFlyweight.count(log, record + RecordDescriptor.BODY_OFFSET))
+                latency.onDelivered(record, attachedAt);
+                if (passedCount < BatchFlyweight.count(logBuffer, record + RecordDescriptor.BODY_OFFSET))
                 {
                     continue;
                 }
                 passedCount = 0;
             }
-            else if (kind == RecordDescriptor.GAP && isConcerned(log, record) && !ring.writeGap(log, record))
+            else if (kind == RecordDescriptor.GAP && isConcerned(logBuffer, record) &&
+                !ring.writeGap(logBuffer, record))
             {
                 return delivered == 0 ? BACK_PRESSURED : delivered;
             }
-            cursor.position(node.log.next(cursor.position()));
+            cursor.position(log.next(cursor.position()));
         }
 
         members.writeUpTo(cursor.position(), true);
@@ -103,31 +110,32 @@ final class ArrivalDelivery implements Delivery
 
     private void onOvertaken(final int record)
     {
-        final UnsafeBuffer log = node.log.buffer();
-        if (RecordDescriptor.kind(log, record) == RecordDescriptor.GAP ?
-            isConcerned(log, record) : isWanted(log, record))
+        final UnsafeBuffer logBuffer = log.buffer();
+        if (RecordDescriptor.kind(logBuffer, record) == RecordDescriptor.GAP ?
+            isConcerned(logBuffer, record) : isWanted(logBuffer, record))
         {
-            missed.add(RecordDescriptor.last(log, record) - RecordDescriptor.first(log, record) + 1 - passedCount);
+            missed.add(
+                RecordDescriptor.last(logBuffer, record) - RecordDescriptor.first(logBuffer, record) + 1 - passedCount);
         }
         passedCount = 0;
     }
 
-    private boolean isConcerned(final UnsafeBuffer log, final int gap)
+    private boolean isConcerned(final UnsafeBuffer logBuffer, final int gap)
     {
-        return !RecordDescriptor.isReport(log, gap) || RecordDescriptor.isReportFor(log, gap, clientId);
+        return !RecordDescriptor.isReport(logBuffer, gap) || RecordDescriptor.isReportFor(logBuffer, gap, clientId);
     }
 
-    private boolean isWanted(final UnsafeBuffer log, final int record)
+    private boolean isWanted(final UnsafeBuffer logBuffer, final int record)
     {
         final boolean isSeen =
-            RecordDescriptor.is(log, record, RecordDescriptor.MOVED) && cursor.position() >= attachedAt;
-        return !isSeen && !Delivery.isForOthers(log, record, deliversOwn) &&
-            topics.isWanted(BatchFlyweight.topic(log, record + RecordDescriptor.BODY_OFFSET));
+            RecordDescriptor.is(logBuffer, record, RecordDescriptor.MOVED) && cursor.position() >= attachedAt;
+        return !isSeen && !Delivery.isForOthers(logBuffer, record, deliversOwn) &&
+            topics.isWanted(BatchFlyweight.topic(logBuffer, record + RecordDescriptor.BODY_OFFSET));
     }
 
     @Override
     public void close()
     {
-        node.log.remove(cursor);
+        log.remove(cursor);
     }
 }

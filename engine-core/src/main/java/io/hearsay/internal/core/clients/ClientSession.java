@@ -3,21 +3,30 @@ package io.hearsay.internal.core.clients;
 import java.util.List;
 
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.CounterTable;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.log.MessageLog;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.Shortage;
+import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.pull.OrderReserve;
 import io.hearsay.internal.core.push.Publisher;
 import io.hearsay.internal.core.replication.TablePublisher;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.rings.RingReader;
 import io.hearsay.internal.core.spi.ClientPort;
+import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.table.TableWriter;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
+import org.agrona.ErrorHandler;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.ControlledMessageHandler;
 
@@ -31,14 +40,23 @@ final class ClientSession implements ControlledMessageHandler
     private static final int OPEN = -1;
 
     /** Time to commit a claim that is open when the engine leaves. */
-    private static final long LAST_CLAIM_NS = 10 * NodeState.MS_NS;
+    private static final long LAST_CLAIM_NS = 10 * CycleClock.MS_NS;
 
     /** Number of corrupt clients that are named in errors, so that clients cannot fill the log of distinct errors. */
     private static final int MAX_NAMED = 20;
 
     private static final long NO_POSITION = -1;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final Topology topology;
+    private final MessageStore store;
+    private final MessageLog log;
+    private final MessageJournal journal;
+    private final PeerTable peers;
+    private final Settings settings;
+    private final EngineCounters counters;
+    private final ErrorHandler errorHandler;
     private final Publisher publisher;
     private final ClientPort port;
     private final MemberSource members;
@@ -85,7 +103,14 @@ final class ClientSession implements ControlledMessageHandler
     private long deliveryBackPressured;
 
     ClientSession(
-        final NodeState node,
+        final CycleClock clock,
+        final LocalNode localNode,
+        final Topology topology,
+        final MessageStore store,
+        final PeerTable peers,
+        final Settings settings,
+        final EngineCounters counters,
+        final ErrorHandler errorHandler,
         final Publisher publisher,
         final List<FragmentedPublication> longMessages,
         final OrderReserve reserve,
@@ -93,15 +118,24 @@ final class ClientSession implements ControlledMessageHandler
         final MemberSource members,
         final ClientPort port)
     {
-        this.node = node;
+        this.clock = clock;
+        this.localNode = localNode;
+        this.topology = topology;
+        this.store = store;
+        this.log = store.log();
+        this.journal = store.journal();
+        this.peers = peers;
+        this.settings = settings;
+        this.counters = counters;
+        this.errorHandler = errorHandler;
         this.publisher = publisher;
-        longMessage = new FragmentedPublication(node, publisher, this, longMessages);
+        longMessage = new FragmentedPublication(clock, localNode, publisher, this, longMessages);
         this.port = port;
         this.members = members;
         this.journalCursor = journalCursor;
-        claimTimeoutNs = node.settings.get(EngineOption.CLIENT_LIVENESS_TIMEOUT);
-        publishLimit = node.settings.getInt(EngineOption.PUBLISH_LIMIT);
-        stall = new Stall(claimTimeoutNs, node.log.capacity());
+        claimTimeoutNs = settings.get(EngineOption.CLIENT_LIVENESS_TIMEOUT);
+        publishLimit = settings.getInt(EngineOption.PUBLISH_LIMIT);
+        stall = new Stall(claimTimeoutNs, log.capacity());
         publication = new RingReader(port.publication());
         receipts = new ReceiptMarks(publisher.receipts(), port);
         topics = new TopicFilter(port.topics());
@@ -169,22 +203,22 @@ final class ClientSession implements ControlledMessageHandler
             return refuse();
         }
 
-        to = isPointToPoint ? buffer.getLong(payload - PublicationDescriptor.TO_LENGTH) : node.nodeId;
+        to = isPointToPoint ? buffer.getLong(payload - PublicationDescriptor.TO_LENGTH) : localNode.id();
         if ((flags & PublicationDescriptor.FRAGMENT) != 0)
         {
             return onPart(buffer, index, payload, payloadLength, flags);
         }
-        if (payloadLength > BatchFlyweight.MAX_PAYLOAD_LENGTH - node.authenticatorLength())
+        if (payloadLength > BatchFlyweight.MAX_PAYLOAD_LENGTH - publisher.authenticatorLength())
         {
             return onUnprovable(buffer, index, payload, payloadLength, flags);
         }
 
-        if (isPointToPoint && node.isGone(to))
+        if (isPointToPoint && topology.isGone(to))
         {
             return publisher.refuse(port.id(), to) ? skip() : onNoRoom(false);
         }
 
-        final Origin stream = isPointToPoint ? publisher.streamTo(node.nodeId, to) : node.own;
+        final Origin stream = isPointToPoint ? publisher.streamTo(localNode.id(), to) : localNode.origin();
         final boolean isBestEffort = !isPointToPoint && (flags & PublicationDescriptor.BEST_EFFORT) != 0;
         return append(stream, buffer, index, payload, payloadLength, isBestEffort) ?
             onAppended(payloadLength, true) : onNoRoom(isBestEffort);
@@ -241,7 +275,7 @@ final class ClientSession implements ControlledMessageHandler
         {
             return Action.ABORT;
         }
-        if (longMessage.isRefused() || isPointToPoint && offset == 0 && node.isGone(to))
+        if (longMessage.isRefused() || isPointToPoint && offset == 0 && topology.isGone(to))
         {
             if (offset == 0 && !publisher.refuse(port.id(), to))
             {
@@ -288,7 +322,7 @@ final class ClientSession implements ControlledMessageHandler
         if (port.id() == TablePublisher.ID)
         {
             // Peers need this node's member entry even if the local table is full.
-            node.onEntryPublished(publisher.lastSequence(), isStart, isStart && publisher.isMemberEntry(length));
+            localNode.onEntryPublished(publisher.lastSequence(), isStart, isStart && publisher.isMemberEntry(length));
         }
         else if (result == TableWriter.Result.REJECTED)
         {
@@ -303,7 +337,7 @@ final class ClientSession implements ControlledMessageHandler
     /** The client was told that the message is undeliverable. */
     private Action skip()
     {
-        node.counters.add(CounterDescriptor.MESSAGES_POINT_TO_POINT, port.id() == TablePublisher.ID ? 0 : 1);
+        counters.add(CounterDescriptor.MESSAGES_POINT_TO_POINT, port.id() == TablePublisher.ID ? 0 : 1);
         published++;
         return Action.CONTINUE;
     }
@@ -315,21 +349,21 @@ final class ClientSession implements ControlledMessageHandler
             return drop();
         }
 
-        node.counters.increment(CounterDescriptor.PUBLISH_BACK_PRESSURED);
+        counters.increment(CounterDescriptor.PUBLISH_BACK_PRESSURED);
         publishBackPressured++;
         return Action.ABORT;
     }
 
     private Action drop()
     {
-        node.counters.increment(CounterDescriptor.BEST_EFFORT_DROPPED);
+        counters.increment(CounterDescriptor.BEST_EFFORT_DROPPED);
         dropped++;
         return Action.CONTINUE;
     }
 
     private Action refuse()
     {
-        node.counters.increment(CounterDescriptor.PUBLICATIONS_REJECTED);
+        counters.increment(CounterDescriptor.PUBLICATIONS_REJECTED);
         refused++;
         isReceiptFailed = true;
         return Action.CONTINUE;
@@ -353,7 +387,7 @@ final class ClientSession implements ControlledMessageHandler
             return 0;
         }
 
-        if ((isReplaying || followsJournal) && node.journal.isFailed())
+        if ((isReplaying || followsJournal) && journal.isFailed())
         {
             closeReason = ClientPort.CLOSED_BY_ENGINE; // the client can continue with the journal of the next engine
             return 0;
@@ -363,8 +397,8 @@ final class ClientSession implements ControlledMessageHandler
             isReplaying = false;
             final long start = journalCursor.position();
             openRing();
-            delivery = new ArrivalDelivery(node, port, ring, memberFeed, topics, start, start);
-            port.onLive(node.journal.position());
+            delivery = new ArrivalDelivery(clock, log, counters, port, ring, memberFeed, topics, start, start);
+            port.onLive(journal.position());
         }
 
         if (memberFeed != null)
@@ -380,12 +414,12 @@ final class ClientSession implements ControlledMessageHandler
         if (count == Delivery.BACK_PRESSURED)
         {
             final int increment = memberFeed.isAwaitingEntry() ? 0 : 1;
-            node.counters.add(CounterDescriptor.DELIVERY_BACK_PRESSURED, increment);
+            counters.add(CounterDescriptor.DELIVERY_BACK_PRESSURED, increment);
             deliveryBackPressured += increment;
             return 0;
         }
 
-        node.counters.add(CounterDescriptor.MESSAGES_DELIVERED, count);
+        counters.add(CounterDescriptor.MESSAGES_DELIVERED, count);
         delivered += count;
         return count;
     }
@@ -440,7 +474,7 @@ final class ClientSession implements ControlledMessageHandler
     {
         if (!isDetaching)
         {
-            node.counters.increment(CounterDescriptor.CLIENT_TIMEOUTS);
+            counters.increment(CounterDescriptor.CLIENT_TIMEOUTS);
         }
         detach(ClientPort.CLOSED_SILENT);
         passClaims();
@@ -452,9 +486,9 @@ final class ClientSession implements ControlledMessageHandler
         if (closeReason == OPEN)
         {
             closeReason = ClientPort.CLOSED_CORRUPT;
-            node.counters.increment(CounterDescriptor.CLIENTS_CORRUPT);
-            final boolean isNamed = node.counters.get(CounterDescriptor.CLIENTS_CORRUPT) <= MAX_NAMED;
-            node.errorHandler.onError(new IllegalStateException(
+            counters.increment(CounterDescriptor.CLIENTS_CORRUPT);
+            final boolean isNamed = counters.get(CounterDescriptor.CLIENTS_CORRUPT) <= MAX_NAMED;
+            errorHandler.onError(new IllegalStateException(
                 (isNamed ? "client " + port.id() : "another client") + ": corrupt ring buffer"));
         }
     }
@@ -462,7 +496,7 @@ final class ClientSession implements ControlledMessageHandler
     /** Takes a row in the table of clients, if one is free. */
     void takeRow()
     {
-        final CounterTable table = node.counters.table(CounterScope.CLIENT);
+        final CounterTable table = counters.table(CounterScope.CLIENT);
         row = table.firstFree();
         if (row != CounterTable.NO_ROW)
         {
@@ -478,7 +512,7 @@ final class ClientSession implements ControlledMessageHandler
             return;
         }
 
-        final CounterTable table = node.counters.table(CounterScope.CLIENT);
+        final CounterTable table = counters.table(CounterScope.CLIENT);
         final long position = delivery.cursor().position();
         final boolean isWaiting = !isDetaching && position >= 0;
         table.begin(row, port.id());
@@ -492,8 +526,8 @@ final class ClientSession implements ControlledMessageHandler
         table.set(row, CounterDescriptor.CLIENT_PUBLICATION_LENGTH, port.publication().capacity());
         table.set(row, CounterDescriptor.CLIENT_DELIVERY_USED, ring == null ? 0 : ring.used());
         table.set(row, CounterDescriptor.CLIENT_DELIVERY_LENGTH, port.delivery().capacity());
-        table.set(row, CounterDescriptor.CLIENT_LAG, isWaiting ? node.log.head() - position : 0);
-        table.set(row, CounterDescriptor.CLIENT_STALLED, stall.durationNs(node.nowNs));
+        table.set(row, CounterDescriptor.CLIENT_LAG, isWaiting ? log.head() - position : 0);
+        table.set(row, CounterDescriptor.CLIENT_STALLED, stall.durationNs(clock.nowNs()));
         table.end(row);
     }
 
@@ -505,12 +539,12 @@ final class ClientSession implements ControlledMessageHandler
             port.onClosing(reason);
             detach(reason);
             final int unread = publication.unread();
-            node.counters.add(CounterDescriptor.PUBLICATIONS_ABANDONED, unread);
+            counters.add(CounterDescriptor.PUBLICATIONS_ABANDONED, unread);
             if (reason == ClientPort.CLOSED_BY_ENGINE && unread > 0)
             {
                 abandonMessages();
             }
-            node.counters.table(CounterScope.CLIENT).free(row);
+            counters.table(CounterScope.CLIENT).free(row);
         }
         finally
         {
@@ -523,7 +557,7 @@ final class ClientSession implements ControlledMessageHandler
     {
         final ControlledMessageHandler handler = (msgTypeId, buffer, index, length) ->
         {
-            node.counters.increment(CounterDescriptor.CLOSE_ABANDONED);
+            counters.increment(CounterDescriptor.CLOSE_ABANDONED);
             return Action.CONTINUE;
         };
         if (publication.read(handler, Integer.MAX_VALUE) > 0)
@@ -534,7 +568,7 @@ final class ClientSession implements ControlledMessageHandler
 
     private Delivery newDelivery(final OrderReserve reserve)
     {
-        final long head = node.log.head();
+        final long head = log.head();
         if (topics.isEmpty() || isReplaying)
         {
             return new NoDelivery();
@@ -544,19 +578,21 @@ final class ClientSession implements ControlledMessageHandler
         if (followsJournal)
         {
             // only gaps and membership events, which the journal lacks
-            return new ArrivalDelivery(node, port, ring, memberFeed, new TopicFilter(new int[0]), head, head);
+            return new ArrivalDelivery(
+                clock, log, counters, port, ring, memberFeed, new TopicFilter(new int[0]), head, head);
         }
 
-        final long start = port.fromRetained() ? node.log.tail() : head;
+        final long start = port.fromRetained() ? log.tail() : head;
         return port.isOrdered() ?
-            new OrderedDelivery(node, reserve, port, ring, memberFeed, topics) :
-            new ArrivalDelivery(node, port, ring, memberFeed, topics, head, start);
+            new OrderedDelivery(clock, localNode, store, counters, reserve, port, ring, memberFeed, topics) :
+            new ArrivalDelivery(clock, log, counters, port, ring, memberFeed, topics, head, start);
     }
 
     private void openRing()
     {
         ring = new DeliveryRing(port.delivery());
-        memberFeed = new MemberFeed(node, members, ring, port.replays() || port.isReattaching());
+        memberFeed = new MemberFeed(
+            clock, localNode, store, peers, settings, members, ring, port.replays() || port.isReattaching());
         memberFeed.writeUpTo(0, true); // the first poll finds the present members
     }
 
@@ -571,13 +607,13 @@ final class ClientSession implements ControlledMessageHandler
     private void checkProgress()
     {
         final long position = delivery.cursor().position();
-        final boolean isFull = node.shortage == Shortage.FULL;
-        final boolean isBlocking = node.shortage != Shortage.NONE &&
-            node.log.isBlockedBy(delivery.cursor()) && !delivery.skip(isFull);
-        if (stall.onCycle(isBlocking, position, node.nowNs))
+        final boolean isFull = store.shortage() == Shortage.FULL;
+        final boolean isBlocking = store.shortage() != Shortage.NONE &&
+            log.isBlockedBy(delivery.cursor()) && !delivery.skip(isFull);
+        if (stall.onCycle(isBlocking, position, clock.nowNs()))
         {
             closeReason = ClientPort.CLOSED_TOO_SLOW;
-            node.counters.increment(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED);
+            counters.increment(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED);
         }
     }
 
@@ -598,7 +634,7 @@ final class ClientSession implements ControlledMessageHandler
         {
             // while the engine leaves, a client still hears which of its messages every node has
             final boolean isWaiting = detachReason == ClientPort.CLOSED_BY_ENGINE && receipts.isAnyOpen() &&
-                node.log.unackedLength() > 0 && node.peers.livePeerCount() > 0;
+                log.unackedLength() > 0 && peers.livePeerCount() > 0;
             closeReason = isWaiting ? OPEN : detachReason;
             return 0;
         }
@@ -615,7 +651,7 @@ final class ClientSession implements ControlledMessageHandler
             return 0;
         }
 
-        node.counters.add(CounterDescriptor.PUBLICATIONS_ABANDONED, skipped);
+        counters.add(CounterDescriptor.PUBLICATIONS_ABANDONED, skipped);
         return 1;
     }
 
@@ -624,9 +660,9 @@ final class ClientSession implements ControlledMessageHandler
         if (!isAbandoned && claimPosition != publication.position())
         {
             claimPosition = publication.position();
-            claimDeadlineNs = node.nowNs + claimTimeoutNs;
+            claimDeadlineNs = clock.nowNs() + claimTimeoutNs;
         }
 
-        return isAbandoned || claimDeadlineNs - node.nowNs <= 0;
+        return isAbandoned || claimDeadlineNs - clock.nowNs() <= 0;
     }
 }

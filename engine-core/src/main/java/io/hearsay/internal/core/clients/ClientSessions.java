@@ -3,12 +3,20 @@ package io.hearsay.internal.core.clients;
 import java.util.ArrayList;
 
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.pull.OrderReserve;
 import io.hearsay.internal.core.pull.OriginHandler;
 import io.hearsay.internal.core.push.Publisher;
 import io.hearsay.internal.core.spi.ClientPort;
+import io.hearsay.internal.core.spi.MessageJournal;
+import org.agrona.ErrorHandler;
 
 /**
  * The attached clients, at most {@code maxClients}. Each cycle starts with another one, so that none is always served
@@ -18,7 +26,15 @@ public final class ClientSessions implements OriginHandler
 {
     private static final int SHOWN_AT_ONCE = 4;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final Topology topology;
+    private final MessageStore store;
+    private final MessageJournal journal;
+    private final PeerTable peers;
+    private final Settings settings;
+    private final EngineCounters counters;
+    private final ErrorHandler errorHandler;
     private final Publisher publisher;
     private final OrderReserve reserve;
     private final MemberSource members;
@@ -37,18 +53,33 @@ public final class ClientSessions implements OriginHandler
     private int shown;
 
     public ClientSessions(
-        final NodeState node,
+        final CycleClock clock,
+        final LocalNode localNode,
+        final Topology topology,
+        final MessageStore store,
+        final PeerTable peers,
+        final Settings settings,
+        final EngineCounters counters,
+        final ErrorHandler errorHandler,
         final Publisher publisher,
         final OrderReserve reserve,
         final JournalCursor journalCursor,
         final MemberSource members)
     {
-        this.node = node;
+        this.clock = clock;
+        this.localNode = localNode;
+        this.topology = topology;
+        this.store = store;
+        this.journal = store.journal();
+        this.peers = peers;
+        this.settings = settings;
+        this.counters = counters;
+        this.errorHandler = errorHandler;
         this.publisher = publisher;
         this.reserve = reserve;
         this.members = members;
         this.journalCursor = journalCursor;
-        maxClients = node.settings.getInt(EngineOption.MAX_CLIENTS);
+        maxClients = settings.getInt(EngineOption.MAX_CLIENTS);
     }
 
     public int count()
@@ -65,7 +96,7 @@ public final class ClientSessions implements OriginHandler
     public boolean attach(final ClientPort port)
     {
         final boolean isRefused = port.replays() &&
-            (journalCursor == null || node.journal.isFailed() || port.isOrdered());
+            (journalCursor == null || journal.isFailed() || port.isOrdered());
         if (count() >= maxClients || isRefused)
         {
             return false;
@@ -101,7 +132,8 @@ public final class ClientSessions implements OriginHandler
     private ClientSession add(final ClientPort port)
     {
         final ClientSession session = new ClientSession(
-            node, publisher, longMessages, reserve, journalCursor, members, port);
+            clock, localNode, topology, store, peers, settings, counters, errorHandler, publisher, longMessages,
+            reserve, journalCursor, members, port);
         sessions.add(session);
         longMessages.add(session.longMessage());
         return session;

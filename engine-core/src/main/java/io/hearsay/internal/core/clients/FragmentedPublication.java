@@ -2,7 +2,8 @@ package io.hearsay.internal.core.clients;
 
 import java.util.List;
 
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.push.Publisher;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
@@ -15,7 +16,8 @@ final class FragmentedPublication
 {
     private static final long NOT_WAITING = Long.MAX_VALUE;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final LocalNode localNode;
     private final Publisher publisher;
     private final ClientSession client;
 
@@ -36,10 +38,14 @@ final class FragmentedPublication
     private int publishedLength;
 
     FragmentedPublication(
-        final NodeState node, final Publisher publisher, final ClientSession client,
+        final CycleClock clock,
+        final LocalNode localNode,
+        final Publisher publisher,
+        final ClientSession client,
         final List<FragmentedPublication> all)
     {
-        this.node = node;
+        this.clock = clock;
+        this.localNode = localNode;
         this.publisher = publisher;
         this.client = client;
         this.all = all;
@@ -50,7 +56,7 @@ final class FragmentedPublication
     {
         return FragmentFlyweight.isWithin(offset, bytesLength, messageLength) && bytesLength > 0 &&
             (offset == 0 || offset == publishedLength && messageLength == length &&
-                (isPointToPoint || from == node.nodeId));
+                (isPointToPoint || from == localNode.id()));
     }
 
     /** Begin a message to one node or, if it is not directed, to everyone. Returns false if another one goes first. */
@@ -58,7 +64,7 @@ final class FragmentedPublication
     {
         isPointToPoint = isToOne;
         to = isToOne ? receiver : 0;
-        from = node.nodeId;
+        from = localNode.id();
         isRefused = false;
         length = 0;
         for (int i = 0; i < all.size(); i++)
@@ -68,7 +74,7 @@ final class FragmentedPublication
                 !other.client.isDrained() &&
                 (other.isOpen() || other.waitsSinceNs < waitsSinceNs))
             {
-                waitsSinceNs = Math.min(waitsSinceNs, node.nowNs);
+                waitsSinceNs = Math.min(waitsSinceNs, clock.nowNs());
                 return false;
             }
         }
@@ -84,7 +90,7 @@ final class FragmentedPublication
     /** Null if there is no room for another stream. */
     Origin stream()
     {
-        return isPointToPoint ? publisher.streamTo(from, to) : node.own;
+        return isPointToPoint ? publisher.streamTo(from, to) : localNode.origin();
     }
 
     boolean isRefused()

@@ -1,10 +1,14 @@
 package io.hearsay.internal.core.clients;
 
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.LogCursor;
+import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.Shortage;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.wire.BatchFlyweight;
@@ -21,19 +25,29 @@ public final class JournalCursor
     private static final int RECORDS_PER_CYCLE = 256;
     private static final int SKIPPED_PER_CYCLE = 4_096;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final MessageStore store;
+    private final MessageLog log;
     private final MessageJournal journal;
+    private final EngineCounters counters;
     private final LogCursor cursor = new LogCursor();
     private final Stall stall;
     private boolean isCutOff;
     private long skippedCount;
 
-    public JournalCursor(final NodeState node)
+    public JournalCursor(
+        final CycleClock clock,
+        final MessageStore store,
+        final Settings settings,
+        final EngineCounters counters)
     {
-        this.node = node;
-        journal = node.journal;
-        stall = new Stall(node.settings.get(EngineOption.CLIENT_LIVENESS_TIMEOUT), node.log.capacity());
-        node.log.add(cursor, node.log.head());
+        this.clock = clock;
+        this.store = store;
+        this.log = store.log();
+        this.journal = store.journal();
+        this.counters = counters;
+        stall = new Stall(settings.get(EngineOption.CLIENT_LIVENESS_TIMEOUT), log.capacity());
+        log.add(cursor, log.head());
     }
 
     public int onCycle()
@@ -44,12 +58,12 @@ public final class JournalCursor
         }
 
         final int work = append();
-        final boolean isBlocking = node.shortage != Shortage.NONE && node.log.isBlockedBy(cursor);
+        final boolean isBlocking = store.shortage() != Shortage.NONE && log.isBlockedBy(cursor);
         // once cut off, it counts as stalled until it has passed a quarter of the log, but passes only what it must
-        if (stall.onCycle(isBlocking, cursor.position(), node.nowNs) && isBlocking)
+        if (stall.onCycle(isBlocking, cursor.position(), clock.nowNs()) && isBlocking)
         {
             isCutOff = true;
-            node.counters.increment(CounterDescriptor.JOURNAL_TIMEOUTS);
+            counters.increment(CounterDescriptor.JOURNAL_TIMEOUTS);
             return work + skip();
         }
 
@@ -65,44 +79,45 @@ public final class JournalCursor
     /** Number of bytes in the log that are not in the journal yet. */
     public long lag()
     {
-        return node.log.head() - cursor.position();
+        return log.head() - cursor.position();
     }
 
     private int append()
     {
-        final UnsafeBuffer log = node.log.buffer();
+        final UnsafeBuffer logBuffer = log.buffer();
         int work = 0;
-        for (int i = 0; i < RECORDS_PER_CYCLE && cursor.position() < node.log.head(); i++)
+        for (int i = 0; i < RECORDS_PER_CYCLE && cursor.position() < log.head(); i++)
         {
-            final int record = node.log.offset(cursor.position());
-            if (isToAppend(log, record))
+            final int record = log.offset(cursor.position());
+            if (isToAppend(logBuffer, record))
             {
-                if (!append(log, record))
+                if (!append(logBuffer, record))
                 {
-                    node.counters.increment(CounterDescriptor.JOURNAL_BACK_PRESSURED);
+                    counters.increment(CounterDescriptor.JOURNAL_BACK_PRESSURED);
                     break;
                 }
                 work++;
             }
-            cursor.position(node.log.next(cursor.position()));
+            cursor.position(log.next(cursor.position()));
         }
 
         return work;
     }
 
-    private boolean append(final UnsafeBuffer log, final int record)
+    private boolean append(final UnsafeBuffer logBuffer, final int record)
     {
         final int run = record + RecordDescriptor.BODY_OFFSET;
-        final int length = RecordDescriptor.length(log, record) - RecordDescriptor.BODY_OFFSET;
-        final int flags = RecordDescriptor.flags(log, record);
-        final long position = journal.append(log, run, length, (flags & RecordDescriptor.LOCAL) != 0, node.nowMs);
+        final int length = RecordDescriptor.length(logBuffer, record) - RecordDescriptor.BODY_OFFSET;
+        final int flags = RecordDescriptor.flags(logBuffer, record);
+        final long position =
+            journal.append(logBuffer, run, length, (flags & RecordDescriptor.LOCAL) != 0, clock.nowMs());
         if (position < 0)
         {
             return false;
         }
 
-        RecordDescriptor.flags(log, record, flags | RecordDescriptor.JOURNALED);
-        node.counters.add(CounterDescriptor.JOURNAL_APPENDED, BatchFlyweight.count(log, run));
+        RecordDescriptor.flags(logBuffer, record, flags | RecordDescriptor.JOURNALED);
+        counters.add(CounterDescriptor.JOURNAL_APPENDED, BatchFlyweight.count(logBuffer, run));
         return true;
     }
 
@@ -110,17 +125,17 @@ public final class JournalCursor
      * A record that was moved to the head is in the journal already, unless it was passed over. Messages to one node
      * are not journaled: the next life of this node has another id, and must not give them to anybody.
      */
-    private static boolean isToAppend(final UnsafeBuffer log, final int record)
+    private static boolean isToAppend(final UnsafeBuffer logBuffer, final int record)
     {
-        return RecordDescriptor.kind(log, record) == RecordDescriptor.BATCH &&
-            !RecordDescriptor.is(log, record, RecordDescriptor.JOURNALED) &&
-            !BatchFlyweight.isPointToPoint(log, record + RecordDescriptor.BODY_OFFSET);
+        return RecordDescriptor.kind(logBuffer, record) == RecordDescriptor.BATCH &&
+            !RecordDescriptor.is(logBuffer, record, RecordDescriptor.JOURNALED) &&
+            !BatchFlyweight.isPointToPoint(logBuffer, record + RecordDescriptor.BODY_OFFSET);
     }
 
     /** Appends a gap for the messages passed over. Returns false if there is no room for that. */
     private boolean resume()
     {
-        if (skippedCount > 0 && journal.appendGap(skippedCount, node.nowMs) < 0)
+        if (skippedCount > 0 && journal.appendGap(skippedCount, clock.nowMs()) < 0)
         {
             return false;
         }
@@ -132,22 +147,22 @@ public final class JournalCursor
 
     private int skip()
     {
-        final UnsafeBuffer log = node.log.buffer();
+        final UnsafeBuffer logBuffer = log.buffer();
         long count = 0;
         int work = 0;
-        while (work < SKIPPED_PER_CYCLE && cursor.position() < node.log.head())
+        while (work < SKIPPED_PER_CYCLE && cursor.position() < log.head())
         {
-            final int record = node.log.offset(cursor.position());
-            if (isToAppend(log, record))
+            final int record = log.offset(cursor.position());
+            if (isToAppend(logBuffer, record))
             {
-                count += BatchFlyweight.count(log, record + RecordDescriptor.BODY_OFFSET);
+                count += BatchFlyweight.count(logBuffer, record + RecordDescriptor.BODY_OFFSET);
             }
-            cursor.position(node.log.next(cursor.position()));
+            cursor.position(log.next(cursor.position()));
             work++;
         }
 
         skippedCount += count;
-        node.counters.add(CounterDescriptor.JOURNAL_SKIPPED, count);
+        counters.add(CounterDescriptor.JOURNAL_SKIPPED, count);
         return work;
     }
 }

@@ -3,11 +3,17 @@ package io.hearsay.internal.core.clients;
 import java.util.ArrayDeque;
 
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.ids.SecretHash;
+import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.Shortage;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.OriginTable;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -30,7 +36,12 @@ final class MemberFeed
     /** A client that is further behind skips the intermediate events and receives only their net effect. */
     static final int MAX_BACKLOG = 4_096;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final MessageStore store;
+    private final MessageLog log;
+    private final OriginTable origins;
+    private final PeerTable peers;
     private final MemberSource members;
     private final DeliveryRing ring;
     private final long entryTimeoutNs;
@@ -47,14 +58,26 @@ final class MemberFeed
     private long awaitedEntryNs;
 
     MemberFeed(
-        final NodeState node, final MemberSource members, final DeliveryRing ring, final boolean marksSnapshotEnd)
+        final CycleClock clock,
+        final LocalNode localNode,
+        final MessageStore store,
+        final PeerTable peers,
+        final Settings settings,
+        final MemberSource members,
+        final DeliveryRing ring,
+        final boolean marksSnapshotEnd)
     {
-        this.node = node;
+        this.clock = clock;
+        this.localNode = localNode;
+        this.store = store;
+        this.log = store.log();
+        this.origins = store.origins();
+        this.peers = peers;
         this.members = members;
         this.ring = ring;
         this.marksSnapshotEnd = marksSnapshotEnd;
-        entryTimeoutNs = node.settings.get(EngineOption.ACK_TIMEOUT);
-        peerTimeoutNs = node.settings.get(EngineOption.PEER_TIMEOUT);
+        entryTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
+        peerTimeoutNs = settings.get(EngineOption.PEER_TIMEOUT);
         takeSnapshot();
     }
 
@@ -112,7 +135,7 @@ final class MemberFeed
     /** Ensures that the client knows the publisher of a log record. Returns false if the record has to wait. */
     boolean introduce(final int record)
     {
-        final long id = BatchFlyweight.origin(node.log.buffer(), record + RecordDescriptor.BODY_OFFSET);
+        final long id = BatchFlyweight.origin(log.buffer(), record + RecordDescriptor.BODY_OFFSET);
         if (lastPublisher == null || lastPublisher.id != id)
         {
             lastPublisher = reportedById.get(SecretHash.mix(id));
@@ -123,15 +146,15 @@ final class MemberFeed
     /** Returns true if a record had to wait in this cycle for its publisher's entry, rather than for the client. */
     boolean isAwaitingEntry()
     {
-        return awaitedEntryNs == node.nowNs;
+        return awaitedEntryNs == clock.nowNs();
     }
 
     private boolean writeJoin(final long id, final int record)
     {
         if (members.entryOf(id) == MemberEntry.UNKNOWN && isEntryExpected(record))
         {
-            awaitedEntryNs = node.nowNs;
-            members.requestEntry(id, RecordDescriptor.source(node.log.buffer(), record));
+            awaitedEntryNs = clock.nowNs();
+            members.requestEntry(id, RecordDescriptor.source(log.buffer(), record));
             return false;
         }
         if (!ring.hasRoomForMember())
@@ -150,9 +173,9 @@ final class MemberFeed
      */
     private boolean isEntryExpected(final int record)
     {
-        final Origin origin = node.origins.at(RecordDescriptor.originIndex(node.log.buffer(), record));
-        return !origin.hasReceivedAllBefore(RecordDescriptor.first(node.log.buffer(), record)) &&
-            origin.ageNs(node.nowNs) < entryTimeoutNs && node.shortage == Shortage.NONE;
+        final Origin origin = origins.at(RecordDescriptor.originIndex(log.buffer(), record));
+        return !origin.hasReceivedAllBefore(RecordDescriptor.first(log.buffer(), record)) &&
+            origin.ageNs(clock.nowNs()) < entryTimeoutNs && store.shortage() == Shortage.NONE;
     }
 
     /**
@@ -161,12 +184,12 @@ final class MemberFeed
      */
     void reconcile()
     {
-        if (node.nowNs - reconciledNs < NodeState.MS_NS || !backlog.isEmpty() || rotation.isEmpty())
+        if (clock.nowNs() - reconciledNs < CycleClock.MS_NS || !backlog.isEmpty() || rotation.isEmpty())
         {
             return;
         }
 
-        reconciledNs = node.nowNs;
+        reconciledNs = clock.nowNs();
         final Reported member = rotation.poll();
         if (!member.isPresent && tryExpire(member.id))
         {
@@ -185,8 +208,8 @@ final class MemberFeed
             {
                 onChange(members.newChange(member.id, MEMBER_LEFT));
             }
-            else if (node.nowNs - member.joinedNs >= peerTimeoutNs && member.id != node.nodeId &&
-                !node.peers.isCandidate(node.addressOf(member.id)))
+            else if (clock.nowNs() - member.joinedNs >= peerTimeoutNs && member.id != localNode.id() &&
+                !peers.isCandidate(peers.addressOf(member.id)))
             {
                 onChange(members.newChange(member.id, MEMBER_FAILED));
             }
@@ -195,7 +218,7 @@ final class MemberFeed
 
     private boolean tryExpire(final long id)
     {
-        if (node.origins.find(id) != null || node.origins.findPointToPoint(id, node.nodeId) != null ||
+        if (origins.find(id) != null || origins.findPointToPoint(id, localNode.id()) != null ||
             !ring.writeMember(id, MEMBER_EXPIRED, MemberEntry.UNKNOWN, 0))
         {
             return false;
@@ -231,7 +254,7 @@ final class MemberFeed
 
         if (member == null)
         {
-            member = new Reported(change.nodeId(), node.nowNs);
+            member = new Reported(change.nodeId(), clock.nowNs());
             reportedById.put(SecretHash.mix(member.id), member);
             rotation.add(member);
         }

@@ -1,7 +1,7 @@
 package io.hearsay.internal.core.clients;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 
 /**
@@ -12,14 +12,14 @@ final class MissedMessages
 {
     private static final long NO_ORIGIN = 0;
 
-    private final NodeState node;
+    private final EngineCounters counters;
     private final DeliveryRing ring;
     private long count;
     private boolean isAny;
 
-    MissedMessages(final NodeState node, final DeliveryRing ring)
+    MissedMessages(final EngineCounters counters, final DeliveryRing ring)
     {
-        this.node = node;
+        this.counters = counters;
         this.ring = ring;
     }
 
@@ -27,7 +27,7 @@ final class MissedMessages
     {
         count += missedCount;
         isAny = true;
-        node.counters.add(CounterDescriptor.OBSERVERS_MISSED, missedCount);
+        counters.add(CounterDescriptor.OBSERVERS_MISSED, missedCount);
     }
 
     /** Whether any message was ever missed. */

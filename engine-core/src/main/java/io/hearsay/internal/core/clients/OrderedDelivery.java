@@ -3,10 +3,16 @@ package io.hearsay.internal.core.clients;
 import java.util.Arrays;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.LogCursor;
+import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.OriginTable;
+import io.hearsay.internal.core.origin.RetainedIndex;
 import io.hearsay.internal.core.pull.OrderReserve;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
@@ -27,7 +33,11 @@ final class OrderedDelivery implements Delivery
     /** An observer may be millions behind, and the other clients wait meanwhile. */
     private static final int SEQUENCES_PER_LOOK = 64;
 
-    private final NodeState node;
+    private final LocalNode localNode;
+    private final MessageLog log;
+    private final RetainedIndex retainedIndex;
+    private final OriginTable origins;
+    private final EngineCounters counters;
     private final OrderReserve reserve;
     private final DeliveryRing ring;
     private final MemberFeed members;
@@ -50,41 +60,50 @@ final class OrderedDelivery implements Delivery
     private long[] begun = new long[16];
     private boolean[] isReady = new boolean[16];
     private final LogCursor wakeCursor;
+    private final DeliveryLatency latency;
 
     OrderedDelivery(
-        final NodeState node,
+        final CycleClock clock,
+        final LocalNode localNode,
+        final MessageStore store,
+        final EngineCounters counters,
         final OrderReserve reserve,
         final ClientPort port,
         final DeliveryRing ring,
         final MemberFeed members,
         final TopicFilter topics)
     {
-        this.node = node;
+        this.localNode = localNode;
+        this.log = store.log();
+        this.retainedIndex = store.index();
+        this.origins = store.origins();
+        this.counters = counters;
         this.reserve = reserve;
         this.topics = topics;
         this.ring = ring;
         this.members = members;
         clientId = port.id();
         this.deliversOwn = port.deliversOwn();
-        attachedAt = node.log.head();
+        attachedAt = log.head();
         isObserver = port.isObserver();
-        missed = new MissedMessages(node, ring);
+        missed = new MissedMessages(counters, ring);
         cursor = isObserver ? new LogCursor(this::onOvertaken) : new LogCursor();
         wakeCursor = isObserver ? new LogCursor(record -> {}) : new LogCursor();
-        node.log.add(cursor, port.fromRetained() ? node.log.tail() : node.log.head());
-        node.log.add(wakeCursor, cursor.position());
+        log.add(cursor, port.fromRetained() ? log.tail() : log.head());
+        log.add(wakeCursor, cursor.position());
         if (!isObserver)
         {
             reserve.onAttached();
         }
-        for (int i = 0; i < node.origins.indexLimit(); i++)
+        for (int i = 0; i < origins.indexLimit(); i++)
         {
-            final Origin origin = node.origins.at(i);
+            final Origin origin = origins.at(i);
             if (origin != null && !isUnwanted(origin))
             {
                 start(origin, port.fromRetained() ? oldest(origin) : contiguousEnd(origin));
             }
         }
+        latency = new DeliveryLatency(clock, log, counters);
     }
 
     @Override
@@ -96,8 +115,8 @@ final class OrderedDelivery implements Delivery
     @Override
     public void close()
     {
-        node.log.remove(cursor);
-        node.log.remove(wakeCursor);
+        log.remove(cursor);
+        log.remove(wakeCursor);
         if (!isObserver)
         {
             reserve.onDetached();
@@ -133,27 +152,27 @@ final class OrderedDelivery implements Delivery
     @Override
     public int onCycle(final int limit)
     {
-        final UnsafeBuffer log = node.log.buffer();
+        final UnsafeBuffer logBuffer = log.buffer();
         for (int i = 0; members.writeUpTo(wakeCursor.position(), ready.isEmpty()) &&
-            i < limit && wakeCursor.position() < node.log.head(); i++)
+            i < limit && wakeCursor.position() < log.head(); i++)
         {
-            final int record = node.log.offset(wakeCursor.position());
-            if (RecordDescriptor.isReport(log, record))
+            final int record = log.offset(wakeCursor.position());
+            if (RecordDescriptor.isReport(logBuffer, record))
             {
-                if (RecordDescriptor.isReportFor(log, record, clientId) && !ring.writeGap(log, record))
+                if (RecordDescriptor.isReportFor(logBuffer, record, clientId) && !ring.writeGap(logBuffer, record))
                 {
                     break;
                 }
             }
-            else if (RecordDescriptor.kind(log, record) != RecordDescriptor.PADDING)
+            else if (RecordDescriptor.kind(logBuffer, record) != RecordDescriptor.PADDING)
             {
-                if (!reportLateRecord(log, record))
+                if (!reportLateRecord(logBuffer, record))
                 {
                     break;
                 }
-                wake(RecordDescriptor.originIndex(log, record));
+                wake(RecordDescriptor.originIndex(logBuffer, record));
             }
-            wakeCursor.position(node.log.next(wakeCursor.position()));
+            wakeCursor.position(log.next(wakeCursor.position()));
         }
 
         int delivered = 0;
@@ -161,7 +180,7 @@ final class OrderedDelivery implements Delivery
         while (!ready.isEmpty() && records < limit)
         {
             final int index = ready.peekInt();
-            final Origin origin = node.origins.at(index);
+            final Origin origin = origins.at(index);
             final int written = origin == null ? NOTHING : deliver(origin);
             if (written == BACK_PRESSURED)
             {
@@ -181,7 +200,7 @@ final class OrderedDelivery implements Delivery
         }
 
         advance();
-        if (cursor.position() == node.log.head())
+        if (cursor.position() == log.head())
         {
             missed.report(); // nothing follows that it could precede
         }
@@ -192,14 +211,14 @@ final class OrderedDelivery implements Delivery
     public boolean skip(final boolean isFull)
     {
         advance();
-        if (cursor.position() >= wakeCursor.position() || !node.log.isBlockedBy(cursor))
+        if (cursor.position() >= wakeCursor.position() || !log.isBlockedBy(cursor))
         {
             return false;
         }
 
-        final int record = node.log.offset(cursor.position());
-        final UnsafeBuffer log = node.log.buffer();
-        final Origin origin = node.origins.at(RecordDescriptor.originIndex(log, record));
+        final int record = log.offset(cursor.position());
+        final UnsafeBuffer logBuffer = log.buffer();
+        final Origin origin = origins.at(RecordDescriptor.originIndex(logBuffer, record));
         if (nextOf(origin.index()) == NOT_STARTED)
         {
             start(origin, origin.window.begin()); // other clients still take its predecessors
@@ -209,7 +228,7 @@ final class OrderedDelivery implements Delivery
 
         final long missing = nextOf(origin.index());
         final boolean waitsForRing = isReady[origin.index()];
-        if (waitsForRing || missing >= RecordDescriptor.first(log, record))
+        if (waitsForRing || missing >= RecordDescriptor.first(logBuffer, record))
         {
             return false;
         }
@@ -220,7 +239,7 @@ final class OrderedDelivery implements Delivery
         }
 
         // the record at the tail need not be the next one in the log
-        final long first = node.index.next(origin.index(), missing, RecordDescriptor.first(log, record));
+        final long first = retainedIndex.next(origin.index(), missing, RecordDescriptor.first(logBuffer, record));
         if (!reportSkipped(origin.publisher(), missing, first - 1))
         {
             return false;
@@ -248,9 +267,9 @@ final class OrderedDelivery implements Delivery
         }
         final long sequence = next[index];
 
-        final UnsafeBuffer log = node.log.buffer();
-        final int record = node.index.get(index, sequence);
-        final int gap = record < 0 ? node.index.getGap(index, sequence) : record;
+        final UnsafeBuffer logBuffer = log.buffer();
+        final int record = retainedIndex.get(index, sequence);
+        final int gap = record < 0 ? retainedIndex.getGap(index, sequence) : record;
         if (gap >= 0 && !missed.report())
         {
             return BACK_PRESSURED;
@@ -258,32 +277,32 @@ final class OrderedDelivery implements Delivery
         if (record >= 0)
         {
             final int run = record + RecordDescriptor.BODY_OFFSET;
-            final int skipped = (int)(sequence - BatchFlyweight.firstSequence(log, run));
-            if (!topics.isWanted(BatchFlyweight.topic(log, run)))
+            final int skipped = (int)(sequence - BatchFlyweight.firstSequence(logBuffer, run));
+            if (!topics.isWanted(BatchFlyweight.topic(logBuffer, run)))
             {
-                next[index] += BatchFlyweight.count(log, run) - skipped;
+                next[index] += BatchFlyweight.count(logBuffer, run) - skipped;
                 return 0;
             }
 
             final int written = members.introduce(record) ?
-                ring.writeRecord(log, record, skipped, node.log.position(record) < attachedAt) : 0;
+                ring.writeRecord(logBuffer, record, skipped, log.position(record) < attachedAt) : 0;
             if (written == 0)
             {
                 return BACK_PRESSURED;
             }
 
             next[index] += written;
-            node.onDelivered(record, attachedAt);
+            latency.onDelivered(record, attachedAt);
             return written;
         }
 
         if (gap >= 0)
         {
-            if (!ring.writeGap(log, gap))
+            if (!ring.writeGap(logBuffer, gap))
             {
                 return BACK_PRESSURED;
             }
-            next[index] = RecordDescriptor.last(log, gap) + 1;
+            next[index] = RecordDescriptor.last(logBuffer, gap) + 1;
             return 0;
         }
 
@@ -294,23 +313,23 @@ final class OrderedDelivery implements Delivery
      * Reports messages below the sequence at which this client began, because the log needed room or nobody knew of
      * them. They can no longer be delivered in order. Returns false if the ring is full.
      */
-    private boolean reportLateRecord(final UnsafeBuffer log, final int record)
+    private boolean reportLateRecord(final UnsafeBuffer logBuffer, final int record)
     {
-        final int index = RecordDescriptor.originIndex(log, record);
-        final long first = RecordDescriptor.first(log, record);
+        final int index = RecordDescriptor.originIndex(logBuffer, record);
+        final long first = RecordDescriptor.first(logBuffer, record);
         if (index >= begun.length || first >= begun[index])
         {
             return true;
         }
 
-        if (RecordDescriptor.kind(log, record) == RecordDescriptor.GAP)
+        if (RecordDescriptor.kind(logBuffer, record) == RecordDescriptor.GAP)
         {
-            return ring.writeGap(log, record);
+            return ring.writeGap(logBuffer, record);
         }
 
         final int body = record + RecordDescriptor.BODY_OFFSET;
-        return !topics.isWanted(BatchFlyweight.topic(log, body)) ||
-            reportSkipped(BatchFlyweight.origin(log, body), first, RecordDescriptor.last(log, record));
+        return !topics.isWanted(BatchFlyweight.topic(logBuffer, body)) ||
+            reportSkipped(BatchFlyweight.origin(logBuffer, body), first, RecordDescriptor.last(logBuffer, record));
     }
 
     /**
@@ -320,7 +339,7 @@ final class OrderedDelivery implements Delivery
      */
     private int passEvicted(final Origin origin, final long sequence)
     {
-        final long following = node.index.next(origin.index(), sequence, origin.window.contiguous());
+        final long following = retainedIndex.next(origin.index(), sequence, origin.window.contiguous());
         final long retained = missed.isAny() && origin.gapCount > 0 ? nextGap(origin, sequence, following) : following;
         final long skipped = Math.max(sequence, origin.restoredEnd() + 1);
         if (skipped < retained && !missed.isAny() && !reportSkipped(origin.publisher(), skipped, retained - 1))
@@ -337,7 +356,7 @@ final class OrderedDelivery implements Delivery
     {
         final long end = Math.min(to, from + SEQUENCES_PER_LOOK);
         long sequence = from;
-        while (sequence < end && node.index.getGap(origin.index(), sequence) < 0)
+        while (sequence < end && retainedIndex.getGap(origin.index(), sequence) < 0)
         {
             sequence++;
         }
@@ -353,7 +372,7 @@ final class OrderedDelivery implements Delivery
             return false;
         }
 
-        node.counters.add(CounterDescriptor.GAPS_ORDER, last - first + 1);
+        counters.add(CounterDescriptor.GAPS_ORDER, last - first + 1);
         return true;
     }
 
@@ -368,7 +387,7 @@ final class OrderedDelivery implements Delivery
     /** What this node publishes, unless the client asked for it, and what it publishes for one other node. */
     private boolean isUnwanted(final Origin origin)
     {
-        return origin == node.own && !deliversOwn || origin.isOutbound();
+        return origin == localNode.origin() && !deliversOwn || origin.isOutbound();
     }
 
     private static long oldest(final Origin origin)
@@ -397,24 +416,24 @@ final class OrderedDelivery implements Delivery
     /** Releases the records that are delivered or not wanted. */
     private void advance()
     {
-        final UnsafeBuffer log = node.log.buffer();
-        while (cursor.position() < wakeCursor.position() && isDone(log, node.log.offset(cursor.position())))
+        final UnsafeBuffer logBuffer = log.buffer();
+        while (cursor.position() < wakeCursor.position() && isDone(logBuffer, log.offset(cursor.position())))
         {
-            cursor.position(node.log.next(cursor.position()));
+            cursor.position(log.next(cursor.position()));
         }
     }
 
-    private boolean isDone(final UnsafeBuffer log, final int record)
+    private boolean isDone(final UnsafeBuffer logBuffer, final int record)
     {
-        final int kind = RecordDescriptor.kind(log, record);
-        if (kind == RecordDescriptor.PADDING || Delivery.isForOthers(log, record, deliversOwn) ||
-            RecordDescriptor.isReport(log, record))
+        final int kind = RecordDescriptor.kind(logBuffer, record);
+        if (kind == RecordDescriptor.PADDING || Delivery.isForOthers(logBuffer, record, deliversOwn) ||
+            RecordDescriptor.isReport(logBuffer, record))
         {
             return true;
         }
 
-        final long started = nextOf(RecordDescriptor.originIndex(log, record));
-        return started != NOT_STARTED && RecordDescriptor.last(log, record) < started;
+        final long started = nextOf(RecordDescriptor.originIndex(logBuffer, record));
+        return started != NOT_STARTED && RecordDescriptor.last(logBuffer, record) < started;
     }
 
     private long nextOf(final int originIndex)
@@ -425,19 +444,19 @@ final class OrderedDelivery implements Delivery
     /** A record that was moved to the head is still found, and delivered from there. */
     private void onOvertaken(final int record)
     {
-        final UnsafeBuffer log = node.log.buffer();
-        if (RecordDescriptor.isReport(log, record))
+        final UnsafeBuffer logBuffer = log.buffer();
+        if (RecordDescriptor.isReport(logBuffer, record))
         {
             return; // written when it was reached by the cursor that goes ahead
         }
 
-        final int index = RecordDescriptor.originIndex(log, record);
-        final long first = RecordDescriptor.first(log, record);
-        final boolean isWanted = RecordDescriptor.kind(log, record) == RecordDescriptor.GAP ||
-            topics.isWanted(BatchFlyweight.topic(log, record + RecordDescriptor.BODY_OFFSET));
-        if (isWanted && !isDone(log, record) && node.index.get(index, first) < 0)
+        final int index = RecordDescriptor.originIndex(logBuffer, record);
+        final long first = RecordDescriptor.first(logBuffer, record);
+        final boolean isWanted = RecordDescriptor.kind(logBuffer, record) == RecordDescriptor.GAP ||
+            topics.isWanted(BatchFlyweight.topic(logBuffer, record + RecordDescriptor.BODY_OFFSET));
+        if (isWanted && !isDone(logBuffer, record) && retainedIndex.get(index, first) < 0)
         {
-            missed.add(RecordDescriptor.last(log, record) - Math.max(first, nextOf(index)) + 1);
+            missed.add(RecordDescriptor.last(logBuffer, record) - Math.max(first, nextOf(index)) + 1);
         }
     }
 

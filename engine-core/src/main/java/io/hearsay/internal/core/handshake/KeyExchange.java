@@ -5,13 +5,18 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.spi.SenderKeys;
 import io.hearsay.internal.core.wire.KeyFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.DirectBuffer;
+import org.agrona.ErrorHandler;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.IntArrayQueue;
 
@@ -37,9 +42,14 @@ public final class KeyExchange
     /** Handshakes under way. Half of them are reserved for addresses that discovery names or a peer has. */
     private static final int MAX_STEPS = 128;
 
-    private final NodeState node;
-    private final PacketTransport transport;
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final PeerTable peers;
+    private final PacketSender sender;
     private final SenderKeys keys;
+    private final EngineCounters counters;
+    private final ErrorHandler errorHandler;
+    private final PacketTransport transport;
     /** By address: nodes that may lack this node's key, and those that are not admitted. */
     private final Int2ObjectHashMap<Contact> contacts = new Int2ObjectHashMap<>();
     private final IntArrayQueue met = new IntArrayQueue(PacketTransport.NULL_ADDRESS);
@@ -54,12 +64,25 @@ public final class KeyExchange
     private long drawnNs;
     private boolean isHandingOver;
 
-    public KeyExchange(final NodeState node, final PacketTransport transport)
+    public KeyExchange(
+        final CycleClock clock,
+        final LocalNode localNode,
+        final PeerTable peers,
+        final PacketSender sender,
+        final SenderKeys keys,
+        final EngineCounters counters,
+        final ErrorHandler errorHandler,
+        final PacketTransport transport)
     {
         this.transport = transport;
-        this.node = node;
-        this.keys = node.keys;
-        drawnNs = NodeState.START_NS;
+        this.clock = clock;
+        this.localNode = localNode;
+        this.peers = peers;
+        this.sender = sender;
+        this.keys = keys;
+        this.counters = counters;
+        this.errorHandler = errorHandler;
+        drawnNs = CycleClock.START_NS;
     }
 
     /** Asks whoever is at an address to take this node's key, in place of a probe that could not be read there. */
@@ -76,8 +99,8 @@ public final class KeyExchange
     /** Returns true if an address never responds, while a node with both keys recently responded from another one. */
     public boolean mayRespondFromElsewhere(final int address)
     {
-        return node.nowNs - settledNs < REFUSAL_NS && node.peers.at(address) == null &&
-            !node.peers.isCandidate(address) && !contacts.containsKey(address);
+        return clock.nowNs() - settledNs < REFUSAL_NS && peers.at(address) == null &&
+            !peers.isCandidate(address) && !contacts.containsKey(address);
     }
 
     /** Address of the next node that has this node's key and gave its own, or {@link PacketTransport#NULL_ADDRESS}. */
@@ -100,54 +123,54 @@ public final class KeyExchange
      * @param keyId of the cluster's key that it was sealed under.
      */
     public void onPacket(
-        final int address, final long sender, final int keyId, final DirectBuffer buffer, final int body)
+        final int address, final long senderId, final int keyId, final DirectBuffer buffer, final int body)
     {
-        if (!keys.isAdmitted(sender))
+        if (!keys.isAdmitted(senderId))
         {
-            onNotAdmitted(address, sender);
+            onNotAdmitted(address, senderId);
             return;
         }
 
         final int kind = KeyFlyweight.kind(buffer, body);
         final boolean hasOurs = KeyFlyweight.heldKey(buffer, body) == keys.ownKeyId();
-        final boolean isLacking = keys.keyId(sender) != KeyFlyweight.newestKey(buffer, body);
-        settledNs = hasOurs && !isLacking ? node.nowNs : settledNs;
-        if (node.peers.isKept(address))
+        final boolean isLacking = keys.keyId(senderId) != KeyFlyweight.newestKey(buffer, body);
+        settledNs = hasOurs && !isLacking ? clock.nowNs() : settledNs;
+        if (peers.isKept(address))
         {
-            contact(address, sender).hasOurs = hasOurs;
+            contact(address, senderId).hasOurs = hasOurs;
         }
 
         if (KeyFlyweight.isHandshake(kind))
         {
             begin(address, () ->
-                keys.answer(kind, sender, address, keyId, buffer, body + KeyFlyweight.MESSAGE_OFFSET));
+                keys.answer(kind, senderId, address, keyId, buffer, body + KeyFlyweight.MESSAGE_OFFSET));
         }
-        else if (isLacking && isAsking(sender, hasOurs))
+        else if (isLacking && isAsking(senderId, hasOurs))
         {
-            begin(address, () -> keys.ask(sender, address));
+            begin(address, () -> keys.ask(senderId, address));
         }
         else if (kind == KeyFlyweight.OFFER)
         {
-            send(address, sender, KeyFlyweight.HAVE, null);
+            send(address, senderId, KeyFlyweight.HAVE, null);
         }
-        probeIfSettled(address, sender);
+        probeIfSettled(address, senderId);
     }
 
     /** One handshake gives both nodes their keys. If each lacks the other's, the one with the lower id asks. */
     private boolean isAsking(final long id, final boolean hasOurs)
     {
-        return hasOurs || Long.compareUnsigned(node.nodeId, id) <= 0;
+        return hasOurs || Long.compareUnsigned(localNode.id(), id) <= 0;
     }
 
     private void begin(final int address, final BooleanSupplier step)
     {
-        if (stepCount >= (node.peers.isKept(address) ? MAX_STEPS : MAX_STEPS / 2))
+        if (stepCount >= (peers.isKept(address) ? MAX_STEPS : MAX_STEPS / 2))
         {
-            node.counters.increment(CounterDescriptor.HANDSHAKES_REJECTED);
+            counters.increment(CounterDescriptor.HANDSHAKES_REJECTED);
         }
         else if (step.getAsBoolean())
         {
-            node.peers.hold(address);
+            peers.hold(address);
             stepCount++;
         }
     }
@@ -157,9 +180,9 @@ public final class KeyExchange
         stepCount--;
         if (kind == 0)
         {
-            node.counters.increment(CounterDescriptor.HANDSHAKES_REJECTED);
+            counters.increment(CounterDescriptor.HANDSHAKES_REJECTED);
         }
-        else if (nodeId == node.nodeId && kind != KeyFlyweight.ASK)
+        else if (nodeId == localNode.id() && kind != KeyFlyweight.ASK)
         {
             twin = transport.describe(address);
         }
@@ -168,29 +191,29 @@ public final class KeyExchange
             send(address, nodeId, kind, message);
             probeIfSettled(address, nodeId);
         }
-        node.peers.letGo(address);
+        peers.letGo(address);
     }
 
     /** A peer is no longer admitted. Returns true. */
     public boolean onRemoved(final long id)
     {
         reported.set(SenderKeys.memberOf(id)); // no surprise
-        contact(node.peers.find(id).address(), id);
+        contact(peers.find(id).address(), id);
         return true;
     }
 
-    private void onNotAdmitted(final int address, final long sender)
+    private void onNotAdmitted(final int address, final long senderId)
     {
-        node.counters.increment(CounterDescriptor.REJECTED_NOT_ADMITTED);
-        final int number = SenderKeys.memberOf(sender);
-        if (node.peers.isKept(address))
+        counters.increment(CounterDescriptor.REJECTED_NOT_ADMITTED);
+        final int number = SenderKeys.memberOf(senderId);
+        if (peers.isKept(address))
         {
-            contact(address, sender);
+            contact(address, senderId);
         }
-        if (node.peers.isDiscovered(address) && !reported.get(number))
+        if (peers.isDiscovered(address) && !reported.get(number))
         {
             reported.set(number);
-            node.errorHandler.onError(new IllegalStateException("not heard: " + transport.describe(address) +
+            errorHandler.onError(new IllegalStateException("not heard: " + transport.describe(address) +
                 " belongs to member " + number + ", which the trust list does not admit: if it should, add it " +
                 "with 'hearsay trust add'"));
         }
@@ -199,25 +222,25 @@ public final class KeyExchange
     /** A datagram under a key that this node lacks came from an address: who is there, and has which key? */
     public void onUnknownKey(final int address)
     {
-        if (node.peers.isKept(address) && !contacts.containsKey(address))
+        if (peers.isKept(address) && !contacts.containsKey(address))
         {
-            contact(address, idAt(address)).dueNs = node.nowNs;
+            contact(address, idAt(address)).dueNs = clock.nowNs();
         }
     }
 
     /** Draws a new key, and hands it to all peers. */
     public void draw()
     {
-        keys.draw(node.nodeId);
-        drawnNs = node.nowNs;
+        keys.draw(localNode.id());
+        drawnNs = clock.nowNs();
         isHandingOver = true;
         contacts.values().forEach(contact -> contact.hasOurs = false);
-        for (int i = 0; i < node.peers.candidateCount(); i++)
+        for (int i = 0; i < peers.candidateCount(); i++)
         {
-            final Peer peer = node.peers.candidatePeer(i);
+            final Peer peer = peers.candidatePeer(i);
             if (peer != null)
             {
-                contacts.put(peer.address(), new Contact(peer.address(), peer.id(), node.nowNs));
+                contacts.put(peer.address(), new Contact(peer.address(), peer.id(), clock.nowNs()));
             }
         }
     }
@@ -225,18 +248,18 @@ public final class KeyExchange
     public int onCycle()
     {
         final int work = keys.poll(stepHandler);
-        if (node.nowNs - checkNs < NodeState.MS_NS)
+        if (clock.nowNs() - checkNs < CycleClock.MS_NS)
         {
             return work;
         }
 
-        checkNs = node.nowNs;
+        checkNs = clock.nowNs();
         contacts.values().removeIf(isDone);
-        if (node.nowNs - drawnNs >= KEY_LIFE_NS)
+        if (clock.nowNs() - drawnNs >= KEY_LIFE_NS)
         {
             draw();
         }
-        if (isHandingOver && (node.nowNs - drawnNs >= HAND_OVER_NS || isHandedOver()))
+        if (isHandingOver && (clock.nowNs() - drawnNs >= HAND_OVER_NS || isHandedOver()))
         {
             isHandingOver = false;
             keys.use();
@@ -260,11 +283,11 @@ public final class KeyExchange
     /** Repeats what is due for a contact, and returns whether nothing else is. */
     private boolean isDone(final Contact contact)
     {
-        if (node.nowNs - contact.dueNs < 0)
+        if (clock.nowNs() - contact.dueNs < 0)
         {
             return false;
         }
-        if (!node.peers.isKept(contact.address))
+        if (!peers.isKept(contact.address))
         {
             return true;
         }
@@ -282,7 +305,7 @@ public final class KeyExchange
             }
             met.addInt(contact.address);
         }
-        else if (contact.id != node.nodeId && !hasKeyOf(contact) && isAsking(contact.id, contact.hasOurs))
+        else if (contact.id != localNode.id() && !hasKeyOf(contact) && isAsking(contact.id, contact.hasOurs))
         {
             begin(contact.address, () -> keys.ask(contact.id, contact.address));
         }
@@ -290,7 +313,7 @@ public final class KeyExchange
         {
             offer(contact.address);
         }
-        contact.dueNs = node.nowNs + contact.intervalNs;
+        contact.dueNs = clock.nowNs() + contact.intervalNs;
         contact.intervalNs = Math.min(2 * contact.intervalNs, LAST_REPEAT_NS);
         return contact.intervalNs == LAST_REPEAT_NS && !isLive; // the schedule of probes goes on
     }
@@ -301,10 +324,10 @@ public final class KeyExchange
         final boolean result = contact.intervalNs == REFUSAL_NS;
         if (result)
         {
-            send(contact.address, node.nodeId, KeyFlyweight.OFFER, null);
+            send(contact.address, localNode.id(), KeyFlyweight.OFFER, null);
         }
         contact.intervalNs = REFUSAL_NS;
-        contact.dueNs = node.nowNs + REFUSAL_NS;
+        contact.dueNs = clock.nowNs() + REFUSAL_NS;
         return result;
     }
 
@@ -331,15 +354,15 @@ public final class KeyExchange
 
     private boolean isLive(final Contact contact)
     {
-        final Peer peer = node.peers.find(contact.id);
-        return peer != null && peer.address() == contact.address && node.peers.isLive(peer);
+        final Peer peer = peers.find(contact.id);
+        return peer != null && peer.address() == contact.address && peers.isLive(peer);
     }
 
     /** The node that was last heard at an address, or this one's id if there was none. */
     private long idAt(final int address)
     {
-        final Peer peer = node.peers.at(address);
-        return peer == null ? node.nodeId : peer.id();
+        final Peer peer = peers.at(address);
+        return peer == null ? localNode.id() : peer.id();
     }
 
     /** A node speaks from an address that this node keeps. */
@@ -348,7 +371,7 @@ public final class KeyExchange
         Contact contact = contacts.get(address);
         if (contact == null || keys.isAdmitted(id) && !keys.isAdmitted(contact.id))
         {
-            contact = new Contact(address, id, node.nowNs + FIRST_REPEAT_NS);
+            contact = new Contact(address, id, clock.nowNs() + FIRST_REPEAT_NS);
             contacts.put(address, contact);
         }
         contact.id = id;
@@ -357,17 +380,17 @@ public final class KeyExchange
 
     private void send(final int address, final long nodeId, final int kind, final byte[] message)
     {
-        if (node.sender.isReady(node.nowNs))
+        if (sender.isReady(clock.nowNs()))
         {
             KeyFlyweight.put(
-                node.sender.packet(),
+                sender.packet(),
                 PacketFlyweight.BODY_OFFSET,
                 keys.ownKeyId(),
                 keys.keyId(nodeId),
                 kind,
                 message);
-            node.sender.seal(PacketFlyweight.KEY_EXCHANGE, KeyFlyweight.LENGTH, node.nowUs);
-            node.sender.sendTo(address, node.nowNs);
+            sender.seal(PacketFlyweight.KEY_EXCHANGE, KeyFlyweight.LENGTH, clock.nowUs());
+            sender.sendTo(address, clock.nowNs());
         }
     }
 

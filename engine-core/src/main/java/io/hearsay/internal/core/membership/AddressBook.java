@@ -9,10 +9,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.peer.RawAddress;
 import io.hearsay.internal.core.spi.PacketTransport;
+import org.agrona.ErrorHandler;
 
 /**
  * Applies what discovery and members name: validates each address, adds new ones and forgets those that are gone. Takes
@@ -28,7 +31,11 @@ public final class AddressBook
     /** Long enough for several probes to each address of a small cluster. */
     private static final long FIRST_PEER_NS = 10_000_000_000L;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final PeerTable peers;
+    private final EngineCounters counters;
+    private final ErrorHandler errorHandler;
     private final PacketTransport transport;
     private final Members members;
     private final AtomicReference<String[]> discovered = new AtomicReference<>();
@@ -40,9 +47,20 @@ public final class AddressBook
     private volatile String[] latestSubmitted;
     private volatile boolean areAllApplied;
 
-    public AddressBook(final NodeState node, final PacketTransport transport, final Members members)
+    public AddressBook(
+        final CycleClock clock,
+        final LocalNode localNode,
+        final PeerTable peers,
+        final EngineCounters counters,
+        final ErrorHandler errorHandler,
+        final PacketTransport transport,
+        final Members members)
     {
-        this.node = node;
+        this.clock = clock;
+        this.localNode = localNode;
+        this.peers = peers;
+        this.counters = counters;
+        this.errorHandler = errorHandler;
         this.members = members;
         this.transport = transport;
     }
@@ -60,7 +78,7 @@ public final class AddressBook
 
     public int onCycle()
     {
-        if (isStarting && node.nowNs - NodeState.START_NS >= FIRST_PEER_NS)
+        if (isStarting && clock.nowNs() - CycleClock.START_NS >= FIRST_PEER_NS)
         {
             isStarting = false;
             reportIfAlone();
@@ -90,8 +108,8 @@ public final class AddressBook
         int changes = 0;
         boolean isConclusive = answer != null;
         final int count = rawAddresses.length;
-        final int start = count <= PROBED_AT_ONCE ? 0 : (int)Long.remainderUnsigned(node.nodeId, count);
-        node.peers.beginDiscovery(count);
+        final int start = count <= PROBED_AT_ONCE ? 0 : (int)Long.remainderUnsigned(localNode.id(), count);
+        peers.beginDiscovery(count);
         areAllApplied = true;
         for (int i = 0; i < count; i++)
         {
@@ -105,22 +123,22 @@ public final class AddressBook
                 continue;
             }
 
-            changes += node.peers.isDiscovered(address) ? 0 : 1;
-            if (!node.peers.discover(address))
+            changes += peers.isDiscovered(address) ? 0 : 1;
+            if (!peers.discover(address))
             {
                 areAllApplied = false;
                 transport.release(address);
             }
         }
 
-        return changes + node.peers.endDiscovery(isConclusive);
+        return changes + peers.endDiscovery(isConclusive);
     }
 
     private void reportIfAlone()
     {
-        if (node.peers.isFirstExpected())
+        if (peers.isFirstExpected())
         {
-            node.errorHandler.onError(new IllegalStateException(
+            errorHandler.onError(new IllegalStateException(
                 "no other node was heard from in the first 10 s: check that others run, what discovery names, and " +
                 "that UDP gets through both ways"));
         }
@@ -135,8 +153,8 @@ public final class AddressBook
         }
         if (reported.size() < MAX_REPORTED && reported.add(shown))
         {
-            node.counters.increment(CounterDescriptor.ADDRESSES_INVALID);
-            node.errorHandler.onError(new IllegalArgumentException(
+            counters.increment(CounterDescriptor.ADDRESSES_INVALID);
+            errorHandler.onError(new IllegalArgumentException(
                 "discovery names " + shown + ", which is left out: " + transport.objection(raw)));
         }
     }

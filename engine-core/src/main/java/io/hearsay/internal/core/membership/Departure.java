@@ -2,10 +2,19 @@ package io.hearsay.internal.core.membership;
 
 import io.hearsay.internal.core.clients.ClientSessions;
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.RttStats;
+import io.hearsay.internal.core.origin.RetainedIndex;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.receive.AckCollector;
 import io.hearsay.internal.core.reliability.RetransmitBuffer;
 import io.hearsay.internal.core.replication.TablePublisher;
@@ -32,7 +41,15 @@ public final class Departure
     private static final int MAX_PROBE_ROUNDS = 3;
     private static final int ADDRESSES_PER_CYCLE = 64;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final RttStats rtt;
+    private final MessageLog log;
+    private final RetainedIndex retainedIndex;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final Settings settings;
+    private final EngineCounters counters;
     private final ClientSessions clients;
     private final RetransmitBuffer heldMessages;
     private final AckCollector ackCollector;
@@ -46,17 +63,32 @@ public final class Departure
     private int nextAddress;
 
     public Departure(
-        final NodeState node,
+        final CycleClock clock,
+        final LocalNode localNode,
+        final RttStats rtt,
+        final MessageStore store,
+        final PeerTable peers,
+        final PacketSender sender,
+        final Settings settings,
+        final EngineCounters counters,
         final ClientSessions clients,
         final RetransmitBuffer heldMessages,
         final AckCollector ackCollector)
     {
-        this.node = node;
+        this.clock = clock;
+        this.localNode = localNode;
+        this.rtt = rtt;
+        this.log = store.log();
+        this.retainedIndex = store.index();
+        this.peers = peers;
+        this.sender = sender;
+        this.settings = settings;
+        this.counters = counters;
         this.clients = clients;
         this.heldMessages = heldMessages;
         this.ackCollector = ackCollector;
-        closeTimeoutNs = node.settings.get(EngineOption.CLOSE_TIMEOUT);
-        ackTimeoutNs = node.settings.get(EngineOption.ACK_TIMEOUT);
+        closeTimeoutNs = settings.get(EngineOption.CLOSE_TIMEOUT);
+        ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
     }
 
     public void begin()
@@ -79,7 +111,7 @@ public final class Departure
         switch (phase)
         {
             case BEGINNING:
-                deadlineNs = node.nowNs + closeTimeoutNs;
+                deadlineNs = clock.nowNs() + closeTimeoutNs;
                 clients.leave();
                 heldMessages.discard(TablePublisher.ID);
                 phase = DRAINING;
@@ -99,17 +131,17 @@ public final class Departure
     private int drain()
     {
         final boolean isPublished = clients.isPublished();
-        final boolean isHeldInVain = (!isPublished || node.log.unackedLength() > 0) && isAlone();
+        final boolean isHeldInVain = (!isPublished || log.unackedLength() > 0) && isAlone();
         if (isHeldInVain)
         {
             heldMessages.stopHolding(); // else what clients offered might find no room
         }
-        if (isPublished && (node.log.unackedLength() == 0 || isHeldInVain) || isExpired())
+        if (isPublished && (log.unackedLength() == 0 || isHeldInVain) || isExpired())
         {
-            node.sender.leave();
+            sender.leave();
             phase = PARTING;
             roundCount = 0;
-            nextAddress = node.peers.addressLimit();
+            nextAddress = peers.addressLimit();
             return 1;
         }
 
@@ -122,11 +154,11 @@ public final class Departure
      */
     private boolean isAlone()
     {
-        if (node.peers.provenCount() > 0 || roundCount > 0 && node.nowNs - roundNs < ackTimeoutNs)
+        if (peers.provenCount() > 0 || roundCount > 0 && clock.nowNs() - roundNs < ackTimeoutNs)
         {
             return false;
         }
-        if (roundCount == MAX_PROBE_ROUNDS || node.peers.candidateCount() == 0 && node.peers.isDiscoveryAnswered())
+        if (roundCount == MAX_PROBE_ROUNDS || peers.candidateCount() == 0 && peers.isDiscoveryAnswered())
         {
             return true;
         }
@@ -135,23 +167,23 @@ public final class Departure
         if (probeNext() > 0)
         {
             roundCount++;
-            roundNs = node.nowNs;
+            roundNs = clock.nowNs();
         }
         return false;
     }
 
     private int sendFarewells()
     {
-        if (nextAddress < node.peers.addressLimit())
+        if (nextAddress < peers.addressLimit())
         {
             final int sent = probeNext();
             phase = sent == 0 && isExpired() ? LEFT : phase;
             return sent;
         }
 
-        final boolean isRoundOver = node.nowNs - roundNs >= node.rtoNs(node.roundTripNs());
+        final boolean isRoundOver = clock.nowNs() - roundNs >= rtt.rtoNs(rtt.roundTripNs());
         final boolean isKnown =
-            roundCount > 0 && node.peers.livePeerCount() == 0 && (isRoundOver || ackCollector.isEmpty());
+            roundCount > 0 && peers.livePeerCount() == 0 && (isRoundOver || ackCollector.isEmpty());
         if (isKnown || roundCount > 0 && isExpired() || roundCount == MAX_FAREWELLS && isRoundOver)
         {
             phase = LEFT;
@@ -159,7 +191,7 @@ public final class Departure
         else if (roundCount == 0 || isRoundOver)
         {
             roundCount++;
-            roundNs = node.nowNs;
+            roundNs = clock.nowNs();
             nextAddress = 0;
             resendMemberEntry();
             return probeNext();
@@ -170,38 +202,39 @@ public final class Departure
     /** Peers may not have pulled a recent member entry yet, and could not deliver the messages after it in order. */
     private void resendMemberEntry()
     {
-        final UnsafeBuffer log = node.log.buffer();
-        final long last = node.entryLast() < node.own.window.highest() ? node.entryLast() : -1;
-        for (long sequence = node.entryFirst(); sequence <= last && node.sender.isReady(node.nowNs); sequence++)
+        final UnsafeBuffer logBuffer = log.buffer();
+        final long last = localNode.entryLast() < localNode.origin().window.highest() ? localNode.entryLast() : -1;
+        for (long sequence = localNode.entryFirst(); sequence <= last && sender.isReady(clock.nowNs()); sequence++)
         {
-            final int record = node.index.get(node.own.index(), sequence);
+            final int record = retainedIndex.get(localNode.origin().index(), sequence);
             if (record >= 0 && isRecent(record))
             {
                 part.selectRest(
-                    log, record + RecordDescriptor.BODY_OFFSET, record + RecordDescriptor.length(log, record), 0);
-                part.copyTo(node.sender.packet(), PacketFlyweight.BODY_OFFSET, 1);
-                node.sender.seal(PacketFlyweight.PULL_RESPONSE, part.length(), node.nowUs);
+                    logBuffer, record + RecordDescriptor.BODY_OFFSET,
+                    record + RecordDescriptor.length(logBuffer, record), 0);
+                part.copyTo(sender.packet(), PacketFlyweight.BODY_OFFSET, 1);
+                sender.seal(PacketFlyweight.PULL_RESPONSE, part.length(), clock.nowUs());
                 sendToLivePeers();
-                sequence = RecordDescriptor.last(log, record);
+                sequence = RecordDescriptor.last(logBuffer, record);
             }
         }
     }
 
     private boolean isRecent(final int record)
     {
-        final int publishedMs = node.log.buffer().getInt(record + RecordDescriptor.TIME_OFFSET);
-        final int ageMs = (int)(node.nowNs / NodeState.MS_NS) - publishedMs;
-        return ageMs * NodeState.MS_NS < node.settings.get(EngineOption.GAP_TIMEOUT);
+        final int publishedMs = log.buffer().getInt(record + RecordDescriptor.TIME_OFFSET);
+        final int ageMs = (int)(clock.nowNs() / CycleClock.MS_NS) - publishedMs;
+        return ageMs * CycleClock.MS_NS < settings.get(EngineOption.GAP_TIMEOUT);
     }
 
     private void sendToLivePeers()
     {
-        for (int i = 0; i < Math.min(ADDRESSES_PER_CYCLE, node.peers.candidateCount()); i++)
+        for (int i = 0; i < Math.min(ADDRESSES_PER_CYCLE, peers.candidateCount()); i++)
         {
-            final Peer peer = node.peers.candidatePeer(i);
-            if (peer != null && node.sender.sendTo(peer.address(), node.nowNs))
+            final Peer peer = peers.candidatePeer(i);
+            if (peer != null && sender.sendTo(peer.address(), clock.nowNs()))
             {
-                node.counters.increment(CounterDescriptor.RESPONSES_SENT);
+                counters.increment(CounterDescriptor.RESPONSES_SENT);
             }
         }
     }
@@ -209,22 +242,22 @@ public final class Departure
     /** Probe the next candidates. An answer shows that the peer has read whether this node leaves. */
     private int probeNext()
     {
-        if (!node.sender.isReady(node.nowNs))
+        if (!sender.isReady(clock.nowNs()))
         {
             return 0;
         }
 
         int sent = 0;
         long packetNumber = 0;
-        for (; nextAddress < node.peers.addressLimit() && sent < ADDRESSES_PER_CYCLE; nextAddress++)
+        for (; nextAddress < peers.addressLimit() && sent < ADDRESSES_PER_CYCLE; nextAddress++)
         {
-            if (node.peers.isCandidate(nextAddress))
+            if (peers.isCandidate(nextAddress))
             {
                 packetNumber = sent == 0 ?
-                    node.sender.seal(PacketFlyweight.PUSH_MESSAGE, 0, node.nowUs) : packetNumber;
-                node.sender.sendTo(nextAddress, node.nowNs);
-                node.counters.increment(CounterDescriptor.PROBES_SENT);
-                node.peers.onProbeSent(nextAddress, null, packetNumber, node.nowNs);
+                    sender.seal(PacketFlyweight.PUSH_MESSAGE, 0, clock.nowUs()) : packetNumber;
+                sender.sendTo(nextAddress, clock.nowNs());
+                counters.increment(CounterDescriptor.PROBES_SENT);
+                peers.onProbeSent(nextAddress, null, packetNumber, clock.nowNs());
                 sent++;
             }
         }
@@ -234,6 +267,6 @@ public final class Departure
 
     private boolean isExpired()
     {
-        return deadlineNs - node.nowNs <= 0;
+        return deadlineNs - clock.nowNs() <= 0;
     }
 }

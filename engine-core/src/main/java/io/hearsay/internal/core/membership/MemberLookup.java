@@ -5,9 +5,15 @@ import java.util.stream.Stream;
 
 import io.hearsay.internal.core.clients.MemberChange;
 import io.hearsay.internal.core.clients.MemberSource;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.log.MessageLog;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.node.RttStats;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.replication.TableSync;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.MemberEntry;
@@ -21,20 +27,38 @@ import org.agrona.ExpandableArrayBuffer;
  */
 public final class MemberLookup implements MemberSource
 {
-    private static final long REQUEST_INTERVAL_NS = 10 * NodeState.MS_NS;
+    private static final long REQUEST_INTERVAL_NS = 10 * CycleClock.MS_NS;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final RttStats rtt;
+    private final MessageLog log;
+    private final OriginTable origins;
+    private final PeerTable peers;
     private final Members members;
     private final TableSync tableSync;
     private final ExpandableArrayBuffer key = new ExpandableArrayBuffer();
     private long requestedNs;
 
-    public MemberLookup(final NodeState node, final Members members, final TableSync tableSync)
+    public MemberLookup(
+        final CycleClock clock,
+        final LocalNode localNode,
+        final RttStats rtt,
+        final MessageStore store,
+        final PeerTable peers,
+        final TableStore table,
+        final Members members,
+        final TableSync tableSync)
     {
-        this.node = node;
+        this.clock = clock;
+        this.localNode = localNode;
+        this.rtt = rtt;
+        this.log = store.log();
+        this.origins = store.origins();
+        this.peers = peers;
         this.members = members;
         this.tableSync = tableSync;
-        node.table.onMemberReceived(this::onReceived);
+        table.onMemberReceived(this::onReceived);
     }
 
     @Override
@@ -52,7 +76,7 @@ public final class MemberLookup implements MemberSource
     @Override
     public boolean hasLeft(final long nodeId)
     {
-        final Peer peer = node.peers.find(nodeId);
+        final Peer peer = peers.find(nodeId);
         return peer != null && peer.hasDeparted() || !entryOf(nodeId).get(MemberEntry.LEFT).isEmpty();
     }
 
@@ -62,9 +86,9 @@ public final class MemberLookup implements MemberSource
         MemberEntry entry = members.entryOf(nodeId);
         if (entry == MemberEntry.UNKNOWN)
         {
-            entry = entryOf(node.origins.find(nodeId));
+            entry = entryOf(origins.find(nodeId));
         }
-        return entry != MemberEntry.UNKNOWN ? entry : entryOf(node.origins.findPointToPoint(nodeId, node.nodeId));
+        return entry != MemberEntry.UNKNOWN ? entry : entryOf(origins.findPointToPoint(nodeId, localNode.id()));
     }
 
     private static MemberEntry entryOf(final Origin origin)
@@ -75,20 +99,20 @@ public final class MemberLookup implements MemberSource
     @Override
     public MemberChange newChange(final long nodeId, final int event)
     {
-        final Peer peer = node.peers.find(nodeId);
+        final Peer peer = peers.find(nodeId);
         final long heardNs =
-            nodeId == node.nodeId ? node.nowNs : peer != null ? peer.lastSeenNs() : members.lastHeardNs(nodeId);
-        final long heardMs = heardNs == 0 ? 0 : node.nowMs - (node.nowNs - heardNs) / NodeState.MS_NS;
-        return new MemberChange(nodeId, event, entryOf(nodeId), heardMs, node.log.head());
+            nodeId == localNode.id() ? clock.nowNs() : peer != null ? peer.lastSeenNs() : members.lastHeardNs(nodeId);
+        final long heardMs = heardNs == 0 ? 0 : clock.nowMs() - (clock.nowNs() - heardNs) / CycleClock.MS_NS;
+        return new MemberChange(nodeId, event, entryOf(nodeId), heardMs, log.head());
     }
 
     @Override
     public void requestEntry(final long nodeId, final int address)
     {
-        final Peer peer = node.peers.at(address);
-        if (peer != null && node.nowNs - requestedNs >= Math.max(REQUEST_INTERVAL_NS, 2 * node.roundTripNs(peer)))
+        final Peer peer = peers.at(address);
+        if (peer != null && clock.nowNs() - requestedNs >= Math.max(REQUEST_INTERVAL_NS, 2 * rtt.roundTripNs(peer)))
         {
-            requestedNs = node.nowNs;
+            requestedNs = clock.nowNs();
             MemberEntry.putKey(key, 0, nodeId, 0);
             tableSync.request(peer, TableStore.bucket(EntryFlyweight.hash(key, 0)));
         }
@@ -113,7 +137,7 @@ public final class MemberLookup implements MemberSource
 
     private void retain(final long nodeId, final MemberEntry entry)
     {
-        Stream.of(node.origins.find(nodeId), node.origins.findPointToPoint(nodeId, node.nodeId))
+        Stream.of(origins.find(nodeId), origins.findPointToPoint(nodeId, localNode.id()))
             .filter(Objects::nonNull).forEach(origin -> origin.publisherEntry(entry));
     }
 }

@@ -7,18 +7,26 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.CounterTable;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.replication.TablePublisher;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.spi.SenderKeys;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.table.TableStore;
 import org.agrona.DirectBuffer;
+import org.agrona.ErrorHandler;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
@@ -31,7 +39,7 @@ public final class Members
     /** A node that is gone for so long is removed from the table. If it is only out of reach, it puts itself back. */
     private static final long FORGOTTEN_NS = 3_600_000_000_000L;
 
-    private static final long CHECK_INTERVAL_NS = NodeState.MS_NS;
+    private static final long CHECK_INTERVAL_NS = CycleClock.MS_NS;
     private static final int CHECKED_AT_ONCE = 4;
     private static final int MAX_UNHEARD = 8;
 
@@ -47,11 +55,19 @@ public final class Members
         EngineOption.MAX_CLOCK_SKEW,
         EngineOption.TABLE_LENGTH);
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final OriginTable origins;
+    private final PeerTable peers;
+    private final TableStore table;
+    private final SenderKeys keys;
+    private final Settings settings;
+    private final EngineCounters counters;
+    private final ErrorHandler errorHandler;
     private final PacketTransport transport;
     private final TablePublisher entries;
     private final Listener listener;
-    private final CounterTable table;
+    private final CounterTable memberRows;
     private final long peerTimeoutNs;
     private final AtomicReference<MemberEntry> described = new AtomicReference<>();
     private final Long2ObjectHashMap<Member> memberById = new Long2ObjectHashMap<>();
@@ -73,20 +89,36 @@ public final class Members
     private boolean isReachChanged;
 
     public Members(
-        final NodeState node,
+        final CycleClock clock,
+        final LocalNode localNode,
+        final OriginTable origins,
+        final PeerTable peers,
+        final TableStore table,
+        final SenderKeys keys,
+        final Settings settings,
+        final EngineCounters counters,
+        final ErrorHandler errorHandler,
         final PacketTransport transport,
         final TablePublisher entries,
         final MemberEntry self,
         final Listener listener)
     {
-        this.node = node;
+        this.clock = clock;
+        this.localNode = localNode;
+        this.origins = origins;
+        this.peers = peers;
+        this.table = table;
+        this.keys = keys;
+        this.settings = settings;
+        this.counters = counters;
+        this.errorHandler = errorHandler;
         this.transport = transport;
         this.entries = entries;
         this.listener = listener;
-        table = node.counters.table(CounterScope.MEMBER);
-        peerTimeoutNs = node.settings.get(EngineOption.PEER_TIMEOUT);
+        memberRows = counters.table(CounterScope.MEMBER);
+        peerTimeoutNs = settings.get(EngineOption.PEER_TIMEOUT);
         own = withSharedOptions(self);
-        node.table.onMembers(this::onEntry);
+        table.onMembers(this::onEntry);
     }
 
     /** Set what this node says of itself. Any thread; applied in the next cycle. */
@@ -100,7 +132,7 @@ public final class Members
         MemberEntry result = entry;
         for (final EngineOption option : SHARED_OPTIONS)
         {
-            result = result.with(option.key(), option.unit().format(node.settings.get(option)));
+            result = result.with(option.key(), option.unit().format(settings.get(option)));
         }
         return result;
     }
@@ -120,7 +152,7 @@ public final class Members
     MemberEntry entryOf(final long id)
     {
         final Member member = memberById.get(id);
-        return member != null ? member.entry : id == node.nodeId ? own : MemberEntry.UNKNOWN;
+        return member != null ? member.entry : id == localNode.id() ? own : MemberEntry.UNKNOWN;
     }
 
     long lastHeardNs(final long id)
@@ -141,9 +173,9 @@ public final class Members
         final List<String> addresses = new ArrayList<>();
         for (final Member member : members)
         {
-            final Peer peer = node.peers.find(member.id);
-            final boolean isElsewhere = peer != null && node.peers.isLive(peer) && !isAt(peer, member.address);
-            if (member.id != node.nodeId && !member.address.isEmpty() && !hasLeft(member, null) && !isElsewhere)
+            final Peer peer = peers.find(member.id);
+            final boolean isElsewhere = peer != null && peers.isLive(peer) && !isAt(peer, member.address);
+            if (member.id != localNode.id() && !member.address.isEmpty() && !hasLeft(member, null) && !isElsewhere)
             {
                 addresses.add(member.address);
             }
@@ -172,13 +204,13 @@ public final class Members
             isReachChanged = true; // restores the list of unreachable members
             isOwnDue = true;
         }
-        if (ownId == node.nodeId && (!isOwnDue || node.nowNs - announcedNs < CHECK_INTERVAL_NS))
+        if (ownId == localNode.id() && (!isOwnDue || clock.nowNs() - announcedNs < CHECK_INTERVAL_NS))
         {
             return false;
         }
 
-        ownId = node.nodeId;
-        announcedNs = node.nowNs;
+        ownId = localNode.id();
+        announcedNs = clock.nowNs();
         isOwnDue = !entries.publish(buffer, own.put(buffer, 0, ownId));
         return !isOwnDue;
     }
@@ -193,12 +225,12 @@ public final class Members
                 check(member);
             }
         }
-        if (node.nowNs - checkNs < CHECK_INTERVAL_NS)
+        if (clock.nowNs() - checkNs < CHECK_INTERVAL_NS)
         {
             return;
         }
 
-        checkNs = node.nowNs;
+        checkNs = clock.nowNs();
         if (isReachChanged)
         {
             isReachChanged = false;
@@ -228,7 +260,7 @@ public final class Members
     /** Keeps the entry in the buffer. Whoever makes the same one of the same version need not exchange it. */
     private void keep(final long id, final int length, final long version)
     {
-        node.table.keep(buffer, length, version, id, node.nowUs);
+        table.keep(buffer, length, version, id, clock.nowUs());
     }
 
     /** An entry of a member came, or was there when this node started. */
@@ -238,7 +270,7 @@ public final class Members
         final Member known = memberById.get(id);
         if (EntryFlyweight.isRemoved(source, offset))
         {
-            isOwnDue |= id == node.nodeId; // others did not reach this node for long
+            isOwnDue |= id == localNode.id(); // others did not reach this node for long
             if (known != null)
             {
                 known.isRemoved = true;
@@ -273,7 +305,7 @@ public final class Members
 
     private Member add(final long id)
     {
-        final Member member = new Member(id, Math.max(node.nowNs, NodeState.START_NS));
+        final Member member = new Member(id, Math.max(clock.nowNs(), CycleClock.START_NS));
         memberById.put(id, member);
         members.add(member);
         return member;
@@ -281,11 +313,11 @@ public final class Members
 
     private void check(final Member member)
     {
-        final Peer peer = node.peers.find(member.id);
-        final boolean isPresent = member.id == node.nodeId || isHeard(member, peer);
+        final Peer peer = peers.find(member.id);
+        final boolean isPresent = member.id == localNode.id() || isHeard(member, peer);
         if (isPresent)
         {
-            member.presentNs = node.nowNs;
+            member.presentNs = clock.nowNs();
         }
         if (isPresent != member.isPresent || isPresent && member.isChanged)
         {
@@ -298,7 +330,7 @@ public final class Members
             forget(member);
             return;
         }
-        if (isGone && (node.nowNs - member.presentNs >= FORGOTTEN_NS || isFormerLife(member)))
+        if (isGone && (clock.nowNs() - member.presentNs >= FORGOTTEN_NS || isFormerLife(member)))
         {
             keep(member.id, MemberEntry.putKey(buffer, 0, member.id, EntryFlyweight.REMOVED), member.version + 1);
         }
@@ -308,13 +340,13 @@ public final class Members
             keep(member.id, member.entry.with(MemberEntry.LEFT, "1").put(buffer, 0, member.id), member.version + 1);
         }
         show(member, peer);
-        node.counters.set(CounterDescriptor.MEMBERS, presentCount); // now who waits for it finds them
+        counters.set(CounterDescriptor.MEMBERS, presentCount); // now who waits for it finds them
     }
 
     /** Whether the operator lets it take part. */
     private boolean isAdmitted(final Member member)
     {
-        return node.keys == null || node.keys.isAdmitted(member.id);
+        return keys == null || keys.isAdmitted(member.id);
     }
 
     /** Whether its entry says so, it told this node itself, or the operator removed it. */
@@ -330,23 +362,23 @@ public final class Members
             return false;
         }
 
-        final Origin origin = node.origins.find(member.id);
+        final Origin origin = origins.find(member.id);
         if (origin != null && origin.window.highest() > member.highest)
         {
             member.highest = origin.window.highest();
-            member.newsNs = node.nowNs;
+            member.newsNs = clock.nowNs();
         }
         if (peer == null)
         {
             return false;
         }
-        if (peer.hasDeparted() || node.peers.isLive(peer))
+        if (peer.hasDeparted() || peers.isLive(peer))
         {
             return !peer.hasDeparted();
         }
 
         // out of reach, but others pass on what it publishes; that of a node that failed may be older
-        return member.isPresent && !member.hasLeft() && node.nowNs - member.newsNs < peerTimeoutNs;
+        return member.isPresent && !member.hasLeft() && clock.nowNs() - member.newsNs < peerTimeoutNs;
     }
 
     /** Whether this node took the place of one that is gone. */
@@ -376,7 +408,7 @@ public final class Members
     /** Says once of each node what it should agree on and does not. */
     private void compareOptions(final Member member)
     {
-        if (member.isCompared || member.id == node.nodeId)
+        if (member.isCompared || member.id == localNode.id())
         {
             return;
         }
@@ -395,7 +427,7 @@ public final class Members
         }
         if (!differences.isEmpty())
         {
-            node.errorHandler.onError(new IllegalStateException(member.entry.get(MemberEntry.NAME) + " at " +
+            errorHandler.onError(new IllegalStateException(member.entry.get(MemberEntry.NAME) + " at " +
                 member.address + " has " + differences + ": set the same on all nodes"));
         }
     }
@@ -404,34 +436,35 @@ public final class Members
     {
         if (member.row == CounterTable.NO_ROW)
         {
-            member.row = table.firstFree();
+            member.row = memberRows.firstFree();
             if (member.row == CounterTable.NO_ROW)
             {
                 return;
             }
-            table.take(member.row, member.entry.get(MemberEntry.NAME));
+            memberRows.take(member.row, member.entry.get(MemberEntry.NAME));
         }
 
-        member.heardNs = member.id == node.nodeId ? node.nowNs : peer == null ? member.heardNs : peer.lastSeenNs();
-        final long silentNs = node.nowNs - member.heardNs;
+        member.heardNs =
+            member.id == localNode.id() ? clock.nowNs() : peer == null ? member.heardNs : peer.lastSeenNs();
+        final long silentNs = clock.nowNs() - member.heardNs;
         final boolean isSilent = silentNs >= peerTimeoutNs / 2 + peerTimeoutNs / 10;
-        final boolean isExpected = !member.wasPresent && node.nowNs - member.presentNs < peerTimeoutNs;
+        final boolean isExpected = !member.wasPresent && clock.nowNs() - member.presentNs < peerTimeoutNs;
         final boolean hasLeft = !member.isPresent && hasLeft(member, peer);
-        table.begin(member.row, member.id);
-        table.set(member.row, CounterDescriptor.MEMBER_STATE,
+        memberRows.begin(member.row, member.id);
+        memberRows.set(member.row, CounterDescriptor.MEMBER_STATE,
             hasLeft ? MemberEntry.STATE_LEFT : !member.isPresent && !isExpected ? MemberEntry.STATE_FAILED :
                 isSilent ? MemberEntry.STATE_SILENT : MemberEntry.STATE_ALIVE);
-        table.set(member.row, CounterDescriptor.MEMBER_LAST_SEEN,
-            member.heardNs == 0 ? 0 : node.nowMs - silentNs / NodeState.MS_NS);
-        table.set(member.row, CounterDescriptor.MEMBER_UNREACHABLE_MEMBERS, member.unheardCount);
-        table.end(member.row);
+        memberRows.set(member.row, CounterDescriptor.MEMBER_LAST_SEEN,
+            member.heardNs == 0 ? 0 : clock.nowMs() - silentNs / CycleClock.MS_NS);
+        memberRows.set(member.row, CounterDescriptor.MEMBER_UNREACHABLE_MEMBERS, member.unheardCount);
+        memberRows.end(member.row);
     }
 
     private void forget(final Member member)
     {
         isReachChanged = true;
         areAddressesChanged = true;
-        table.free(member.row);
+        memberRows.free(member.row);
         memberById.remove(member.id);
         members.remove(member);
     }

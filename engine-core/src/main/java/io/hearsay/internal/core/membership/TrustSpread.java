@@ -1,14 +1,20 @@
 package io.hearsay.internal.core.membership;
 
 import java.util.Arrays;
+import java.util.random.RandomGenerator;
 
 import io.hearsay.internal.core.handshake.KeyExchange;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.Topology;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.replication.TablePublisher;
 import io.hearsay.internal.core.spi.SenderKeys;
 import io.hearsay.internal.core.table.EntryFlyweight;
+import io.hearsay.internal.core.table.TableStore;
 import io.hearsay.internal.core.table.TrustEntry;
 import org.agrona.DirectBuffer;
+import org.agrona.ErrorHandler;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
@@ -20,8 +26,14 @@ public final class TrustSpread
     /** Many nodes may find an old list in the table at the same time: the first one replaces it for all. */
     private static final long MAX_DELAY_NS = 1_000_000_000L;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final Topology topology;
+    private final PeerTable peers;
+    private final TableStore table;
     private final SenderKeys keys;
+    private final RandomGenerator random;
+    private final ErrorHandler errorHandler;
     private final KeyExchange keyExchange;
     private final Members members;
     private final TablePublisher entries;
@@ -33,14 +45,30 @@ public final class TrustSpread
     private long dueNs;
 
     public TrustSpread(
-        final NodeState node, final KeyExchange keyExchange, final Members members, final TablePublisher entries)
+        final CycleClock clock,
+        final LocalNode localNode,
+        final Topology topology,
+        final PeerTable peers,
+        final TableStore table,
+        final SenderKeys keys,
+        final RandomGenerator random,
+        final ErrorHandler errorHandler,
+        final KeyExchange keyExchange,
+        final Members members,
+        final TablePublisher entries)
     {
-        this.node = node;
-        this.keys = node.keys;
+        this.clock = clock;
+        this.localNode = localNode;
+        this.topology = topology;
+        this.peers = peers;
+        this.table = table;
+        this.keys = keys;
+        this.random = random;
+        this.errorHandler = errorHandler;
         this.keyExchange = keyExchange;
         this.members = members;
         this.entries = entries;
-        node.table.onTrustList(this::onEntry);
+        table.onTrustList(this::onEntry);
     }
 
     public void onCycle()
@@ -51,12 +79,12 @@ public final class TrustSpread
             onAdopted();
             putAfter(0);
         }
-        else if (news == SenderKeys.LIST_REFUSED || !isTableComplete && node.table.isComplete())
+        else if (news == SenderKeys.LIST_REFUSED || !isTableComplete && table.isComplete())
         {
-            isTableComplete |= node.table.isComplete();
-            putAfter(node.random.nextLong(MAX_DELAY_NS));
+            isTableComplete |= table.isComplete();
+            putAfter(random.nextLong(MAX_DELAY_NS));
         }
-        if (isDue && node.nowNs - dueNs >= 0)
+        if (isDue && clock.nowNs() - dueNs >= 0)
         {
             isDue = !Arrays.equals(inTable, keys.list()) && !put();
         }
@@ -65,7 +93,7 @@ public final class TrustSpread
     private void putAfter(final long delayNs)
     {
         isDue = true;
-        dueNs = node.nowNs + delayNs;
+        dueNs = clock.nowNs() + delayNs;
     }
 
     private boolean put()
@@ -77,12 +105,12 @@ public final class TrustSpread
     private void onAdopted()
     {
         // whoever seems to have left may be there: a former member could say so in any name
-        node.peers.forget(id -> keys.isAdmitted(id) ? node.isGone(id) : keyExchange.onRemoved(id));
+        peers.forget(id -> keys.isAdmitted(id) ? topology.isGone(id) : keyExchange.onRemoved(id));
         members.onTrustChanged();
         keyExchange.draw();
-        if (!keys.isAdmitted(node.nodeId))
+        if (!keys.isAdmitted(localNode.id()))
         {
-            node.errorHandler.onError(new IllegalStateException(
+            errorHandler.onError(new IllegalStateException(
                 "the operator removed this node from the trust list, so no other node hears it: stop it, or make a " +
                     "new identity and add that with 'hearsay trust add'"));
         }

@@ -11,6 +11,7 @@ public final class Formulas
 
     private static final int MAX_UNPACED = 3;
     private static final int MAX_DOUBLINGS = 8;
+    private static final int GAP_STEPS = 16;
 
     private Formulas()
     {
@@ -83,5 +84,11 @@ public final class Formulas
     {
         final int doublings = Math.min(MAX_DOUBLINGS, unansweredCount - MAX_UNPACED);
         return doublings < 0 ? 0 : MIN_PULL_DEADLINE_NS << doublings;
+    }
+
+    /** Returns the period within which consecutive missing messages are merged into one hole with one timeout. */
+    public static long gapStepNs(final long gapTimeoutNs)
+    {
+        return gapTimeoutNs / GAP_STEPS;
     }
 }

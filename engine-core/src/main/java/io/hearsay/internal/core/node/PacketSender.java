@@ -53,7 +53,7 @@ public final class PacketSender
     private boolean isHalted;
     private boolean isNew = true;
 
-    PacketSender(
+    public PacketSender(
         final long nodeId,
         final PacketTransport transport,
         final PacketProtection protection,
@@ -192,7 +192,7 @@ public final class PacketSender
     }
 
     /** From now on, no packet says that this node is new. */
-    void settle()
+    public void settle()
     {
         isNew = false;
     }
@@ -211,7 +211,7 @@ public final class PacketSender
     }
 
     /** Send again, under another id. Packet numbers continue, so no late acknowledgement counts for another packet. */
-    void renewId(final long id)
+    public void renewId(final long id)
     {
         nodeId = id;
         nextPacketNumber += isExhausted() ? 1 : 0;

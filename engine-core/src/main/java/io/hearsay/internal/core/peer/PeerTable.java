@@ -163,6 +163,13 @@ public final class PeerTable
         return peerById.get(SecretHash.mix(id));
     }
 
+    /** Address of the peer with a node id, or {@link PacketTransport#NULL_ADDRESS}. */
+    public int addressOf(final long id)
+    {
+        final Peer peer = find(id);
+        return peer == null ? PacketTransport.NULL_ADDRESS : peer.address();
+    }
+
     public boolean isCandidate(final int address)
     {
         return addresses.isCandidate(address);

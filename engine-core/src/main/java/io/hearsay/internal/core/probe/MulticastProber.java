@@ -1,8 +1,12 @@
 package io.hearsay.internal.core.probe;
 
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
 
 /**
@@ -15,7 +19,10 @@ public final class MulticastProber
     private static final long MAX_INTERVAL_NS = 10_000_000_000L;
     private static final long NONE = -1;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final Topology topology;
+    private final PeerTable peers;
+    private final PacketSender sender;
     private final Prober prober;
     private final boolean hasGroup;
     private final long minIntervalNs;
@@ -24,13 +31,23 @@ public final class MulticastProber
     private long packetNumber = NONE;
     private int peerCount;
 
-    public MulticastProber(final NodeState node, final Prober prober, final boolean hasGroup)
+    public MulticastProber(
+        final CycleClock clock,
+        final Topology topology,
+        final PeerTable peers,
+        final PacketSender sender,
+        final Settings settings,
+        final Prober prober,
+        final boolean hasGroup)
     {
-        this.node = node;
+        this.clock = clock;
+        this.topology = topology;
+        this.peers = peers;
+        this.sender = sender;
         this.prober = prober;
         this.hasGroup = hasGroup;
-        minIntervalNs = Math.min(MAX_INTERVAL_NS, node.settings.get(EngineOption.PROBE_INTERVAL));
-        nextNs = node.nowNs;
+        minIntervalNs = Math.min(MAX_INTERVAL_NS, settings.get(EngineOption.PROBE_INTERVAL));
+        nextNs = clock.nowNs();
     }
 
     public int onCycle()
@@ -39,25 +56,25 @@ public final class MulticastProber
         {
             return 0;
         }
-        if (node.peers.provenCount() != peerCount)
+        if (peers.provenCount() != peerCount)
         {
-            peerCount = node.peers.provenCount();
+            peerCount = peers.provenCount();
             intervalNs = minIntervalNs;
-            nextNs = Math.min(nextNs, node.nowNs + minIntervalNs);
+            nextNs = Math.min(nextNs, clock.nowNs() + minIntervalNs);
         }
-        if (node.nowNs - nextNs < 0 || !node.isFullMesh() || !node.sender.isReady(node.nowNs))
+        if (clock.nowNs() - nextNs < 0 || !topology.isFullMesh() || !sender.isReady(clock.nowNs()))
         {
             return 0;
         }
 
-        nextNs = node.nowNs + intervalNs;
+        nextNs = clock.nowNs() + intervalNs;
         if (!hasDeafPeer())
         {
             return 0;
         }
         intervalNs = Math.min(MAX_INTERVAL_NS, 2 * intervalNs);
         packetNumber = prober.send(
-            PacketTransport.GROUP, 0, node.sender.probePadding(node.sender.sharedLength(), 0));
+            PacketTransport.GROUP, 0, sender.probePadding(sender.sharedLength(), 0));
         return 1;
     }
 
@@ -77,9 +94,9 @@ public final class MulticastProber
 
     private boolean hasDeafPeer()
     {
-        for (int i = 0; i < node.peers.candidateCount(); i++)
+        for (int i = 0; i < peers.candidateCount(); i++)
         {
-            final Peer peer = node.peers.candidatePeer(i);
+            final Peer peer = peers.candidatePeer(i);
             if (peer != null && !peer.isMulticastReachable)
             {
                 return true;

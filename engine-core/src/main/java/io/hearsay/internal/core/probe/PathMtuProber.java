@@ -3,14 +3,18 @@ package io.hearsay.internal.core.probe;
 import java.util.ArrayList;
 
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.peer.PathMtu;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.DirectBuffer;
+import org.agrona.ErrorHandler;
 
 /**
  * Finds out how long datagrams to a peer may be if it leaves long ones unanswered, and limits all datagrams to several
@@ -24,7 +28,10 @@ public final class PathMtuProber
     /** How often a thin path is searched again, as it may carry more by now. */
     private static final long RAISE_INTERVAL_NS = 10_000_000_000L;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final ErrorHandler errorHandler;
     private final PacketTransport transport;
     private final Prober prober;
     private final long ackTimeoutNs;
@@ -39,12 +46,22 @@ public final class PathMtuProber
     private int lapShared;
     private int lapShortest;
 
-    public PathMtuProber(final NodeState node, final PacketTransport transport, final Prober prober)
+    public PathMtuProber(
+        final CycleClock clock,
+        final PeerTable peers,
+        final PacketSender sender,
+        final Settings settings,
+        final ErrorHandler errorHandler,
+        final PacketTransport transport,
+        final Prober prober)
     {
-        this.node = node;
+        this.clock = clock;
+        this.peers = peers;
+        this.sender = sender;
+        this.errorHandler = errorHandler;
         this.transport = transport;
         this.prober = prober;
-        ackTimeoutNs = node.settings.get(EngineOption.ACK_TIMEOUT);
+        ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
         beginLap();
     }
 
@@ -53,19 +70,19 @@ public final class PathMtuProber
     {
         if (peer.path == null)
         {
-            if (node.sender.interfaceLength() > PathMtu.MIN_LENGTH)
+            if (sender.interfaceLength() > PathMtu.MIN_LENGTH)
             {
-                peer.path = new PathMtu(node.sender.interfaceLength(), node.nowNs);
+                peer.path = new PathMtu(sender.interfaceLength(), clock.nowNs());
                 watched.add(peer);
             }
         }
-        else if (!peer.path.isSearching() && peer.path.ageNs(node.nowNs) >= SUSPICION_INTERVAL_NS)
+        else if (!peer.path.isSearching() && peer.path.ageNs(clock.nowNs()) >= SUSPICION_INTERVAL_NS)
         {
             if (!peer.path.isThin())
             {
                 watched.add(peer);
             }
-            peer.path.begin(node.nowNs);
+            peer.path.begin(clock.nowNs());
         }
     }
 
@@ -87,19 +104,19 @@ public final class PathMtuProber
 
     public int onCycle()
     {
-        if (watched.isEmpty() || node.nowNs - checkedNs < NodeState.MS_NS)
+        if (watched.isEmpty() || clock.nowNs() - checkedNs < CycleClock.MS_NS)
         {
             return 0;
         }
 
-        checkedNs = node.nowNs;
+        checkedNs = clock.nowNs();
         int work = 0;
         for (int i = Math.min(PEERS_PER_CHECK, watched.size()); i > 0 && !watched.isEmpty(); i--)
         {
             work += check(watched.get(next));
             if (next == watched.size())
             {
-                node.sender.pathLengths(lapShared, lapShortest);
+                sender.pathLengths(lapShared, lapShortest);
                 beginLap();
             }
         }
@@ -110,14 +127,14 @@ public final class PathMtuProber
     private void beginLap()
     {
         next = 0;
-        lapShared = node.sender.interfaceLength();
+        lapShared = sender.interfaceLength();
         lapShortest = lapShared;
     }
 
     private int check(final Peer peer)
     {
         final PathMtu path = peer.path;
-        if (node.peers.find(peer.id()) != peer || !path.isSearching() && !path.isThin())
+        if (peers.find(peer.id()) != peer || !path.isSearching() && !path.isThin())
         {
             final int last = watched.size() - 1;
             watched.set(next, watched.get(last));
@@ -126,17 +143,17 @@ public final class PathMtuProber
         }
 
         next++;
-        if (!node.peers.isLive(peer))
+        if (!peers.isLive(peer))
         {
             return 0;
         }
-        if (!path.isSearching() && path.ageNs(node.nowNs) >= RAISE_INTERVAL_NS)
+        if (!path.isSearching() && path.ageNs(clock.nowNs()) >= RAISE_INTERVAL_NS)
         {
-            path.begin(node.nowNs);
+            path.begin(clock.nowNs());
         }
 
         final int work =
-            path.isSearching() && peer.isVerified() && node.sender.isReady(node.nowNs) ? search(peer) : 0;
+            path.isSearching() && peer.isVerified() && sender.isReady(clock.nowNs()) ? search(peer) : 0;
         applyLength(path);
         return work;
     }
@@ -144,7 +161,7 @@ public final class PathMtuProber
     private int search(final Peer peer)
     {
         final PathMtu path = peer.path;
-        if (!path.isReady() && path.ageNs(node.nowNs) < ackTimeoutNs)
+        if (!path.isReady() && path.ageNs(clock.nowNs()) < ackTimeoutNs)
         {
             if (path.isControlDue())
             {
@@ -158,15 +175,15 @@ public final class PathMtuProber
         if (length != PathMtu.FOUND)
         {
             transport.flush(); // datagrams that leave in one call with others may be fragmented on the way
-            final int padding = node.sender.probePadding(length, peer.id());
-            path.onProbed(length, prober.send(peer.address(), peer.id(), padding), node.nowNs);
+            final int padding = sender.probePadding(length, peer.id());
+            path.onProbed(length, prober.send(peer.address(), peer.id(), padding), clock.nowNs());
             transport.flush();
         }
         else if (path.isNewlyTooThin())
         {
-            final int longest = node.sender.bodyLength(path.length()) - BatchFlyweight.HEADER_LENGTH -
+            final int longest = sender.bodyLength(path.length()) - BatchFlyweight.HEADER_LENGTH -
                 BatchFlyweight.ENTRY_HEADER_LENGTH;
-            node.errorHandler.onError(new IllegalStateException(
+            errorHandler.onError(new IllegalStateException(
                 transport.describe(peer.address()) + " does not get messages of more than " + longest + " bytes: " +
                     "the path there drops IP packets of 1200 bytes; let it carry them"));
         }
@@ -182,7 +199,7 @@ public final class PathMtuProber
         {
             lapShared = Math.min(lapShared, Math.max(PacketFlyweight.BASE_PACKET_LENGTH, length));
         }
-        node.sender.pathLengths(
-            Math.min(node.sender.sharedLength(), lapShared), Math.min(node.sender.shortestLength(), lapShortest));
+        sender.pathLengths(
+            Math.min(sender.sharedLength(), lapShared), Math.min(sender.shortestLength(), lapShortest));
     }
 }

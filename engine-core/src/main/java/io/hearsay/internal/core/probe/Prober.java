@@ -1,30 +1,44 @@
 package io.hearsay.internal.core.probe;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.handshake.KeyExchange;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
 
 /** Sends probes: scheduled ones, and those that verify which node is behind an address. */
 public final class Prober
 {
-    private final NodeState node;
+    private final CycleClock clock;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final EngineCounters counters;
     /** Null if the cluster's key serves all nodes. */
     private final KeyExchange keyExchange;
 
-    public Prober(final NodeState node, final KeyExchange keyExchange)
+    public Prober(
+        final CycleClock clock,
+        final PeerTable peers,
+        final PacketSender sender,
+        final EngineCounters counters,
+        final KeyExchange keyExchange)
     {
-        this.node = node;
+        this.clock = clock;
+        this.peers = peers;
+        this.sender = sender;
+        this.counters = counters;
         this.keyExchange = keyExchange;
     }
 
     public int onCycle()
     {
         int probes = keyExchange == null ? 0 : probeMet();
-        while (node.sender.isReady(node.nowNs))
+        while (sender.isReady(clock.nowNs()))
         {
-            final int address = node.peers.nextProbe(node.nowNs);
+            final int address = peers.nextProbe(clock.nowNs());
             if (address == PacketTransport.NULL_ADDRESS)
             {
                 break;
@@ -63,8 +77,8 @@ public final class Prober
 
     private boolean isLive(final int address)
     {
-        final Peer peer = node.peers.at(address);
-        return peer != null && node.peers.isLive(peer);
+        final Peer peer = peers.at(address);
+        return peer != null && peers.isLive(peer);
     }
 
     /**
@@ -75,19 +89,19 @@ public final class Prober
      */
     public void probe(final int address, final Peer toVerify, final long id)
     {
-        if (node.sender.isReady(node.nowNs))
+        if (sender.isReady(clock.nowNs()))
         {
             final long packetNumber = send(address, id, 0);
-            node.peers.onProbeSent(address, toVerify, packetNumber, node.nowNs);
+            peers.onProbeSent(address, toVerify, packetNumber, clock.nowNs());
         }
     }
 
     /** Send a probe that the caller keeps track of, and return its packet number. The sender must be ready. */
     long send(final int address, final long id, final int paddingLength)
     {
-        final long packetNumber = node.sender.sealProbe(id, paddingLength, node.nowUs);
-        node.sender.sendTo(address, node.nowNs);
-        node.counters.increment(CounterDescriptor.PROBES_SENT);
+        final long packetNumber = sender.sealProbe(id, paddingLength, clock.nowUs());
+        sender.sendTo(address, clock.nowNs());
+        counters.increment(CounterDescriptor.PROBES_SENT);
         return packetNumber;
     }
 }

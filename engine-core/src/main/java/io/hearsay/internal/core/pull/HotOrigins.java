@@ -1,9 +1,15 @@
 package io.hearsay.internal.core.pull;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.RttStats;
+import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
 import org.agrona.collections.IntArrayList;
 import org.agrona.collections.IntArrayQueue;
@@ -24,7 +30,13 @@ public final class HotOrigins
     private static final int NEWS_PER_SYNCS = 64;
     private static final long ALLOWANCE_INTERVAL_NS = 1_000_000;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final Topology topology;
+    private final RttStats rtt;
+    private final OriginTable origins;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final EngineCounters counters;
     private final SyncWriter writer;
     private final IntArrayList fresh = new IntArrayList(16, Origin.NONE);
     private final IntArrayQueue rotation = new IntArrayQueue(Origin.NONE);
@@ -38,13 +50,27 @@ public final class HotOrigins
     private int news;
     private boolean hasNews;
 
-    public HotOrigins(final NodeState node, final SyncWriter writer)
+    public HotOrigins(
+        final CycleClock clock,
+        final Topology topology,
+        final RttStats rtt,
+        final OriginTable origins,
+        final PeerTable peers,
+        final PacketSender sender,
+        final EngineCounters counters,
+        final SyncWriter writer)
     {
-        this.node = node;
+        this.clock = clock;
+        this.topology = topology;
+        this.rtt = rtt;
+        this.origins = origins;
+        this.peers = peers;
+        this.sender = sender;
+        this.counters = counters;
         this.writer = writer;
-        targets = new int[node.maxFanout()];
-        budget = node.syncFanout();
-        syncCostNs = Math.max(1, ALLOWANCE_INTERVAL_NS / node.syncFanout());
+        targets = new int[topology.maxFanout()];
+        budget = topology.syncFanout();
+        syncCostNs = Math.max(1, ALLOWANCE_INTERVAL_NS / topology.syncFanout());
     }
 
     /**
@@ -54,7 +80,7 @@ public final class HotOrigins
      */
     public void onNewMessages(final int originIndex, final int source)
     {
-        final Origin origin = node.origins.at(originIndex);
+        final Origin origin = origins.at(originIndex);
         if (origin == null || origin.isPointToPoint()) // of a directed stream no third node hears
         {
             return;
@@ -62,7 +88,7 @@ public final class HotOrigins
 
         hasNews = true;
         news++;
-        origin.hotRounds = (byte)node.rounds();
+        origin.hotRounds = (byte)topology.rounds();
         origin.newsSource = source;
         if (!origin.isFresh)
         {
@@ -90,8 +116,8 @@ public final class HotOrigins
         int sent = 0;
         for (int i = 0; i < count; i++)
         {
-            final Peer peer = node.peers.at(addresses[i]);
-            if (peer != null && node.nowNs - peer.lastSyncSentNs >= node.syncIntervalNs() &&
+            final Peer peer = peers.at(addresses[i]);
+            if (peer != null && clock.nowNs() - peer.lastSyncSentNs >= rtt.syncIntervalNs() &&
                 writer.sendTo(addresses[i]))
             {
                 sent++;
@@ -103,28 +129,28 @@ public final class HotOrigins
 
     public int onCycle()
     {
-        if (node.nowNs - intervalStartNs >= (hasNews ? node.syncIntervalNs() : node.quietSyncIntervalNs()))
+        if (clock.nowNs() - intervalStartNs >= (hasNews ? rtt.syncIntervalNs() : rtt.quietSyncIntervalNs()))
         {
             hasNews = false;
-            intervalStartNs = node.nowNs;
+            intervalStartNs = clock.nowNs();
             isRoundDue = true;
-            restoreBudget(Math.min(allowance(), node.syncFanout()));
+            restoreBudget(Math.min(allowance(), topology.syncFanout()));
         }
         else if (news >= NEWS_PER_SYNCS)
         {
-            restoreBudget(node.syncFanout());
+            restoreBudget(topology.syncFanout());
         }
-        if (rotation.isEmpty() && fresh.isEmpty() || budget == 0 || node.peers.livePeerCount() == 0)
+        if (rotation.isEmpty() && fresh.isEmpty() || budget == 0 || peers.livePeerCount() == 0)
         {
             return 0;
         }
 
         if (!fresh.isEmpty())
         {
-            return node.sender.isReady(node.nowNs) ? syncFresh() : 0;
+            return sender.isReady(clock.nowNs()) ? syncFresh() : 0;
         }
 
-        return isRoundDue && allowance() > node.syncFanout() && node.sender.isReady(node.nowNs) ? syncRound() : 0;
+        return isRoundDue && allowance() > topology.syncFanout() && sender.isReady(clock.nowNs()) ? syncRound() : 0;
     }
 
     private void restoreBudget(final int count)
@@ -136,9 +162,9 @@ public final class HotOrigins
     /** Number of syncs saved up: at most enough to spread one message and to begin with the next. */
     private int allowance()
     {
-        final long mostNs = (2L * node.syncFanout() + node.rounds()) * syncCostNs;
-        allowanceUsedNs = Math.max(allowanceUsedNs, node.nowNs - mostNs);
-        return (int)((node.nowNs - allowanceUsedNs) / syncCostNs);
+        final long mostNs = (2L * topology.syncFanout() + topology.rounds()) * syncCostNs;
+        allowanceUsedNs = Math.max(allowanceUsedNs, clock.nowNs() - mostNs);
+        return (int)((clock.nowNs() - allowanceUsedNs) / syncCostNs);
     }
 
     private int syncFresh()
@@ -149,13 +175,13 @@ public final class HotOrigins
         writer.begin();
         while (!fresh.isEmpty() && writer.hasRoom())
         {
-            final Origin origin = node.origins.at(fresh.removeAt(fresh.size() - 1));
+            final Origin origin = origins.at(fresh.removeAt(fresh.size() - 1));
             if (origin != null && origin.isFresh)
             {
                 origin.isFresh = false;
                 if (writer.add(origin, true, fresh.isEmpty() && rotation.size() <= 1))
                 {
-                    final int address = node.addressOf(origin.publisher());
+                    final int address = peers.addressOf(origin.publisher());
                     commonSource = named == 0 || commonSource == origin.newsSource ? origin.newsSource : MIXED;
                     commonOrigin = named == 0 || commonOrigin == address ? address : MIXED;
                     named++;
@@ -163,7 +189,7 @@ public final class HotOrigins
             }
         }
         addFromRotation();
-        return send(Math.min(budget, node.syncFanout()), commonSource, commonOrigin);
+        return send(Math.min(budget, topology.syncFanout()), commonSource, commonOrigin);
     }
 
     private int syncRound()
@@ -177,7 +203,7 @@ public final class HotOrigins
     {
         for (int left = rotation.size(); left > 0 && writer.hasRoom(); left--)
         {
-            final Origin origin = node.origins.at(rotation.pollInt());
+            final Origin origin = origins.at(rotation.pollInt());
             if (origin == null || !origin.isHot)
             {
                 continue;
@@ -204,7 +230,7 @@ public final class HotOrigins
             return 0;
         }
 
-        final int selected = node.peers.select(targets, count, excluded, excluded2);
+        final int selected = peers.select(targets, count, excluded, excluded2);
         if (selected > 0)
         {
             writer.seal();
@@ -213,12 +239,12 @@ public final class HotOrigins
         {
             if (writer.sendTo(targets[i]))
             {
-                node.counters.increment(CounterDescriptor.HOT_SYNCS_SENT);
+                counters.increment(CounterDescriptor.HOT_SYNCS_SENT);
             }
         }
         budget -= selected;
         // a burst of news may exceed the allowance, but leaves no debt
-        allowanceUsedNs = Math.min(node.nowNs, allowanceUsedNs + selected * syncCostNs);
+        allowanceUsedNs = Math.min(clock.nowNs(), allowanceUsedNs + selected * syncCostNs);
         return selected;
     }
 }

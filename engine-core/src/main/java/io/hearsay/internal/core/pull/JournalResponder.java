@@ -1,9 +1,13 @@
 package io.hearsay.internal.core.pull;
 
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
@@ -30,8 +34,11 @@ final class JournalResponder implements MessageJournal.ReadHandler
     /** A peer declares messages lost after <code>gapTimeout</code>, and has to ask again before that. */
     private static final int SILENCES_PER_GAP_TIMEOUT = 4;
 
-    private final NodeState node;
+    private final CycleClock clock;
     private final MessageJournal journal;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final EngineCounters counters;
     private final ResponseWriter writer;
     private final long maxSilenceNs;
     /** Open questions, a ring by token: the journal answers in order. */
@@ -49,29 +56,39 @@ final class JournalResponder implements MessageJournal.ReadHandler
     /** Question whose messages are in the current packet, or null. */
     private Question inPacket;
 
-    JournalResponder(final NodeState node, final ResponseWriter writer)
+    JournalResponder(
+        final CycleClock clock,
+        final MessageJournal journal,
+        final PeerTable peers,
+        final PacketSender sender,
+        final Settings settings,
+        final EngineCounters counters,
+        final ResponseWriter writer)
     {
-        this.node = node;
+        this.clock = clock;
+        this.journal = journal;
+        this.peers = peers;
+        this.sender = sender;
+        this.counters = counters;
         this.writer = writer;
-        journal = node.journal;
-        maxSilenceNs = node.settings.get(EngineOption.GAP_TIMEOUT) / SILENCES_PER_GAP_TIMEOUT;
-        givenNs = node.nowNs;
+        maxSilenceNs = settings.get(EngineOption.GAP_TIMEOUT) / SILENCES_PER_GAP_TIMEOUT;
+        givenNs = clock.nowNs();
     }
 
     /** Ask for stored messages. The answer waits until they end, or until the journal takes a question again. */
     void ask(final PendingResponse answer, final long origin, final long first, final long endOfStored)
     {
         final long last = Math.min(endOfStored, first + MAX_SEQUENCES - 1);
-        if (isSilent && node.nowNs - triedNs < maxSilenceNs)
+        if (isSilent && clock.nowNs() - triedNs < maxSilenceNs)
         {
             giveUp(answer, last);
             return;
         }
 
-        triedNs = node.nowNs;
+        triedNs = clock.nowNs();
         if (nextToken - firstToken == MAX_QUESTIONS || !journal.ask(nextToken, origin, first, last))
         {
-            node.counters.increment(CounterDescriptor.JOURNAL_READS_REJECTED);
+            counters.increment(CounterDescriptor.JOURNAL_READS_REJECTED);
             onRefused(answer, last);
             return;
         }
@@ -90,7 +107,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
         question.last = last;
         question.passedCount = 0;
         question.foundCount = 0;
-        question.askedNs = node.nowNs;
+        question.askedNs = clock.nowNs();
     }
 
     private void onRefused(final PendingResponse answer, final long last)
@@ -103,7 +120,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
         else if (!answer.isRefused)
         {
             answer.isRefused = true;
-            answer.refusedNs = node.nowNs;
+            answer.refusedNs = clock.nowNs();
         }
     }
 
@@ -131,9 +148,9 @@ final class JournalResponder implements MessageJournal.ReadHandler
         {
             return 0;
         }
-        if (!node.sender.isReady(node.nowNs))
+        if (!sender.isReady(clock.nowNs()))
         {
-            givenNs = node.nowNs; // the socket is busy, not the journal
+            givenNs = clock.nowNs(); // the socket is busy, not the journal
             return 0;
         }
 
@@ -151,7 +168,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
 
     private boolean isSilentSince(final long fromNs)
     {
-        return node.nowNs - fromNs >= maxSilenceNs && node.nowNs - givenNs >= maxSilenceNs;
+        return clock.nowNs() - fromNs >= maxSilenceNs && clock.nowNs() - givenNs >= maxSilenceNs;
     }
 
     private void expireFirst()
@@ -164,14 +181,14 @@ final class JournalResponder implements MessageJournal.ReadHandler
         }
         else
         {
-            node.counters.increment(CounterDescriptor.JOURNAL_READS_EXPIRED);
+            counters.increment(CounterDescriptor.JOURNAL_READS_EXPIRED);
         }
         closeFirst();
     }
 
     private void giveUp(final PendingResponse answer, final long last)
     {
-        node.counters.increment(CounterDescriptor.JOURNAL_READS_EXPIRED);
+        counters.increment(CounterDescriptor.JOURNAL_READS_EXPIRED);
         answer.isRefused = false;
         answer.hasMissing = true;
         answer.sequence = last + 1;
@@ -180,7 +197,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
     private void closeFirst()
     {
         final Question question = questions[placeOf(firstToken++)];
-        node.counters.add(CounterDescriptor.JOURNAL_MESSAGES_SENT, question.foundCount);
+        counters.add(CounterDescriptor.JOURNAL_MESSAGES_SENT, question.foundCount);
         question.answer = null;
     }
 
@@ -200,7 +217,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
         }
         if (!isValid(question, buffer, offset, length))
         {
-            node.counters.increment(CounterDescriptor.JOURNAL_BATCHES_INVALID);
+            counters.increment(CounterDescriptor.JOURNAL_BATCHES_INVALID);
             return true;
         }
 
@@ -252,7 +269,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
             if (lackingCount > 0)
             {
                 answer.hasMissing = true;
-                node.counters.add(CounterDescriptor.JOURNAL_READ_MISSES, lackingCount);
+                counters.add(CounterDescriptor.JOURNAL_READ_MISSES, lackingCount);
             }
         }
         closeFirst();
@@ -260,14 +277,14 @@ final class JournalResponder implements MessageJournal.ReadHandler
 
     private void onGiven()
     {
-        givenNs = node.nowNs;
+        givenNs = clock.nowNs();
         isSilent = false;
     }
 
     private boolean isWaitedFor(final Question question)
     {
         final Peer peer = question.answer == null ? null : question.answer.peer;
-        return peer != null && node.peers.find(peer.id()) == peer;
+        return peer != null && peers.find(peer.id()) == peer;
     }
 
     /** Runs come from a file and may be corrupt. */
@@ -282,7 +299,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
     private boolean begin(final Question question)
     {
         flush();
-        if (packetsLeft == 0 || !node.sender.isReady(node.nowNs))
+        if (packetsLeft == 0 || !sender.isReady(clock.nowNs()))
         {
             return false;
         }

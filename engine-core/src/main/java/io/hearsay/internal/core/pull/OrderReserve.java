@@ -1,12 +1,17 @@
 package io.hearsay.internal.core.pull;
 
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Formulas;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.node.RttStats;
+import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Hole;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 
 /**
@@ -24,17 +29,35 @@ public final class OrderReserve
     private static final long MAX_RESERVES = 3;
     private static final int MEAN_SHARE = 8;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final Topology topology;
+    private final RttStats rtt;
+    private final MessageStore store;
+    private final MessageLog log;
+    private final OriginTable origins;
     private final AdvertisedRanges claims;
     private final long ackTimeoutNs;
+    private final long gapStepNs;
     private int orderedCount;
     private long meanLength;
 
-    public OrderReserve(final NodeState node, final AdvertisedRanges claims)
+    public OrderReserve(
+        final CycleClock clock,
+        final Topology topology,
+        final RttStats rtt,
+        final MessageStore store,
+        final Settings settings,
+        final AdvertisedRanges claims)
     {
-        this.node = node;
+        this.clock = clock;
+        this.topology = topology;
+        this.rtt = rtt;
+        this.store = store;
+        this.log = store.log();
+        this.origins = store.origins();
         this.claims = claims;
-        ackTimeoutNs = node.settings.get(EngineOption.ACK_TIMEOUT);
+        ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
+        gapStepNs = Formulas.gapStepNs(settings.get(EngineOption.GAP_TIMEOUT));
     }
 
     public void onAttached()
@@ -50,7 +73,7 @@ public final class OrderReserve
     /** Bytes of the log that own messages, and origins that nothing waits for, must leave free. */
     public int length()
     {
-        return orderedCount > 0 && node.origins.holes().waitingCount() > 0 ? node.log.reserveLength() : 0;
+        return orderedCount > 0 && origins.holes().waitingCount() > 0 ? log.reserveLength() : 0;
     }
 
     /** Bytes of the log that the next message of an origin must leave free. */
@@ -74,7 +97,7 @@ public final class OrderReserve
             return 0;
         }
 
-        final int reserveLength = node.log.reserveLength();
+        final int reserveLength = log.reserveLength();
         final long missing = origin.window.missingCount() + Math.max(0, first - 1 - origin.window.highest());
         meanLength += (entriesLength / count - meanLength) / MEAN_SHARE;
         final long recordLength = meanLength + RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH;
@@ -101,9 +124,9 @@ public final class OrderReserve
     {
         if (isOrdered(origin))
         {
-            origin.window.missingUpTo(first - 1, node.nowNs, node.gapStepNs);
-            origin.window.refused(first, last, node.nowNs);
-            node.onReserved();
+            origin.window.missingUpTo(first - 1, clock.nowNs(), gapStepNs);
+            origin.window.refused(first, last, clock.nowNs());
+            store.onReserved();
         }
     }
 
@@ -113,7 +136,7 @@ public final class OrderReserve
         final long next = origin.window.contiguous() + 1;
         if (isOrdered(origin) && claims.isAvailable(origin, next))
         {
-            origin.window.refused(next, next, node.nowNs);
+            origin.window.refused(next, next, clock.nowNs());
         }
     }
 
@@ -125,8 +148,8 @@ public final class OrderReserve
     {
         final Hole hole = origin.window.firstHole();
         final boolean isHeardOf = hole == null ? claims.isAnyAsked(origin) :
-            node.nowNs - hole.sinceNs >=
-                Formulas.hearsayNs(node.rounds(), node.syncIntervalNs(), ackTimeoutNs);
+            clock.nowNs() - hole.sinceNs >=
+                Formulas.hearsayNs(topology.rounds(), rtt.syncIntervalNs(), ackTimeoutNs);
         return isHeardOf && !claims.isAvailable(origin, origin.window.contiguous() + 1);
     }
 
@@ -134,7 +157,7 @@ public final class OrderReserve
     boolean isOnlyNextTaken(final Origin origin)
     {
         return isNextFirst(origin) || isOrdered(origin) && origin.window.firstHole() != null &&
-            !node.log.hasCapacity(MessageLog.MAX_RECORD_LENGTH, node.log.reserveLength());
+            !log.hasCapacity(MessageLog.MAX_RECORD_LENGTH, log.reserveLength());
     }
 
     /** Order begins behind open history. */

@@ -1,17 +1,27 @@
 package io.hearsay.internal.core.pull;
 
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Formulas;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.node.RttStats;
+import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Hole;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.origin.ReceiveWindow;
+import io.hearsay.internal.core.origin.RetainedIndex;
+import io.hearsay.internal.core.origin.RetainedRanges;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
+import io.hearsay.internal.core.spi.OriginAuthenticator;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Adds origins, declares their lost messages, and forgets them. Checks a few in rotation each millisecond. */
@@ -31,10 +41,21 @@ public final class OriginLifecycle
     /** Idle syncs until a joining node was told of nearly every origin. */
     private static final int JOIN_INTERVALS = 300;
 
-    private static final long LOOK_INTERVAL_NS = NodeState.MS_NS;
+    private static final long LOOK_INTERVAL_NS = CycleClock.MS_NS;
     private static final long NO_POSITION = -1;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final Topology topology;
+    private final RttStats rtt;
+    private final MessageStore store;
+    private final MessageLog log;
+    private final RetainedIndex retainedIndex;
+    private final RetainedRanges retainedRanges;
+    private final OriginTable origins;
+    private final PeerTable peers;
+    private final OriginAuthenticator authenticator;
+    private final EngineCounters counters;
     private final AdvertisedRanges claims;
     private final PullRequester requester;
     private final long idleSyncsNs;
@@ -43,6 +64,7 @@ public final class OriginLifecycle
     private final long gapTimeoutNs;
     private final long ackTimeoutNs;
     private final long originLingerNs;
+    private final long gapStepNs;
     private OriginHandler originHandler;
     private int next;
     private long lookedNs;
@@ -50,18 +72,41 @@ public final class OriginLifecycle
     private boolean hasMetAnybody;
     private long joinedNs = Long.MAX_VALUE;
 
-    public OriginLifecycle(final NodeState node, final AdvertisedRanges claims, final PullRequester requester)
+    public OriginLifecycle(
+        final CycleClock clock,
+        final LocalNode localNode,
+        final Topology topology,
+        final RttStats rtt,
+        final MessageStore store,
+        final PeerTable peers,
+        final OriginAuthenticator authenticator,
+        final Settings settings,
+        final EngineCounters counters,
+        final AdvertisedRanges claims,
+        final PullRequester requester)
     {
-        this.node = node;
+        this.clock = clock;
+        this.localNode = localNode;
+        this.topology = topology;
+        this.rtt = rtt;
+        this.store = store;
+        this.log = store.log();
+        this.retainedIndex = store.index();
+        this.retainedRanges = store.ranges();
+        this.origins = store.origins();
+        this.peers = peers;
+        this.authenticator = authenticator;
+        this.counters = counters;
         this.claims = claims;
         this.requester = requester;
-        idleSyncsNs = HEARSAY_INTERVALS * node.settings.get(EngineOption.SYNC_INTERVAL);
-        joinHistory = node.settings.get(EngineOption.JOIN_HISTORY);
-        joinNs = JOIN_INTERVALS * node.settings.get(EngineOption.SYNC_INTERVAL);
-        gapTimeoutNs = node.settings.get(EngineOption.GAP_TIMEOUT);
-        ackTimeoutNs = node.settings.get(EngineOption.ACK_TIMEOUT);
-        originLingerNs = node.settings.get(EngineOption.ORIGIN_LINGER);
-        hasMetAnybody = node.journal == null; // else the clocks of restored holes start with the first peer
+        idleSyncsNs = HEARSAY_INTERVALS * settings.get(EngineOption.SYNC_INTERVAL);
+        joinHistory = settings.get(EngineOption.JOIN_HISTORY);
+        joinNs = JOIN_INTERVALS * settings.get(EngineOption.SYNC_INTERVAL);
+        gapTimeoutNs = settings.get(EngineOption.GAP_TIMEOUT);
+        ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
+        originLingerNs = settings.get(EngineOption.ORIGIN_LINGER);
+        hasMetAnybody = store.journal() == null; // else the clocks of restored holes start with the first peer
+        gapStepNs = Formulas.gapStepNs(settings.get(EngineOption.GAP_TIMEOUT));
     }
 
     public void originHandler(final OriginHandler handler)
@@ -72,7 +117,7 @@ public final class OriginLifecycle
     /** Resets the delivery positions of the origin slot that this node's new ID has taken. */
     public void onRenewal()
     {
-        originHandler.onForgotten(node.own.index());
+        originHandler.onForgotten(localNode.origin().index());
     }
 
     /** A restarted node does not join: unknown origins may have published since, so it takes all of their messages. */
@@ -88,7 +133,7 @@ public final class OriginLifecycle
      */
     public Origin findOrAdd(final long id, final long first, final long last)
     {
-        final Origin known = node.origins.find(id);
+        final Origin known = origins.find(id);
         if (known != null || !canAdd(id, last))
         {
             return known;
@@ -105,7 +150,7 @@ public final class OriginLifecycle
     /** Like {@link #findOrAdd}, for messages that a peer names. They exist, so their loss is a gap. */
     public Origin findOrAddNamed(final long id, final long first, final long last)
     {
-        Origin origin = node.origins.find(id);
+        Origin origin = origins.find(id);
         if (origin == null && canAdd(id, last))
         {
             origin = add(id);
@@ -132,13 +177,13 @@ public final class OriginLifecycle
      */
     public Origin findOrAddPointToPoint(final long from, final long to, final long last)
     {
-        final Origin known = node.origins.findPointToPoint(from, to);
+        final Origin known = origins.findPointToPoint(from, to);
         if (known != null || !canAdd(OriginTable.pointToPointId(from, to), last))
         {
             return known;
         }
 
-        final Origin stream = node.origins.addDirected(from, to, to != node.nodeId, node.nowNs);
+        final Origin stream = origins.addDirected(from, to, to != localNode.id(), clock.nowNs());
         originHandler.onForgotten(stream.index()); // the one that had this index before
         return stream;
     }
@@ -161,9 +206,9 @@ public final class OriginLifecycle
         {
             beginAnew(origin, first, first - 1, Math.max(joinHistory, MIN_HISTORY), false);
         }
-        else if (isFromOrigin && origin.window.beginEarlier(first, MAX_UNDER_WAY, node.nowNs))
+        else if (isFromOrigin && origin.window.beginEarlier(first, MAX_UNDER_WAY, clock.nowNs()))
         {
-            node.counters.add(CounterDescriptor.HISTORY_SKIPPED, origin.window.base() - base); // it was counted
+            counters.add(CounterDescriptor.HISTORY_SKIPPED, origin.window.base() - base); // it was counted
             originHandler.onBeginningMoved(origin);
         }
     }
@@ -175,10 +220,10 @@ public final class OriginLifecycle
     public void onRunAcrossBase(final Origin origin, final long first, final long last)
     {
         final long base = origin.window.base();
-        if (last > base && origin.window.nextMissing(base + 1) == base + 1 && node.origins.holes().freeCount() > 0)
+        if (last > base && origin.window.nextMissing(base + 1) == base + 1 && origins.holes().freeCount() > 0)
         {
-            origin.window.addHistory(first - 1, node.nowNs);
-            node.counters.add(CounterDescriptor.HISTORY_SKIPPED, first - 1 - base); // it was counted
+            origin.window.addHistory(first - 1, clock.nowNs());
+            counters.add(CounterDescriptor.HISTORY_SKIPPED, first - 1 - base); // it was counted
         }
     }
 
@@ -195,11 +240,11 @@ public final class OriginLifecycle
             return;
         }
 
-        window.missingUpTo(last, node.nowNs, node.gapStepNs);
+        window.missingUpTo(last, clock.nowNs(), gapStepNs);
         final Hole hole = window.firstHole();
         if (hole != null && hole.first == window.base() + 1 && hole.last >= first && hole.first <= last)
         {
-            node.counters.add(CounterDescriptor.HISTORY_SKIPPED, origin.skipHistory(last));
+            counters.add(CounterDescriptor.HISTORY_SKIPPED, origin.skipHistory(last));
             if (isFromOrigin)
             {
                 window.confirmBase(); // otherwise an old member entry would be requested again after every sync
@@ -210,17 +255,17 @@ public final class OriginLifecycle
 
     private boolean isJoining()
     {
-        return node.nowNs - joinedNs < 0;
+        return clock.nowNs() - joinedNs < 0;
     }
 
     private boolean canAdd(final long id, final long last)
     {
-        return last > node.origins.tombstone(id) && node.makeOriginRoom();
+        return last > origins.tombstone(id) && store.makeOriginRoom();
     }
 
     private Origin add(final long id)
     {
-        final Origin origin = node.origins.add(id, 0, node.nowNs);
+        final Origin origin = origins.add(id, 0, clock.nowNs());
         originHandler.onForgotten(origin.index()); // the one that had this index before
         return origin;
     }
@@ -228,7 +273,7 @@ public final class OriginLifecycle
     private void beginAnew(
         final Origin origin, final long first, final long known, final long history, final boolean isNamed)
     {
-        node.counters.add(CounterDescriptor.HISTORY_SKIPPED, -origin.window.base()); // it was counted
+        counters.add(CounterDescriptor.HISTORY_SKIPPED, -origin.window.base()); // it was counted
         originHandler.onForgotten(origin.index());
         begin(origin, first, known, history, isNamed);
     }
@@ -246,21 +291,21 @@ public final class OriginLifecycle
     {
         final boolean isJoining = isJoining();
         final long base = isJoining ? Math.max(0, known - history) : 0;
-        origin.begin(base, isJoining ? first : 1, known, isNamed, node.nowNs);
-        node.counters.add(CounterDescriptor.HISTORY_SKIPPED, base);
+        origin.begin(base, isJoining ? first : 1, known, isNamed, clock.nowNs());
+        counters.add(CounterDescriptor.HISTORY_SKIPPED, base);
     }
 
     public int onCycle()
     {
-        if (node.nowNs - lookedNs < LOOK_INTERVAL_NS)
+        if (clock.nowNs() - lookedNs < LOOK_INTERVAL_NS)
         {
             return 0;
         }
 
-        lookedNs = node.nowNs;
-        if (joinedNs == Long.MAX_VALUE && node.peers.provenCount() > 0)
+        lookedNs = clock.nowNs();
+        if (joinedNs == Long.MAX_VALUE && peers.provenCount() > 0)
         {
-            joinedNs = node.nowNs + joinNs;
+            joinedNs = clock.nowNs() + joinNs;
         }
         if (!hasMetAnybody && !meetAnybody())
         {
@@ -268,20 +313,20 @@ public final class OriginLifecycle
         }
 
         int work = 0;
-        final int limit = node.origins.indexLimit();
+        final int limit = origins.indexLimit();
         for (int i = 0; i < Math.min(limit, ORIGINS_PER_LOOK); i++)
         {
             next = next + 1 < limit ? next + 1 : 0;
-            final Origin origin = node.origins.at(next);
+            final Origin origin = origins.at(next);
             if (origin != null)
             {
                 claims.purge(origin);
                 askOrigin(origin);
                 work += declareGaps(origin);
-                if (node.nowNs - origin.lastSeenNs > originLingerNs && node.isForgettable(origin) &&
-                    !node.ranges.isStored(origin))
+                if (clock.nowNs() - origin.lastSeenNs > originLingerNs && store.isForgettable(origin) &&
+                    !retainedRanges.isStored(origin))
                 {
-                    node.forget(origin);
+                    store.forget(origin);
                     work++;
                 }
             }
@@ -299,7 +344,7 @@ public final class OriginLifecycle
         final Hole hole = origin.window.firstHole();
         if (hole != null && (hole.first == origin.window.base() + 1 || origin.isPointToPoint()) &&
             !hole.isDeniedByOrigin &&
-            origin.advertisedRanges.next == null && node.nowNs - hole.sinceNs >= LOOK_INTERVAL_NS)
+            origin.advertisedRanges.next == null && clock.nowNs() - hole.sinceNs >= LOOK_INTERVAL_NS)
         {
             askOrigin(origin, hole.first, origin.isPointToPoint() ? origin.window.highest() : hole.last);
         }
@@ -307,8 +352,8 @@ public final class OriginLifecycle
 
     private void askOrigin(final Origin origin, final long first, final long last)
     {
-        final Peer peer = node.peers.find(origin.publisher());
-        if (peer != null && node.peers.isLive(peer))
+        final Peer peer = peers.find(origin.publisher());
+        if (peer != null && peers.isLive(peer))
         {
             claims.add(origin, peer.address(), first, last);
             requester.onClaim(origin);
@@ -333,7 +378,7 @@ public final class OriginLifecycle
             final Hole following = hole.next;
             if (isLost(origin, hole))
             {
-                if (node.authenticator != null && origin.window.isClaimedOnly(hole))
+                if (authenticator != null && origin.window.isClaimedOnly(hole))
                 {
                     // any member could claim them in the origin's name, and the genuine ones may follow
                     origin.window.retract(hole);
@@ -353,7 +398,7 @@ public final class OriginLifecycle
 
     private boolean isLost(final Origin origin, final Hole hole)
     {
-        final long missingNs = node.nowNs - hole.sinceNs;
+        final long missingNs = clock.nowNs() - hole.sinceNs;
         if (missingNs >= gapTimeoutNs)
         {
             return !isComing(origin, hole);
@@ -361,12 +406,12 @@ public final class OriginLifecycle
 
         if (origin.isPointToPoint())
         {
-            final Peer publisher = node.peers.find(origin.publisher());
+            final Peer publisher = peers.find(origin.publisher());
             final boolean isNowhere = hole.isDeniedByOrigin || publisher == null || publisher.hasDeparted();
             return isNowhere && !claims.isClaimed(origin, hole.first, hole.last);
         }
 
-        final int needed = Math.max(1, Math.min(node.peers.candidateCount(), node.rounds()));
+        final int needed = Math.max(1, Math.min(peers.candidateCount(), topology.rounds()));
         final int denied = Long.bitCount(hole.deniedBy);
         if (denied < needed || claims.isClaimed(origin, hole.first, hole.last))
         {
@@ -375,33 +420,33 @@ public final class OriginLifecycle
 
         // in a direct cluster a live origin holds what not all peers have, so its own denial decides; in a larger one
         // it lets go what many have and others still pull
-        final boolean isOriginLive = node.peers.isCandidate(node.addressOf(origin.publisher()));
-        if (isOriginLive && node.isFullMesh())
+        final boolean isOriginLive = peers.isCandidate(peers.addressOf(origin.publisher()));
+        if (isOriginLive && topology.isFullMesh())
         {
             return hole.isDeniedByOrigin;
         }
 
         return missingNs >=
-            Formulas.hearsayNs(node.rounds(), node.syncIntervalNs(), ackTimeoutNs) + idleSyncsNs;
+            Formulas.hearsayNs(topology.rounds(), rtt.syncIntervalNs(), ackTimeoutNs) + idleSyncsNs;
     }
 
     /** Whether a hole is available and others of its origin go first. */
     private boolean isComing(final Origin origin, final Hole hole)
     {
-        return node.nowNs - origin.window.filledNs() < gapTimeoutNs &&
+        return clock.nowNs() - origin.window.filledNs() < gapTimeoutNs &&
             claims.isAvailable(origin, hole.first);
     }
 
     /** The clocks of restored holes start when there is a peer to ask. */
     private boolean meetAnybody()
     {
-        hasMetAnybody = node.peers.provenCount() > 0;
-        for (int i = 0; hasMetAnybody && i < node.origins.indexLimit(); i++)
+        hasMetAnybody = peers.provenCount() > 0;
+        for (int i = 0; hasMetAnybody && i < origins.indexLimit(); i++)
         {
-            final Origin origin = node.origins.at(i);
+            final Origin origin = origins.at(i);
             if (origin != null)
             {
-                origin.window.restartHoles(node.nowNs);
+                origin.window.restartHoles(clock.nowNs());
             }
         }
 
@@ -419,7 +464,7 @@ public final class OriginLifecycle
         if (hole == origin.window.firstHole() && origin.window.isHistoryOpen() &&
             (hole.deniedBy != 0 || hole.isDeniedByOrigin))
         {
-            node.counters.add(CounterDescriptor.HISTORY_SKIPPED, origin.dropHistory());
+            counters.add(CounterDescriptor.HISTORY_SKIPPED, origin.dropHistory());
             originHandler.onBeginningMoved(origin);
             return true; // the rest of the hole is not history and is checked next time
         }
@@ -427,46 +472,47 @@ public final class OriginLifecycle
         if (!mergeWithLastGap(origin, hole))
         {
             final int length = RecordDescriptor.BODY_OFFSET + DeliveryDescriptor.GAP_LENGTH;
-            final int offset = node.claim(length, 1);
+            final int offset = store.claim(length, 1);
             if (offset == MessageLog.FULL)
             {
                 return false;
             }
 
             DeliveryDescriptor.putGap(
-                node.log.buffer(),
+                log.buffer(),
                 offset + RecordDescriptor.BODY_OFFSET,
                 origin.publisher(),
                 hole.first,
                 hole.last,
                 DeliveryDescriptor.GAP_CAUSE_LOST);
-            lastGapPosition = node.log.append(offset, length, RecordDescriptor.GAP, 0, origin.index(), Origin.NONE);
-            node.index.putGap(origin.index(), hole.first, offset);
+            lastGapPosition = log.append(offset, length, RecordDescriptor.GAP, 0, origin.index(), Origin.NONE);
+            retainedIndex.putGap(origin.index(), hole.first, offset);
             origin.gapCount++;
         }
 
-        node.counters.add(CounterDescriptor.GAPS_DECLARED, hole.last - hole.first + 1);
+        counters.add(CounterDescriptor.GAPS_DECLARED, hole.last - hole.first + 1);
         origin.close(hole);
         return true;
     }
 
     private boolean mergeWithLastGap(final Origin origin, final Hole hole)
     {
-        if (lastGapPosition < node.log.tail() || node.log.isPassed(lastGapPosition) ||
-            node.log.next(lastGapPosition) != node.log.head())
+        if (lastGapPosition < log.tail() || log.isPassed(lastGapPosition) ||
+            log.next(lastGapPosition) != log.head())
         {
             return false;
         }
 
-        final UnsafeBuffer log = node.log.buffer();
-        final int offset = node.log.offset(lastGapPosition);
+        final UnsafeBuffer logBuffer = log.buffer();
+        final int offset = log.offset(lastGapPosition);
         final int at = offset + RecordDescriptor.BODY_OFFSET + DeliveryDescriptor.GAP_LAST_OFFSET;
-        if (RecordDescriptor.originIndex(log, offset) != origin.index() || log.getLong(at) + 1 != hole.first)
+        if (RecordDescriptor.originIndex(logBuffer, offset) != origin.index() ||
+            logBuffer.getLong(at) + 1 != hole.first)
         {
             return false;
         }
 
-        log.putLong(at, hole.last);
+        logBuffer.putLong(at, hole.last);
         return true;
     }
 }

@@ -1,12 +1,20 @@
 package io.hearsay.internal.core.pull;
 
 import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
 
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.OriginTable;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.table.TableStore;
 
 /**
  * Tells a random peer each <code>syncInterval</code> what this node holds: origins with missing messages first, then
@@ -20,7 +28,13 @@ public final class PeriodicSync
     /** Interval of syncs that name nothing but the table. */
     private static final long TABLE_INTERVAL_NS = 1_000_000_000L;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final OriginTable origins;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final TableStore table;
+    private final EngineCounters counters;
     private final SyncWriter writer;
     private final long intervalNs;
     private final int[] target = new int[1];
@@ -29,40 +43,58 @@ public final class PeriodicSync
     private int other;
     private long tableNs;
 
-    public PeriodicSync(final NodeState node, final SyncWriter writer, final long startNs)
+    public PeriodicSync(
+        final CycleClock clock,
+        final LocalNode localNode,
+        final OriginTable origins,
+        final PeerTable peers,
+        final PacketSender sender,
+        final TableStore table,
+        final RandomGenerator random,
+        final Settings settings,
+        final EngineCounters counters,
+        final SyncWriter writer,
+        final long startNs)
     {
-        this.node = node;
+        this.clock = clock;
+        this.localNode = localNode;
+        this.origins = origins;
+        this.peers = peers;
+        this.sender = sender;
+        this.table = table;
+        this.counters = counters;
         this.writer = writer;
-        intervalNs = node.settings.get(EngineOption.SYNC_INTERVAL);
+        intervalNs = settings.get(EngineOption.SYNC_INTERVAL);
         // a random phase keeps nodes that start together apart
-        dueNs = startNs + 1 + (long)(node.random.nextDouble() * intervalNs);
+        dueNs = startNs + 1 + (long)(random.nextDouble() * intervalNs);
     }
 
     public int onCycle()
     {
-        if (!node.sender.isReady(node.nowNs))
+        if (!sender.isReady(clock.nowNs()))
         {
             return 0;
         }
 
-        final int newcomer = node.peers.pollNewcomer();
-        if (newcomer != PacketTransport.NULL_ADDRESS && !node.table.isEmpty())
+        final int newcomer = peers.pollNewcomer();
+        if (newcomer != PacketTransport.NULL_ADDRESS && !table.isEmpty())
         {
             greet(newcomer);
             return 1;
         }
-        if (dueNs - node.nowNs > 0)
+        if (dueNs - clock.nowNs() > 0)
         {
             return 0;
         }
 
-        dueNs = Math.max(dueNs + intervalNs, node.nowNs + intervalNs / 2);
-        if (!node.table.isComplete() && !node.peers.isAnybodyMissed())
+        dueNs = Math.max(dueNs + intervalNs, clock.nowNs() + intervalNs / 2);
+        if (!table.isComplete() && !peers.isAnybodyMissed())
         {
-            node.onTableComplete();
+            table.complete();
+            sender.settle();
         }
         writer.begin();
-        if (!node.table.isEmpty())
+        if (!table.isEmpty())
         {
             writer.addTable();
         }
@@ -70,18 +102,18 @@ public final class PeriodicSync
         urgent = add(urgent, (origin) -> origin.window.firstHole() != null);
         urgent = add(urgent, (origin) -> origin.isChanged);
         other = add(other, (origin) -> true);
-        final boolean isTableDue = !node.table.isComplete() || node.nowNs - tableNs >= TABLE_INTERVAL_NS;
+        final boolean isTableDue = !table.isComplete() || clock.nowNs() - tableNs >= TABLE_INTERVAL_NS;
         if (writer.length() == tableLength && (tableLength == 0 || !isTableDue) ||
-            node.peers.select(target, 1, PacketTransport.NULL_ADDRESS, PacketTransport.NULL_ADDRESS) == 0)
+            peers.select(target, 1, PacketTransport.NULL_ADDRESS, PacketTransport.NULL_ADDRESS) == 0)
         {
             return 0;
         }
 
-        tableNs = node.nowNs;
+        tableNs = clock.nowNs();
         writer.seal();
         if (writer.sendTo(target[0]))
         {
-            node.counters.increment(CounterDescriptor.PERIODIC_SYNCS_SENT);
+            counters.increment(CounterDescriptor.PERIODIC_SYNCS_SENT);
         }
         return 1;
     }
@@ -91,7 +123,7 @@ public final class PeriodicSync
     {
         writer.begin();
         writer.addTable();
-        writer.add(node.own, true, true);
+        writer.add(localNode.origin(), true, true);
         writer.seal();
         writer.sendTo(address);
     }
@@ -104,16 +136,16 @@ public final class PeriodicSync
      */
     private int add(final int from, final Predicate<Origin> condition)
     {
-        final int limit = node.origins.indexLimit();
+        final int limit = origins.indexLimit();
         int index = from;
         for (int i = 0; i < Math.min(limit, MAX_CHECKED) && writer.hasRoom(); i++)
         {
             index = index + 1 < limit ? index + 1 : 0;
-            final Origin origin = node.origins.at(index);
+            final Origin origin = origins.at(index);
             if (origin != null && !origin.isPointToPoint() && condition.test(origin) && !writer.contains(origin))
             {
                 origin.isChanged = false;
-                writer.add(origin, false, node.origins.count() == 1);
+                writer.add(origin, false, origins.count() == 1);
             }
         }
 

@@ -3,14 +3,21 @@ package io.hearsay.internal.core.pull;
 import java.nio.ByteOrder;
 
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Formulas;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.RttStats;
 import io.hearsay.internal.core.origin.AdvertisedRange;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.collections.IntArrayQueue;
@@ -36,7 +43,14 @@ public final class PullRequester
     /** A response later than so many <code>ackTimeout</code>s does not belong to the request. */
     private static final int MAX_LATE = 10;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final RttStats rtt;
+    private final MessageStore store;
+    private final MessageLog log;
+    private final OriginTable origins;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final EngineCounters counters;
     private final OrderReserve reserve;
     private final AdvertisedRanges claims;
     private final IntArrayQueue pulled = new IntArrayQueue(Origin.NONE);
@@ -49,14 +63,30 @@ public final class PullRequester
     private int openSessions;
     private long entryLength = INITIAL_ENTRY_LENGTH;
 
-    public PullRequester(final NodeState node, final AdvertisedRanges claims, final OrderReserve reserve)
+    public PullRequester(
+        final CycleClock clock,
+        final RttStats rtt,
+        final MessageStore store,
+        final PeerTable peers,
+        final PacketSender sender,
+        final Settings settings,
+        final EngineCounters counters,
+        final AdvertisedRanges claims,
+        final OrderReserve reserve)
     {
-        this.node = node;
+        this.clock = clock;
+        this.rtt = rtt;
+        this.store = store;
+        this.log = store.log();
+        this.origins = store.origins();
+        this.peers = peers;
+        this.sender = sender;
+        this.counters = counters;
         this.claims = claims;
         this.reserve = reserve;
-        pullBudget = node.settings.get(EngineOption.PULL_BUDGET);
-        ackTimeoutNs = node.settings.get(EngineOption.ACK_TIMEOUT);
-        receiveWindow = node.settings.getInt(EngineOption.RECEIVE_WINDOW);
+        pullBudget = settings.get(EngineOption.PULL_BUDGET);
+        ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
+        receiveWindow = settings.getInt(EngineOption.RECEIVE_WINDOW);
     }
 
     /** A peer claims messages that are lacking. */
@@ -83,7 +113,7 @@ public final class PullRequester
             return;
         }
         peer.unansweredRequests = 0;
-        peer.askAgainNs = node.nowNs;
+        peer.askAgainNs = clock.nowNs();
         if (peer.session == Peer.NONE)
         {
             onLateResponse(peer, originId);
@@ -96,7 +126,7 @@ public final class PullRequester
             peer.patienceNs -= peer.patienceNs / PATIENCE_SHARE;
         }
         final Session session = sessions[peer.session];
-        session.deadlineNs = node.nowNs + (isEndHere(session) ? node.roundTripNs(peer) / 2 : deadlineNs(peer, false));
+        session.deadlineNs = clock.nowNs() + (isEndHere(session) ? rtt.roundTripNs(peer) / 2 : deadlineNs(peer, false));
         session.isAnswered = true;
         if (isAllHere(session))
         {
@@ -112,10 +142,10 @@ public final class PullRequester
             return;
         }
 
-        final long tookNs = node.nowNs - peer.askedNs;
+        final long tookNs = clock.nowNs() - peer.askedNs;
         peer.patienceNs = Math.max(peer.patienceNs, Math.min(ackTimeoutNs, tookNs + tookNs / 2));
         peer.askedNs = 0;
-        final Origin origin = node.origins.find(originId);
+        final Origin origin = origins.find(originId);
         if (origin != null && origin.advertisedRanges.next != null)
         {
             claims.onAnswered(origin, peer.address());
@@ -125,7 +155,7 @@ public final class PullRequester
 
     private long deadlineNs(final Peer peer, final boolean isShort)
     {
-        return Math.max(peer.patienceNs, Formulas.pullDeadlineNs(node.roundTripNs(peer), isShort, ackTimeoutNs));
+        return Math.max(peer.patienceNs, Formulas.pullDeadlineNs(rtt.roundTripNs(peer), isShort, ackTimeoutNs));
     }
 
     /** A sync of a peer was read. It may have denied what the peer was asked for. */
@@ -139,7 +169,7 @@ public final class PullRequester
         final Session session = sessions[peer.session];
         for (int i = 0; i < session.count; i++)
         {
-            final Origin origin = node.origins.at(session.origins[i]);
+            final Origin origin = origins.at(session.origins[i]);
             if (claims.isLackingClaimed(origin, peer.address(), session.firsts[i], session.lasts[i]))
             {
                 return;
@@ -155,7 +185,7 @@ public final class PullRequester
         {
             final Session session = sessions[i];
             if (session != null && session.peer != null &&
-                (session.deadlineNs - node.nowNs <= 0 || isAllHere(session)))
+                (session.deadlineNs - clock.nowNs() <= 0 || isAllHere(session)))
             {
                 expire(session);
                 work++;
@@ -165,11 +195,11 @@ public final class PullRequester
         final int waiting = Math.min(pulled.size(), MAX_ORIGINS_PER_CYCLE);
         for (int i = 0; i < waiting && openSessions < MAX_SESSIONS && outstanding < pullBudget; i++)
         {
-            if (!node.sender.isReady(node.nowNs))
+            if (!sender.isReady(clock.nowNs()))
             {
                 break;
             }
-            work += request(node.origins.at(pulled.pollInt()));
+            work += request(origins.at(pulled.pollInt()));
         }
 
         return work;
@@ -214,7 +244,7 @@ public final class PullRequester
         {
             final int index = pulled.pollInt();
             pulled.addInt(index);
-            final Origin other = node.origins.at(index);
+            final Origin other = origins.at(index);
             if (other != null && other != origin && other.isPulled && other.session == Origin.NONE)
             {
                 addRanges(session, other, peer);
@@ -234,20 +264,20 @@ public final class PullRequester
     {
         final int spare = reserve.lengthBehindNext(origin);
         roomLength = pullBudget;
-        if (node.log.hasCapacity(MessageLog.MAX_RECORD_LENGTH, spare))
+        if (log.hasCapacity(MessageLog.MAX_RECORD_LENGTH, spare))
         {
             return true;
         }
 
-        final int length = (int)Math.max(node.sender.batchCapacity(), entryLength) + RecordDescriptor.BODY_OFFSET;
+        final int length = (int)Math.max(sender.batchCapacity(), entryLength) + RecordDescriptor.BODY_OFFSET;
         if (reserve.isOnlyNextTaken(origin) && origin.window.isWaiting() &&
-            length < MessageLog.MAX_RECORD_LENGTH && node.log.hasCapacity(length, 0))
+            length < MessageLog.MAX_RECORD_LENGTH && log.hasCapacity(length, 0))
         {
-            roomLength = node.log.freeLength();
+            roomLength = log.freeLength();
             return true;
         }
 
-        node.onRefused(spare);
+        store.onRefused(spare);
         return false;
     }
 
@@ -259,7 +289,7 @@ public final class PullRequester
         int bestUnanswered = Integer.MAX_VALUE;
         for (AdvertisedRange claim = origin.advertisedRanges.next; claim != null; claim = claim.next)
         {
-            final Peer peer = node.peers.at(claim.address);
+            final Peer peer = peers.at(claim.address);
             final boolean isUseful = !isOnlyNext || claim.first <= next && next <= claim.last;
             if (isUseful && peer != null && peer.session == Peer.NONE && isAskedNow(claim, peer) &&
                 claim.unanswered < bestUnanswered)
@@ -275,7 +305,7 @@ public final class PullRequester
     /** While a peer is backed off, it is only asked for claims of which it left nothing unanswered. */
     private boolean isAskedNow(final AdvertisedRange claim, final Peer peer)
     {
-        return claim.isAsked() && (claim.unanswered == 0 || peer.askAgainNs - node.nowNs <= 0);
+        return claim.isAsked() && (claim.unanswered == 0 || peer.askAgainNs - clock.nowNs() <= 0);
     }
 
     private void addRanges(final Session session, final Origin origin, final Peer peer)
@@ -319,32 +349,32 @@ public final class PullRequester
     private void start(final Session session, final Peer peer)
     {
         final int body = PacketFlyweight.BODY_OFFSET;
-        node.sender.packet().putLong(body, peer.id(), ByteOrder.BIG_ENDIAN);
+        sender.packet().putLong(body, peer.id(), ByteOrder.BIG_ENDIAN);
         int at = body + RangeFlyweight.TO_LENGTH;
-        final int fitting = (node.sender.syncCapacity() - RangeFlyweight.TO_LENGTH) / RangeFlyweight.LENGTH;
+        final int fitting = (sender.syncCapacity() - RangeFlyweight.TO_LENGTH) / RangeFlyweight.LENGTH;
         session.count = Math.min(session.count, fitting);
         for (int i = 0; i < session.count; i++)
         {
-            final Origin origin = node.origins.at(session.origins[i]);
-            RangeFlyweight.put(node.sender.packet(), at, origin.wireId(), session.firsts[i], session.lasts[i]);
+            final Origin origin = origins.at(session.origins[i]);
+            RangeFlyweight.put(sender.packet(), at, origin.wireId(), session.firsts[i], session.lasts[i]);
             origin.session = (byte)session.index;
             at += RangeFlyweight.LENGTH;
         }
 
         session.peer = peer;
         session.isAnswered = false;
-        final boolean isShort = session.length <= node.sender.batchCapacity() &&
-            !claims.isAnyUnanswered(node.origins.at(session.origins[0]), peer.address());
-        session.deadlineNs = node.nowNs + deadlineNs(peer, isShort);
-        final boolean isFirst = peer.askedNs == 0 || node.nowNs - peer.askedNs > MAX_LATE * ackTimeoutNs;
-        peer.askedNs = isFirst ? node.nowNs : peer.askedNs;
+        final boolean isShort = session.length <= sender.batchCapacity() &&
+            !claims.isAnyUnanswered(origins.at(session.origins[0]), peer.address());
+        session.deadlineNs = clock.nowNs() + deadlineNs(peer, isShort);
+        final boolean isFirst = peer.askedNs == 0 || clock.nowNs() - peer.askedNs > MAX_LATE * ackTimeoutNs;
+        peer.askedNs = isFirst ? clock.nowNs() : peer.askedNs;
         peer.session = (byte)session.index;
         outstanding += session.length;
         openSessions++;
-        node.sender.seal(PacketFlyweight.PULL_REQUEST, at - body, node.nowUs);
-        if (node.sender.sendTo(peer.address(), node.nowNs))
+        sender.seal(PacketFlyweight.PULL_REQUEST, at - body, clock.nowUs());
+        if (sender.sendTo(peer.address(), clock.nowNs()))
         {
-            node.counters.increment(CounterDescriptor.REQUESTS_SENT);
+            counters.increment(CounterDescriptor.REQUESTS_SENT);
         }
     }
 
@@ -352,7 +382,7 @@ public final class PullRequester
     {
         for (int i = session.count - 1; i >= 0; i--)
         {
-            if (node.origins.at(session.origins[i]).window.nextMissing(session.firsts[i]) <= session.lasts[i])
+            if (origins.at(session.origins[i]).window.nextMissing(session.firsts[i]) <= session.lasts[i])
             {
                 return false;
             }
@@ -364,7 +394,7 @@ public final class PullRequester
     private boolean isEndHere(final Session session)
     {
         final int end = session.count - 1;
-        final Origin origin = node.origins.at(session.origins[end]);
+        final Origin origin = origins.at(session.origins[end]);
         return origin.window.nextMissing(session.lasts[end]) > session.lasts[end];
     }
 
@@ -378,7 +408,7 @@ public final class PullRequester
 
         for (int i = 0; i < session.count; i++)
         {
-            final Origin origin = node.origins.at(session.origins[i]);
+            final Origin origin = origins.at(session.origins[i]);
             if (session.isAnswered)
             {
                 claims.onAnswered(origin, session.peer.address());
@@ -392,9 +422,9 @@ public final class PullRequester
         final long askedNs = session.isAnswered ? 0 : peer.askedNs;
         if (!session.isAnswered)
         {
-            node.counters.increment(CounterDescriptor.REQUESTS_EXPIRED);
+            counters.increment(CounterDescriptor.REQUESTS_EXPIRED);
             peer.unansweredRequests += (byte)(peer.unansweredRequests < Byte.MAX_VALUE ? 1 : 0);
-            peer.askAgainNs = node.nowNs + Formulas.backOffNs(peer.unansweredRequests);
+            peer.askAgainNs = clock.nowNs() + Formulas.backOffNs(peer.unansweredRequests);
         }
         end(session);
         peer.askedNs = askedNs;
@@ -404,7 +434,7 @@ public final class PullRequester
     {
         for (int i = 0; i < session.count; i++)
         {
-            node.origins.at(session.origins[i]).session = Origin.NONE;
+            origins.at(session.origins[i]).session = Origin.NONE;
         }
         session.peer.session = Peer.NONE;
         session.peer.askedNs = 0;

@@ -1,10 +1,20 @@
 package io.hearsay.internal.core.pull;
 
+import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.OriginTable;
+import io.hearsay.internal.core.origin.RetainedIndex;
+import io.hearsay.internal.core.origin.RetainedRanges;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.DirectBuffer;
 
@@ -29,7 +39,15 @@ public final class PullResponder
     private static final int SEQUENCES_PER_LOOK = 2_048;
     private static final int TURN_LENGTH = 8 * 1024;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final MessageLog log;
+    private final RetainedIndex retainedIndex;
+    private final RetainedRanges retainedRanges;
+    private final OriginTable origins;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final EngineCounters counters;
     private final SyncWriter writer;
     private final ResponseWriter response;
     private final JournalResponder stored;
@@ -40,12 +58,28 @@ public final class PullResponder
     private int openCount;
     private int next;
 
-    public PullResponder(final NodeState node, final SyncWriter writer)
+    public PullResponder(
+        final CycleClock clock,
+        final LocalNode localNode,
+        final MessageStore store,
+        final PeerTable peers,
+        final PacketSender sender,
+        final Settings settings,
+        final EngineCounters counters,
+        final SyncWriter writer)
     {
-        this.node = node;
+        this.clock = clock;
+        this.localNode = localNode;
+        this.log = store.log();
+        this.retainedIndex = store.index();
+        this.retainedRanges = store.ranges();
+        this.origins = store.origins();
+        this.peers = peers;
+        this.sender = sender;
+        this.counters = counters;
         this.writer = writer;
-        response = new ResponseWriter(node);
-        stored = new JournalResponder(node, response);
+        response = new ResponseWriter(clock, peers, sender, counters);
+        stored = new JournalResponder(clock, store.journal(), peers, sender, settings, counters, response);
     }
 
     /** A peer asks for the ranges in a buffer. */
@@ -54,7 +88,7 @@ public final class PullResponder
         final PendingResponse answer = peer.answer != Peer.NONE ? answers[peer.answer] : open(peer);
         if (answer == null)
         {
-            node.counters.increment(CounterDescriptor.REQUESTS_REJECTED);
+            counters.increment(CounterDescriptor.REQUESTS_REJECTED);
             return;
         }
 
@@ -85,7 +119,7 @@ public final class PullResponder
 
     private int step(final PendingResponse answer, final int maxPackets)
     {
-        if (node.peers.find(answer.peer.id()) != answer.peer)
+        if (peers.find(answer.peer.id()) != answer.peer)
         {
             close(answer);
             return 0;
@@ -95,7 +129,7 @@ public final class PullResponder
         answer.turnLength = Math.min(answer.turnLength + TURN_LENGTH, TURN_LENGTH);
         turnLooksLeft = Math.min(looksLeft, MAX_LOOKS_PER_TURN);
         while (answer.question == JournalResponder.NONE && answer.turnLength > 0 && packets < maxPackets &&
-            node.sender.isReady(node.nowNs) && response.hasShare(answer.peer))
+            sender.isReady(clock.nowNs()) && response.hasShare(answer.peer))
         {
             response.begin(answer.peer);
             assemble(answer);
@@ -134,10 +168,10 @@ public final class PullResponder
             final long last = RangeFlyweight.last(answer.ranges, answer.at);
             final long end = origin == null ? 0 : Math.min(last, origin.window.highest());
             answer.sequence = Math.max(answer.sequence, RangeFlyweight.first(answer.ranges, answer.at));
-            if (origin != null && answer.sequence < node.ranges.lowest(origin))
+            if (origin != null && answer.sequence < retainedRanges.lowest(origin))
             {
                 answer.hasMissing = true;
-                answer.sequence = node.ranges.lowest(origin);
+                answer.sequence = retainedRanges.lowest(origin);
             }
             while (answer.sequence <= end)
             {
@@ -160,11 +194,11 @@ public final class PullResponder
     private boolean advance(final PendingResponse answer, final Origin origin, final long end)
     {
         final long sequence = answer.sequence;
-        final int record = node.index.get(origin.index(), sequence);
+        final int record = retainedIndex.get(origin.index(), sequence);
         if (record >= 0)
         {
             final int count =
-                response.add(node.log.buffer(), record + RecordDescriptor.BODY_OFFSET, sequence, end);
+                response.add(log.buffer(), record + RecordDescriptor.BODY_OFFSET, sequence, end);
             answer.sequence += count;
             return count > 0;
         }
@@ -175,7 +209,7 @@ public final class PullResponder
 
         turnLooksLeft--;
         looksLeft--;
-        final long endOfStored = node.ranges.endOfStored(origin, sequence, end);
+        final long endOfStored = retainedRanges.endOfStored(origin, sequence, end);
         if (endOfStored >= sequence)
         {
             stored.ask(answer, origin.id(), sequence, endOfStored);
@@ -183,7 +217,7 @@ public final class PullResponder
         }
 
         answer.hasMissing = true;
-        answer.sequence = node.ranges.next(origin, sequence, Math.min(end, sequence + SEQUENCES_PER_LOOK - 1));
+        answer.sequence = retainedRanges.next(origin, sequence, Math.min(end, sequence + SEQUENCES_PER_LOOK - 1));
         return true;
     }
 
@@ -193,10 +227,10 @@ public final class PullResponder
         final long id = RangeFlyweight.origin(answer.ranges, at);
         if (RangeFlyweight.isPointToPoint(answer.ranges, at))
         {
-            return id == answer.peer.id() ? node.origins.findPointToPoint(node.nodeId, id) : null;
+            return id == answer.peer.id() ? origins.findPointToPoint(localNode.id(), id) : null;
         }
 
-        return node.origins.find(id);
+        return origins.find(id);
     }
 
     private int sendNotHeld(final PendingResponse answer)
@@ -227,7 +261,7 @@ public final class PullResponder
 
     private PendingResponse open(final Peer peer)
     {
-        if (openCount == MAX_ANSWERS && !makeRoom(node.peers.isDiscovered(peer.address())))
+        if (openCount == MAX_ANSWERS && !makeRoom(peers.isDiscovered(peer.address())))
         {
             return null;
         }
@@ -252,7 +286,7 @@ public final class PullResponder
         boolean isMostDiscovered = true;
         for (final PendingResponse answer : answers)
         {
-            final boolean isDiscovered = node.peers.isDiscovered(answer.peer.address());
+            final boolean isDiscovered = peers.isDiscovered(answer.peer.address());
             if (most == null || isDiscovered == isMostDiscovered && answer.sentLength > most.sentLength ||
                 isMostDiscovered && !isDiscovered)
             {

@@ -1,8 +1,11 @@
 package io.hearsay.internal.core.pull;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.BatchSlice;
 import io.hearsay.internal.core.wire.PacketFlyweight;
@@ -19,28 +22,38 @@ final class ResponseWriter
     /** Unused time that strangers may save up, worth 256 KB. */
     private static final long MAX_SAVED_NS = 16_000_000;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final EngineCounters counters;
     private final BatchSlice part = new BatchSlice();
     private long strangersDueNs;
     private int capacity;
     private int length;
 
-    ResponseWriter(final NodeState node)
+    ResponseWriter(
+        final CycleClock clock,
+        final PeerTable peers,
+        final PacketSender sender,
+        final EngineCounters counters)
     {
-        this.node = node;
-        strangersDueNs = node.nowNs;
+        this.clock = clock;
+        this.peers = peers;
+        this.sender = sender;
+        this.counters = counters;
+        strangersDueNs = clock.nowNs();
     }
 
     /** Whether a peer may be answered now: strangers have to wait for their share. */
     boolean hasShare(final Peer peer)
     {
-        return strangersDueNs - node.nowNs <= 0 || node.peers.isDiscovered(peer.address());
+        return strangersDueNs - clock.nowNs() <= 0 || peers.isDiscovered(peer.address());
     }
 
     /** Begin a response to a peer. The sender must be ready. */
     void begin(final Peer peer)
     {
-        capacity = node.sender.capacity(peer);
+        capacity = sender.capacity(peer);
         length = 0;
     }
 
@@ -74,7 +87,7 @@ final class ResponseWriter
         }
 
         final int hops = Math.min(BatchFlyweight.hops(buffer, run) + 1, 255);
-        part.copyTo(node.sender.packet(), PacketFlyweight.BODY_OFFSET + length, hops);
+        part.copyTo(sender.packet(), PacketFlyweight.BODY_OFFSET + length, hops);
         length += part.length();
         return Math.min(part.count(), available);
     }
@@ -86,17 +99,17 @@ final class ResponseWriter
      */
     boolean sendTo(final Peer peer)
     {
-        final boolean isTooLong = length > node.sender.bodyLength(node.sender.pathLength(peer));
-        node.counters.add(CounterDescriptor.SEND_TOO_LONG, isTooLong ? 1 : 0);
-        node.sender.seal(PacketFlyweight.PULL_RESPONSE, length, node.nowUs);
-        if (!node.peers.isDiscovered(peer.address()))
+        final boolean isTooLong = length > sender.bodyLength(sender.pathLength(peer));
+        counters.add(CounterDescriptor.SEND_TOO_LONG, isTooLong ? 1 : 0);
+        sender.seal(PacketFlyweight.PULL_RESPONSE, length, clock.nowUs());
+        if (!peers.isDiscovered(peer.address()))
         {
-            final long savedNs = Math.min(MAX_SAVED_NS, node.nowNs - strangersDueNs);
-            strangersDueNs = node.nowNs - savedNs + length * STRANGERS_NS_PER_BYTE;
+            final long savedNs = Math.min(MAX_SAVED_NS, clock.nowNs() - strangersDueNs);
+            strangersDueNs = clock.nowNs() - savedNs + length * STRANGERS_NS_PER_BYTE;
         }
         length = 0;
-        final boolean isSent = node.sender.sendTo(peer.address(), node.nowNs);
-        node.counters.add(CounterDescriptor.RESPONSES_SENT, isSent ? 1 : 0);
+        final boolean isSent = sender.sendTo(peer.address(), clock.nowNs());
+        counters.add(CounterDescriptor.RESPONSES_SENT, isSent ? 1 : 0);
         return isSent;
     }
 }

@@ -1,10 +1,13 @@
 package io.hearsay.internal.core.pull;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.RetainedRanges;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.table.TableStore;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
@@ -18,8 +21,12 @@ public final class SyncWriter
 {
     private static final int MAX_STRETCH = 32;
 
-    private final NodeState node;
-    private final RetainedRanges ranges;
+    private final CycleClock clock;
+    private final RetainedRanges retainedRanges;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final TableStore table;
+    private final EngineCounters counters;
     private final long[] firsts = new long[MAX_STRETCH];
     private final long[] lasts = new long[MAX_STRETCH];
     private MutableDirectBuffer buffer;
@@ -28,16 +35,26 @@ public final class SyncWriter
     private int end;
     private int share;
 
-    public SyncWriter(final NodeState node)
+    public SyncWriter(
+        final CycleClock clock,
+        final RetainedRanges retainedRanges,
+        final PeerTable peers,
+        final PacketSender sender,
+        final TableStore table,
+        final EngineCounters counters)
     {
-        this.node = node;
-        ranges = node.ranges;
+        this.clock = clock;
+        this.retainedRanges = retainedRanges;
+        this.peers = peers;
+        this.sender = sender;
+        this.table = table;
+        this.counters = counters;
     }
 
     /** Begin a sync in the sender's packet. The sender must be ready. */
     public void begin()
     {
-        begin(node.sender.packet(), PacketFlyweight.BODY_OFFSET, node.sender.syncCapacity());
+        begin(sender.packet(), PacketFlyweight.BODY_OFFSET, sender.syncCapacity());
     }
 
     void begin(final MutableDirectBuffer body, final int offset, final int capacity)
@@ -84,7 +101,7 @@ public final class SyncWriter
      */
     public boolean add(final Origin origin, final boolean isNewest, final boolean isAlone)
     {
-        final long lowest = ranges.lowest(origin);
+        final long lowest = retainedRanges.lowest(origin);
         if (lowest > origin.window.highest())
         {
             return false;
@@ -95,14 +112,14 @@ public final class SyncWriter
             return true;
         }
 
-        final long lowestEnd = ranges.endOfRange(origin, lowest);
+        final long lowestEnd = retainedRanges.endOfRange(origin, lowest);
         final int places = Math.min((end - at) / RangeFlyweight.LENGTH - 1, isAlone ? MAX_STRETCH : share - 1);
         final int max = Math.min(places, MAX_STRETCH);
-        final int from = isNewest ? ranges.newest(origin, lowestEnd, max, firsts, lasts) : 0;
+        final int from = isNewest ? retainedRanges.newest(origin, lowestEnd, max, firsts, lasts) : 0;
         final int to = isNewest ? max : collectNext(origin, lowestEnd, max);
         final int count = to - from;
         if (count > 0 && count < max && lowest < lowestEnd &&
-            ranges.next(origin, lowestEnd + 1, firsts[from]) == firsts[from])
+            retainedRanges.next(origin, lowestEnd + 1, firsts[from]) == firsts[from])
         {
             // Between the first record and the second, absence is no denial. If nothing was left out there, the lowest
             // range is split in two, which makes it one.
@@ -130,27 +147,27 @@ public final class SyncWriter
     /** Name the digest of a range of the table's buckets. There must be room. */
     public void addBuckets(final int first, final int last)
     {
-        put(node.table.digest(first, last), RangeFlyweight.FIRST_BUCKET + first, RangeFlyweight.FIRST_BUCKET + last);
+        put(table.digest(first, last), RangeFlyweight.FIRST_BUCKET + first, RangeFlyweight.FIRST_BUCKET + last);
     }
 
     public void seal()
     {
-        node.sender.seal(PacketFlyweight.PULL_SYNC, length(), node.nowUs);
+        sender.seal(PacketFlyweight.PULL_SYNC, length(), clock.nowUs());
     }
 
     /** Send the sealed sync to an address. Returns false if it was withheld. */
     public boolean sendTo(final int address)
     {
-        if (!node.sender.sendTo(address, node.nowNs))
+        if (!sender.sendTo(address, clock.nowNs()))
         {
             return false;
         }
 
-        node.counters.increment(CounterDescriptor.SYNCS_SENT);
-        final Peer peer = node.peers.at(address);
+        counters.increment(CounterDescriptor.SYNCS_SENT);
+        final Peer peer = peers.at(address);
         if (peer != null)
         {
-            peer.lastSyncSentNs = node.nowNs;
+            peer.lastSyncSentNs = clock.nowNs();
         }
 
         return true;
@@ -159,19 +176,19 @@ public final class SyncWriter
     private int collectNext(final Origin origin, final long lowestEnd, final int max)
     {
         final long highest = origin.window.highest();
-        long first = ranges.next(origin, Math.max(origin.syncFrom, lowestEnd + 1), highest);
+        long first = retainedRanges.next(origin, Math.max(origin.syncFrom, lowestEnd + 1), highest);
         if (first > highest)
         {
-            first = ranges.next(origin, lowestEnd + 1, highest);
+            first = retainedRanges.next(origin, lowestEnd + 1, highest);
         }
 
         int count = 0;
         while (count < max && first <= highest)
         {
             firsts[count] = first;
-            lasts[count] = ranges.endOfRange(origin, first);
+            lasts[count] = retainedRanges.endOfRange(origin, first);
             origin.syncFrom = lasts[count] + 1;
-            first = ranges.next(origin, origin.syncFrom, highest);
+            first = retainedRanges.next(origin, origin.syncFrom, highest);
             count++;
         }
 

@@ -2,8 +2,11 @@ package io.hearsay.internal.core.push;
 
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.RetainedIndex;
 import io.hearsay.internal.core.pull.OrderReserve;
 import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.wire.BatchFlyweight;
@@ -22,10 +25,13 @@ final class LocalBatch
     private static final long NONE = -1;
     private static final int ENTRIES_OFFSET = RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final MessageStore store;
+    private final MessageLog log;
+    private final RetainedIndex retainedIndex;
+    private final PacketSender sender;
+    private final OriginAuthenticator authenticator;
     private final OrderReserve reserve;
-    /** Null without proofs of origin. */
-    private final OriginAuthenticator proof;
     /** That the messages belong to; null if no run is open. */
     private Origin stream;
     private long position = NONE;
@@ -39,11 +45,20 @@ final class LocalBatch
     private int publishedLength;
     private int room;
 
-    LocalBatch(final NodeState node, final OrderReserve reserve)
+    LocalBatch(
+        final CycleClock clock,
+        final MessageStore store,
+        final PacketSender sender,
+        final OriginAuthenticator authenticator,
+        final OrderReserve reserve)
     {
-        this.node = node;
+        this.clock = clock;
+        this.store = store;
+        this.log = store.log();
+        this.retainedIndex = store.index();
+        this.sender = sender;
+        this.authenticator = authenticator;
         this.reserve = reserve;
-        proof = node.authenticator;
     }
 
     /** Offset of the record in the log, or -1 if nothing of it is published. */
@@ -56,7 +71,7 @@ final class LocalBatch
     int unpublishedLength()
     {
         return count == publishedCount ? 0 :
-            length - Math.max(publishedLength, ENTRIES_OFFSET) + node.authenticatorLength();
+            length - Math.max(publishedLength, ENTRIES_OFFSET) + authenticatorLength();
     }
 
     int unpublishedCount()
@@ -74,7 +89,7 @@ final class LocalBatch
      */
     boolean canAdd(final Origin messageStream, final int messageTopic, final int recordFlags, final int entryLength)
     {
-        final int newLength = length + entryLength + node.authenticatorLength();
+        final int newLength = length + entryLength + authenticatorLength();
         return position != NONE && stream == messageStream && topic == messageTopic && flags == recordFlags &&
             count < BatchFlyweight.MAX_COUNT && !isProven() && (newLength <= room || newLength <= updateRoom());
     }
@@ -82,18 +97,18 @@ final class LocalBatch
     /** Whether the run has its proof, so that nothing can be added. */
     private boolean isProven()
     {
-        return proof != null && publishedCount > 0;
+        return authenticator != null && publishedCount > 0;
     }
 
     /** Open a run with room for a first entry. Returns false if there is none. The previous run must be published. */
     boolean open(final Origin messageStream, final int messageTopic, final int recordFlags, final int entryLength)
     {
         close();
-        final int firstLength = ENTRIES_OFFSET + entryLength + node.authenticatorLength();
+        final int firstLength = ENTRIES_OFFSET + entryLength + authenticatorLength();
         final int wantedLength = Math.max(firstLength, longest());
         // moves held records out of the way now: the run could not grow past them
-        node.log.hasCapacity(wantedLength, 0);
-        final int claimed = node.claim(
+        log.hasCapacity(wantedLength, 0);
+        final int claimed = store.claim(
             firstLength, wantedLength / BatchFlyweight.ENTRY_HEADER_LENGTH, reserve.length());
         if (claimed == MessageLog.FULL)
         {
@@ -102,10 +117,10 @@ final class LocalBatch
 
         stream = messageStream;
         topic = messageTopic;
-        timeMs = node.nowMs;
+        timeMs = clock.nowMs();
         flags = recordFlags;
         offset = claimed;
-        position = node.log.head();
+        position = log.head();
         length = ENTRIES_OFFSET;
         room = firstLength;
         return true;
@@ -114,11 +129,11 @@ final class LocalBatch
     /** Write a message behind the others. There must be room. */
     void add(final DirectBuffer buffer, final int index, final int messageLength)
     {
-        final UnsafeBuffer log = node.log.buffer();
+        final UnsafeBuffer logBuffer = log.buffer();
         final int entry = offset + length;
         // copied before anything changes, as the client's memory may be gone
-        log.putBytes(entry + BatchFlyweight.ENTRY_HEADER_LENGTH, buffer, index, messageLength);
-        BatchFlyweight.entryLength(log, entry, messageLength);
+        logBuffer.putBytes(entry + BatchFlyweight.ENTRY_HEADER_LENGTH, buffer, index, messageLength);
+        BatchFlyweight.entryLength(logBuffer, entry, messageLength);
         length += BatchFlyweight.ENTRY_HEADER_LENGTH + messageLength;
         count++;
     }
@@ -140,8 +155,8 @@ final class LocalBatch
     void markPart(final int messageLength, final int distance, final int offsetInMessage, final int wholeLength)
     {
         final int payload = lastMessage(messageLength);
-        FragmentFlyweight.putHeader(node.log.buffer(), payload, distance, offsetInMessage, wholeLength);
-        BatchFlyweight.markFragment(node.log.buffer(), payload - BatchFlyweight.ENTRY_HEADER_LENGTH);
+        FragmentFlyweight.putHeader(log.buffer(), payload, distance, offsetInMessage, wholeLength);
+        BatchFlyweight.markFragment(log.buffer(), payload - BatchFlyweight.ENTRY_HEADER_LENGTH);
     }
 
     /** Add the written messages to log, window and index. */
@@ -152,52 +167,52 @@ final class LocalBatch
         final int body = offset + RecordDescriptor.BODY_OFFSET;
         if (publishedCount == 0)
         {
-            BatchFlyweight.putHeader(node.log.buffer(), body, stream.wireId(), first, topic, 0, count);
-            BatchFlyweight.publishedMs(node.log.buffer(), body, timeMs);
-            if (proof != null)
+            BatchFlyweight.putHeader(log.buffer(), body, stream.wireId(), first, topic, 0, count);
+            BatchFlyweight.publishedMs(log.buffer(), body, timeMs);
+            if (authenticator != null)
             {
-                prove(node.log.buffer(), body);
+                prove(log.buffer(), body);
             }
-            node.log.append(
+            log.append(
                 offset,
                 length,
                 RecordDescriptor.BATCH,
                 flags,
                 stream.index(),
-                (int)(node.nowNs / NodeState.MS_NS));
+                (int)(clock.nowNs() / CycleClock.MS_NS));
         }
         else
         {
-            BatchFlyweight.count(node.log.buffer(), body, count);
-            if (!node.log.grow(position, length - publishedLength))
+            BatchFlyweight.count(log.buffer(), body, count);
+            if (!log.grow(position, length - publishedLength))
             {
                 throw new IllegalStateException("the room of the own run is gone");
             }
         }
 
-        node.index.put(stream.index(), first, added, offset);
-        stream.accept(first, first + added - 1, node.nowNs);
+        retainedIndex.put(stream.index(), first, added, offset);
+        stream.accept(first, first + added - 1, clock.nowNs());
         stream.retained(first, added);
         stream.isChanged = true;
         publishedCount = count;
         publishedLength = length;
     }
 
-    private void prove(final UnsafeBuffer log, final int run)
+    private void prove(final UnsafeBuffer logBuffer, final int run)
     {
-        BatchFlyweight.hasAuthenticator(log, run, true);
-        BatchFlyweight.authenticatorLength(log, offset + length, proof.length());
+        BatchFlyweight.hasAuthenticator(logBuffer, run, true);
+        BatchFlyweight.authenticatorLength(logBuffer, offset + length, authenticator.length());
         length += BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH;
-        proof.prove(stream.publisher(), log, run, length - RecordDescriptor.BODY_OFFSET);
-        length += proof.length();
+        authenticator.prove(stream.publisher(), logBuffer, run, length - RecordDescriptor.BODY_OFFSET);
+        length += authenticator.length();
     }
 
     /** Longest record for which room is wanted. */
     private int longest()
     {
-        final int capacity = node.sender.batchCapacity();
+        final int capacity = sender.batchCapacity();
         return RecordDescriptor.BODY_OFFSET +
-            (proof == null ? capacity : Math.min(capacity, BatchFlyweight.MAX_PROVEN_LENGTH));
+            (authenticator == null ? capacity : Math.min(capacity, BatchFlyweight.MAX_PROVEN_LENGTH));
     }
 
     /**
@@ -206,9 +221,9 @@ final class LocalBatch
      */
     void closeIfPassed()
     {
-        if (publishedCount == 0 || timeMs != node.nowMs || position < node.log.tail() || node.log.isPassed(position) ||
-            node.log.next(position) != node.log.head() ||
-            ((RecordDescriptor.flags(node.log.buffer(), offset) ^ flags) & RecordDescriptor.UNACKED) != 0)
+        if (publishedCount == 0 || timeMs != clock.nowMs() || position < log.tail() || log.isPassed(position) ||
+            log.next(position) != log.head() ||
+            ((RecordDescriptor.flags(log.buffer(), offset) ^ flags) & RecordDescriptor.UNACKED) != 0)
         {
             close();
         }
@@ -230,17 +245,23 @@ final class LocalBatch
         int longest = longest();
         if ((flags & RecordDescriptor.UNACKED) != 0)
         {
-            final long heldLength = node.log.unackedLength() - publishedLength;
-            longest = (int)Math.min(longest, node.log.capacity() / 2 - heldLength - RecordDescriptor.ALIGNMENT);
+            final long heldLength = log.unackedLength() - publishedLength;
+            longest = (int)Math.min(longest, log.capacity() / 2 - heldLength - RecordDescriptor.ALIGNMENT);
         }
         final int spare = reserve.length();
         if (spare > 0)
         {
             // while room is reserved for others, nothing is evicted to let a run grow
-            final int free = node.log.freeLength() + (publishedCount > 0 ? publishedLength : 0) - spare;
+            final int free = log.freeLength() + (publishedCount > 0 ? publishedLength : 0) - spare;
             longest = Math.min(longest, free);
         }
-        room = longest <= length ? 0 : node.log.room(position, longest);
+        room = longest <= length ? 0 : log.room(position, longest);
         return room;
+    }
+
+    /** Bytes that the proof of an own run takes, with its header. */
+    int authenticatorLength()
+    {
+        return authenticator == null ? 0 : BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH + authenticator.length();
     }
 }

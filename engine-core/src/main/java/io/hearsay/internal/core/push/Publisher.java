@@ -1,16 +1,26 @@
 package io.hearsay.internal.core.push;
 
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.OriginTable;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.pull.OrderReserve;
 import io.hearsay.internal.core.pull.OriginLifecycle;
 import io.hearsay.internal.core.reliability.CongestionWindow;
 import io.hearsay.internal.core.reliability.Receipts;
 import io.hearsay.internal.core.reliability.RetransmitBuffer;
+import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.table.TableStore;
 import io.hearsay.internal.core.table.TableWriter;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
@@ -25,7 +35,13 @@ public final class Publisher
     /** Datagrams of parts that a short message may have to wait for. */
     private static final int MAX_QUEUED_DATAGRAMS = 8;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final MessageLog log;
+    private final OriginTable origins;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final EngineCounters counters;
     private final RetransmitBuffer heldMessages;
     private final OriginLifecycle lifecycle;
     private final CongestionWindow pushLimit;
@@ -41,18 +57,32 @@ public final class Publisher
     private long unsentLength;
 
     public Publisher(
-        final NodeState node,
+        final CycleClock clock,
+        final LocalNode localNode,
+        final MessageStore store,
+        final PeerTable peers,
+        final PacketSender sender,
+        final TableStore table,
+        final OriginAuthenticator authenticator,
+        final Settings settings,
+        final EngineCounters counters,
         final RetransmitBuffer heldMessages,
         final OriginLifecycle lifecycle,
         final OrderReserve reserve,
         final CongestionWindow pushLimit)
     {
-        this.node = node;
+        this.clock = clock;
+        this.localNode = localNode;
+        this.log = store.log();
+        this.origins = store.origins();
+        this.peers = peers;
+        this.sender = sender;
+        this.counters = counters;
         this.heldMessages = heldMessages;
         this.lifecycle = lifecycle;
         this.pushLimit = pushLimit;
-        run = new LocalBatch(node, reserve);
-        tableWriter = new TableWriter(node.table, node.settings.get(EngineOption.MAX_CLOCK_SKEW));
+        run = new LocalBatch(clock, store, sender, authenticator, reserve);
+        tableWriter = new TableWriter(table, settings.get(EngineOption.MAX_CLOCK_SKEW));
     }
 
     /** Whether so many own messages are under way that no other is accepted now, not even a best-effort one. */
@@ -68,7 +98,7 @@ public final class Publisher
      */
     public Origin streamTo(final long from, final long to)
     {
-        final Origin known = node.origins.findPointToPoint(from, to);
+        final Origin known = origins.findPointToPoint(from, to);
         if (known != null)
         {
             return known;
@@ -86,8 +116,8 @@ public final class Publisher
     }
 
     /**
-     * Append a message to a stream: {@link NodeState#own} to everyone, or {@link #streamTo} one node. Returns false if
-     * there is no room now.
+     * Append a message to a stream: {@link LocalNode#origin()} to everyone, or {@link #streamTo} one node. Returns
+     * false if there is no room now.
      */
     public boolean append(
         final Origin stream,
@@ -122,7 +152,7 @@ public final class Publisher
     public TableWriter.Result storeEntry(final int length)
     {
         final int at = run.lastMessage(length) - BatchFlyweight.ENTRY_HEADER_LENGTH;
-        return tableWriter.write(node.log.buffer(), at, lastNumber(), node.nodeId, node.nowUs);
+        return tableWriter.write(log.buffer(), at, lastNumber(), localNode.id(), clock.nowUs());
     }
 
     /** Returns true if the table entry that begins in the last appended message is a member entry. */
@@ -130,8 +160,8 @@ public final class Publisher
     {
         final int payload = run.lastMessage(length);
         final boolean isPart =
-            BatchFlyweight.isFragment(node.log.buffer(), payload - BatchFlyweight.ENTRY_HEADER_LENGTH);
-        return MemberEntry.isOne(node.log.buffer(), payload + (isPart ? FragmentFlyweight.HEADER_LENGTH : 0));
+            BatchFlyweight.isFragment(log.buffer(), payload - BatchFlyweight.ENTRY_HEADER_LENGTH);
+        return MemberEntry.isOne(log.buffer(), payload + (isPart ? FragmentFlyweight.HEADER_LENGTH : 0));
     }
 
     /** Withdraws the last appended message before it is published. */
@@ -155,8 +185,8 @@ public final class Publisher
     /** Number of the last message to everyone, as {@link Receipts} count them. */
     public long lastNumber()
     {
-        final int unpublished = run.stream() == node.own ? run.unpublishedCount() : 0;
-        return heldMessages.receipts().numberOf(node.own.window.highest() + unpublished);
+        final int unpublished = run.stream() == localNode.origin() ? run.unpublishedCount() : 0;
+        return heldMessages.receipts().numberOf(localNode.origin().window.highest() + unpublished);
     }
 
     /** Make the message that was appended last a part of a longer one. */
@@ -177,7 +207,7 @@ public final class Publisher
     public boolean isQueueLong()
     {
         queuedPartsLength = lengthUntilLastPart <= 0 ? 0 : queuedPartsLength;
-        return queuedPartsLength >= (long)MAX_QUEUED_DATAGRAMS * node.sender.batchCapacity();
+        return queuedPartsLength >= (long)MAX_QUEUED_DATAGRAMS * sender.batchCapacity();
     }
 
     /** Add the appended messages to the log. Must precede everything that reads it. */
@@ -187,13 +217,13 @@ public final class Publisher
         if (count > 0)
         {
             final int length = run.unpublishedLength();
-            final boolean isToAll = run.stream() == node.own;
-            final long heldBefore = node.log.unackedLength();
+            final boolean isToAll = run.stream() == localNode.origin();
+            final long heldBefore = log.unackedLength();
             run.publish();
             final int record = run.publishedOffset();
-            heldMessages.onPublished(run.stream(), record, count, runClient, node.log.unackedLength() - heldBefore);
-            unsentLength += RecordDescriptor.is(node.log.buffer(), record, RecordDescriptor.LOCAL) ? length : 0;
-            node.counters.add(
+            heldMessages.onPublished(run.stream(), record, count, runClient, log.unackedLength() - heldBefore);
+            unsentLength += RecordDescriptor.is(log.buffer(), record, RecordDescriptor.LOCAL) ? length : 0;
+            counters.add(
                 isToAll ? CounterDescriptor.MESSAGES_PUBLISHED : CounterDescriptor.MESSAGES_POINT_TO_POINT, count);
         }
     }
@@ -221,6 +251,12 @@ public final class Publisher
     /** Whether all own messages were pushed, or need not be: nobody is there, and none is held for who may come. */
     public boolean isSent()
     {
-        return unsentLength == 0 || node.peers.livePeerCount() == 0 && node.log.unackedLength() == 0;
+        return unsentLength == 0 || peers.livePeerCount() == 0 && log.unackedLength() == 0;
+    }
+
+    /** Returns the number of bytes that origin authentication adds to each batch, or 0 if it is disabled. */
+    public int authenticatorLength()
+    {
+        return run.authenticatorLength();
     }
 }

@@ -1,8 +1,11 @@
 package io.hearsay.internal.core.push;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.RttStats;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.probe.PathMtuProber;
 import io.hearsay.internal.core.pull.HotOrigins;
 import io.hearsay.internal.core.reliability.AckWindowHandler;
@@ -13,20 +16,29 @@ import io.hearsay.internal.core.spi.PacketTransport;
 /** Reports the outcome of each push to the parts that need it. */
 public final class PushOutcome implements AckWindowHandler
 {
-    private final NodeState node;
+    private final CycleClock clock;
+    private final RttStats rtt;
+    private final PeerTable peers;
+    private final EngineCounters counters;
     private final HotOrigins hotOrigins;
     private final RetransmitBuffer heldMessages;
     private final CongestionWindow pushLimit;
     private final PathMtuProber pathProber;
 
     public PushOutcome(
-        final NodeState node,
+        final CycleClock clock,
+        final RttStats rtt,
+        final PeerTable peers,
+        final EngineCounters counters,
         final HotOrigins hotOrigins,
         final RetransmitBuffer heldMessages,
         final CongestionWindow pushLimit,
         final PathMtuProber pathProber)
     {
-        this.node = node;
+        this.clock = clock;
+        this.rtt = rtt;
+        this.peers = peers;
+        this.counters = counters;
         this.hotOrigins = hotOrigins;
         this.heldMessages = heldMessages;
         this.pushLimit = pushLimit;
@@ -36,33 +48,32 @@ public final class PushOutcome implements AckWindowHandler
     @Override
     public void onAnswer(final int address, final int length, final long roundTripNs)
     {
-        final Peer peer = node.peers.at(address);
+        final Peer peer = peers.at(address);
         if (peer != null)
         {
             peer.onPushAck(length);
-            node.onRoundTrip(peer, roundTripNs);
-            node.answerTime.onSample(roundTripNs);
+            rtt.onPushAck(peer, roundTripNs);
         }
     }
 
     @Override
     public void onUnanswered(final int address, final int length, final long sentNs)
     {
-        final Peer peer = node.peers.at(address);
+        final Peer peer = peers.at(address);
         if (peer != null)
         {
             if (!peer.isMulticastReachable)
             {
                 pathProber.onUnanswered(peer);
             }
-            peer.onAckTimeout(length, sentNs, node.nowNs);
+            peer.onAckTimeout(length, sentNs, clock.nowNs());
         }
     }
 
     @Override
     public void onNoRoom()
     {
-        node.counters.increment(CounterDescriptor.BACK_PRESSURE_RECEIVED);
+        counters.increment(CounterDescriptor.BACK_PRESSURE_RECEIVED);
         pushLimit.onNoRoom();
         heldMessages.onNoRoom();
     }
@@ -76,7 +87,7 @@ public final class PushOutcome implements AckWindowHandler
     @Override
     public void onHeldBy(final int address, final int originIndex, final long firstSequence, final int count)
     {
-        final Peer peer = node.peers.at(address);
+        final Peer peer = peers.at(address);
         if (peer != null)
         {
             heldMessages.onHeldBy(peer, originIndex, firstSequence, count);

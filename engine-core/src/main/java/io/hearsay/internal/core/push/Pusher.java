@@ -1,11 +1,20 @@
 package io.hearsay.internal.core.push;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.LogCursor;
+import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.RttStats;
+import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.pull.HotOrigins;
 import io.hearsay.internal.core.reliability.AckWindows;
 import io.hearsay.internal.core.reliability.CongestionWindow;
@@ -27,7 +36,15 @@ public final class Pusher
     private static final int MAX_PACKETS_PER_CYCLE = 32;
     private static final int MIXED = -2;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final Topology topology;
+    private final RttStats rtt;
+    private final MessageLog log;
+    private final OriginTable origins;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final EngineCounters counters;
     private final AckWindows ackWindows;
     private final HotOrigins hotOrigins;
     private final RetransmitBuffer heldMessages;
@@ -48,36 +65,51 @@ public final class Pusher
     private int directed;
 
     public Pusher(
-        final NodeState node,
+        final CycleClock clock,
+        final LocalNode localNode,
+        final Topology topology,
+        final RttStats rtt,
+        final MessageStore store,
+        final PeerTable peers,
+        final PacketSender sender,
+        final EngineCounters counters,
         final AckWindows ackWindows,
         final HotOrigins hotOrigins,
         final RetransmitBuffer heldMessages,
         final Publisher publisher,
         final CongestionWindow pushLimit)
     {
-        this.node = node;
+        this.clock = clock;
+        this.localNode = localNode;
+        this.topology = topology;
+        this.rtt = rtt;
+        this.log = store.log();
+        this.origins = store.origins();
+        this.peers = peers;
+        this.sender = sender;
+        this.counters = counters;
         this.ackWindows = ackWindows;
         this.hotOrigins = hotOrigins;
         this.heldMessages = heldMessages;
         this.publisher = publisher;
         this.pushLimit = pushLimit;
-        targets = new int[node.maxFanout()];
-        asked = new int[node.maxFanout()];
-        node.log.add(cursor, node.log.head());
+        targets = new int[topology.maxFanout()];
+        asked = new int[topology.maxFanout()];
+        log.add(cursor, log.head());
     }
 
     public int onCycle()
     {
         int packets = repeatOverdue();
-        while (cursor.position() < node.log.head() && packets < MAX_PACKETS_PER_CYCLE)
+        while (cursor.position() < log.head() && packets < MAX_PACKETS_PER_CYCLE)
         {
-            if (!node.sender.isReady(node.nowNs))
+            if (!sender.isReady(clock.nowNs()))
             {
                 break;
             }
             if (!ackWindows.hasRoom())
             {
-                node.counters.increment(CounterDescriptor.PUSHES_DELAYED);
+                counters.increment(CounterDescriptor.PUSHES_DELAYED);
                 break;
             }
 
@@ -100,7 +132,7 @@ public final class Pusher
     private int repeatOverdue()
     {
         int packets = 0;
-        while (node.sender.isReady(node.nowNs) && ackWindows.hasRoom())
+        while (sender.isReady(clock.nowNs()) && ackWindows.hasRoom())
         {
             final int record = heldMessages.nextOverdue(cursor.position());
             if (record < 0)
@@ -108,13 +140,13 @@ public final class Pusher
                 break;
             }
 
-            final UnsafeBuffer log = node.log.buffer();
-            final int runEnd = record + RecordDescriptor.length(log, record);
-            part.selectRest(log, record + RecordDescriptor.BODY_OFFSET, runEnd, 0);
+            final UnsafeBuffer logBuffer = log.buffer();
+            final int runEnd = record + RecordDescriptor.length(logBuffer, record);
+            part.selectRest(logBuffer, record + RecordDescriptor.BODY_OFFSET, runEnd, 0);
             content.clear();
-            appendPart(log, record, 0);
+            appendPart(logBuffer, record, 0);
             content.markRepeated();
-            directed = directedAt(log, record);
+            directed = directedAt(logBuffer, record);
             final int count = directed != Origin.NONE ? select() : retainLacking(select(), record);
             if (count == 0)
             {
@@ -122,14 +154,14 @@ public final class Pusher
             }
 
             final int bodyLength = part.length();
-            if (content.messageCount() > 1 && bodyLength > node.sender.bodyLength(pathLength(count)))
+            if (content.messageCount() > 1 && bodyLength > sender.bodyLength(pathLength(count)))
             {
-                packets += hotOrigins.tellOwn(originAt(log, record), targets, count); // they pull it in parts
+                packets += hotOrigins.tellOwn(originAt(logBuffer, record), targets, count); // they pull it in parts
             }
             else
             {
                 push(bodyLength, count);
-                node.counters.increment(CounterDescriptor.RETRANSMITS);
+                counters.increment(CounterDescriptor.RETRANSMITS);
                 packets++;
             }
         }
@@ -147,87 +179,87 @@ public final class Pusher
         directed = Origin.NONE;
         commonSource = PacketTransport.NULL_ADDRESS;
         commonOrigin = Origin.NONE;
-        final UnsafeBuffer log = node.log.buffer();
+        final UnsafeBuffer logBuffer = log.buffer();
         int length = 0;
-        while (cursor.position() < node.log.head())
+        while (cursor.position() < log.head())
         {
-            final int record = node.log.offset(cursor.position());
-            if (shouldPush(log, record))
+            final int record = log.offset(cursor.position());
+            if (shouldPush(logBuffer, record))
             {
-                final int stream = directedAt(log, record);
+                final int stream = directedAt(logBuffer, record);
                 if (length > 0 && stream != directed)
                 {
                     break;
                 }
                 directed = stream;
-                final int added = addRun(log, record, length);
+                final int added = addRun(logBuffer, record, length);
                 length += added;
                 if (added == 0 || passedCount > 0)
                 {
                     break;
                 }
             }
-            cursor.position(node.log.next(cursor.position()));
+            cursor.position(log.next(cursor.position()));
         }
 
         return length;
     }
 
-    private boolean shouldPush(final UnsafeBuffer log, final int record)
+    private boolean shouldPush(final UnsafeBuffer logBuffer, final int record)
     {
         if (passedCount > 0)
         {
             return true; // partly pushed: the rest follows, whichever peers came or went since
         }
-        if (RecordDescriptor.kind(log, record) != RecordDescriptor.BATCH ||
-            RecordDescriptor.is(log, record, RecordDescriptor.MOVED))
+        if (RecordDescriptor.kind(logBuffer, record) != RecordDescriptor.BATCH ||
+            RecordDescriptor.is(logBuffer, record, RecordDescriptor.MOVED))
         {
             return false;
         }
 
-        if (BatchFlyweight.isPointToPoint(log, record + RecordDescriptor.BODY_OFFSET))
+        if (BatchFlyweight.isPointToPoint(logBuffer, record + RecordDescriptor.BODY_OFFSET))
         {
-            return shouldPushDirected(log, record);
+            return shouldPushDirected(logBuffer, record);
         }
 
-        final int hops = BatchFlyweight.hops(log, record + RecordDescriptor.BODY_OFFSET);
-        if (hops < node.eagerHops() && node.peers.livePeerCount() > 0)
+        final int hops = BatchFlyweight.hops(logBuffer, record + RecordDescriptor.BODY_OFFSET);
+        if (hops < topology.eagerHops() && peers.livePeerCount() > 0)
         {
-            if (node.isFullMesh() && node.peers.isAnybodyExpected())
+            if (topology.isFullMesh() && peers.isAnybodyExpected())
             {
-                hotOrigins.onNewMessages(RecordDescriptor.originIndex(log, record), sourceOf(log, record));
+                hotOrigins.onNewMessages(RecordDescriptor.originIndex(logBuffer, record), sourceOf(logBuffer, record));
             }
             return true;
         }
 
-        final int flags = RecordDescriptor.flags(log, record);
+        final int flags = RecordDescriptor.flags(logBuffer, record);
         if ((flags & RecordDescriptor.LOCAL) != 0)
         {
-            publisher.onSent(entriesLength(log, record));
+            publisher.onSent(entriesLength(logBuffer, record));
         }
-        final boolean isCovered = node.isFullMesh() && hops == 1 &&
+        final boolean isCovered = topology.isFullMesh() && hops == 1 &&
             (flags & (RecordDescriptor.FROM_ORIGIN | RecordDescriptor.BY_PULL)) == RecordDescriptor.FROM_ORIGIN;
         if (!isCovered)
         {
-            hotOrigins.onNewMessages(RecordDescriptor.originIndex(log, record), sourceOf(log, record));
+            hotOrigins.onNewMessages(RecordDescriptor.originIndex(logBuffer, record), sourceOf(logBuffer, record));
         }
         return false;
     }
 
     /** Whether messages are for one other node, and that is live. Otherwise they are repeated when it is. */
-    private boolean shouldPushDirected(final UnsafeBuffer log, final int record)
+    private boolean shouldPushDirected(final UnsafeBuffer logBuffer, final int record)
     {
-        final Origin stream = originAt(log, record);
+        final Origin stream = originAt(logBuffer, record);
         if (!stream.isOutbound())
         {
             return false;
         }
 
         final boolean isLive =
-            stream.publisher() == node.nodeId && node.peers.isCandidate(node.addressOf(stream.wireId()));
+            stream.publisher() == localNode.id() && peers.isCandidate(peers.addressOf(stream.wireId()));
         if (!isLive)
         {
-            publisher.onSent(entriesLength(log, record));
+            publisher.onSent(entriesLength(logBuffer, record));
         }
         return isLive;
     }
@@ -236,30 +268,30 @@ public final class Pusher
      * Add the rest of the run at the cursor. If it does not fit, it waits for the next packet; it is split only if it
      * is longer than a whole batch and has no proof. Returns the number of bytes added.
      */
-    private int addRun(final UnsafeBuffer log, final int record, final int length)
+    private int addRun(final UnsafeBuffer logBuffer, final int record, final int length)
     {
         final int run = record + RecordDescriptor.BODY_OFFSET;
-        final int room = node.sender.batchCapacity() - length;
-        part.selectRest(log, run, record + RecordDescriptor.length(log, record), passedCount);
+        final int room = sender.batchCapacity() - length;
+        part.selectRest(logBuffer, run, record + RecordDescriptor.length(logBuffer, record), passedCount);
         if (part.length() > room)
         {
             if (length > 0)
             {
                 return 0;
             }
-            if (!BatchFlyweight.hasAuthenticator(log, run))
+            if (!BatchFlyweight.hasAuthenticator(logBuffer, run))
             {
-                part.select(log, run, passedCount, part.count(), room);
+                part.select(logBuffer, run, passedCount, part.count(), room);
             }
         }
 
-        appendPart(log, record, length);
-        if (RecordDescriptor.is(log, record, RecordDescriptor.LOCAL))
+        appendPart(logBuffer, record, length);
+        if (RecordDescriptor.is(logBuffer, record, RecordDescriptor.LOCAL))
         {
             publisher.onSent(part.length() - BatchFlyweight.HEADER_LENGTH);
         }
         passedCount += part.count();
-        if (passedCount == BatchFlyweight.count(log, run))
+        if (passedCount == BatchFlyweight.count(logBuffer, run))
         {
             passedCount = 0;
         }
@@ -268,14 +300,14 @@ public final class Pusher
     }
 
     /** Copy the selected part of a run into the packet, behind a body of this length. */
-    private void appendPart(final UnsafeBuffer log, final int record, final int length)
+    private void appendPart(final UnsafeBuffer logBuffer, final int record, final int length)
     {
-        final int hops = Math.min(BatchFlyweight.hops(log, record + RecordDescriptor.BODY_OFFSET) + 1, 255);
-        part.copyTo(node.sender.packet(), PacketFlyweight.BODY_OFFSET + length, hops);
+        final int hops = Math.min(BatchFlyweight.hops(logBuffer, record + RecordDescriptor.BODY_OFFSET) + 1, 255);
+        part.copyTo(sender.packet(), PacketFlyweight.BODY_OFFSET + length, hops);
 
-        final boolean isOwn = RecordDescriptor.is(log, record, RecordDescriptor.LOCAL);
-        final int originIndex = RecordDescriptor.originIndex(log, record);
-        final int source = sourceOf(log, record);
+        final boolean isOwn = RecordDescriptor.is(logBuffer, record, RecordDescriptor.LOCAL);
+        final int originIndex = RecordDescriptor.originIndex(logBuffer, record);
+        final int source = sourceOf(logBuffer, record);
         commonSource = content.size() == 0 || commonSource == source ? source : MIXED;
         commonOrigin = content.size() == 0 || commonOrigin == originIndex ? originIndex : MIXED;
         content.add(
@@ -290,13 +322,13 @@ public final class Pusher
     {
         if (directed != Origin.NONE)
         {
-            targets[0] = node.addressOf(node.origins.at(directed).wireId());
-            return node.peers.isCandidate(targets[0]) ? 1 : 0;
+            targets[0] = peers.addressOf(origins.at(directed).wireId());
+            return peers.isCandidate(targets[0]) ? 1 : 0;
         }
 
-        final int origin = commonOrigin == MIXED || commonOrigin == node.own.index() ?
-            PacketTransport.NULL_ADDRESS : node.addressOf(node.origins.at(commonOrigin).publisher());
-        return node.peers.select(targets, Math.min(node.fanout(), targets.length), commonSource, origin);
+        final int origin = commonOrigin == MIXED || commonOrigin == localNode.origin().index() ?
+            PacketTransport.NULL_ADDRESS : peers.addressOf(origins.at(commonOrigin).publisher());
+        return peers.select(targets, Math.min(topology.fanout(), targets.length), commonSource, origin);
     }
 
     private void push(final int bodyLength, final int count)
@@ -306,24 +338,24 @@ public final class Pusher
             return; // no live peer but its source or origin
         }
 
-        final long packetNumber = node.sender.seal(PacketFlyweight.PUSH_MESSAGE, bodyLength, node.nowUs);
-        final boolean isToGroup = hearingCount(count) > 1 && node.sender.sendTo(PacketTransport.GROUP, node.nowNs);
-        node.counters.add(CounterDescriptor.PUSHES_SENT, isToGroup ? 1 : 0);
+        final long packetNumber = sender.seal(PacketFlyweight.PUSH_MESSAGE, bodyLength, clock.nowUs());
+        final boolean isToGroup = hearingCount(count) > 1 && sender.sendTo(PacketTransport.GROUP, clock.nowNs());
+        counters.add(CounterDescriptor.PUSHES_SENT, isToGroup ? 1 : 0);
         int askedCount = 0;
         long slowestNs = 0;
         for (int i = 0; i < count; i++)
         {
-            final Peer peer = node.peers.at(targets[i]);
+            final Peer peer = peers.at(targets[i]);
             final boolean needsCopy = !isToGroup || peer == null || !peer.isMulticastReachable;
-            if (needsCopy && !node.sender.sendTo(targets[i], node.nowNs))
+            if (needsCopy && !sender.sendTo(targets[i], clock.nowNs()))
             {
                 continue;
             }
-            node.counters.add(CounterDescriptor.PUSHES_SENT, needsCopy ? 1 : 0);
+            counters.add(CounterDescriptor.PUSHES_SENT, needsCopy ? 1 : 0);
             if (peer != null && (bodyLength < peer.askedLength() || directed != Origin.NONE))
             {
                 asked[askedCount++] = targets[i];
-                slowestNs = Math.max(slowestNs, node.roundTripNs(peer));
+                slowestNs = Math.max(slowestNs, rtt.roundTripNs(peer));
             }
         }
 
@@ -338,9 +370,9 @@ public final class Pusher
     private int hearingCount(final int count)
     {
         int hearing = 0;
-        for (int i = 0; i < count && node.isFullMesh(); i++)
+        for (int i = 0; i < count && topology.isFullMesh(); i++)
         {
-            final Peer peer = node.peers.at(targets[i]);
+            final Peer peer = peers.at(targets[i]);
             hearing += peer != null && peer.isMulticastReachable ? 1 : 0;
         }
 
@@ -350,10 +382,10 @@ public final class Pusher
     /** Longest datagram that reaches all targets in one piece. */
     private int pathLength(final int count)
     {
-        int shortest = node.sender.interfaceLength();
+        int shortest = sender.interfaceLength();
         for (int i = 0; i < count; i++)
         {
-            shortest = Math.min(shortest, node.sender.pathLength(node.peers.at(targets[i])));
+            shortest = Math.min(shortest, sender.pathLength(peers.at(targets[i])));
         }
 
         return shortest;
@@ -365,8 +397,8 @@ public final class Pusher
         int retained = 0;
         for (int i = 0; i < count; i++)
         {
-            final Peer peer = node.peers.at(targets[i]);
-            if (!node.isFullMesh() || peer != null && heldMessages.isLackedBy(peer, record))
+            final Peer peer = peers.at(targets[i]);
+            if (!topology.isFullMesh() || peer != null && heldMessages.isLackedBy(peer, record))
             {
                 targets[retained++] = targets[i];
             }
@@ -377,9 +409,9 @@ public final class Pusher
 
     private void openWindow(final long packetNumber, final int askedCount, final long slowestNs)
     {
-        final long timeoutNs = node.rtoNs(slowestNs);
-        final boolean isAllAsked = node.isFullMesh() || directed != Origin.NONE;
-        ackWindows.open(packetNumber, content, asked, askedCount, isAllAsked, node.nowNs, timeoutNs);
+        final long timeoutNs = rtt.rtoNs(slowestNs);
+        final boolean isAllAsked = topology.isFullMesh() || directed != Origin.NONE;
+        ackWindows.open(packetNumber, content, asked, askedCount, isAllAsked, clock.nowNs(), timeoutNs);
         if (content.ownLength() > 0)
         {
             // repeated messages are few, and only for peers that did not answer: no other peer waits for them
@@ -387,25 +419,25 @@ public final class Pusher
         }
     }
 
-    private Origin originAt(final UnsafeBuffer log, final int record)
+    private Origin originAt(final UnsafeBuffer logBuffer, final int record)
     {
-        return node.origins.at(RecordDescriptor.originIndex(log, record));
+        return origins.at(RecordDescriptor.originIndex(logBuffer, record));
     }
 
-    private static int directedAt(final UnsafeBuffer log, final int record)
+    private static int directedAt(final UnsafeBuffer logBuffer, final int record)
     {
-        return BatchFlyweight.isPointToPoint(log, record + RecordDescriptor.BODY_OFFSET) ?
-            RecordDescriptor.originIndex(log, record) : Origin.NONE;
+        return BatchFlyweight.isPointToPoint(logBuffer, record + RecordDescriptor.BODY_OFFSET) ?
+            RecordDescriptor.originIndex(logBuffer, record) : Origin.NONE;
     }
 
-    private static int sourceOf(final UnsafeBuffer log, final int record)
+    private static int sourceOf(final UnsafeBuffer logBuffer, final int record)
     {
-        return RecordDescriptor.is(log, record, RecordDescriptor.LOCAL) ?
-            PacketTransport.NULL_ADDRESS : RecordDescriptor.source(log, record);
+        return RecordDescriptor.is(logBuffer, record, RecordDescriptor.LOCAL) ?
+            PacketTransport.NULL_ADDRESS : RecordDescriptor.source(logBuffer, record);
     }
 
-    private static int entriesLength(final UnsafeBuffer log, final int record)
+    private static int entriesLength(final UnsafeBuffer logBuffer, final int record)
     {
-        return RecordDescriptor.length(log, record) - RecordDescriptor.BODY_OFFSET - BatchFlyweight.HEADER_LENGTH;
+        return RecordDescriptor.length(logBuffer, record) - RecordDescriptor.BODY_OFFSET - BatchFlyweight.HEADER_LENGTH;
     }
 }

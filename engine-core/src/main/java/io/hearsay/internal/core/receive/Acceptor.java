@@ -1,15 +1,22 @@
 package io.hearsay.internal.core.receive;
 
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Formulas;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
+import io.hearsay.internal.core.origin.RetainedIndex;
 import io.hearsay.internal.core.pull.OrderReserve;
 import io.hearsay.internal.core.pull.OriginLifecycle;
 import io.hearsay.internal.core.spi.OriginAuthenticator;
+import io.hearsay.internal.core.table.EntryReceiver;
 import io.hearsay.internal.core.wire.AckFlyweight;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
@@ -22,22 +29,49 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class Acceptor
 {
-    private final NodeState node;
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final MessageStore store;
+    private final MessageLog log;
+    private final RetainedIndex retainedIndex;
+    private final OriginTable origins;
+    private final EntryReceiver entryReceiver;
+    private final OriginAuthenticator authenticator;
+    private final EngineCounters counters;
     private final OrderReserve reserve;
     private final OriginLifecycle lifecycle;
     private final int receiveWindow;
+    private final long gapStepNs;
 
     private Packet packet;
     private boolean hasRefused;
     private int recordFlags;
     private int acceptedCount;
 
-    public Acceptor(final NodeState node, final OriginLifecycle lifecycle, final OrderReserve reserve)
+    public Acceptor(
+        final CycleClock clock,
+        final LocalNode localNode,
+        final MessageStore store,
+        final EntryReceiver entryReceiver,
+        final OriginAuthenticator authenticator,
+        final Settings settings,
+        final EngineCounters counters,
+        final OriginLifecycle lifecycle,
+        final OrderReserve reserve)
     {
-        this.node = node;
+        this.clock = clock;
+        this.localNode = localNode;
+        this.store = store;
+        this.log = store.log();
+        this.retainedIndex = store.index();
+        this.origins = store.origins();
+        this.entryReceiver = entryReceiver;
+        this.authenticator = authenticator;
+        this.counters = counters;
         this.lifecycle = lifecycle;
         this.reserve = reserve;
-        receiveWindow = node.settings.getInt(EngineOption.RECEIVE_WINDOW);
+        receiveWindow = settings.getInt(EngineOption.RECEIVE_WINDOW);
+        gapStepNs = Formulas.gapStepNs(settings.get(EngineOption.GAP_TIMEOUT));
     }
 
     /**
@@ -60,8 +94,8 @@ public final class Acceptor
             run = packet.runEnd(i);
         }
 
-        node.counters.add(CounterDescriptor.PAYLOAD_COPIES, packet.messageCount);
-        node.counters.add(
+        counters.add(CounterDescriptor.PAYLOAD_COPIES, packet.messageCount);
+        counters.add(
             isPull ? CounterDescriptor.MESSAGES_BY_PULL : CounterDescriptor.MESSAGES_BY_PUSH, acceptedCount);
         if (packet.peer != null)
         {
@@ -79,13 +113,13 @@ public final class Acceptor
         final long first = BatchFlyweight.firstSequence(buffer, run);
         final long last = first + count - 1;
         final boolean isPointToPoint = first > Origin.MAX_SEQUENCE;
-        if (id == node.nodeId && !isPointToPoint)
+        if (id == localNode.id() && !isPointToPoint)
         {
-            node.counters.add(CounterDescriptor.REJECTED_LOCAL_ORIGIN, count);
+            counters.add(CounterDescriptor.REJECTED_LOCAL_ORIGIN, count);
             return;
         }
 
-        if (isPointToPoint ? id != node.nodeId || last > Origin.MAX_POINT_TO_POINT_SEQUENCE :
+        if (isPointToPoint ? id != localNode.id() || last > Origin.MAX_POINT_TO_POINT_SEQUENCE :
             last > Origin.MAX_SEQUENCE)
         {
             // or for another node, perhaps a former life of this one
@@ -93,7 +127,7 @@ public final class Acceptor
             return;
         }
 
-        if (node.authenticator != null && !isGenuine(run, runEnd, isPointToPoint ? packet.sender : id, first, last))
+        if (authenticator != null && !isGenuine(run, runEnd, isPointToPoint ? packet.sender : id, first, last))
         {
             return;
         }
@@ -102,10 +136,10 @@ public final class Acceptor
             lifecycle.findOrAddPointToPoint(packet.sender, id, last) : lifecycle.findOrAdd(id, first, last);
         if (origin == null)
         {
-            if (last <= node.origins.tombstone(
-                isPointToPoint ? OriginTable.pointToPointId(packet.sender, node.nodeId) : id))
+            if (last <= origins.tombstone(
+                isPointToPoint ? OriginTable.pointToPointId(packet.sender, localNode.id()) : id))
             {
-                node.counters.add(CounterDescriptor.BELOW_BASE, count);
+                counters.add(CounterDescriptor.BELOW_BASE, count);
             }
             else
             {
@@ -119,7 +153,7 @@ public final class Acceptor
         {
             lifecycle.onPushedBelow(origin, first, (recordFlags & RecordDescriptor.FROM_ORIGIN) != 0);
         }
-        if (node.authenticator != null && first <= origin.window.base())
+        if (authenticator != null && first <= origin.window.base())
         {
             lifecycle.onRunAcrossBase(origin, first, last);
         }
@@ -143,7 +177,7 @@ public final class Acceptor
             }
             else
             {
-                node.counters.add(sequence <= origin.window.base() ?
+                counters.add(sequence <= origin.window.base() ?
                     CounterDescriptor.BELOW_BASE : CounterDescriptor.DUPLICATES_DROPPED, part);
                 origin.duplicateCount += part;
             }
@@ -159,7 +193,7 @@ public final class Acceptor
     private boolean isGenuine(final int run, final int runEnd, final long id, final long first, final long last)
     {
         final Origin origin = first > Origin.MAX_SEQUENCE ?
-            node.origins.findPointToPoint(id, node.nodeId) : node.origins.find(id);
+            origins.findPointToPoint(id, localNode.id()) : origins.find(id);
         if (origin != null && first > origin.window.base() && origin.window.nextMissing(first) > last)
         {
             return true;
@@ -170,7 +204,7 @@ public final class Acceptor
         final int length = BatchFlyweight.skipEntries(buffer, run + BatchFlyweight.HEADER_LENGTH, count) - run +
             BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH;
         final int result = !BatchFlyweight.hasAuthenticator(buffer, run) ? OriginAuthenticator.INVALID :
-            node.authenticator.verify(id, buffer, run, length, runEnd - run - length);
+            authenticator.verify(id, buffer, run, length, runEnd - run - length);
         if (result == OriginAuthenticator.VALID)
         {
             return true;
@@ -197,7 +231,7 @@ public final class Acceptor
         if (origin.window.isTooFar(last, receiveWindow))
         {
             // these messages exist, so what precedes them is missing: the gap rules move the window on
-            origin.window.missingUpTo(origin.window.start() + receiveWindow, node.nowNs, node.gapStepNs);
+            origin.window.missingUpTo(origin.window.start() + receiveWindow, clock.nowNs(), gapStepNs);
             return refuse(CounterDescriptor.REJECTED_BEYOND_WINDOW, count);
         }
         if (!origin.window.canAccept(first, last))
@@ -210,7 +244,7 @@ public final class Acceptor
         final int spare = isNext ? reserve.lengthBehindNext(origin) :
             reserve.lengthBeyond(origin, first, count, entriesLength);
         final boolean mustWait = !isNext && (spare == OrderReserve.UNREACHABLE || reserve.isNextFirst(origin));
-        final int offset = mustWait ? MessageLog.FULL : node.claim(length, count, spare);
+        final int offset = mustWait ? MessageLog.FULL : store.claim(length, count, spare);
         if (offset == MessageLog.FULL)
         {
             reserve.onRefused(origin, first, last);
@@ -218,33 +252,33 @@ public final class Acceptor
             return refuse(CounterDescriptor.REJECTED_LOG_FULL, count);
         }
 
-        final UnsafeBuffer log = node.log.buffer();
+        final UnsafeBuffer logBuffer = log.buffer();
         final int body = offset + RecordDescriptor.BODY_OFFSET;
-        BatchFlyweight.copyHeader(log, body, packet.buffer, run, origin.publisher(), first, count);
-        log.putBytes(body + BatchFlyweight.HEADER_LENGTH, packet.buffer, entries, entriesLength);
+        BatchFlyweight.copyHeader(logBuffer, body, packet.buffer, run, origin.publisher(), first, count);
+        logBuffer.putBytes(body + BatchFlyweight.HEADER_LENGTH, packet.buffer, entries, entriesLength);
         if (count < BatchFlyweight.count(packet.buffer, run))
         {
-            BatchFlyweight.hasAuthenticator(log, body, false);
+            BatchFlyweight.hasAuthenticator(logBuffer, body, false);
         }
-        node.log.append(offset, length, RecordDescriptor.BATCH, recordFlags, origin.index(), packet.address);
-        log.putLong(offset + RecordDescriptor.SENT_AT_OFFSET, packet.sentAtUs);
-        node.index.put(origin.index(), first, count, offset);
+        log.append(offset, length, RecordDescriptor.BATCH, recordFlags, origin.index(), packet.address);
+        logBuffer.putLong(offset + RecordDescriptor.SENT_AT_OFFSET, packet.sentAtUs);
+        retainedIndex.put(origin.index(), first, count, offset);
         origin.window.jump(first, last, receiveWindow);
-        origin.accept(first, last, node.nowNs);
+        origin.accept(first, last, clock.nowNs());
         origin.retained(first, count);
         origin.isChanged = true;
-        if (BatchFlyweight.topic(log, body) == BatchFlyweight.TABLE_TOPIC)
+        if (BatchFlyweight.topic(logBuffer, body) == BatchFlyweight.TABLE_TOPIC)
         {
-            node.entryReceiver.onMessages(
-                origin.id(), first, count, log, body + BatchFlyweight.HEADER_LENGTH, origin.isPointToPoint(),
-                node.nowUs);
+            entryReceiver.onMessages(
+                origin.id(), first, count, logBuffer, body + BatchFlyweight.HEADER_LENGTH, origin.isPointToPoint(),
+                clock.nowUs());
         }
         return true;
     }
 
     private boolean refuse(final CounterDescriptor cause, final int count)
     {
-        node.counters.add(cause, count);
+        counters.add(cause, count);
         hasRefused = true;
         return false;
     }

@@ -4,8 +4,11 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.wire.AckFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -34,7 +37,10 @@ public final class AckCollector
 
     private static final int BATCH_COUNT = 64;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final EngineCounters counters;
     private final long ackDelayNs;
     private final Batch[] batches = new Batch[BATCH_COUNT];
     private final int[] free = new int[BATCH_COUNT];
@@ -42,9 +48,17 @@ public final class AckCollector
     private int usedBatches;
     private int openCount;
 
-    public AckCollector(final NodeState node, final long ackDelayNs)
+    public AckCollector(
+        final CycleClock clock,
+        final PeerTable peers,
+        final PacketSender sender,
+        final EngineCounters counters,
+        final long ackDelayNs)
     {
-        this.node = node;
+        this.clock = clock;
+        this.peers = peers;
+        this.sender = sender;
+        this.counters = counters;
         this.ackDelayNs = ackDelayNs;
     }
 
@@ -69,7 +83,7 @@ public final class AckCollector
         }
 
         AckFlyweight.put(batch.records, batch.recordCount * AckFlyweight.LENGTH, packetNumber, newCount);
-        batch.lastNs = node.nowNs;
+        batch.lastNs = clock.nowNs();
         if (++batch.recordCount == MAX_RECORDS)
         {
             flush(batch, false);
@@ -79,15 +93,15 @@ public final class AckCollector
     /** Acknowledge one packet at once, to this address, whichever node is believed to be there. */
     void answer(final long nodeId, final int address, final long packetNumber, final int newCount)
     {
-        if (node.sender.isReady(node.nowNs))
+        if (sender.isReady(clock.nowNs()))
         {
             AckFlyweight.put(
-                node.sender.packet(), PacketFlyweight.BODY_OFFSET + AckFlyweight.TO_LENGTH, packetNumber, newCount);
+                sender.packet(), PacketFlyweight.BODY_OFFSET + AckFlyweight.TO_LENGTH, packetNumber, newCount);
             send(nodeId, address, 1);
         }
         else
         {
-            node.counters.increment(CounterDescriptor.ACKS_DROPPED);
+            counters.increment(CounterDescriptor.ACKS_DROPPED);
         }
     }
 
@@ -116,30 +130,30 @@ public final class AckCollector
         final int count = batch.recordCount;
         final boolean isBusy = count != batch.seenCount;
         batch.seenCount = count;
-        return isBusy ? count >= MIN_RECORDS_BUSY : count >= MIN_RECORDS || batch.dueNs - node.nowNs <= 0;
+        return isBusy ? count >= MIN_RECORDS_BUSY : count >= MIN_RECORDS || batch.dueNs - clock.nowNs() <= 0;
     }
 
     private boolean flush(final Batch batch, final boolean isLast)
     {
         final Peer peer = batch.peer;
-        final boolean isGone = node.peers.find(peer.id()) != peer;
-        if (!isGone && node.sender.isReady(node.nowNs))
+        final boolean isGone = peers.find(peer.id()) != peer;
+        if (!isGone && sender.isReady(clock.nowNs()))
         {
-            node.sender.packet().putBytes(
+            sender.packet().putBytes(
                 PacketFlyweight.BODY_OFFSET + AckFlyweight.TO_LENGTH,
                 batch.records,
                 0,
                 batch.recordCount * AckFlyweight.LENGTH);
             send(peer.id(), peer.address(), batch.recordCount);
-            final boolean isInVain = node.nowNs - batch.lastNs >= ackDelayNs / 2;
+            final boolean isInVain = clock.nowNs() - batch.lastNs >= ackDelayNs / 2;
             peer.promptAcks = isInVain ? PROMPT_COUNT : (byte)Math.max(0, peer.promptAcks - 1);
-            peer.lastAckSentNs = node.nowNs;
+            peer.lastAckSentNs = clock.nowNs();
             close(batch);
             return true;
         }
         if (isGone || isLast)
         {
-            node.counters.add(CounterDescriptor.ACKS_DROPPED, batch.recordCount);
+            counters.add(CounterDescriptor.ACKS_DROPPED, batch.recordCount);
             close(batch);
         }
 
@@ -148,11 +162,11 @@ public final class AckCollector
 
     private void send(final long nodeId, final int address, final int recordCount)
     {
-        node.sender.packet().putLong(PacketFlyweight.BODY_OFFSET, nodeId, ByteOrder.BIG_ENDIAN);
-        node.sender.seal(
-            PacketFlyweight.PUSH_ACK, AckFlyweight.TO_LENGTH + recordCount * AckFlyweight.LENGTH, node.nowUs);
-        node.sender.sendTo(address, node.nowNs);
-        node.counters.increment(CounterDescriptor.ACKS_SENT);
+        sender.packet().putLong(PacketFlyweight.BODY_OFFSET, nodeId, ByteOrder.BIG_ENDIAN);
+        sender.seal(
+            PacketFlyweight.PUSH_ACK, AckFlyweight.TO_LENGTH + recordCount * AckFlyweight.LENGTH, clock.nowUs());
+        sender.sendTo(address, clock.nowNs());
+        counters.increment(CounterDescriptor.ACKS_SENT);
     }
 
     private Batch openBatch(final Peer peer)
@@ -169,7 +183,7 @@ public final class AckCollector
 
         final Batch batch = batches[index];
         batch.peer = peer;
-        batch.dueNs = peer.promptAcks > 0 ? node.nowNs : Math.max(node.nowNs, peer.lastAckSentNs + ackDelayNs);
+        batch.dueNs = peer.promptAcks > 0 ? clock.nowNs() : Math.max(clock.nowNs(), peer.lastAckSentNs + ackDelayNs);
         batch.recordCount = 0;
         batch.seenCount = 0;
         peer.ackBatch = (byte)index;

@@ -3,7 +3,11 @@ package io.hearsay.internal.core.receive;
 import java.nio.ByteOrder;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.RttStats;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.probe.MulticastProber;
@@ -17,72 +21,90 @@ import org.agrona.DirectBuffer;
  */
 public final class AckReceiver
 {
-    private final NodeState node;
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final RttStats rtt;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final EngineCounters counters;
     private final AckWindows ackWindows;
     private final MulticastProber groupProber;
 
-    public AckReceiver(final NodeState node, final AckWindows ackWindows, final MulticastProber groupProber)
+    public AckReceiver(
+        final CycleClock clock,
+        final LocalNode localNode,
+        final RttStats rtt,
+        final PeerTable peers,
+        final PacketSender sender,
+        final EngineCounters counters,
+        final AckWindows ackWindows,
+        final MulticastProber groupProber)
     {
         this.groupProber = groupProber;
-        this.node = node;
+        this.clock = clock;
+        this.localNode = localNode;
+        this.rtt = rtt;
+        this.peers = peers;
+        this.sender = sender;
+        this.counters = counters;
         this.ackWindows = ackWindows;
     }
 
-    void onAcks(final long sender, final int address, final DirectBuffer buffer, final int body, final int bodyLength)
+    void onAcks(final long senderId, final int address, final DirectBuffer buffer, final int body, final int bodyLength)
     {
-        if (buffer.getLong(body, ByteOrder.BIG_ENDIAN) != node.nodeId)
+        if (buffer.getLong(body, ByteOrder.BIG_ENDIAN) != localNode.id())
         {
-            node.counters.increment(CounterDescriptor.ACKS_MISDIRECTED);
+            counters.increment(CounterDescriptor.ACKS_MISDIRECTED);
             return;
         }
 
-        final boolean isKnown = isPeerAt(sender, address);
+        final boolean isKnown = isPeerAt(senderId, address);
         for (int at = body + AckFlyweight.TO_LENGTH; at < body + bodyLength; at += AckFlyweight.LENGTH)
         {
             final long packetNumber = AckFlyweight.packetNumber(buffer, at);
             final int newCount = AckFlyweight.newCount(buffer, at);
             final boolean isProbe = newCount == AckFlyweight.PROBE;
             final boolean isExpected = isProbe ?
-                onProbeAck(sender, address, packetNumber) :
-                isKnown && ackWindows.onAck(address, packetNumber, newCount, node.nowNs);
-            node.counters.increment(
+                onProbeAck(senderId, address, packetNumber) :
+                isKnown && ackWindows.onAck(address, packetNumber, newCount, clock.nowNs());
+            counters.increment(
                 isExpected ? CounterDescriptor.ACKS_RECEIVED : CounterDescriptor.ACKS_UNSOLICITED);
             if (!isProbe && !isExpected && isKnown)
             {
                 // the peer was not asked, since it left such pushes unanswered, or it answers very late
-                node.peers.at(address).onPushAck(Integer.MAX_VALUE);
+                peers.at(address).onPushAck(Integer.MAX_VALUE);
             }
             if (newCount == AckFlyweight.BACK_PRESSURE && isKnown)
             {
-                node.peers.at(address).noRoomCount++;
+                peers.at(address).noRoomCount++;
             }
         }
     }
 
     /** Whether a sender is the known peer at an address. Only then its acknowledgements of pushes count. */
-    private boolean isPeerAt(final long sender, final int address)
+    private boolean isPeerAt(final long senderId, final int address)
     {
-        final Peer peer = node.peers.at(address);
-        return peer != null && peer.id() == sender;
+        final Peer peer = peers.at(address);
+        return peer != null && peer.id() == senderId;
     }
 
-    private boolean onProbeAck(final long sender, final int address, final long packetNumber)
+    private boolean onProbeAck(final long senderId, final int address, final long packetNumber)
     {
-        final long sentNs = node.peers.onProbeAck(sender, address, packetNumber, node.nowNs);
+        final long sentNs = peers.onProbeAck(senderId, address, packetNumber, clock.nowNs());
         if (sentNs == PeerTable.NO_PROBE)
         {
-            final Peer peer = isPeerAt(sender, address) ? node.peers.at(address) : null;
+            final Peer peer = isPeerAt(senderId, address) ? peers.at(address) : null;
             return peer != null && (groupProber.onAnswer(peer, packetNumber) ||
                 peer.path != null && peer.path.onAnswer(packetNumber));
         }
 
-        if (node.sender.isFarewell(packetNumber))
+        if (sender.isFarewell(packetNumber))
         {
-            node.peers.onParted(sender, node.nowNs);
+            peers.onParted(senderId, clock.nowNs());
         }
         else if (sentNs != PeerTable.LATE)
         {
-            node.onRoundTrip(node.peers.at(address), node.nowNs - sentNs);
+            rtt.onRoundTrip(peers.at(address), clock.nowNs() - sentNs);
         }
         return true;
     }

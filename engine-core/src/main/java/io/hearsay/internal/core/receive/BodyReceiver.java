@@ -3,7 +3,9 @@ package io.hearsay.internal.core.receive;
 import java.nio.ByteOrder;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.probe.PathMtuProber;
 import io.hearsay.internal.core.pull.PullRequester;
 import io.hearsay.internal.core.pull.PullResponder;
@@ -16,7 +18,9 @@ import io.hearsay.internal.core.wire.RangeFlyweight;
 /** Dispatches a valid packet by its type. */
 public final class BodyReceiver
 {
-    private final NodeState node;
+    private final LocalNode localNode;
+    private final PeerTable peers;
+    private final EngineCounters counters;
     private final Acceptor acceptor;
     private final AckCollector ackCollector;
     private final AckReceiver ackReceiver;
@@ -27,7 +31,9 @@ public final class BodyReceiver
     private final PathMtuProber pathProber;
 
     public BodyReceiver(
-        final NodeState node,
+        final LocalNode localNode,
+        final PeerTable peers,
+        final EngineCounters counters,
         final Acceptor acceptor,
         final AckCollector ackCollector,
         final AckReceiver ackReceiver,
@@ -37,7 +43,9 @@ public final class BodyReceiver
         final TableSync tableSync,
         final PathMtuProber pathProber)
     {
-        this.node = node;
+        this.localNode = localNode;
+        this.peers = peers;
+        this.counters = counters;
         this.acceptor = acceptor;
         this.ackCollector = ackCollector;
         this.ackReceiver = ackReceiver;
@@ -61,7 +69,7 @@ public final class BodyReceiver
                 break;
 
             case PacketFlyweight.PULL_SYNC:
-                node.counters.increment(CounterDescriptor.SYNCS_RECEIVED);
+                counters.increment(CounterDescriptor.SYNCS_RECEIVED);
                 if (packet.peer != null)
                 {
                     syncReceiver.onSync(packet.peer, packet.buffer, packet.body, packet.bodyLength);
@@ -73,7 +81,7 @@ public final class BodyReceiver
                 break;
 
             default:
-                node.counters.increment(CounterDescriptor.RESPONSES_RECEIVED);
+                counters.increment(CounterDescriptor.RESPONSES_RECEIVED);
                 acceptor.accept(packet);
                 if (!packet.isForged) // else the peer gave no answer, and others are asked
                 {
@@ -90,7 +98,7 @@ public final class BodyReceiver
     private void onPush(final Packet packet)
     {
         final int newCount = acceptor.accept(packet);
-        if (packet.bodyLength == 0 && node.peers.isProbeAnsweredAt(packet.peer, packet.address))
+        if (packet.bodyLength == 0 && peers.isProbeAnsweredAt(packet.peer, packet.address))
         {
             // if two nodes restart or move at the same time, each may take the other for its former life, or expect it
             // at its former address: one has to answer first
@@ -104,10 +112,10 @@ public final class BodyReceiver
 
     private void onRequest(final Packet packet)
     {
-        node.counters.increment(CounterDescriptor.REQUESTS_RECEIVED);
-        if (packet.buffer.getLong(packet.body, ByteOrder.BIG_ENDIAN) != node.nodeId)
+        counters.increment(CounterDescriptor.REQUESTS_RECEIVED);
+        if (packet.buffer.getLong(packet.body, ByteOrder.BIG_ENDIAN) != localNode.id())
         {
-            node.counters.increment(CounterDescriptor.REQUESTS_MISDIRECTED);
+            counters.increment(CounterDescriptor.REQUESTS_MISDIRECTED);
         }
         else if (packet.peer != null)
         {

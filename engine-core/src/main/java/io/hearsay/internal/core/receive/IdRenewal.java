@@ -1,13 +1,23 @@
 package io.hearsay.internal.core.receive;
 
+import java.util.random.RandomGenerator;
+
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.handshake.KeyExchange;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.OriginTable;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.pull.HotOrigins;
 import io.hearsay.internal.core.pull.OriginLifecycle;
 import io.hearsay.internal.core.reliability.RetransmitBuffer;
 import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.spi.SenderKeys;
+import org.agrona.ErrorHandler;
 
 /**
  * Gives this node a new id before a nonce or a sequence repeats under the old one: when another node has the same
@@ -25,7 +35,14 @@ public final class IdRenewal
     /** Forged packets must not change the id so often that no peer gets to know this node. */
     private static final long CONFLICT_PAUSE_NS = 10_000_000_000L;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final OriginTable origins;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final RandomGenerator random;
+    private final EngineCounters counters;
+    private final ErrorHandler errorHandler;
     private final RetransmitBuffer heldMessages;
     private final OriginLifecycle lifecycle;
     private final HotOrigins hotOrigins;
@@ -37,7 +54,14 @@ public final class IdRenewal
     private String cause;
 
     public IdRenewal(
-        final NodeState node,
+        final CycleClock clock,
+        final LocalNode localNode,
+        final OriginTable origins,
+        final PeerTable peers,
+        final PacketSender sender,
+        final RandomGenerator random,
+        final EngineCounters counters,
+        final ErrorHandler errorHandler,
         final RetransmitBuffer heldMessages,
         final OriginLifecycle lifecycle,
         final HotOrigins hotOrigins,
@@ -45,7 +69,14 @@ public final class IdRenewal
         final PacketTransport transport,
         final long clockOffsetUs)
     {
-        this.node = node;
+        this.clock = clock;
+        this.localNode = localNode;
+        this.origins = origins;
+        this.peers = peers;
+        this.sender = sender;
+        this.random = random;
+        this.counters = counters;
+        this.errorHandler = errorHandler;
         this.heldMessages = heldMessages;
         this.lifecycle = lifecycle;
         this.hotOrigins = hotOrigins;
@@ -60,15 +91,15 @@ public final class IdRenewal
      */
     void onOwnPacket(final int address, final long packetNumber)
     {
-        if (node.sender.isUsed(packetNumber))
+        if (sender.isUsed(packetNumber))
         {
-            node.counters.increment(CounterDescriptor.REFLECTED);
-            node.peers.onReflected(address, node.nowNs);
-            node.peers.onProbeReflected(packetNumber, node.nowNs);
+            counters.increment(CounterDescriptor.REFLECTED);
+            peers.onReflected(address, clock.nowNs());
+            peers.onProbeReflected(packetNumber, clock.nowNs());
             return;
         }
 
-        node.counters.increment(CounterDescriptor.ID_CONFLICTS);
+        counters.increment(CounterDescriptor.ID_CONFLICTS);
         if (keyExchange == null && isPauseOver())
         {
             onConflict(transport.describe(address));
@@ -77,12 +108,12 @@ public final class IdRenewal
 
     private boolean isPauseOver()
     {
-        return node.nowNs - conflictNs >= CONFLICT_PAUSE_NS;
+        return clock.nowNs() - conflictNs >= CONFLICT_PAUSE_NS;
     }
 
     private void onConflict(final String address)
     {
-        conflictNs = node.nowNs;
+        conflictNs = clock.nowNs();
         halt("another node sent under the old one, from " + address +
             ": is this a cloned machine, or does somebody else have the cluster's key?");
     }
@@ -95,14 +126,14 @@ public final class IdRenewal
         {
             onConflict(twin);
         }
-        final long offsetUs = node.nowUs - node.nowNs / 1_000;
+        final long offsetUs = clock.nowUs() - clock.nowNs() / 1_000;
         final long stepUs = offsetUs - clockOffsetUs;
         clockOffsetUs = offsetUs;
         if (Math.abs(stepUs) > MAX_CLOCK_STEP_US)
         {
             halt("the clock was set by " + stepUs / 1_000 + " ms, as after a return to a snapshot");
         }
-        else if (node.sender.isExhausted() || node.own.window.highest() > Origin.MAX_SEQUENCE - SEQUENCE_MARGIN)
+        else if (sender.isExhausted() || localNode.origin().window.highest() > Origin.MAX_SEQUENCE - SEQUENCE_MARGIN)
         {
             halt("the old one has no numbers left");
         }
@@ -114,15 +145,15 @@ public final class IdRenewal
 
     private void halt(final String reason)
     {
-        node.sender.halt();
+        sender.halt();
         cause = reason;
     }
 
     /** Messages published so far stay, as those of an origin that has ended, and are repaired like any other's. */
     private void renew()
     {
-        final Origin before = node.own;
-        node.renewId();
+        final Origin before = localNode.origin();
+        changeId();
         lifecycle.onRenewal();
         heldMessages.onRenewal();
         hotOrigins.onNewMessages(before.index(), PacketTransport.NULL_ADDRESS);
@@ -130,9 +161,28 @@ public final class IdRenewal
         {
             keyExchange.draw();
         }
-        node.counters.increment(CounterDescriptor.IDS_RENEWED);
-        node.errorHandler.onError(new IllegalStateException(
-            "this node goes on under a new id, " + Long.toHexString(node.nodeId) + ": " + cause));
+        counters.increment(CounterDescriptor.IDS_RENEWED);
+        errorHandler.onError(new IllegalStateException(
+            "this node goes on under a new id, " + Long.toHexString(localNode.id()) + ": " + cause));
         cause = null;
+    }
+
+    /**
+     * Switches to an unused node ID. The new origin is added even if the origin table is full, because a node that has
+     * stopped sending cannot request the messages that would free a slot.
+     */
+    private void changeId()
+    {
+        counters.table(CounterScope.ORIGIN).free(localNode.origin().index());
+        localNode.origin().end(clock.nowNs());
+        long id = localNode.id();
+        do
+        {
+            // A restored VM snapshot repeats the same random numbers, so the current time is mixed in.
+            id = (random.nextLong() ^ clock.nowUs()) & ~SenderKeys.MEMBER_MASK | id & SenderKeys.MEMBER_MASK;
+        }
+        while (id == 0 || origins.find(id) != null || peers.find(id) != null);
+        localNode.switchTo(origins.add(id, 0, clock.nowNs()));
+        sender.renewId(id);
     }
 }

@@ -1,11 +1,16 @@
 package io.hearsay.internal.core.receive;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.LatencyDescriptor;
 import io.hearsay.internal.core.handshake.KeyExchange;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.probe.Prober;
 import io.hearsay.internal.core.pull.HotOrigins;
 import io.hearsay.internal.core.spi.OriginAuthenticator;
@@ -26,7 +31,13 @@ public final class PacketReceiver implements PacketHandler
 {
     private static final int NO_CODE = -1;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final OriginTable origins;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final OriginAuthenticator authenticator;
+    private final EngineCounters counters;
     private final PacketProtection protection;
     private final Rejections rejections;
     private final Packet packet = new Packet();
@@ -41,7 +52,13 @@ public final class PacketReceiver implements PacketHandler
     private int code;
 
     public PacketReceiver(
-        final NodeState node,
+        final CycleClock clock,
+        final LocalNode localNode,
+        final OriginTable origins,
+        final PeerTable peers,
+        final PacketSender sender,
+        final OriginAuthenticator authenticator,
+        final EngineCounters counters,
         final PacketProtection protection,
         final Rejections rejections,
         final BodyReceiver bodies,
@@ -50,7 +67,13 @@ public final class PacketReceiver implements PacketHandler
         final Prober prober,
         final HotOrigins hotOrigins)
     {
-        this.node = node;
+        this.clock = clock;
+        this.localNode = localNode;
+        this.origins = origins;
+        this.peers = peers;
+        this.sender = sender;
+        this.authenticator = authenticator;
+        this.counters = counters;
         this.protection = protection;
         this.rejections = rejections;
         this.bodies = bodies;
@@ -58,7 +81,7 @@ public final class PacketReceiver implements PacketHandler
         this.keyExchange = keyExchange;
         this.prober = prober;
         this.hotOrigins = hotOrigins;
-        if (node.authenticator != null)
+        if (authenticator != null)
         {
             protection.senderCheck(this::isFromSender);
         }
@@ -67,8 +90,8 @@ public final class PacketReceiver implements PacketHandler
     @Override
     public void onPacket(final int address, final MutableDirectBuffer buffer, final int offset, final int length)
     {
-        node.counters.increment(CounterDescriptor.PACKETS_RECEIVED);
-        node.counters.add(CounterDescriptor.BYTES_RECEIVED, length);
+        counters.increment(CounterDescriptor.PACKETS_RECEIVED);
+        counters.add(CounterDescriptor.BYTES_RECEIVED, length);
         final CounterDescriptor violation = checkHeader(buffer, offset, length);
         if (violation != null)
         {
@@ -79,7 +102,7 @@ public final class PacketReceiver implements PacketHandler
         final int sealedLength = length - PacketFlyweight.macsLength(buffer, offset, length);
         findCode(buffer, offset, sealedLength, length);
         final int paddedLength = sealedLength < PacketFlyweight.BODY_OFFSET ? PacketProtection.MALFORMED :
-            protection.open(buffer, offset, sealedLength, node.peers.isDiscovered(address));
+            protection.open(buffer, offset, sealedLength, peers.isDiscovered(address));
         if (paddedLength < 0)
         {
             rejections.onRefused(address, paddedLength, buffer, offset);
@@ -91,10 +114,10 @@ public final class PacketReceiver implements PacketHandler
         }
 
         packet.wrap(address, buffer, offset, paddedLength);
-        if (packet.sender == node.nodeId && !packet.isHandshake()) // which a clone of this node may begin
+        if (packet.sender == localNode.id() && !packet.isHandshake()) // which a clone of this node may begin
         {
             idRenewal.onOwnPacket(address, packet.number);
-            if (packet.type != PacketFlyweight.KEY_EXCHANGE || node.sender.isUsed(packet.number))
+            if (packet.type != PacketFlyweight.KEY_EXCHANGE || sender.isUsed(packet.number))
             {
                 return;
             }
@@ -107,23 +130,23 @@ public final class PacketReceiver implements PacketHandler
         }
         else if (packet.type == PacketFlyweight.KEY_EXCHANGE)
         {
-            node.peers.onBytes(address, length);
+            peers.onBytes(address, length);
             keyExchange.onPacket(address, packet.sender, PacketFlyweight.keyId(buffer, offset), buffer, packet.body);
         }
         else
         {
-            packet.peer = node.peers.onPacket(address, packet.sender, length, node.nowNs);
+            packet.peer = peers.onPacket(address, packet.sender, length, clock.nowNs());
             if (packet.peer != null)
             {
                 packet.peer.isNew = PacketFlyweight.isNew(buffer, offset);
             }
-            node.counters.histogram(LatencyDescriptor.HOP).record(node.nowUs - packet.sentAtUs);
+            counters.histogram(LatencyDescriptor.HOP).record(clock.nowUs() - packet.sentAtUs);
             bodies.onPacket(packet);
-            if (packet.isLeaving && node.peers.onParted(packet.sender, node.nowNs))
+            if (packet.isLeaving && peers.onParted(packet.sender, clock.nowNs()))
             {
                 onOriginLeft(packet.sender);
             }
-            final Peer unverified = node.peers.toVerify(packet.sender, address, node.nowNs);
+            final Peer unverified = peers.toVerify(packet.sender, address, clock.nowNs());
             if (unverified != null)
             {
                 prober.probe(address, unverified, packet.sender);
@@ -139,7 +162,7 @@ public final class PacketReceiver implements PacketHandler
         final MutableDirectBuffer buffer, final int offset, final int sealedLength, final int length)
     {
         final int count = (length - sealedLength) / Long.BYTES;
-        final int index = count == 1 ? 0 : SenderKeys.memberOf(node.nodeId);
+        final int index = count == 1 ? 0 : SenderKeys.memberOf(localNode.id());
         code = index < count ? offset + sealedLength + index * Long.BYTES : NO_CODE;
         PacketFlyweight.size(buffer, offset, sealedLength - PacketFlyweight.LABEL_LENGTH);
     }
@@ -153,8 +176,8 @@ public final class PacketReceiver implements PacketHandler
             return false;
         }
 
-        node.authenticator.hash(buffer, offset, PacketFlyweight.BODY_OFFSET + bodyLength, hash);
-        final long expected = node.authenticator.mac(PacketFlyweight.sender(buffer, offset), hash);
+        authenticator.hash(buffer, offset, PacketFlyweight.BODY_OFFSET + bodyLength, hash);
+        final long expected = authenticator.mac(PacketFlyweight.sender(buffer, offset), hash);
         return expected != 0 && expected == buffer.getLong(code, BIG_ENDIAN);
     }
 
@@ -170,7 +193,7 @@ public final class PacketReceiver implements PacketHandler
     /** An origin that left no longer sees which nodes lack its messages, so the others spread them. */
     private void onOriginLeft(final long originId)
     {
-        final Origin origin = node.origins.find(originId);
+        final Origin origin = origins.find(originId);
         if (origin != null)
         {
             hotOrigins.onNewMessages(origin.index(), PacketTransport.NULL_ADDRESS);

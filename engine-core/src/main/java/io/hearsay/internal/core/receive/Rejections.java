@@ -1,12 +1,14 @@
 package io.hearsay.internal.core.receive;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.DirectBuffer;
+import org.agrona.ErrorHandler;
 import org.agrona.collections.Long2LongCounterMap;
 
 /**
@@ -23,14 +25,23 @@ public final class Rejections
     /** A single packet may have been damaged on its way. */
     private static final int REPORTED_AFTER = 3;
 
-    private final NodeState node;
+    private final PeerTable peers;
+    private final EngineCounters counters;
+    private final ErrorHandler errorHandler;
     private final PacketTransport transport;
     private final PacketProtection protection;
     private final Long2LongCounterMap counts = new Long2LongCounterMap(0);
 
-    public Rejections(final NodeState node, final PacketTransport transport, final PacketProtection protection)
+    public Rejections(
+        final PeerTable peers,
+        final EngineCounters counters,
+        final ErrorHandler errorHandler,
+        final PacketTransport transport,
+        final PacketProtection protection)
     {
-        this.node = node;
+        this.peers = peers;
+        this.counters = counters;
+        this.errorHandler = errorHandler;
         this.transport = transport;
         this.protection = protection;
     }
@@ -38,7 +49,7 @@ public final class Rejections
     /** A packet has an invalid header. */
     void onHeader(final int address, final CounterDescriptor cause, final DirectBuffer packet, final int offset)
     {
-        node.counters.increment(cause);
+        counters.increment(cause);
         if (cause == CounterDescriptor.MALFORMED_VERSION && isNews(address, VERSION))
         {
             tell(address, "speaks version " + PacketFlyweight.version(packet, offset) + " of the protocol, this node " +
@@ -53,7 +64,7 @@ public final class Rejections
      */
     void onRefused(final int address, final int code, final DirectBuffer packet, final int offset)
     {
-        node.counters.increment(counterOf(code));
+        counters.increment(counterOf(code));
         if (isNews(address, -code))
         {
             final String reason = protection.explain(code, packet, offset);
@@ -67,7 +78,7 @@ public final class Rejections
     /** A packet is authentic, but its flags or body are invalid. */
     void onBody(final int address, final CounterDescriptor cause)
     {
-        node.counters.increment(cause);
+        counters.increment(cause);
         if (cause == CounterDescriptor.REJECTED_FLAGS && counts.incrementAndGet(key(address, FLAGS)) == 1)
         {
             tell(address, "uses what this release does not know: upgrade this node");
@@ -76,22 +87,22 @@ public final class Rejections
 
     private boolean isNews(final int address, final int cause)
     {
-        final Peer peer = node.peers.at(address);
-        return (peer == null || !node.peers.isLive(peer)) &&
+        final Peer peer = peers.at(address);
+        return (peer == null || !peers.isLive(peer)) &&
             counts.incrementAndGet(key(address, cause)) == REPORTED_AFTER;
     }
 
     private long key(final int address, final int cause)
     {
-        final long place = node.peers.isDiscovered(address) ? address + 1 : 0;
+        final long place = peers.isDiscovered(address) ? address + 1 : 0;
         return place << CAUSE_BITS | cause;
     }
 
     private void tell(final int address, final String reason)
     {
         final String who = transport.describe(address) +
-            (node.peers.isDiscovered(address) ? "" : " (discovery does not name it)");
-        node.errorHandler.onError(new IllegalStateException("not heard: " + who + " " + reason));
+            (peers.isDiscovered(address) ? "" : " (discovery does not name it)");
+        errorHandler.onError(new IllegalStateException("not heard: " + who + " " + reason));
     }
 
     private static CounterDescriptor counterOf(final int code)

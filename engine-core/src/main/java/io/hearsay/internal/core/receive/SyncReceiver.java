@@ -1,16 +1,27 @@
 package io.hearsay.internal.core.receive;
 
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Formulas;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.RttStats;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.OriginTable;
+import io.hearsay.internal.core.origin.RetainedRanges;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.pull.AdvertisedRanges;
 import io.hearsay.internal.core.pull.OriginLifecycle;
 import io.hearsay.internal.core.pull.PullRequester;
 import io.hearsay.internal.core.pull.SyncWriter;
 import io.hearsay.internal.core.reliability.RetransmitBuffer;
 import io.hearsay.internal.core.replication.TableSync;
+import io.hearsay.internal.core.table.TableStore;
 import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.IntArrayList;
@@ -20,7 +31,15 @@ public final class SyncReceiver
 {
     private static final int MAX_ANSWERED_ORIGINS = 256;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final RttStats rtt;
+    private final RetainedRanges retainedRanges;
+    private final OriginTable origins;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final TableStore table;
+    private final EngineCounters counters;
     private final OriginLifecycle lifecycle;
     private final AdvertisedRanges claims;
     private final PullRequester requester;
@@ -29,9 +48,18 @@ public final class SyncReceiver
     private final TableSync tableSync;
     private final int receiveWindow;
     private final IntArrayList answered = new IntArrayList(16, Origin.NONE);
+    private final long gapStepNs;
 
     public SyncReceiver(
-        final NodeState node,
+        final CycleClock clock,
+        final LocalNode localNode,
+        final RttStats rtt,
+        final MessageStore store,
+        final PeerTable peers,
+        final PacketSender sender,
+        final TableStore table,
+        final Settings settings,
+        final EngineCounters counters,
         final OriginLifecycle lifecycle,
         final AdvertisedRanges claims,
         final PullRequester requester,
@@ -39,14 +67,23 @@ public final class SyncReceiver
         final SyncWriter writer,
         final TableSync tableSync)
     {
-        this.node = node;
+        this.clock = clock;
+        this.localNode = localNode;
+        this.rtt = rtt;
+        this.retainedRanges = store.ranges();
+        this.origins = store.origins();
+        this.peers = peers;
+        this.sender = sender;
+        this.table = table;
+        this.counters = counters;
         this.lifecycle = lifecycle;
         this.claims = claims;
         this.requester = requester;
         this.heldMessages = heldMessages;
         this.writer = writer;
         this.tableSync = tableSync;
-        receiveWindow = node.settings.getInt(EngineOption.RECEIVE_WINDOW);
+        receiveWindow = settings.getInt(EngineOption.RECEIVE_WINDOW);
+        gapStepNs = Formulas.gapStepNs(settings.get(EngineOption.GAP_TIMEOUT));
     }
 
     void onSync(final Peer peer, final DirectBuffer buffer, final int offset, final int length)
@@ -74,7 +111,7 @@ public final class SyncReceiver
             {
                 onDirected(peer, id, buffer, at, groupEnd);
             }
-            else if (id == node.nodeId)
+            else if (id == localNode.id())
             {
                 onOwn(peer, buffer, at, groupEnd);
             }
@@ -95,8 +132,8 @@ public final class SyncReceiver
 
     private void onOwn(final Peer peer, final DirectBuffer buffer, final int from, final int to)
     {
-        onNamed(peer, node.own, buffer, from, to);
-        answerIfLacking(node.own, buffer, from, to, false);
+        onNamed(peer, localNode.origin(), buffer, from, to);
+        answerIfLacking(localNode.origin(), buffer, from, to, false);
     }
 
     private void onNamed(final Peer peer, final Origin stream, final DirectBuffer buffer, final int from, final int to)
@@ -113,11 +150,11 @@ public final class SyncReceiver
         final long highest = RangeFlyweight.last(buffer, to - RangeFlyweight.LENGTH);
         if (id == peer.id())
         {
-            onNamed(peer, node.origins.findPointToPoint(node.nodeId, id), buffer, from, to);
+            onNamed(peer, origins.findPointToPoint(localNode.id(), id), buffer, from, to);
         }
         else
         {
-            final boolean isForThis = id == node.nodeId && highest <= Origin.MAX_POINT_TO_POINT_SEQUENCE;
+            final boolean isForThis = id == localNode.id() && highest <= Origin.MAX_POINT_TO_POINT_SEQUENCE;
             onOrigin(
                 peer, isForThis ? lifecycle.findOrAddPointToPoint(peer.id(), id, highest) : null, buffer, from, to);
         }
@@ -125,7 +162,7 @@ public final class SyncReceiver
 
     private void ignore(final int from, final int to)
     {
-        node.counters.add(CounterDescriptor.SYNC_RECORDS_IGNORED, (to - from) / RangeFlyweight.LENGTH);
+        counters.add(CounterDescriptor.SYNC_RECORDS_IGNORED, (to - from) / RangeFlyweight.LENGTH);
     }
 
     private void onOrigin(final Peer peer, final Origin origin, final DirectBuffer buffer, final int from, final int to)
@@ -136,7 +173,7 @@ public final class SyncReceiver
             return;
         }
 
-        origin.lastSeenNs = node.nowNs;
+        origin.lastSeenNs = clock.nowNs();
 
         final long lowest = RangeFlyweight.first(buffer, from);
         final long highest = RangeFlyweight.last(buffer, to - RangeFlyweight.LENGTH);
@@ -145,7 +182,7 @@ public final class SyncReceiver
         {
             // only the origin itself knows what exists: claims of other peers may be wrong
             origin.window.missingUpTo(
-                Math.min(highest, origin.window.start() + receiveWindow), node.nowNs, node.gapStepNs);
+                Math.min(highest, origin.window.start() + receiveWindow), clock.nowNs(), gapStepNs);
         }
         deny(origin, peer, 1, lowest - 1, isOrigin);
         long before = 0;
@@ -173,7 +210,7 @@ public final class SyncReceiver
     {
         if (first <= last)
         {
-            if (node.peers.isCandidate(peer.address())) // else nothing would clear the denial later
+            if (peers.isCandidate(peer.address())) // else nothing would clear the denial later
             {
                 origin.window.deny(first, last, peer.bit(), isOrigin);
             }
@@ -184,7 +221,7 @@ public final class SyncReceiver
     private void answerIfLacking(
         final Origin origin, final DirectBuffer buffer, final int from, final int to, final boolean isSendersOwn)
     {
-        if (node.ranges.isAny(origin) && answered.size() < MAX_ANSWERED_ORIGINS &&
+        if (retainedRanges.isAny(origin) && answered.size() < MAX_ANSWERED_ORIGINS &&
             (isSendersOwn || holdsMore(origin, buffer, from, to)))
         {
             answered.addInt(origin.index());
@@ -194,7 +231,7 @@ public final class SyncReceiver
     private boolean holdsMore(final Origin origin, final DirectBuffer buffer, final int from, final int to)
     {
         final long highest = RangeFlyweight.last(buffer, to - RangeFlyweight.LENGTH);
-        if (node.ranges.isAny(origin, highest + 1, origin.window.highest()))
+        if (retainedRanges.isAny(origin, highest + 1, origin.window.highest()))
         {
             return true;
         }
@@ -203,7 +240,7 @@ public final class SyncReceiver
         {
             final long gapFirst = RangeFlyweight.last(buffer, at - RangeFlyweight.LENGTH) + 1;
             final long gapLast = Math.min(RangeFlyweight.first(buffer, at) - 1, origin.window.highest());
-            if (node.ranges.isAny(origin, gapFirst, gapLast))
+            if (retainedRanges.isAny(origin, gapFirst, gapLast))
             {
                 return true;
             }
@@ -215,9 +252,9 @@ public final class SyncReceiver
     private void answer(final Peer peer)
     {
         // a new node with the same table learns so at once, and one that was not greeted need not wait for an idle sync
-        final boolean isTableNamed = peer.isNew && node.table.isComplete() && !node.table.isEmpty();
-        if (answered.isEmpty() && !isTableNamed || node.nowNs - peer.lastSyncSentNs < node.syncIntervalNs() ||
-            !node.sender.isReady(node.nowNs))
+        final boolean isTableNamed = peer.isNew && table.isComplete() && !table.isEmpty();
+        if (answered.isEmpty() && !isTableNamed || clock.nowNs() - peer.lastSyncSentNs < rtt.syncIntervalNs() ||
+            !sender.isReady(clock.nowNs()))
         {
             return;
         }
@@ -229,7 +266,7 @@ public final class SyncReceiver
         }
         for (int i = 0; i < answered.size() && writer.hasRoom(); i++)
         {
-            final Origin origin = node.origins.at(answered.getInt(i));
+            final Origin origin = origins.at(answered.getInt(i));
             if (origin != null)
             {
                 writer.add(origin, true, answered.size() == 1);

@@ -1,8 +1,11 @@
 package io.hearsay.internal.core.reliability;
 
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 
 /**
  * The peers that own messages are held for, as bits ({@link Peer#bit()}). Updated once per millisecond and when peers
@@ -14,7 +17,9 @@ final class AwaitedPeers
     private static final int MAX_PEERS = 64;
     private static final long ALL = -1L;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final Topology topology;
+    private final PeerTable peers;
     private final long timeoutNs;
     private long live;
     private long answering;
@@ -24,16 +29,18 @@ final class AwaitedPeers
     private int liveCount;
     private int provenCount;
 
-    AwaitedPeers(final NodeState node)
+    AwaitedPeers(final CycleClock clock, final Topology topology, final PeerTable peers, final Settings settings)
     {
-        this.node = node;
-        timeoutNs = node.settings.get(EngineOption.ACK_TIMEOUT);
+        this.clock = clock;
+        this.topology = topology;
+        this.peers = peers;
+        timeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
     }
 
     /** Whether own messages published now are held for all peers, because every push goes to all of them. */
     boolean includesAll()
     {
-        return node.isFullMesh() && node.eagerHops() > 0;
+        return topology.isFullMesh() && topology.eagerHops() > 0;
     }
 
     /** Live peers that were heard from; all bits if none was yet. */
@@ -57,26 +64,26 @@ final class AwaitedPeers
 
     private void refresh()
     {
-        if (answering != 0 && node.nowNs - refreshedNs < NodeState.MS_NS &&
-            liveCount == node.peers.candidateCount() && provenCount == node.peers.provenCount())
+        if (answering != 0 && clock.nowNs() - refreshedNs < CycleClock.MS_NS &&
+            liveCount == peers.candidateCount() && provenCount == peers.provenCount())
         {
             return;
         }
 
-        refreshedNs = node.nowNs;
-        liveCount = node.peers.candidateCount();
-        provenCount = node.peers.provenCount();
+        refreshedNs = clock.nowNs();
+        liveCount = peers.candidateCount();
+        provenCount = peers.provenCount();
         answering = liveCount > MAX_PEERS ? ALL : 0;
         live = provenCount == 0 ? ALL : answering;
         answeringShort = 0;
         longLength = Integer.MAX_VALUE;
         for (int i = 0; i < liveCount && liveCount <= MAX_PEERS; i++)
         {
-            final Peer peer = node.peers.candidatePeer(i);
+            final Peer peer = peers.candidatePeer(i);
             if (peer != null)
             {
                 final long bit = 1L << peer.bit();
-                final int awaitedLength = peer.awaitedLength(node.nowNs, timeoutNs);
+                final int awaitedLength = peer.awaitedLength(clock.nowNs(), timeoutNs);
                 live |= bit;
                 answering |= awaitedLength > 0 ? bit : 0;
                 answeringShort |= awaitedLength < Integer.MAX_VALUE ? bit : 0;

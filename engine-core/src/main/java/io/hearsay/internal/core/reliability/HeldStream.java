@@ -1,11 +1,19 @@
 package io.hearsay.internal.core.reliability;
 
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Formulas;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.node.RttStats;
+import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.RetainedIndex;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -24,7 +32,13 @@ final class HeldStream
     /** After one deadline missed messages are pulled; after this many, their holders may no longer retain them. */
     private static final int REPEAT_DEADLINES = 4;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final Topology topology;
+    private final RttStats rtt;
+    private final MessageLog log;
+    private final RetainedIndex retainedIndex;
+    private final PeerTable peers;
     private final long ackTimeoutNs;
     Origin stream;
     /** Nothing before this sequence is held. */
@@ -40,10 +54,23 @@ final class HeldStream
     private int repeats;
     private int left;
 
-    HeldStream(final NodeState node)
+    HeldStream(
+        final CycleClock clock,
+        final LocalNode localNode,
+        final Topology topology,
+        final RttStats rtt,
+        final MessageStore store,
+        final PeerTable peers,
+        final Settings settings)
     {
-        this.node = node;
-        ackTimeoutNs = node.settings.get(EngineOption.ACK_TIMEOUT);
+        this.clock = clock;
+        this.localNode = localNode;
+        this.topology = topology;
+        this.rtt = rtt;
+        this.log = store.log();
+        this.retainedIndex = store.index();
+        this.peers = peers;
+        ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
     }
 
     void begin(final Origin origin, final long first)
@@ -55,14 +82,14 @@ final class HeldStream
         repeatFrom = 0;
         repeats = 0;
         left = 0;
-        lookedNs = node.nowNs;
+        lookedNs = clock.nowNs();
     }
 
     void release(final int record)
     {
-        length -= RecordDescriptor.aligned(RecordDescriptor.length(node.log.buffer(), record));
+        length -= RecordDescriptor.aligned(RecordDescriptor.length(log.buffer(), record));
         repeats = 0;
-        node.log.unhold(record);
+        log.unhold(record);
     }
 
     /** The first record that may be held; {@link #NONE} if nothing is. */
@@ -73,37 +100,37 @@ final class HeldStream
 
     int next(final int record)
     {
-        return recordFrom(RecordDescriptor.last(node.log.buffer(), record) + 1);
+        return recordFrom(RecordDescriptor.last(log.buffer(), record) + 1);
     }
 
     /** The record with this sequence or, if it has left the log, the next one. */
     int recordFrom(final long sequence)
     {
         final long highest = stream.window.highest();
-        final long retained = sequence > highest ? sequence : node.index.next(stream.index(), sequence, highest);
-        return retained > highest ? NONE : node.index.get(stream.index(), retained);
+        final long retained = sequence > highest ? sequence : retainedIndex.next(stream.index(), sequence, highest);
+        return retained > highest ? NONE : retainedIndex.get(stream.index(), retained);
     }
 
     /** Number of messages in a record. A long one counts with the first of its parts that is given up. */
     int countUnreported(final int record)
     {
-        final UnsafeBuffer log = node.log.buffer();
-        final long firstSequence = RecordDescriptor.first(log, record);
+        final UnsafeBuffer logBuffer = log.buffer();
+        final long firstSequence = RecordDescriptor.first(logBuffer, record);
         int entry = record + RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH;
         int count = 0;
-        for (int i = 0; i < BatchFlyweight.count(log, record + RecordDescriptor.BODY_OFFSET); i++)
+        for (int i = 0; i < BatchFlyweight.count(logBuffer, record + RecordDescriptor.BODY_OFFSET); i++)
         {
-            if (!BatchFlyweight.isFragment(log, entry))
+            if (!BatchFlyweight.isFragment(logBuffer, entry))
             {
                 count++;
             }
             else
             {
-                final int distance = FragmentFlyweight.distance(log, entry + BatchFlyweight.ENTRY_HEADER_LENGTH);
+                final int distance = FragmentFlyweight.distance(logBuffer, entry + BatchFlyweight.ENTRY_HEADER_LENGTH);
                 count += firstSequence + i - distance == stream.reportedMessage ? 0 : 1;
                 stream.reportedMessage = firstSequence + i - distance;
             }
-            entry = BatchFlyweight.skipEntries(log, entry, 1);
+            entry = BatchFlyweight.skipEntries(logBuffer, entry, 1);
         }
 
         return count;
@@ -125,14 +152,14 @@ final class HeldStream
         int record = recordFrom(repeatFrom);
         for (int i = 0; i < MAX_VISITED; i++)
         {
-            if (record == NONE || node.log.position(record) >= pushed || ageNs(record) < delayNs)
+            if (record == NONE || log.position(record) >= pushed || ageNs(record) < delayNs)
             {
                 left = 0;
                 break;
             }
 
-            repeatFrom = RecordDescriptor.last(node.log.buffer(), record) + 1;
-            if (RecordDescriptor.is(node.log.buffer(), record, RecordDescriptor.UNACKED))
+            repeatFrom = RecordDescriptor.last(log.buffer(), record) + 1;
+            if (RecordDescriptor.is(log.buffer(), record, RecordDescriptor.UNACKED))
             {
                 left--;
                 return record;
@@ -145,22 +172,22 @@ final class HeldStream
 
     private boolean isRepeatDue()
     {
-        if (node.nowNs - lookedNs < NodeState.MS_NS)
+        if (clock.nowNs() - lookedNs < CycleClock.MS_NS)
         {
             return false;
         }
 
-        lookedNs = node.nowNs;
+        lookedNs = clock.nowNs();
         delayNs = repeatDelayNs();
         final boolean isConfirmed = from >= repeatFrom;
         final long pauseNs = Math.max(delayNs, Math.min(ackTimeoutNs, Formulas.backOffNs(repeats)));
-        if (delayNs == NOBODY || !isConfirmed && node.nowNs - repeatedNs < pauseNs)
+        if (delayNs == NOBODY || !isConfirmed && clock.nowNs() - repeatedNs < pauseNs)
         {
             return false;
         }
 
         repeats = isConfirmed ? 0 : repeats + 1;
-        repeatedNs = node.nowNs;
+        repeatedNs = clock.nowNs();
         repeatFrom = from;
         left = MAX_REPEATED;
         return true;
@@ -171,24 +198,24 @@ final class HeldStream
     {
         if (stream.isPointToPoint())
         {
-            final Peer peer = node.peers.find(stream.wireId());
+            final Peer peer = peers.find(stream.wireId());
             final boolean isThere =
-                peer != null && node.peers.isCandidate(peer.address()) && stream.publisher() == node.nodeId;
-            return isThere ? node.rtoNs(node.roundTripNs(peer)) : NOBODY;
+                peer != null && peers.isCandidate(peer.address()) && stream.publisher() == localNode.id();
+            return isThere ? rtt.rtoNs(rtt.roundTripNs(peer)) : NOBODY;
         }
-        if (node.eagerHops() == 0 || node.peers.livePeerCount() == 0)
+        if (topology.eagerHops() == 0 || peers.livePeerCount() == 0)
         {
             return NOBODY;
         }
 
-        return !node.isFullMesh() ?
-            ackTimeoutNs : Math.min(ackTimeoutNs, REPEAT_DEADLINES * node.rtoNs(node.roundTripNs()));
+        return !topology.isFullMesh() ?
+            ackTimeoutNs : Math.min(ackTimeoutNs, REPEAT_DEADLINES * rtt.rtoNs(rtt.roundTripNs()));
     }
 
     /** Time since a record was appended, in whole milliseconds. Its timestamp wraps. */
     long ageNs(final int record)
     {
-        final int appendedMs = node.log.buffer().getInt(record + RecordDescriptor.TIME_OFFSET);
-        return ((int)(node.nowNs / NodeState.MS_NS) - appendedMs) * NodeState.MS_NS;
+        final int appendedMs = log.buffer().getInt(record + RecordDescriptor.TIME_OFFSET);
+        return ((int)(clock.nowNs() / CycleClock.MS_NS) - appendedMs) * CycleClock.MS_NS;
     }
 }

@@ -2,8 +2,11 @@ package io.hearsay.internal.core.reliability;
 
 import java.util.Arrays;
 
+import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.node.RttStats;
+import io.hearsay.internal.core.node.StalePeerBits;
+import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.Peer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -17,15 +20,27 @@ final class Holders
     /** All bits, including those that no peer has. */
     static final long ALL_PEERS = -1L;
 
-    private final NodeState node;
+    private final Topology topology;
+    private final RttStats rtt;
+    private final MessageLog log;
+    private final StalePeerBits staleBits;
     private final AwaitedPeers awaitedPeers;
     private final HeldStream everyone;
     /** Per bit of a peer: it has all held messages up to this sequence, so its next sync is read from there on. */
     private final long[] confirmedTo = new long[Long.SIZE];
 
-    Holders(final NodeState node, final AwaitedPeers awaitedPeers, final HeldStream everyone)
+    Holders(
+        final Topology topology,
+        final RttStats rtt,
+        final MessageLog log,
+        final StalePeerBits staleBits,
+        final AwaitedPeers awaitedPeers,
+        final HeldStream everyone)
     {
-        this.node = node;
+        this.topology = topology;
+        this.rtt = rtt;
+        this.log = log;
+        this.staleBits = staleBits;
         this.awaitedPeers = awaitedPeers;
         this.everyone = everyone;
     }
@@ -36,25 +51,26 @@ final class Holders
         if (awaitedPeers.includesAll())
         {
             clearForgotten(); // else this record would lose the bits of peers that took over those of others
-            node.log.buffer().putShort(record + RecordDescriptor.EXPECTED_ACKS_OFFSET, RecordDescriptor.EVERYBODY);
-            node.log.buffer().putLong(record + RecordDescriptor.HOLDERS_OFFSET, awaitedPeers.live());
+            log.buffer().putShort(record + RecordDescriptor.EXPECTED_ACKS_OFFSET, RecordDescriptor.EVERYBODY);
+            log.buffer().putLong(record + RecordDescriptor.HOLDERS_OFFSET, awaitedPeers.live());
         }
     }
 
     void onHeldBy(final Peer peer, final int record)
     {
         clearForgotten();
-        final UnsafeBuffer log = node.log.buffer();
+        final UnsafeBuffer logBuffer = log.buffer();
         final long bit = 1L << peer.bit();
-        log.putLong(
+        logBuffer.putLong(
             record + RecordDescriptor.HOLDERS_OFFSET, isForAll(record) ? bits(record) & ~bit : bits(record) | bit);
-        RecordDescriptor.flags(log, record, RecordDescriptor.flags(log, record) | RecordDescriptor.CONFIRMED);
+        RecordDescriptor.flags(
+            logBuffer, record, RecordDescriptor.flags(logBuffer, record) | RecordDescriptor.CONFIRMED);
     }
 
     /** Whether at least one peer is known to have a record. */
     boolean isAny(final int record)
     {
-        return RecordDescriptor.is(node.log.buffer(), record, RecordDescriptor.CONFIRMED);
+        return RecordDescriptor.is(log.buffer(), record, RecordDescriptor.CONFIRMED);
     }
 
     /**
@@ -69,7 +85,7 @@ final class Holders
         }
 
         clearForgotten();
-        final int bodyLength = RecordDescriptor.length(node.log.buffer(), record) - RecordDescriptor.BODY_OFFSET;
+        final int bodyLength = RecordDescriptor.length(log.buffer(), record) - RecordDescriptor.BODY_OFFSET;
         final long answering = awaitedPeers.answering(bodyLength);
         if (isForAll(record))
         {
@@ -77,14 +93,14 @@ final class Holders
             return awaited != 0 && (bits(record) & awaited) == 0;
         }
 
-        final int asked = Math.min(node.fanout(), Long.bitCount(answering));
+        final int asked = Math.min(topology.fanout(), Long.bitCount(answering));
         return Long.bitCount(bits(record)) >= asked / 2 + 1;
     }
 
     /** Whether a record is so old that the peers which got its push had time to pass it on. */
     boolean isSpread(final int record)
     {
-        return everyone.ageNs(record) >= node.spreadNs();
+        return everyone.ageNs(record) >= rtt.spreadNs(topology.rounds());
     }
 
     /** Peers that still lack a record, as bits: all if none is known to have it, or if it is not held for all. */
@@ -114,31 +130,31 @@ final class Holders
 
     private long bits(final int record)
     {
-        return node.log.buffer().getLong(record + RecordDescriptor.HOLDERS_OFFSET);
+        return log.buffer().getLong(record + RecordDescriptor.HOLDERS_OFFSET);
     }
 
     private boolean isForAll(final int record)
     {
-        return node.log.buffer().getShort(record + RecordDescriptor.EXPECTED_ACKS_OFFSET) == RecordDescriptor.EVERYBODY;
+        return log.buffer().getShort(record + RecordDescriptor.EXPECTED_ACKS_OFFSET) == RecordDescriptor.EVERYBODY;
     }
 
     /** Clear the bits of forgotten peers before any is used, since another peer may have one by now. */
     private void clearForgotten()
     {
-        if (node.forgottenHolders == 0)
+        if (staleBits.mask() == 0)
         {
             return;
         }
 
         for (int record = everyone.first(); record != HeldStream.NONE; record = everyone.next(record))
         {
-            node.log.buffer().putLong(
-                record + RecordDescriptor.HOLDERS_OFFSET, bits(record) & ~node.forgottenHolders);
+            log.buffer().putLong(
+                record + RecordDescriptor.HOLDERS_OFFSET, bits(record) & ~staleBits.mask());
         }
-        for (long bits = node.forgottenHolders; bits != 0; bits &= bits - 1)
+        for (long bits = staleBits.mask(); bits != 0; bits &= bits - 1)
         {
             confirmedTo[Long.numberOfTrailingZeros(bits)] = 0;
         }
-        node.forgottenHolders = 0;
+        staleBits.clear();
     }
 }

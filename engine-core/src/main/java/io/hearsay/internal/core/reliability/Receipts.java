@@ -1,7 +1,10 @@
 package io.hearsay.internal.core.reliability;
 
 import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Formulas;
+import io.hearsay.internal.core.node.StalePeerBits;
 
 /**
  * How far own reliable messages got: up to which one all are settled, and the last one that was given up, so that a
@@ -12,7 +15,8 @@ import io.hearsay.internal.core.node.NodeState;
  */
 public final class Receipts
 {
-    private final NodeState node;
+    private final CycleClock clock;
+    private final StalePeerBits staleBits;
     private final AwaitedPeers awaitedPeers;
     private final HeldStream everyone;
     private final long holdTimeoutNs;
@@ -30,13 +34,20 @@ public final class Receipts
     private final long[] lastLacking = new long[Long.SIZE];
     private final long[] lackingSinceNs = new long[Long.SIZE];
 
-    Receipts(final NodeState node, final AwaitedPeers awaitedPeers, final HeldStream everyone)
+    Receipts(
+        final CycleClock clock,
+        final StalePeerBits staleBits,
+        final Settings settings,
+        final AwaitedPeers awaitedPeers,
+        final HeldStream everyone)
     {
-        this.node = node;
+        this.clock = clock;
+        this.staleBits = staleBits;
         this.awaitedPeers = awaitedPeers;
         this.everyone = everyone;
-        holdTimeoutNs = node.settings.get(EngineOption.DELIVERY_TIMEOUT);
-        lossTimeoutNs = node.settings.get(EngineOption.GAP_TIMEOUT) - node.gapStepNs;
+        holdTimeoutNs = settings.get(EngineOption.DELIVERY_TIMEOUT);
+        final long gapTimeoutNs = settings.get(EngineOption.GAP_TIMEOUT);
+        lossTimeoutNs = gapTimeoutNs - Formulas.gapStepNs(gapTimeoutNs);
     }
 
     /** Number of the own message with this sequence. */
@@ -88,7 +99,7 @@ public final class Receipts
             final boolean isFirst = (lacking >>> bit & 1) == 0;
             firstLacking[bit] = isFirst ? first : Math.min(firstLacking[bit], first);
             lastLacking[bit] = isFirst ? last : Math.max(lastLacking[bit], last);
-            lackingSinceNs[bit] = isFirst ? node.nowNs : lackingSinceNs[bit];
+            lackingSinceNs[bit] = isFirst ? clock.nowNs() : lackingSinceNs[bit];
         }
         lacking |= peers;
     }
@@ -113,11 +124,11 @@ public final class Receipts
             return;
         }
 
-        lacking &= awaitedPeers.live() & ~node.forgottenHolders;
+        lacking &= awaitedPeers.live() & ~staleBits.mask();
         for (long bits = lacking; bits != 0; bits &= bits - 1)
         {
             final int bit = Long.numberOfTrailingZeros(bits);
-            if (node.nowNs - lackingSinceNs[bit] >= holdTimeoutNs)
+            if (clock.nowNs() - lackingSinceNs[bit] >= holdTimeoutNs)
             {
                 onGivenUp(lastLacking[bit]);
                 lacking &= ~(1L << bit);

@@ -3,13 +3,26 @@ package io.hearsay.internal.core.reliability;
 import java.util.ArrayList;
 
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.RttStats;
+import io.hearsay.internal.core.node.StalePeerBits;
+import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.OriginTable;
+import io.hearsay.internal.core.origin.RetainedIndex;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import org.agrona.ErrorHandler;
 
 /**
  * Holds own messages in the log until enough of their stream's audience has them, and gives them up if that takes too
@@ -26,7 +39,19 @@ public final class RetransmitBuffer
     private static final int NONE = HeldStream.NONE;
     private static final int MAX_VISITED = 256;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final Topology topology;
+    private final RttStats rtt;
+    private final MessageStore store;
+    private final MessageLog log;
+    private final RetainedIndex retainedIndex;
+    private final OriginTable origins;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final Settings settings;
+    private final EngineCounters counters;
+    private final ErrorHandler errorHandler;
     private final HeldStream everyone;
     private final AwaitedPeers awaitedPeers;
     private final Holders holders;
@@ -42,37 +67,60 @@ public final class RetransmitBuffer
     private long unheldCount;
     private long lastUnheld;
 
-    public RetransmitBuffer(final NodeState node)
+    public RetransmitBuffer(
+        final CycleClock clock,
+        final LocalNode localNode,
+        final Topology topology,
+        final RttStats rtt,
+        final MessageStore store,
+        final PeerTable peers,
+        final StalePeerBits staleBits,
+        final PacketSender sender,
+        final Settings settings,
+        final EngineCounters counters,
+        final ErrorHandler errorHandler)
     {
-        this.node = node;
-        everyone = new HeldStream(node);
-        everyone.begin(node.own, 1);
+        this.clock = clock;
+        this.localNode = localNode;
+        this.topology = topology;
+        this.rtt = rtt;
+        this.store = store;
+        this.log = store.log();
+        this.retainedIndex = store.index();
+        this.origins = store.origins();
+        this.peers = peers;
+        this.sender = sender;
+        this.settings = settings;
+        this.counters = counters;
+        this.errorHandler = errorHandler;
+        everyone = new HeldStream(clock, localNode, topology, rtt, store, peers, settings);
+        everyone.begin(localNode.origin(), 1);
         streams.add(everyone);
-        awaitedPeers = new AwaitedPeers(node);
-        holders = new Holders(node, awaitedPeers, everyone);
-        receipts = new Receipts(node, awaitedPeers, everyone);
-        holdTimeoutNs = node.settings.get(EngineOption.DELIVERY_TIMEOUT);
-        ackTimeoutNs = node.settings.get(EngineOption.ACK_TIMEOUT);
+        awaitedPeers = new AwaitedPeers(clock, topology, peers, settings);
+        holders = new Holders(topology, rtt, log, staleBits, awaitedPeers, everyone);
+        receipts = new Receipts(clock, staleBits, settings, awaitedPeers, everyone);
+        holdTimeoutNs = settings.get(EngineOption.DELIVERY_TIMEOUT);
+        ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
     }
 
     /** Whether reliable messages of a stream are held: not if nobody else will come, or is meant. */
     public boolean isHeld(final Origin stream)
     {
         return stream.isPointToPoint() ? stream.isOutbound() :
-            node.peers.candidateCount() > 0 || node.peers.isFirstExpected() && !isAlone;
+            peers.candidateCount() > 0 || peers.isFirstExpected() && !isAlone;
     }
 
     public boolean hasRoom(final Origin stream, final int recordLength)
     {
-        long free = node.log.capacity() / 4;
+        long free = log.capacity() / 4;
         for (int i = 1; i < streams.size(); i++)
         {
             final HeldStream held = streams.get(i);
             free -= held.stream == stream ? 2 * held.length : held.length;
         }
 
-        return node.log.unackedLength() + recordLength <= node.log.capacity() / 2 &&
-            (stream == node.own || recordLength <= free);
+        return log.unackedLength() + recordLength <= log.capacity() / 2 &&
+            (stream == localNode.origin() || recordLength <= free);
     }
 
     /**
@@ -91,17 +139,17 @@ public final class RetransmitBuffer
         }
         if (stream.isPointToPoint())
         {
-            node.log.buffer().putLong(record + RecordDescriptor.CLIENT_OFFSET, clientId);
+            log.buffer().putLong(record + RecordDescriptor.CLIENT_OFFSET, clientId);
         }
         else if (isHeld)
         {
             holders.onPublished(record);
         }
-        else if (!RecordDescriptor.is(node.log.buffer(), record, RecordDescriptor.BEST_EFFORT))
+        else if (!RecordDescriptor.is(log.buffer(), record, RecordDescriptor.BEST_EFFORT))
         {
             if (isOnlyMember())
             {
-                node.counters.add(CounterDescriptor.MESSAGES_CONFIRMED, count);
+                counters.add(CounterDescriptor.MESSAGES_CONFIRMED, count);
                 return;
             }
             unheldCount += count;
@@ -116,7 +164,7 @@ public final class RetransmitBuffer
      */
     private boolean isOnlyMember()
     {
-        return node.peers.candidateCount() == 0 && !node.peers.isAnybodyMissed() && !node.sender.isLeaving();
+        return peers.candidateCount() == 0 && !peers.isAnybodyMissed() && !sender.isLeaving();
     }
 
     public Receipts receipts()
@@ -127,7 +175,7 @@ public final class RetransmitBuffer
     /** Number of own reliable messages that may be lost if this node ends now. Visits every held record. */
     public long unconfirmedCount()
     {
-        long count = node.peers.isAnybodyMissed() ? unheldCount : 0;
+        long count = peers.isAnybodyMissed() ? unheldCount : 0;
         for (final HeldStream held : streams)
         {
             for (int record = held.first(); record != NONE; record = held.next(record))
@@ -145,12 +193,12 @@ public final class RetransmitBuffer
      */
     public void onHeldBy(final Peer peer, final int originIndex, final long first, final int count)
     {
-        final HeldStream held = find(node.origins.at(originIndex));
+        final HeldStream held = find(origins.at(originIndex));
         if (held == everyone)
         {
             receipts.onHeld(peer.bit(), first, first + count - 1);
         }
-        final int record = held == null ? NONE : node.index.get(originIndex, first);
+        final int record = held == null ? NONE : retainedIndex.get(originIndex, first);
         if (record >= 0 && count(record) == count)
         {
             confirm(held, record, peer);
@@ -175,7 +223,7 @@ public final class RetransmitBuffer
         int record = held.recordFrom(Math.max(first, next));
         for (int i = 0; i < MAX_VISITED && record != NONE && last(record) <= last; i++)
         {
-            if (RecordDescriptor.first(node.log.buffer(), record) >= first)
+            if (RecordDescriptor.first(log.buffer(), record) >= first)
             {
                 confirm(held, record, peer);
             }
@@ -211,7 +259,7 @@ public final class RetransmitBuffer
             receipts.onReleased(
                 everyone.ageNs(record),
                 lacking == Holders.ALL_PEERS ? 0 : lacking,
-                RecordDescriptor.first(node.log.buffer(), record),
+                RecordDescriptor.first(log.buffer(), record),
                 last(record));
         }
 
@@ -221,13 +269,13 @@ public final class RetransmitBuffer
     private void release(final HeldStream held, final int record)
     {
         held.release(record);
-        node.counters.add(CounterDescriptor.MESSAGES_CONFIRMED, count(record));
+        counters.add(CounterDescriptor.MESSAGES_CONFIRMED, count(record));
     }
 
     /** A live peer refused messages for want of room. */
     public void onNoRoom()
     {
-        lastNoRoomNs = node.nowNs;
+        lastNoRoomNs = clock.nowNs();
     }
 
     /**
@@ -254,7 +302,7 @@ public final class RetransmitBuffer
     {
         final long ageNs = everyone.ageNs(record);
         return (holders.lacking(record) >>> peer.bit() & 1) != 0 &&
-            (ageNs >= ackTimeoutNs || peer.lastSeenNs() >= node.nowNs - ageNs);
+            (ageNs >= ackTimeoutNs || peer.lastSeenNs() >= clock.nowNs() - ageNs);
     }
 
     /** Give up what took too long or has nobody to go to. Looks at one of the streams to single nodes. */
@@ -288,8 +336,8 @@ public final class RetransmitBuffer
     {
         final Origin stream = held.stream;
         final boolean isAwaited = held == everyone ?
-            node.peers.candidateCount() > 0 || node.peers.isFirstExpected() :
-            stream.publisher() == node.nodeId && !node.isGone(stream.wireId());
+            peers.candidateCount() > 0 || peers.isFirstExpected() :
+            stream.publisher() == localNode.id() && !topology.isGone(stream.wireId());
         int work = 0;
         for (int record = held.recordFrom(held.from); record != NONE && work < MAX_VISITED;)
         {
@@ -309,7 +357,7 @@ public final class RetransmitBuffer
 
     private boolean isExpired(final int record)
     {
-        return everyone.ageNs(record) >= holdTimeoutNs && node.nowNs - lastNoRoomNs >= holdTimeoutNs;
+        return everyone.ageNs(record) >= holdTimeoutNs && clock.nowNs() - lastNoRoomNs >= holdTimeoutNs;
     }
 
     /** Returns false if the log has no room to report it. */
@@ -317,7 +365,7 @@ public final class RetransmitBuffer
     {
         if (held != everyone)
         {
-            final long client = node.log.buffer().getLong(record + RecordDescriptor.CLIENT_OFFSET);
+            final long client = log.buffer().getLong(record + RecordDescriptor.CLIENT_OFFSET);
             final long reported = held.stream.reportedMessage;
             final int count = held.countUnreported(record);
             if (count > 0 && !report(client, held.stream.wireId(), count))
@@ -325,17 +373,17 @@ public final class RetransmitBuffer
                 held.stream.reportedMessage = reported;
                 return false;
             }
-            held.release(node.index.get(held.stream.index(), last)); // the report may have moved it
+            held.release(retainedIndex.get(held.stream.index(), last)); // the report may have moved it
             return true;
         }
 
         held.release(record);
-        node.counters.add(CounterDescriptor.DELIVERY_TIMEOUTS, count(record));
+        counters.add(CounterDescriptor.DELIVERY_TIMEOUTS, count(record));
         receipts.onGivenUp(last);
-        if (!holders.isAny(record) && !isAlone && node.peers.isAnybodyMissed())
+        if (!holders.isAny(record) && !isAlone && peers.isAnybodyMissed())
         {
             stopHolding(); // reported once until a peer confirms anything, never if all others left on purpose
-            node.errorHandler.onError(new IllegalStateException(ALONE));
+            errorHandler.onError(new IllegalStateException(ALONE));
         }
         return true;
     }
@@ -343,8 +391,8 @@ public final class RetransmitBuffer
     /** Tell a client that a node does not get some of its messages. Returns false if the log has no room for that. */
     public boolean report(final long clientId, final long to, final int count)
     {
-        final boolean isReported = node.report(clientId, to, count, DeliveryDescriptor.GAP_CAUSE_UNDELIVERABLE);
-        node.counters.add(CounterDescriptor.MESSAGES_UNDELIVERABLE, isReported ? count : 0);
+        final boolean isReported = store.report(clientId, to, count, DeliveryDescriptor.GAP_CAUSE_UNDELIVERABLE);
+        counters.add(CounterDescriptor.MESSAGES_UNDELIVERABLE, isReported ? count : 0);
         return isReported;
     }
 
@@ -355,7 +403,7 @@ public final class RetransmitBuffer
         {
             for (int record = held == everyone ? NONE : held.first(); record != NONE; record = held.next(record))
             {
-                if (isHeld(record) && node.log.buffer().getLong(record + RecordDescriptor.CLIENT_OFFSET) == clientId)
+                if (isHeld(record) && log.buffer().getLong(record + RecordDescriptor.CLIENT_OFFSET) == clientId)
                 {
                     held.release(record);
                 }
@@ -375,9 +423,9 @@ public final class RetransmitBuffer
         receipts.onRenewal(everyone.stream.window.highest(), everyone.length == 0);
         for (int record = everyone.first(); record != NONE; record = everyone.next(record))
         {
-            node.log.unhold(record);
+            log.unhold(record);
         }
-        everyone.begin(node.own, 1);
+        everyone.begin(localNode.origin(), 1);
         holders.onRenewal();
         unheldCount = 0;
     }
@@ -405,28 +453,28 @@ public final class RetransmitBuffer
         }
         if (held == null)
         {
-            held = new HeldStream(node);
+            held = new HeldStream(clock, localNode, topology, rtt, store, peers, settings);
             streams.add(held);
         }
         if (held.length == 0 && held != everyone)
         {
-            held.begin(stream, RecordDescriptor.first(node.log.buffer(), record));
+            held.begin(stream, RecordDescriptor.first(log.buffer(), record));
         }
         return held;
     }
 
     private boolean isHeld(final int record)
     {
-        return RecordDescriptor.is(node.log.buffer(), record, RecordDescriptor.UNACKED);
+        return RecordDescriptor.is(log.buffer(), record, RecordDescriptor.UNACKED);
     }
 
     private long last(final int record)
     {
-        return RecordDescriptor.last(node.log.buffer(), record);
+        return RecordDescriptor.last(log.buffer(), record);
     }
 
     private int count(final int record)
     {
-        return BatchFlyweight.count(node.log.buffer(), record + RecordDescriptor.BODY_OFFSET);
+        return BatchFlyweight.count(log.buffer(), record + RecordDescriptor.BODY_OFFSET);
     }
 }

@@ -5,7 +5,8 @@ import java.util.Arrays;
 import java.util.function.Predicate;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.rings.Fragmenter;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
@@ -33,7 +34,9 @@ public final class TablePublisher implements ClientPort
     private static final int ENTRIES_PER_CYCLE = 256;
     private static final int[] NO_TOPICS = {};
 
-    private final NodeState node;
+    private final Topology topology;
+    private final TableStore table;
+    private final EngineCounters counters;
     private final Predicate<ClientPort> clients;
     private final Answer[] answers = new Answer[MAX_PEERS];
     private final TableStore.EntryConsumer writer = this::answer;
@@ -47,9 +50,15 @@ public final class TablePublisher implements ClientPort
     private boolean isClosed;
 
     /** @param clients attaches this one; false if the engine leaves. */
-    public TablePublisher(final NodeState node, final Predicate<ClientPort> clients)
+    public TablePublisher(
+        final Topology topology,
+        final TableStore table,
+        final EngineCounters counters,
+        final Predicate<ClientPort> clients)
     {
-        this.node = node;
+        this.topology = topology;
+        this.table = table;
+        this.counters = counters;
         this.clients = clients;
     }
 
@@ -59,7 +68,7 @@ public final class TablePublisher implements ClientPort
         final Answer answer = isClosed ? null : find(peer.id());
         if (answer == null)
         {
-            node.counters.increment(CounterDescriptor.REQUESTS_REJECTED);
+            counters.increment(CounterDescriptor.REQUESTS_REJECTED);
             return;
         }
 
@@ -121,7 +130,7 @@ public final class TablePublisher implements ClientPort
         final Answer answer = answers[next];
         to = answer.peerId;
         written = 0;
-        if (isClosed || node.isGone(to) || answer.isOver(node.table, writer))
+        if (isClosed || topology.isGone(to) || answer.isOver(table, writer))
         {
             Arrays.fill(answer.asked, 0);
             answer.isAsked = false;

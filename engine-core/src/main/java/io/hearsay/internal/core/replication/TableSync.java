@@ -3,9 +3,14 @@ package io.hearsay.internal.core.replication;
 import java.nio.ByteOrder;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.pull.SyncWriter;
+import io.hearsay.internal.core.table.EntryReceiver;
 import io.hearsay.internal.core.table.TableStore;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
@@ -24,7 +29,7 @@ public final class TableSync
     private static final int LAST_BUCKET = TableStore.BUCKET_COUNT - 1;
 
     /** Silence after which the peer that was asked is done, or gone. */
-    private static final long SILENCE_NS = 200 * NodeState.MS_NS;
+    private static final long SILENCE_NS = 200 * CycleClock.MS_NS;
 
     /**
      * A bucket is compared once it was equal to that of a peer. If it still differs after it was asked for twice, it
@@ -32,7 +37,13 @@ public final class TableSync
      */
     private static final int COMPARED = 3;
 
-    private final NodeState node;
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final TableStore table;
+    private final EntryReceiver entryReceiver;
+    private final EngineCounters counters;
     private final SyncWriter writer;
     private final TablePublisher answers;
     private final UnsafeBuffer wanted = new UnsafeBuffer(new byte[PART_COUNT * RangeFlyweight.LENGTH]);
@@ -47,9 +58,24 @@ public final class TableSync
     private byte[] comparisons;
     private int comparedCount;
 
-    public TableSync(final NodeState node, final SyncWriter writer, final TablePublisher answers)
+    public TableSync(
+        final CycleClock clock,
+        final LocalNode localNode,
+        final PeerTable peers,
+        final PacketSender sender,
+        final TableStore table,
+        final EntryReceiver entryReceiver,
+        final EngineCounters counters,
+        final SyncWriter writer,
+        final TablePublisher answers)
     {
-        this.node = node;
+        this.clock = clock;
+        this.localNode = localNode;
+        this.peers = peers;
+        this.sender = sender;
+        this.table = table;
+        this.entryReceiver = entryReceiver;
+        this.counters = counters;
         this.writer = writer;
         this.answers = answers;
     }
@@ -57,17 +83,17 @@ public final class TableSync
     /** A peer names a digest. */
     public void onDigest(final Peer peer, final DirectBuffer buffer, final int at)
     {
-        node.table.correctFutureVersions(node.nodeId, node.nowUs);
+        table.correctFutureVersions(localNode.id(), clock.nowUs());
         final int first = bucket(RangeFlyweight.first(buffer, at));
         final int last = bucket(RangeFlyweight.last(buffer, at));
         if (!isDifferent(buffer, at, first, last))
         {
             onCompared(peer, first, last, COMPARED);
         }
-        else if (wantedLength < wanted.capacity() && !(peer.isNew && node.table.isComplete()) &&
+        else if (wantedLength < wanted.capacity() && !(peer.isNew && table.isComplete()) &&
             mayAsk(peer, first, last))
         {
-            if ((first == last || node.table.digest(first, last) == 0) && !node.table.isFull())
+            if ((first == last || table.digest(first, last) == 0) && !table.isFull())
             {
                 // all of it will come
                 onCompared(peer, first, last, 1);
@@ -75,7 +101,7 @@ public final class TableSync
             RangeFlyweight.put(
                 wanted,
                 wantedLength,
-                node.table.digest(first, last),
+                table.digest(first, last),
                 RangeFlyweight.first(buffer, at),
                 RangeFlyweight.last(buffer, at));
             wantedLength += RangeFlyweight.LENGTH;
@@ -85,7 +111,7 @@ public final class TableSync
     /** Notes what a peer has, until each bucket was compared: not all at the same time, since others may write. */
     private void onCompared(final Peer peer, final int first, final int last, final int weight)
     {
-        if (node.table.isComplete() || peer.isNew && isAnybodyElse())
+        if (table.isComplete() || peer.isNew && isAnybodyElse())
         {
             return;
         }
@@ -99,16 +125,17 @@ public final class TableSync
         if (comparedCount == TableStore.BUCKET_COUNT)
         {
             comparisons = null;
-            node.onTableComplete();
+            table.complete();
+            sender.settle();
         }
     }
 
     /** Whether a node that is not new is there, or may be. */
     private boolean isAnybodyElse()
     {
-        for (int i = 0; i < node.peers.candidateCount(); i++)
+        for (int i = 0; i < peers.candidateCount(); i++)
         {
-            final Peer peer = node.peers.candidatePeer(i);
+            final Peer peer = peers.candidatePeer(i);
             if (peer == null || !peer.isNew)
             {
                 return true;
@@ -121,13 +148,13 @@ public final class TableSync
     /** While a peer answers, only its answers are compared. */
     private boolean mayAsk(final Peer peer, final int first, final int last)
     {
-        if (node.entryReceiver.answeredCount() != answeredCount)
+        if (entryReceiver.answeredCount() != answeredCount)
         {
-            answeredCount = node.entryReceiver.answeredCount();
-            activeNs = node.nowNs;
+            answeredCount = entryReceiver.answeredCount();
+            activeNs = clock.nowNs();
         }
 
-        return node.nowNs - activeNs >= SILENCE_NS || peer.id() == askedId && last - first < LAST_BUCKET;
+        return clock.nowNs() - activeNs >= SILENCE_NS || peer.id() == askedId && last - first < LAST_BUCKET;
     }
 
     /** A PullSync was read: asks its sender for what differs. */
@@ -136,7 +163,7 @@ public final class TableSync
         if (wantedLength > 0 && sendRequest(peer, wantedLength))
         {
             askedId = peer.id();
-            activeNs = node.nowNs;
+            activeNs = clock.nowNs();
         }
         wantedLength = 0;
     }
@@ -145,30 +172,30 @@ public final class TableSync
     public void request(final Peer peer, final int bucket)
     {
         final long sequence = RangeFlyweight.FIRST_BUCKET + bucket;
-        RangeFlyweight.put(wanted, 0, node.table.digest(bucket, bucket), sequence, sequence);
+        RangeFlyweight.put(wanted, 0, table.digest(bucket, bucket), sequence, sequence);
         sendRequest(peer, RangeFlyweight.LENGTH);
     }
 
     private boolean sendRequest(final Peer peer, final int length)
     {
-        if (!node.sender.isReady(node.nowNs))
+        if (!sender.isReady(clock.nowNs()))
         {
             return false;
         }
 
-        final MutableDirectBuffer packet = node.sender.packet();
+        final MutableDirectBuffer packet = sender.packet();
         packet.putLong(PacketFlyweight.BODY_OFFSET, peer.id(), ByteOrder.BIG_ENDIAN);
         packet.putBytes(PacketFlyweight.BODY_OFFSET + RangeFlyweight.TO_LENGTH, wanted, 0, length);
-        node.sender.seal(PacketFlyweight.PULL_REQUEST, RangeFlyweight.TO_LENGTH + length, node.nowUs);
-        node.sender.sendTo(peer.address(), node.nowNs);
-        node.counters.increment(CounterDescriptor.REQUESTS_SENT);
+        sender.seal(PacketFlyweight.PULL_REQUEST, RangeFlyweight.TO_LENGTH + length, clock.nowUs());
+        sender.sendTo(peer.address(), clock.nowNs());
+        counters.increment(CounterDescriptor.REQUESTS_SENT);
         return true;
     }
 
     /** A peer asks for ranges, each with its own digest. */
     public void onRequest(final Peer peer, final DirectBuffer buffer, final int offset, final int length)
     {
-        node.table.correctFutureVersions(node.nodeId, node.nowUs);
+        table.correctFutureVersions(localNode.id(), clock.nowUs());
         for (int at = offset; at < offset + length && RangeFlyweight.isTable(buffer, at); at += RangeFlyweight.LENGTH)
         {
             final int first = bucket(RangeFlyweight.first(buffer, at));
@@ -179,7 +206,7 @@ public final class TableSync
                 {
                     answers.add(peer, first, last);
                 }
-                else if (node.sender.isReady(node.nowNs))
+                else if (sender.isReady(clock.nowNs()))
                 {
                     sendParts(peer, first, last);
                 }
@@ -190,7 +217,7 @@ public final class TableSync
     /** Whether the digest in a record is not the one of this node. */
     private boolean isDifferent(final DirectBuffer buffer, final int at, final int first, final int last)
     {
-        return RangeFlyweight.origin(buffer, at) != node.table.digest(first, last);
+        return RangeFlyweight.origin(buffer, at) != table.digest(first, last);
     }
 
     private void sendParts(final Peer peer, final int first, final int last)

@@ -11,7 +11,6 @@ import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.node.GossipContext;
-import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.testing.TestCounters;
@@ -117,10 +116,10 @@ final class FuzzedNode
             copies += counters.get(counter);
         }
         assertEquals(counters.get(CounterDescriptor.PAYLOAD_COPIES), copies, "copies do not add up");
-        final NodeState state = agent.state();
-        final long used = state.log.head() - state.log.tail();
+        final NodeComponents state = agent.state();
+        final long used = state.store.log().head() - state.store.log().tail();
         assertTrue(used >= 0 && used <= LOG_LENGTH, () -> "the log holds " + used);
-        assertTrue(state.origins.count() <= MAX_ORIGINS, "too many origins");
+        assertTrue(state.store.origins().count() <= MAX_ORIGINS, "too many origins");
         assertTrue(state.peers.provenCount() <= MAX_PEERS, "too many peers");
         assertTrue(state.peers.candidateCount() <= MAX_PEERS, "too many candidates");
     }

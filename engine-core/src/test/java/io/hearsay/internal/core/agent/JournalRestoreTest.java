@@ -1,22 +1,21 @@
 package io.hearsay.internal.core.agent;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.ArrayList;
 import java.util.List;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.origin.Hole;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.testing.AcceptingJournal;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class JournalRestoreTest
 {
@@ -32,9 +31,9 @@ class JournalRestoreTest
         add(7, 11, 20);
         add(7, 31, 40);
 
-        final NodeState node = restore();
+        final NodeComponents node = restore();
 
-        final Origin origin = node.origins.find(7);
+        final Origin origin = node.store.origins().find(7);
         assertTrue(origin.window.isHistoryOpen(), "what comes before may have been on its way");
         assertEquals(11, origin.window.begin());
         assertEquals(21, origin.window.nextMissing(11));
@@ -43,9 +42,9 @@ class JournalRestoreTest
         assertEquals(-10, origin.window.classify(11, 99));
         assertTrue(origin.isChanged, "others are to hear of it");
         assertEquals(20, fixture.count(CounterDescriptor.JOURNAL_RESTORED));
-        assertEquals(11, node.ranges.lowest(origin));
-        assertEquals(20, node.ranges.endOfRange(origin, 11));
-        assertEquals(31, node.ranges.next(origin, 21, 40));
+        assertEquals(11, node.store.ranges().lowest(origin));
+        assertEquals(20, node.store.ranges().endOfRange(origin, 11));
+        assertEquals(31, node.store.ranges().next(origin, 21, 40));
     }
 
     @Test
@@ -54,7 +53,7 @@ class JournalRestoreTest
         add(7, 1, 100);
         final int width = 1 << 20;
 
-        final Origin origin = restore().origins.find(7);
+        final Origin origin = restore().store.origins().find(7);
 
         final long live = 3L << 30;
         assertFalse(origin.window.isTooFar(live, width));
@@ -76,17 +75,17 @@ class JournalRestoreTest
         add(NOTHING_STORED, 1, 70);
         add(NOTHING_STORED, 75, 77);
 
-        final NodeState node = restore();
+        final NodeComponents node = restore();
 
-        assertEquals(MAX_ORIGINS / 2 + 1, node.origins.count(), "and this node's own");
-        assertNull(node.origins.find(12), "those that were heard from longest ago go first");
-        assertEquals(10, node.origins.tombstone(12));
+        assertEquals(MAX_ORIGINS / 2 + 1, node.store.origins().count(), "and this node's own");
+        assertNull(node.store.origins().find(12), "those that were heard from longest ago go first");
+        assertEquals(10, node.store.origins().tombstone(12));
         for (int id = 13; id <= 20; id++)
         {
-            assertNotNull(node.origins.find(id), "one of the latest, such as this node's life before");
+            assertNotNull(node.store.origins().find(id), "one of the latest, such as this node's life before");
         }
-        assertNull(node.origins.find(NOTHING_STORED));
-        assertEquals(77, node.origins.tombstone(NOTHING_STORED));
+        assertNull(node.store.origins().find(NOTHING_STORED));
+        assertEquals(77, node.store.origins().tombstone(NOTHING_STORED));
         assertEquals(12, fixture.count(CounterDescriptor.ORIGINS_EVICTED), "nothing is lost with what is not stored");
         assertEquals(4, fixture.count(CounterDescriptor.HISTORY_SKIPPED), "but what lies between");
     }
@@ -99,9 +98,9 @@ class JournalRestoreTest
             add(7, 10 * i + 1, 10 * i + 9);
         }
 
-        final NodeState node = restore();
+        final NodeComponents node = restore();
 
-        final Origin origin = node.origins.find(7);
+        final Origin origin = node.store.origins().find(7);
         assertTrue(origin.window.base() > 0);
         assertEquals(9_999, origin.window.highest());
         int holeCount = 0;
@@ -109,8 +108,8 @@ class JournalRestoreTest
         {
             holeCount++;
         }
-        final int capacity = node.origins.holes().freeCount() + holeCount;
-        assertTrue(node.origins.holes().freeCount() >= capacity / 2);
+        final int capacity = node.store.origins().holes().freeCount() + holeCount;
+        assertTrue(node.store.origins().holes().freeCount() >= capacity / 2);
         assertEquals(999 - holeCount, fixture.count(CounterDescriptor.HISTORY_SKIPPED));
         assertEquals(holeCount, origin.window.missingCount());
     }
@@ -128,11 +127,11 @@ class JournalRestoreTest
         add(7, 40, 50);
         add(8, -5, 9);
 
-        final NodeState node = restore();
+        final NodeComponents node = restore();
 
-        assertEquals(19, node.origins.find(7).window.highest());
-        assertEquals(5, node.origins.find(8).window.highest());
-        assertEquals(0, node.own.window.highest());
+        assertEquals(19, node.store.origins().find(7).window.highest());
+        assertEquals(5, node.store.origins().find(8).window.highest());
+        assertEquals(0, node.localNode.origin().window.highest());
         assertEquals(7, fixture.count(CounterDescriptor.JOURNAL_RANGES_IGNORED));
         assertEquals(15, fixture.count(CounterDescriptor.JOURNAL_RESTORED));
     }
@@ -142,11 +141,11 @@ class JournalRestoreTest
         ranges.add(new long[]{origin, first, last});
     }
 
-    private NodeState restore()
+    private NodeComponents restore()
     {
         final Settings settings = new Settings().set(EngineOption.MAX_ORIGINS, MAX_ORIGINS);
-        final NodeState node = new NodeState(fixture.context(settings, new Ranges()));
-        JournalRestore.restore(node);
+        final NodeComponents node = new NodeComponents(fixture.context(settings, new Ranges()));
+        new JournalRestore(node.localNode, node.store, node.settings, node.counters).restore();
         return node;
     }
 

@@ -57,7 +57,7 @@ class NumberExhaustionTest
     void shouldTakeANewIdRatherThanRunOutOfSequences()
     {
         meet();
-        final Origin own = fixture.agent.state().own;
+        final Origin own = fixture.agent.state().localNode.origin();
         fixture.run(MS_NS);
         final long last = Origin.MAX_SEQUENCE - (1L << 31) + 1;
         own.accept(last, last, fixture.node.nowNs);
@@ -65,7 +65,7 @@ class NumberExhaustionTest
         fixture.run(MS_NS);
 
         assertNotEquals(NodeFixture.NODE_ID, fixture.agent.nodeId());
-        assertEquals(1, fixture.agent.state().own.window.highest(), "only the member entry");
+        assertEquals(1, fixture.agent.state().localNode.origin().window.highest(), "only the member entry");
     }
 
     private void meet()

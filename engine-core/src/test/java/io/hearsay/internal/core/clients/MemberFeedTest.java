@@ -1,28 +1,30 @@
 package io.hearsay.internal.core.clients;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
 
+import io.hearsay.internal.core.agent.NodeComponents;
 import io.hearsay.internal.core.agent.NodeFixture;
 import io.hearsay.internal.core.config.Settings;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.testing.TestPort;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 import org.junit.jupiter.api.Test;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 class MemberFeedTest
 {
-    private final NodeState node = new NodeState(new NodeFixture().context(new Settings()));
+    private final NodeComponents node = new NodeComponents(new NodeFixture().context(new Settings()));
     private final FakeMembers members = new FakeMembers();
     private final ManyToOneRingBuffer ring = TestPort.newRing(4_096);
-    private final MemberFeed feed = new MemberFeed(node, members, new DeliveryRing(ring), false);
+    private final MemberFeed feed = new MemberFeed(
+        node.clock, node.localNode, node.store, node.peers, node.settings, members, new DeliveryRing(ring), false);
     private final Map<Long, Integer> lastEvents = new HashMap<>();
     private int eventCount;
 
@@ -68,7 +70,7 @@ class MemberFeedTest
     {
         for (int i = 0; i < 1_000; i++)
         {
-            node.onCycle(node.nowNs + NodeState.MS_NS, 0);
+            node.onCycle(node.clock.nowNs() + CycleClock.MS_NS, 0);
             feed.reconcile();
             feed.writeUpTo(0, true);
             eventCount += ring.read((type, buffer, index, length) -> lastEvents.put(

@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
+import io.hearsay.internal.core.agent.NodeComponents;
 import io.hearsay.internal.core.agent.NodeFixture;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.origin.AdvertisedRange;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.testing.Seeded;
@@ -21,9 +21,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class AdvertisedRangesTest
 {
     private final NodeFixture fixture = new NodeFixture();
-    private final NodeState node = new NodeState(fixture.context(new Settings()));
+    private final NodeComponents node = new NodeComponents(fixture.context(new Settings()));
     private final AdvertisedRanges claims = new AdvertisedRanges(node.counters, node.peers, 128);
-    private final Origin origin = node.origins.add(9, 0, 0);
+    private final Origin origin = node.store.origins().add(9, 0, 0);
 
     @Test
     void shouldMergeWhatTouches()
@@ -156,8 +156,8 @@ class AdvertisedRangesTest
             claims.add(origin, 3, i * 10 + 1, i * 10 + 2);
         }
         assertEquals(64, list().size());
-        final Origin other = node.origins.add(8, 0, 0);
-        final Origin third = node.origins.add(7, 0, 0);
+        final Origin other = node.store.origins().add(8, 0, 0);
+        final Origin third = node.store.origins().add(7, 0, 0);
         for (int i = 0; i < 64; i++)
         {
             claims.add(other, 3, i * 10 + 1, i * 10 + 5);
@@ -175,9 +175,9 @@ class AdvertisedRangesTest
     {
         Seeded.run(20, (random) ->
         {
-            final NodeState other = new NodeState(new NodeFixture().context(new Settings()));
+            final NodeComponents other = new NodeComponents(new NodeFixture().context(new Settings()));
             final AdvertisedRanges tested = new AdvertisedRanges(other.counters, other.peers, 10_000);
-            final Origin of = other.origins.add(9, 0, 0);
+            final Origin of = other.store.origins().add(9, 0, 0);
             other.peers.onPacket(3, 77, 100, 1);
             final TreeSet<Long> model = new TreeSet<>();
             for (int i = 0; i < 300; i++)

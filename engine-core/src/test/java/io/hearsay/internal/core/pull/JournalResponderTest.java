@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.hearsay.internal.core.agent.JournalRestore;
+import io.hearsay.internal.core.agent.NodeComponents;
 import io.hearsay.internal.core.agent.NodeFixture;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.testing.AcceptingJournal;
@@ -38,12 +38,14 @@ class JournalResponderTest
 
     private final NodeFixture fixture = new NodeFixture();
     private final Script journal = new Script();
-    private final NodeState node = new NodeState(fixture.context(new Settings(), journal));
-    private final PullResponder answerer = new PullResponder(node, new SyncWriter(node));
+    private final NodeComponents node = new NodeComponents(fixture.context(new Settings(), journal));
+    private final PullResponder answerer = new PullResponder(
+        node.clock, node.localNode, node.store, node.peers, node.sender, node.settings, node.counters,
+        new SyncWriter(node.clock, node.store.ranges(), node.peers, node.sender, node.table, node.counters));
 
     JournalResponderTest()
     {
-        JournalRestore.restore(node);
+        new JournalRestore(node.localNode, node.store, node.settings, node.counters).restore();
     }
 
     @Test
@@ -227,10 +229,10 @@ class JournalResponderTest
         fixture.transport.sendResult(PacketTransport.BACK_PRESSURED);
         for (long ns = 0; ns < SILENCE; ns += MS_NS)
         {
-            node.sender.seal(PacketFlyweight.PULL_SYNC, 0, node.nowUs);
-            node.sender.sendTo(3, node.nowNs);
+            node.sender.seal(PacketFlyweight.PULL_SYNC, 0, node.clock.nowUs());
+            node.sender.sendTo(3, node.clock.nowNs());
             advance(MS_NS);
-            assertFalse(node.sender.isReady(node.nowNs));
+            assertFalse(node.sender.isReady(node.clock.nowNs()));
             answerer.onCycle();
         }
         fixture.transport.sendResult(0);
@@ -318,7 +320,7 @@ class JournalResponderTest
 
     private void advance(final long ns)
     {
-        node.nowNs += ns;
+        node.clock.update(node.clock.nowNs() + ns, node.clock.nowUs());
     }
 
     private int syncs()

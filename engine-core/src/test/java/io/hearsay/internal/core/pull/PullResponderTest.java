@@ -2,10 +2,10 @@ package io.hearsay.internal.core.pull;
 
 import java.util.List;
 
+import io.hearsay.internal.core.agent.NodeComponents;
 import io.hearsay.internal.core.agent.NodeFixture;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.testing.FakeTransport;
@@ -23,13 +23,15 @@ class PullResponderTest
     private static final int BODY = PacketFlyweight.BODY_OFFSET;
 
     private final NodeFixture fixture = new NodeFixture();
-    private final NodeState node = new NodeState(fixture.context(new Settings()));
-    private final PullResponder answerer = new PullResponder(node, new SyncWriter(node));
+    private final NodeComponents node = new NodeComponents(fixture.context(new Settings()));
+    private final PullResponder answerer = new PullResponder(
+        node.clock, node.localNode, node.store, node.peers, node.sender, node.settings, node.counters,
+        new SyncWriter(node.clock, node.store.ranges(), node.peers, node.sender, node.table, node.counters));
 
     @Test
     void shouldNotSearchBelowWhatIsRetained()
     {
-        final Origin origin = node.origins.add(9, 0, 0);
+        final Origin origin = node.store.origins().add(9, 0, 0);
         retain(origin, 200_000_000_000L);
         request(meet(3, 77), 9, 1, Long.MAX_VALUE);
 
@@ -41,7 +43,7 @@ class PullResponderTest
     @Test
     void shouldSearchForABoundedTimeInACycleAndServeOthersMeanwhile()
     {
-        final Origin origin = node.origins.add(9, 0, 0);
+        final Origin origin = node.store.origins().add(9, 0, 0);
         final long last = 1L << 25;
         retain(origin, 1);
         retain(origin, last);
@@ -82,12 +84,12 @@ class PullResponderTest
     {
         final int length =
             RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH;
-        final int offset = node.claim(length, 1);
+        final int offset = node.store.claim(length, 1);
         final int run = offset + RecordDescriptor.BODY_OFFSET;
-        BatchFlyweight.putHeader(node.log.buffer(), run, origin.id(), sequence, 0, 1, 1);
-        BatchFlyweight.entryLength(node.log.buffer(), run + BatchFlyweight.HEADER_LENGTH, 0);
-        node.log.append(offset, length, RecordDescriptor.BATCH, 0, origin.index(), 0);
-        node.index.put(origin.index(), sequence, 1, offset);
+        BatchFlyweight.putHeader(node.store.log().buffer(), run, origin.id(), sequence, 0, 1, 1);
+        BatchFlyweight.entryLength(node.store.log().buffer(), run + BatchFlyweight.HEADER_LENGTH, 0);
+        node.store.log().append(offset, length, RecordDescriptor.BATCH, 0, origin.index(), 0);
+        node.store.index().put(origin.index(), sequence, 1, offset);
         origin.accept(sequence, sequence, 0);
         origin.retained(sequence, 1);
     }

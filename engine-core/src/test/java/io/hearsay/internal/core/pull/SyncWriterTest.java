@@ -1,26 +1,27 @@
 package io.hearsay.internal.core.pull;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.ArrayList;
 import java.util.List;
 
+import io.hearsay.internal.core.agent.NodeComponents;
 import io.hearsay.internal.core.agent.NodeFixture;
 import io.hearsay.internal.core.config.Settings;
-import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 class SyncWriterTest
 {
-    private final NodeState node = new NodeState(new NodeFixture().context(new Settings()));
-    private final SyncWriter writer = new SyncWriter(node);
+    private final NodeComponents node = new NodeComponents(new NodeFixture().context(new Settings()));
+    private final SyncWriter writer =
+        new SyncWriter(node.clock, node.store.ranges(), node.peers, node.sender, node.table, node.counters);
     private final UnsafeBuffer body = new UnsafeBuffer(new byte[2_048]);
-    private final Origin origin = node.origins.add(9, 0, 0);
+    private final Origin origin = node.store.origins().add(9, 0, 0);
 
     @Test
     void shouldSayAllInOneRecordIfNothingIsMissing()
@@ -31,7 +32,7 @@ class SyncWriterTest
         assertTrue(writer.add(origin, true, true));
         assertEquals(List.of("1-1000"), ranges());
         assertTrue(writer.contains(origin));
-        assertFalse(writer.contains(node.own));
+        assertFalse(writer.contains(node.localNode.origin()));
     }
 
     @Test
@@ -81,7 +82,7 @@ class SyncWriterTest
         retain(1, 5);
         origin.window.missingUpTo(9, 0, 1);
         origin.close(origin.window.firstHole());
-        node.index.putGap(origin.index(), 6, 64);
+        node.store.index().putGap(origin.index(), 6, 64);
         retain(10, 12);
         begin(1_000);
         writer.add(origin, true, true);
@@ -126,7 +127,7 @@ class SyncWriterTest
     {
         final int count = (int)(last - first + 1);
         origin.accept(first, last, 0);
-        node.index.put(origin.index(), first, count, 8);
+        node.store.index().put(origin.index(), first, count, 8);
         origin.retained(first, count);
     }
 

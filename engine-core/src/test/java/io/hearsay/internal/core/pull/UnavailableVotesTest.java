@@ -99,7 +99,7 @@ class UnavailableVotesTest
     {
         meet(MANY);
         final List<Peer> pair = pair();
-        final int needed = fixture.agent.state().rounds();
+        final int needed = fixture.agent.state().topology.rounds();
         deny(pair.get(0).address());
         deny(pair.get(1).address());
         final List<Integer> others = others(pair, needed - 1);
@@ -117,7 +117,7 @@ class UnavailableVotesTest
     {
         meet(MANY);
         final List<Peer> pair = pair();
-        final int needed = fixture.agent.state().rounds();
+        final int needed = fixture.agent.state().topology.rounds();
         deny(pair.get(0).address());
         restart(pair.get(0).address(), 200);
         final List<Integer> others = others(pair, needed - 1);

@@ -1,16 +1,13 @@
 package io.hearsay.internal.core.receive;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.hearsay.internal.core.agent.NodeComponents;
 import io.hearsay.internal.core.agent.NodeFixture;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.testing.FakeTransport;
@@ -20,13 +17,16 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 class AckCollectorTest
 {
     private static final long DELAY = 500_000;
 
     private final NodeFixture fixture = new NodeFixture();
-    private final NodeState node = new NodeState(fixture.context(new Settings()));
-    private final AckCollector collector = new AckCollector(node, DELAY);
+    private final NodeComponents node = new NodeComponents(fixture.context(new Settings()));
+    private final AckCollector collector = new AckCollector(node.clock, node.peers, node.sender, node.counters, DELAY);
     private final Peer peer;
 
     AckCollectorTest()

@@ -6,12 +6,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
+import io.hearsay.internal.core.agent.NodeComponents;
 import io.hearsay.internal.core.agent.NodeFixture;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.node.NodeState;
+import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.pull.AdvertisedRanges;
 import io.hearsay.internal.core.pull.OrderReserve;
@@ -33,7 +34,7 @@ class RetransmitBufferTest
     private static final int SYNCS = 3;
     private static final int LENGTH = 20;
 
-    private NodeState node;
+    private NodeComponents node;
     private RetransmitBuffer heldMessages;
     private Publisher publisher;
 
@@ -59,11 +60,11 @@ class RetransmitBufferTest
     @Test
     void shouldBeginANewRunInTheNextMillisecond()
     {
-        node.onCycle(node.nowNs, 5_000);
+        node.onCycle(node.clock.nowNs(), 5_000);
         drain("one");
-        node.onCycle(node.nowNs, 5_999);
+        node.onCycle(node.clock.nowNs(), 5_999);
         drain("two");
-        node.onCycle(node.nowNs, 6_000);
+        node.onCycle(node.clock.nowNs(), 6_000);
         drain("three");
 
         assertEquals(List.of("1000: 1 one two", "1000: 3 three"), records());
@@ -75,9 +76,10 @@ class RetransmitBufferTest
         init(new Settings().set(EngineOption.LOG_LENGTH, 64 * 1024));
         node.peers.beginDiscovery(0); // nobody is named, so nothing is held
         node.peers.endDiscovery(true);
-        final Origin other = node.origins.add(9, 0, 0);
+        final Origin other = node.store.origins().add(9, 0, 0);
         // up to a place from which on the run fits before the end of the buffer
-        for (int i = 1; node.log.tail() < node.log.capacity() || node.log.offset(node.log.head()) > 32 * 1024; i++)
+        for (int i = 1; node.store.log().tail() < node.store.log().capacity() ||
+            node.store.log().offset(node.store.log().head()) > 32 * 1024; i++)
         {
             drain("alone");
             appendRemote(other, i, "remote");
@@ -93,7 +95,7 @@ class RetransmitBufferTest
     @Test
     void shouldBeginANewRunOnceSomethingWasAppendedBehindTheLast()
     {
-        final Origin other = node.origins.add(9, 0, 0);
+        final Origin other = node.store.origins().add(9, 0, 0);
         drain("one", "two");
         appendRemote(other, 1, "remote");
         drain("three, which is longer than what lies there");
@@ -109,11 +111,12 @@ class RetransmitBufferTest
                 "9: 2 remote too",
                 "1000: 5 five"),
             records());
-        assertEquals(5, node.own.window.highest());
+        assertEquals(5, node.localNode.origin().window.highest());
         for (int sequence = 1; sequence <= 5; sequence++)
         {
-            final int offset = node.index.get(node.own.index(), sequence);
-            assertEquals(node.own.index(), RecordDescriptor.originIndex(node.log.buffer(), offset));
+            final int offset = node.store.index().get(node.localNode.origin().index(), sequence);
+            assertEquals(
+                node.localNode.origin().index(), RecordDescriptor.originIndex(node.store.log().buffer(), offset));
         }
     }
 
@@ -136,12 +139,12 @@ class RetransmitBufferTest
         assertHeldBy(0, 4);
         assertHeldBy(0, 5);
         heldMessages.onCycle();
-        assertTrue(node.log.unackedLength() > 0);
+        assertTrue(node.store.log().unackedLength() > 0);
 
         spread();
         heldMessages.onCycle();
         assertEquals(1, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
-        assertEquals(0, node.log.unackedLength());
+        assertEquals(0, node.store.log().unackedLength());
     }
 
     @Test
@@ -159,8 +162,8 @@ class RetransmitBufferTest
     {
         meet();
         assertHolders(0, 3, 4);
-        node.peers.onProbeSent(40, node.peers.at(4), 1, node.nowNs);
-        node.peers.onProbeAck(104, 40, 1, node.nowNs);
+        node.peers.onProbeSent(40, node.peers.at(4), 1, node.clock.nowNs());
+        node.peers.onProbeAck(104, 40, 1, node.clock.nowNs());
         assertEquals(104, node.peers.at(40).id());
         assertHeldBy(0, 40);
         assertHeldBy(1, 6);
@@ -189,7 +192,7 @@ class RetransmitBufferTest
         assertHeldBy(1, 6);
         assertHolders(0, 3, 3, 4, 4, 5, 5);
         node.peers.discover(7);
-        node.peers.onPacket(7, 107, 100, node.nowNs);
+        node.peers.onPacket(7, 107, 100, node.clock.nowNs());
         assertHeldBy(1, 7);
         assertHeldBy(2, 6); // whoever came later is not waited for
     }
@@ -205,7 +208,7 @@ class RetransmitBufferTest
         restart(6, 206);
         heldMessages.onCycle();
         assertEquals(1, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
-        assertEquals(0, node.log.unackedLength());
+        assertEquals(0, node.store.log().unackedLength());
     }
 
     @Test
@@ -217,7 +220,7 @@ class RetransmitBufferTest
         for (int i = 0; i < 3; i++)
         {
             pass(10);
-            node.peers.at(6).onAckTimeout(LENGTH, node.nowNs - 5 * MS_NS, node.nowNs);
+            node.peers.at(6).onAckTimeout(LENGTH, node.clock.nowNs() - 5 * MS_NS, node.clock.nowNs());
         }
         assertEquals(LENGTH, node.peers.at(6).askedLength());
         heldMessages.onCycle();
@@ -237,13 +240,13 @@ class RetransmitBufferTest
         {
             for (int i = 0; i < 3; i++)
             {
-                node.peers.at(address).onAckTimeout(LENGTH, node.nowNs, node.nowNs);
+                node.peers.at(address).onAckTimeout(LENGTH, node.clock.nowNs(), node.clock.nowNs());
             }
         }
         pass(400);
         heldMessages.onCycle();
         assertEquals(0, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
-        assertTrue(node.log.unackedLength() > 0);
+        assertTrue(node.store.log().unackedLength() > 0);
     }
 
     @Test
@@ -262,7 +265,7 @@ class RetransmitBufferTest
         assertNamed(RUNS / SYNCS, 6);
         assertNamed(2 * RUNS / SYNCS, 6);
         assertNamed(RUNS, 6);
-        assertEquals(0, node.log.unackedLength());
+        assertEquals(0, node.store.log().unackedLength());
     }
 
     @Test
@@ -288,13 +291,13 @@ class RetransmitBufferTest
         drain("one", "two");
         for (int address = 3; address < 7; address++)
         {
-            heldMessages.onNamed(node.peers.at(address), node.own, 1, 1);
-            heldMessages.onNamed(node.peers.at(address), node.own, 2, 2);
+            heldMessages.onNamed(node.peers.at(address), node.localNode.origin(), 1, 1);
+            heldMessages.onNamed(node.peers.at(address), node.localNode.origin(), 2, 2);
         }
         assertEquals(0, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
         for (int address = 3; address < 7; address++)
         {
-            heldMessages.onNamed(node.peers.at(address), node.own, 1, 2);
+            heldMessages.onNamed(node.peers.at(address), node.localNode.origin(), 1, 2);
         }
         assertEquals(2, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
     }
@@ -306,14 +309,14 @@ class RetransmitBufferTest
         assertHolders(0, 3, 4);
         for (int i = 0; i < 3; i++)
         {
-            node.peers.at(6).onAckTimeout(LENGTH, node.nowNs, node.nowNs);
+            node.peers.at(6).onAckTimeout(LENGTH, node.clock.nowNs(), node.clock.nowNs());
         }
         heldMessages.onCycle();
         assertEquals(0, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
         pass(400);
         heldMessages.onCycle();
         assertEquals(1, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
-        assertEquals(0, node.log.unackedLength());
+        assertEquals(0, node.store.log().unackedLength());
     }
 
     @Test
@@ -322,7 +325,7 @@ class RetransmitBufferTest
         init(new Settings());
         meet();
         assertHolders(0);
-        final int record = node.index.get(node.own.index(), 1);
+        final int record = node.store.index().get(node.localNode.origin().index(), 1);
         assertArrayEquals(new int[] {3, 4, 5, 6}, lacking(record));
         assertHeldBy(0, 3);
         assertHeldBy(0, 5);
@@ -336,36 +339,39 @@ class RetransmitBufferTest
 
     private void pass(final long ms)
     {
-        node.onCycle(node.nowNs + ms * MS_NS, 0);
+        node.onCycle(node.clock.nowNs() + ms * MS_NS, 0);
     }
 
     private void init(final Settings settings)
     {
-        node = new NodeState(new NodeFixture().context(settings));
-        node.onCycle(NodeState.START_NS, 0);
-        heldMessages = new RetransmitBuffer(node);
+        node = new NodeComponents(new NodeFixture().context(settings));
+        node.onCycle(CycleClock.START_NS, 0);
+        heldMessages = new RetransmitBuffer(
+            node.clock, node.localNode, node.topology, node.rtt, node.store, node.peers, node.staleBits, node.sender,
+            node.settings, node.counters, node.errorHandler);
         publisher = new Publisher(
-            node,
-            heldMessages,
-            null,
-            new OrderReserve(node, new AdvertisedRanges(node.counters, node.peers, 1)),
-            new CongestionWindow(node.sender.maxDatagramLength(), node.log.capacity() / 2, 0));
+            node.clock, node.localNode, node.store, node.peers, node.sender, node.table, node.authenticator,
+            node.settings, node.counters, heldMessages, null,
+            new OrderReserve(
+                node.clock, node.topology, node.rtt, node.store, node.settings,
+                new AdvertisedRanges(node.counters, node.peers, 1)),
+                new CongestionWindow(node.sender.maxDatagramLength(), node.store.log().capacity() / 2, 0));
     }
 
     private void meet()
     {
-        other = node.origins.add(9, 0, 0);
+        other = node.store.origins().add(9, 0, 0);
         for (int address = 3; address < 7; address++)
         {
             node.peers.discover(address);
-            node.peers.onPacket(address, 100 + address, 100, node.nowNs);
+            node.peers.onPacket(address, 100 + address, 100, node.clock.nowNs());
         }
     }
 
     private void restart(final int address, final long newId)
     {
-        node.peers.onProbeSent(address, node.peers.at(address), newId, node.nowNs);
-        node.peers.onProbeAck(newId, address, newId, node.nowNs);
+        node.peers.onProbeSent(address, node.peers.at(address), newId, node.clock.nowNs());
+        node.peers.onProbeAck(newId, address, newId, node.clock.nowNs());
         assertEquals(newId, node.peers.at(address).id());
     }
 
@@ -374,14 +380,15 @@ class RetransmitBufferTest
     {
         drain("message");
         publisher.beforeDrain();
-        if (!node.isFullMesh())
+        if (!node.topology.isFullMesh())
         {
             spread();
         }
         final long before = node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED);
         for (final int address : addresses)
         {
-            heldMessages.onHeldBy(node.peers.at(address), node.own.index(), node.own.window.highest(), 1);
+            heldMessages.onHeldBy(
+                node.peers.at(address), node.localNode.origin().index(), node.localNode.origin().window.highest(), 1);
         }
         assertEquals(expected, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED) - before);
         appendRemote(other, ++remoteSequence, "so that the next one begins a new record");
@@ -390,14 +397,15 @@ class RetransmitBufferTest
     /** Let as much time pass as a message takes to most nodes. */
     private void spread()
     {
-        node.onCycle(node.nowNs, node.nowUs); // the spread time depends on the current cluster size
-        node.onCycle(node.nowNs + node.spreadNs(), node.nowUs);
+        node.onCycle(node.clock.nowNs(), node.clock.nowUs()); // the spread time depends on the current cluster size
+        node.onCycle(node.clock.nowNs() + node.rtt.spreadNs(node.topology.rounds()), node.clock.nowUs());
     }
 
     /** One more holds the latest one. */
     private void assertHeldBy(final long expected, final int address)
     {
-        heldMessages.onHeldBy(node.peers.at(address), node.own.index(), node.own.window.highest(), 1);
+        heldMessages.onHeldBy(
+            node.peers.at(address), node.localNode.origin().index(), node.localNode.origin().window.highest(), 1);
         assertEquals(expected, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
     }
 
@@ -406,7 +414,8 @@ class RetransmitBufferTest
     {
         for (final int address : addresses)
         {
-            heldMessages.onNamed(node.peers.at(address), node.own, 1, node.own.window.highest());
+            heldMessages.onNamed(
+                node.peers.at(address), node.localNode.origin(), 1, node.localNode.origin().window.highest());
         }
         heldMessages.onCycle();
         assertEquals(expected, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
@@ -418,7 +427,8 @@ class RetransmitBufferTest
         for (final String text : texts)
         {
             final byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
-            assertTrue(publisher.append(node.own, 1, 0, false, new UnsafeBuffer(bytes), 0, bytes.length));
+            assertTrue(
+                publisher.append(node.localNode.origin(), 1, 0, false, new UnsafeBuffer(bytes), 0, bytes.length));
         }
         publisher.publish();
     }
@@ -428,24 +438,25 @@ class RetransmitBufferTest
         final byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
         final int length = RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH +
             BatchFlyweight.ENTRY_HEADER_LENGTH + bytes.length;
-        final int offset = node.claim(length, 1);
+        final int offset = node.store.claim(length, 1);
         final int run = offset + RecordDescriptor.BODY_OFFSET;
-        BatchFlyweight.putHeader(node.log.buffer(), run, origin.id(), sequence, 0, 1, 1);
-        BatchFlyweight.entryLength(node.log.buffer(), run + BatchFlyweight.HEADER_LENGTH, bytes.length);
-        node.log.buffer().putBytes(
+        BatchFlyweight.putHeader(node.store.log().buffer(), run, origin.id(), sequence, 0, 1, 1);
+        BatchFlyweight.entryLength(node.store.log().buffer(), run + BatchFlyweight.HEADER_LENGTH, bytes.length);
+        node.store.log().buffer().putBytes(
             run + BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH, bytes);
-        node.log.append(offset, length, RecordDescriptor.BATCH, 0, origin.index(), 0);
+        node.store.log().append(offset, length, RecordDescriptor.BATCH, 0, origin.index(), 0);
     }
 
     /** Origin, first sequence and messages of each record of the log. */
     private List<String> records()
     {
-        final UnsafeBuffer log = node.log.buffer();
+        final UnsafeBuffer log = node.store.log().buffer();
         final List<String> result = new ArrayList<>();
-        for (long position = node.log.tail(); position < node.log.head(); position = node.log.next(position))
+        for (long position = node.store.log().tail(); position < node.store.log().head(); position =
+            node.store.log().next(position))
         {
-            assertTrue(RecordDescriptor.length(log, node.log.offset(position)) > 0, "no record: " + result);
-            final int run = node.log.offset(position) + RecordDescriptor.BODY_OFFSET;
+            assertTrue(RecordDescriptor.length(log, node.store.log().offset(position)) > 0, "no record: " + result);
+            final int run = node.store.log().offset(position) + RecordDescriptor.BODY_OFFSET;
             final StringBuilder text = new StringBuilder();
             text.append(BatchFlyweight.origin(log, run)).append(": ").append(BatchFlyweight.firstSequence(log, run));
             int entry = run + BatchFlyweight.HEADER_LENGTH;

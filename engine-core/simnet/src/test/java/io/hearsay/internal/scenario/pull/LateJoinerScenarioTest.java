@@ -117,7 +117,7 @@ class LateJoinerScenarioTest
         final SimulatedNode late = joinBehindFullLogs(cluster, SimulatedLink.LAN.withLoss(0.5));
 
         final SimulatedClient client = late.client();
-        final long oldest = late.agent().state().origins.find(cluster.node(0).nodeId()).window.base() + 1;
+        final long oldest = late.agent().state().store.origins().find(cluster.node(0).nodeId()).window.base() + 1;
         final long lost = client.gaps().stream().mapToLong((gap) -> gap.last() - gap.first() + 1).sum();
         assertTrue(lost > 0, "a test of gaps");
         assertTrue(client.gaps().stream().allMatch((gap) -> gap.first() >= oldestAtJoin), client.gaps()::toString);
@@ -225,7 +225,7 @@ class LateJoinerScenarioTest
         cluster.network().defaultLink(SimulatedLink.LAN.withLoss(0.05));
         // The traffic of joining evicts a few more messages after they were advertised to the new node.
         oldestAtJoin = cluster.nodes().stream()
-            .mapToLong((node) -> node.agent().state().origins.find(cluster.node(0).nodeId()).lowestRetained())
+            .mapToLong((node) -> node.agent().state().store.origins().find(cluster.node(0).nodeId()).lowestRetained())
             .min().orElseThrow();
         final SimulatedNode late = join(cluster);
         cluster.rest(15 * SECOND_NS);

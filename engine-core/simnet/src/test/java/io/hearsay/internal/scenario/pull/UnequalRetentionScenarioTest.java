@@ -85,7 +85,7 @@ class UnequalRetentionScenarioTest
         // the origin is named by the holder all the time, so it is not silent while it is being named
         cluster.network().block(holder.address(), forgetful.address());
         QuiescenceCheck.pass(cluster, 3);
-        assertNull(forgetful.agent().state().origins.find(origin.nodeId()));
+        assertNull(forgetful.agent().state().store.origins().find(origin.nodeId()));
         assertEquals(0, holder.counter(CounterDescriptor.ORIGINS_EVICTED));
         final long requests = forgetful.counter(CounterDescriptor.REQUESTS_SENT);
         cluster.network().heal();

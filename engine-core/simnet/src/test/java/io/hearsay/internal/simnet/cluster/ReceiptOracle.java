@@ -8,8 +8,8 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 
+import io.hearsay.internal.core.agent.NodeComponents;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.node.NodeState;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.table.EntryFlyweight;
@@ -61,10 +61,10 @@ final class ReceiptOracle
             return;
         }
 
-        final NodeState state = node.agent().state();
-        originId = state.nodeId;
-        highest = state.own.window.highest();
-        isDirect = state.isFullMesh() && state.eagerHops() > 0;
+        final NodeComponents state = node.agent().state();
+        originId = state.localNode.id();
+        highest = state.localNode.origin().window.highest();
+        isDirect = state.topology.isFullMesh() && state.topology.eagerHops() > 0;
         look();
         publishedLook = look;
     }
@@ -73,7 +73,7 @@ final class ReceiptOracle
     private void look()
     {
         look++;
-        final NodeState state = node.agent().state();
+        final NodeComponents state = node.agent().state();
         long bits = 0;
         int count = 0;
         for (int i = 0; i < state.peers.candidateCount(); i++)
@@ -149,12 +149,12 @@ final class ReceiptOracle
     /** Sequences that were published in this cycle, by content; 0 if several messages have the same. */
     private Map<Content, Long> publishedNow()
     {
-        final NodeState state = node.agent().state();
+        final NodeComponents state = node.agent().state();
         final Map<Content, Long> sequences = new HashMap<>();
-        final long first = state.nodeId == originId ? highest + 1 : 1;
-        for (long sequence = first; sequence <= state.own.window.highest(); sequence++)
+        final long first = state.localNode.id() == originId ? highest + 1 : 1;
+        for (long sequence = first; sequence <= state.localNode.origin().window.highest(); sequence++)
         {
-            final int record = state.index.get(state.own.index(), sequence);
+            final int record = state.store.index().get(state.localNode.origin().index(), sequence);
             if (record < 0)
             {
                 continue;
@@ -162,23 +162,24 @@ final class ReceiptOracle
 
             final int run = record + RecordDescriptor.BODY_OFFSET;
             int entry = run + BatchFlyweight.HEADER_LENGTH;
-            for (long i = BatchFlyweight.firstSequence(state.log.buffer(), run); i < sequence; i++)
+            for (long i = BatchFlyweight.firstSequence(state.store.log().buffer(), run); i < sequence; i++)
             {
-                entry += BatchFlyweight.ENTRY_HEADER_LENGTH + BatchFlyweight.entryLength(state.log.buffer(), entry);
+                entry += BatchFlyweight.ENTRY_HEADER_LENGTH +
+                    BatchFlyweight.entryLength(state.store.log().buffer(), entry);
             }
-            final byte[] payload = new byte[BatchFlyweight.entryLength(state.log.buffer(), entry)];
-            state.log.buffer().getBytes(entry + BatchFlyweight.ENTRY_HEADER_LENGTH, payload);
-            if (BatchFlyweight.isFragment(state.log.buffer(), entry))
+            final byte[] payload = new byte[BatchFlyweight.entryLength(state.store.log().buffer(), entry)];
+            state.store.log().buffer().getBytes(entry + BatchFlyweight.ENTRY_HEADER_LENGTH, payload);
+            if (BatchFlyweight.isFragment(state.store.log().buffer(), entry))
             {
                 // nobody knew the distance when it was offered
                 Arrays.fill(payload, FragmentFlyweight.DISTANCE_OFFSET, FragmentFlyweight.OFFSET_OFFSET, (byte)0);
             }
-            if (BatchFlyweight.topic(state.log.buffer(), run) == BatchFlyweight.TABLE_TOPIC)
+            if (BatchFlyweight.topic(state.store.log().buffer(), run) == BatchFlyweight.TABLE_TOPIC)
             {
-                clearVersion(new UnsafeBuffer(payload), BatchFlyweight.isFragment(state.log.buffer(), entry));
+                clearVersion(new UnsafeBuffer(payload), BatchFlyweight.isFragment(state.store.log().buffer(), entry));
             }
             sequences.merge(
-                new Content(BatchFlyweight.topic(state.log.buffer(), run), ByteBuffer.wrap(payload)),
+                new Content(BatchFlyweight.topic(state.store.log().buffer(), run), ByteBuffer.wrap(payload)),
                 sequence,
                 (a, b) -> 0L);
         }
@@ -214,10 +215,10 @@ final class ReceiptOracle
 
     private static boolean lacks(final SimulatedNode other, final Published message)
     {
-        final NodeState state = other.agent().state();
-        final Origin origin = state.origins.find(message.origin);
+        final NodeComponents state = other.agent().state();
+        final Origin origin = state.store.origins().find(message.origin);
         final boolean isAccepted = origin == null ?
-            state.origins.tombstone(message.origin) >= message.sequence :
+            state.store.origins().tombstone(message.origin) >= message.sequence :
             origin.window.nextMissing(message.sequence) > message.sequence;
         return !isAccepted || other.clients().stream()
             .anyMatch((client) -> !client.isOrdered() && // that one may have skipped what others got

@@ -231,7 +231,7 @@ public final class SimulatedNode
         {
             case JOURNAL_RESTORED -> restoredTableCount;
             case JOURNAL_APPENDED -> journal == null ? 0 : journal.tableCount() - restoredTableCount;
-            case HISTORY_SKIPPED -> TableTraffic.skippedCount(agent.state().origins, ledger());
+            case HISTORY_SKIPPED -> TableTraffic.skippedCount(agent.state().store.origins(), ledger());
             // once they are settled
             case MESSAGES_CONFIRMED -> tableTraffic.count(CounterDescriptor.MESSAGES_POINT_TO_POINT);
             default -> tableTraffic.count(descriptor);
@@ -569,7 +569,7 @@ public final class SimulatedNode
         {
             evidence.onCycle(counter(CounterDescriptor.GAPS_DECLARED), counter(CounterDescriptor.PEERS_LIVE));
         }
-        tableTraffic.scan(agent.state().log, ledger());
+        tableTraffic.scan(agent.state().store.log(), ledger());
         receipts.afterCycle();
         notePublished(timeNs);
         work += poll();

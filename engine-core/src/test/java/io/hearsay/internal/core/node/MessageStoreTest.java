@@ -1,5 +1,6 @@
 package io.hearsay.internal.core.node;
 
+import io.hearsay.internal.core.agent.NodeComponents;
 import io.hearsay.internal.core.agent.NodeFixture;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
@@ -15,12 +16,12 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-class NodeStateTest
+class MessageStoreTest
 {
     private static final int MAX_ORIGINS = 300;
 
     private final NodeFixture fixture = new NodeFixture();
-    private NodeState node;
+    private NodeComponents node;
 
     @Test
     void shouldForgetAnIdleOriginWhereverItIsAndLeaveTheLogAlone()
@@ -32,15 +33,15 @@ class NodeStateTest
             {
                 if (i != idle)
                 {
-                    append(node.origins.find(i));
+                    append(node.store.origins().find(i));
                 }
             }
 
-            assertTrue(node.makeOriginRoom());
+            assertTrue(node.store.makeOriginRoom());
 
-            assertNull(node.origins.find(idle));
+            assertNull(node.store.origins().find(idle));
             assertEquals(idle == 1 ? 1 : 1 + (idle - 1) / 26, fixture.count(CounterDescriptor.ORIGINS_EVICTED));
-            assertEquals(0, node.log.tail(), "the log was emptied for nothing");
+            assertEquals(0, node.store.log().tail(), "the log was emptied for nothing");
         }
     }
 
@@ -48,42 +49,42 @@ class NodeStateTest
     void shouldForgetAllIdleOriginsInOneCycleBeforeTheLogIsTouched()
     {
         fill();
-        append(node.origins.find(150));
+        append(node.store.origins().find(150));
         for (int i = 0; i < MAX_ORIGINS - 2; i++)
         {
-            assertTrue(node.makeOriginRoom());
-            node.origins.add(1_000_000 + i, 0, 0).accept(2, 2, 0); // something is missing
+            assertTrue(node.store.makeOriginRoom());
+            node.store.origins().add(1_000_000 + i, 0, 0).accept(2, 2, 0); // something is missing
         }
-        assertNotNull(node.origins.find(150));
-        assertEquals(0, node.log.tail());
+        assertNotNull(node.store.origins().find(150));
+        assertEquals(0, node.store.log().tail());
 
-        assertTrue(node.makeOriginRoom());
-        assertNull(node.origins.find(150));
-        assertEquals(node.log.head(), node.log.tail());
-        node.origins.add(2_000_000, 0, 0).accept(2, 2, 0);
-        assertFalse(node.makeOriginRoom());
+        assertTrue(node.store.makeOriginRoom());
+        assertNull(node.store.origins().find(150));
+        assertEquals(node.store.log().head(), node.store.log().tail());
+        node.store.origins().add(2_000_000, 0, 0).accept(2, 2, 0);
+        assertFalse(node.store.makeOriginRoom());
     }
 
     private void fill()
     {
-        node = new NodeState(fixture.context(new Settings().set(EngineOption.MAX_ORIGINS, MAX_ORIGINS)));
+        node = new NodeComponents(fixture.context(new Settings().set(EngineOption.MAX_ORIGINS, MAX_ORIGINS)));
         for (int i = 1; i < MAX_ORIGINS; i++)
         {
-            node.origins.add(i, 0, 0);
+            node.store.origins().add(i, 0, 0);
         }
-        assertTrue(node.origins.isFull());
+        assertTrue(node.store.origins().isFull());
     }
 
     private void append(final Origin origin)
     {
         final int length =
             RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH;
-        final int offset = node.claim(length, 1);
+        final int offset = node.store.claim(length, 1);
         final int run = offset + RecordDescriptor.BODY_OFFSET;
-        BatchFlyweight.putHeader(node.log.buffer(), run, origin.id(), 1, 0, 1, 1);
-        BatchFlyweight.entryLength(node.log.buffer(), run + BatchFlyweight.HEADER_LENGTH, 0);
-        node.log.append(offset, length, RecordDescriptor.BATCH, 0, origin.index(), 0);
-        node.index.put(origin.index(), 1, 1, offset);
+        BatchFlyweight.putHeader(node.store.log().buffer(), run, origin.id(), 1, 0, 1, 1);
+        BatchFlyweight.entryLength(node.store.log().buffer(), run + BatchFlyweight.HEADER_LENGTH, 0);
+        node.store.log().append(offset, length, RecordDescriptor.BATCH, 0, origin.index(), 0);
+        node.store.index().put(origin.index(), 1, 1, offset);
         origin.accept(1, 1, 0);
         origin.retained(1, 1);
     }

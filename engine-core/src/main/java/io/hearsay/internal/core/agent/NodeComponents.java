@@ -1,0 +1,90 @@
+package io.hearsay.internal.core.agent;
+
+import java.util.random.RandomGenerator;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.GossipContext;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.RttStats;
+import io.hearsay.internal.core.node.StalePeerBits;
+import io.hearsay.internal.core.node.Topology;
+import io.hearsay.internal.core.origin.OriginTable;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.spi.OriginAuthenticator;
+import io.hearsay.internal.core.spi.SenderKeys;
+import io.hearsay.internal.core.table.EntryReceiver;
+import io.hearsay.internal.core.table.TableStore;
+import org.agrona.ErrorHandler;
+
+/**
+ * Creates the stateful components that the protocol classes of one node share. Only the wiring in this package and
+ * tests use this holder; every other class receives the individual components that it needs.
+ */
+public final class NodeComponents
+{
+    public final CycleClock clock;
+    public final LocalNode localNode;
+    public final Topology topology;
+    public final RttStats rtt;
+    public final MessageStore store;
+    public final PeerTable peers;
+    public final StalePeerBits staleBits;
+    public final PacketSender sender;
+    public final TableStore table;
+    public final EntryReceiver entryReceiver;
+    /** Null if all nodes encrypt with the shared cluster key. */
+    public final SenderKeys keys;
+    /** Null if origin authentication is disabled. */
+    public final OriginAuthenticator authenticator;
+    public final RandomGenerator random;
+    public final Settings settings;
+    public final EngineCounters counters;
+    public final ErrorHandler errorHandler;
+
+    public NodeComponents(final GossipContext context)
+    {
+        settings = context.settings();
+        counters = context.counters();
+        errorHandler = context.errorHandler();
+        random = context.random();
+        authenticator = context.proof();
+        keys = context.protection().senderKeys();
+        clock = new CycleClock();
+
+        final long nodeId = keys == null ? context.nodeId() : keys.nodeId(context.nodeId());
+        final OriginTable origins = new OriginTable(
+            settings.getInt(EngineOption.MAX_ORIGINS),
+            settings.getInt(EngineOption.ORIGIN_TOMBSTONES),
+            context.journal() != null);
+        localNode = new LocalNode(origins.add(nodeId, 0, CycleClock.START_NS));
+        final int logLength = settings.getInt(EngineOption.LOG_LENGTH);
+        store =
+            new MessageStore(clock, localNode, origins, context.journal(), counters, logLength, context.logMemory());
+        table =
+            new TableStore(settings.getInt(EngineOption.TABLE_LENGTH), context.tableMemory(), counters, errorHandler);
+        entryReceiver = new EntryReceiver(table, counters, errorHandler);
+
+        staleBits = new StalePeerBits(origins.holes());
+        peers = new PeerTable(context.transport(), settings, random, counters, staleBits);
+        topology = new Topology(localNode, peers, settings);
+        rtt = new RttStats(clock, settings);
+
+        final int configured = settings.getInt(EngineOption.MAX_DATAGRAM_LENGTH);
+        final int maxDatagramLength = configured > 0 ? configured : context.transport().maxDatagramLength();
+        sender = new PacketSender(
+            nodeId, context.transport(), context.protection(), authenticator, peers, counters, maxDatagramLength);
+    }
+
+    /** Starts a duty cycle at the given monotonic and wall-clock times. */
+    public void onCycle(final long monotonicNs, final long epochUs)
+    {
+        clock.update(monotonicNs, epochUs);
+        store.onCycle();
+        topology.onCycle();
+    }
+}

@@ -1,0 +1,40 @@
+package io.hearsay.internal.core.clients;
+
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.LatencyDescriptor;
+import io.hearsay.internal.core.log.MessageLog;
+import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.node.CycleClock;
+
+/**
+ * Records the time from publication to delivery in the latency histogram.
+ */
+final class DeliveryLatency
+{
+    private final CycleClock clock;
+    private final MessageLog log;
+    private final EngineCounters counters;
+
+    DeliveryLatency(final CycleClock clock, final MessageLog log, final EngineCounters counters)
+    {
+        this.clock = clock;
+        this.log = log;
+        this.counters = counters;
+    }
+
+    /**
+     * Samples the latency of a delivered record if its origin pushed it directly after the client attached. Only then
+     * is the send time of the packet close to the publication time.
+     */
+    void onDelivered(final int record, final long attachedAt)
+    {
+        final int others = RecordDescriptor.LOCAL | RecordDescriptor.BY_PULL | RecordDescriptor.MOVED;
+        final int flags = RecordDescriptor.flags(log.buffer(), record);
+        if ((flags & (RecordDescriptor.FROM_ORIGIN | others)) == RecordDescriptor.FROM_ORIGIN &&
+            log.position(record) >= attachedAt)
+        {
+            counters.histogram(LatencyDescriptor.PUBLISH_TO_DELIVER).record(
+                clock.nowUs() - log.buffer().getLong(record + RecordDescriptor.SENT_AT_OFFSET));
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package io.hearsay.internal.core.node;
+
+/**
+ * Caches the time of the current duty cycle. The agent reads the system clocks once per cycle, so all components see
+ * the same time throughout a cycle.
+ */
+public final class CycleClock
+{
+    public static final long MS_NS = 1_000_000L;
+
+    /** Monotonic time at which every engine starts. It is one day, so a timestamp of 0 is always far in the past. */
+    public static final long START_NS = 86_400_000_000_000L;
+
+    private long nowNs;
+    private long nowUs;
+    private long nowMs;
+
+    public void update(final long monotonicNs, final long epochUs)
+    {
+        nowNs = monotonicNs;
+        nowUs = epochUs;
+        nowMs = epochUs / 1_000;
+    }
+
+    /** Returns the monotonic time of the current duty cycle, in nanoseconds. */
+    public long nowNs()
+    {
+        return nowNs;
+    }
+
+    /** Returns the wall-clock time of the current duty cycle, in microseconds since the epoch. */
+    public long nowUs()
+    {
+        return nowUs;
+    }
+
+    /** Returns the wall-clock time of the current duty cycle, in milliseconds since the epoch. */
+    public long nowMs()
+    {
+        return nowMs;
+    }
+}

@@ -1,0 +1,323 @@
+package io.hearsay.internal.core.node;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.log.EvictionHandler;
+import io.hearsay.internal.core.log.MessageLog;
+import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.OriginTable;
+import io.hearsay.internal.core.origin.RetainedIndex;
+import io.hearsay.internal.core.origin.RetainedRanges;
+import io.hearsay.internal.core.rings.DeliveryDescriptor;
+import io.hearsay.internal.core.spi.MessageJournal;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Keeps the message log, its index and the origin table consistent. It admits new records and origins, evicts old ones
+ * to free capacity, and records whether the log applied back pressure in the current duty cycle.
+ */
+public final class MessageStore implements EvictionHandler
+{
+    private final CycleClock clock;
+    private final LocalNode localNode;
+    private final OriginTable origins;
+    private final MessageJournal journal;
+    private final EngineCounters counters;
+    private final MessageLog log;
+    private final RetainedIndex index;
+    private final RetainedRanges ranges;
+    private Shortage shortage = Shortage.NONE;
+    private int lastEvictedOrigin = Origin.NONE;
+    private int lastForgotten;
+    private long forgettingNs = Long.MIN_VALUE;
+    private int visitsLeft;
+
+    public MessageStore(
+        final CycleClock clock,
+        final LocalNode localNode,
+        final OriginTable origins,
+        final MessageJournal journal,
+        final EngineCounters counters,
+        final int logLength,
+        final UnsafeBuffer logMemory)
+    {
+        this.clock = clock;
+        this.localNode = localNode;
+        this.origins = origins;
+        this.journal = journal;
+        this.counters = counters;
+        log = logMemory == null ?
+            new MessageLog(logLength, this) : new MessageLog(requireLength(logMemory, logLength), this);
+        index = new RetainedIndex(RetainedIndex.pageCount(logLength, origins.capacity()));
+        ranges = new RetainedRanges(index, journal);
+    }
+
+    public MessageLog log()
+    {
+        return log;
+    }
+
+    public RetainedIndex index()
+    {
+        return index;
+    }
+
+    public RetainedRanges ranges()
+    {
+        return ranges;
+    }
+
+    public OriginTable origins()
+    {
+        return origins;
+    }
+
+    /** Returns the journal, or null if journaling is disabled. */
+    public MessageJournal journal()
+    {
+        return journal;
+    }
+
+    /** Returns the most severe reason for which the log rejected a record in the current duty cycle. */
+    public Shortage shortage()
+    {
+        return shortage;
+    }
+
+    public void onCycle()
+    {
+        shortage = Shortage.NONE;
+    }
+
+    /** Claim room for a record of messages in log and index. Returns its offset, or {@link MessageLog#FULL}. */
+    public int claim(final int recordLength, final int sequenceCount)
+    {
+        return claim(recordLength, sequenceCount, 0);
+    }
+
+    /** Like {@link #claim(int, int)}, but <code>spare</code> bytes must stay free for others. */
+    public int claim(final int recordLength, final int sequenceCount, final int spare)
+    {
+        final int offset = makeIndexRoom(sequenceCount) ? log.claim(recordLength, spare) : MessageLog.FULL;
+        if (offset == MessageLog.FULL)
+        {
+            onRefused(spare);
+        }
+
+        return offset;
+    }
+
+    /** The log had no room for something, or would not have left <code>spare</code> bytes for others. */
+    public void onRefused(final int spare)
+    {
+        if (spare == 0)
+        {
+            shortage = Shortage.FULL;
+        }
+        else
+        {
+            onReserved();
+        }
+    }
+
+    /** Something was refused only because its room is reserved for others. */
+    public void onReserved()
+    {
+        shortage = shortage == Shortage.NONE ? Shortage.RESERVED : shortage;
+    }
+
+    /**
+     * Make room for another origin if there is none. Forgets one of which nothing is retained or missing; if there is
+     * none, evicts the oldest records until there is one.
+     */
+    public boolean makeOriginRoom()
+    {
+        while (origins.isFull() && forgetIdleOrigin())
+        {
+            // more than one is too many after this node took a new id
+        }
+
+        final long lapEnd = log.head();
+        while (origins.isFull())
+        {
+            lastEvictedOrigin = Origin.NONE;
+            if (log.tail() >= lapEnd)
+            {
+                return false;
+            }
+            if (!log.evictOldest())
+            {
+                shortage = Shortage.FULL; // a cursor has not passed the oldest record
+                return false;
+            }
+
+            final Origin candidate = lastEvictedOrigin == Origin.NONE ? null : origins.at(lastEvictedOrigin);
+            if (candidate != null && isForgettable(candidate))
+            {
+                forget(candidate);
+            }
+        }
+
+        return true;
+    }
+
+    /** Whether nothing is lost with an origin except stored messages, which are then no longer given to peers. */
+    public boolean isForgettable(final Origin origin)
+    {
+        return origin != localNode.origin() && origin.retainedCount() == 0 && origin.gapCount == 0 &&
+            origin.window.firstHole() == null && origin.advertisedRanges.next == null && origin.session < 0;
+    }
+
+    public void forget(final Origin origin)
+    {
+        origin.isHot = false;
+        counters.add(CounterDescriptor.TOMBSTONES_EVICTED, origins.forget(origin));
+        counters.increment(CounterDescriptor.ORIGINS_EVICTED);
+    }
+
+    /**
+     * Tell a client of another node. Returns false if the log has no room.
+     *
+     * @param cause of {@link DeliveryDescriptor}.
+     */
+    public boolean report(final long clientId, final long about, final int count, final int cause)
+    {
+        final int length = RecordDescriptor.BODY_OFFSET + DeliveryDescriptor.GAP_LENGTH;
+        final int offset = claim(length, 0);
+        if (offset == MessageLog.FULL)
+        {
+            return false;
+        }
+
+        DeliveryDescriptor.putGap(log.buffer(), offset + RecordDescriptor.BODY_OFFSET, about, 1, count, cause);
+        log.append(offset, length, RecordDescriptor.GAP, 0, Origin.NONE, Origin.NONE, clientId);
+        return true;
+    }
+
+    /**
+     * Keeps the newest own message. Otherwise a peer that missed it could never learn that anything is missing, once
+     * the logs have moved on and this node publishes nothing more.
+     * <p>
+     * Also keeps the member entry while the message after it is unacknowledged, so that a peer which receives that
+     * message late finds no gap before it. Keeping it longer would advertise the stream from its start, and new nodes
+     * would wait for all the evicted messages in between.
+     */
+    @Override
+    public boolean isKept(final int offset)
+    {
+        final UnsafeBuffer buffer = log.buffer();
+        if (!RecordDescriptor.is(buffer, offset, RecordDescriptor.LOCAL) ||
+            RecordDescriptor.originIndex(buffer, offset) != localNode.origin().index())
+        {
+            return false;
+        }
+
+        final long last = RecordDescriptor.last(buffer, offset);
+        return last >= localNode.origin().window.highest() ||
+            last >= localNode.entryFirst() && RecordDescriptor.first(buffer, offset) <= localNode.entryLast() &&
+            isUnacknowledged(localNode.entryLast() + 1);
+    }
+
+    private boolean isUnacknowledged(final long sequence)
+    {
+        final int record = index.get(localNode.origin().index(), sequence);
+        return record >= 0 && RecordDescriptor.is(log.buffer(), record, RecordDescriptor.UNACKED);
+    }
+
+    @Override
+    public void onEvict(final int offset)
+    {
+        final UnsafeBuffer buffer = log.buffer();
+        if (RecordDescriptor.isReport(buffer, offset))
+        {
+            return;
+        }
+
+        final int body = offset + RecordDescriptor.BODY_OFFSET;
+        final int originIndex = RecordDescriptor.originIndex(buffer, offset);
+        final Origin origin = origins.at(originIndex);
+        lastEvictedOrigin = originIndex;
+        if (RecordDescriptor.kind(buffer, offset) == RecordDescriptor.GAP)
+        {
+            index.remove(originIndex, buffer.getLong(body + DeliveryDescriptor.GAP_FIRST_OFFSET), 1);
+            origin.gapCount--;
+        }
+        else
+        {
+            final long first = BatchFlyweight.firstSequence(buffer, body);
+            final int count = BatchFlyweight.count(buffer, body);
+            index.remove(originIndex, first, count);
+            origin.evicted(index, first, count);
+            if (!RecordDescriptor.is(buffer, offset, RecordDescriptor.JOURNALED))
+            {
+                origin.lost(first, first + count - 1);
+            }
+        }
+    }
+
+    @Override
+    public void onMove(final int offset)
+    {
+        final UnsafeBuffer buffer = log.buffer();
+        final int body = offset + RecordDescriptor.BODY_OFFSET;
+        index.put(
+            RecordDescriptor.originIndex(buffer, offset),
+            BatchFlyweight.firstSequence(buffer, body),
+            BatchFlyweight.count(buffer, body),
+            offset);
+    }
+
+    /**
+     * Goes through the origins in rotation, so that one lap per cycle finds all that may be forgotten in it. Origins
+     * with stored messages are forgotten only in a second lap.
+     */
+    private boolean forgetIdleOrigin()
+    {
+        final int lap = origins.indexLimit();
+        if (forgettingNs != clock.nowNs())
+        {
+            forgettingNs = clock.nowNs();
+            visitsLeft = journal == null ? lap : 2 * lap;
+        }
+
+        while (visitsLeft > 0)
+        {
+            visitsLeft--;
+            lastForgotten = lastForgotten + 1 < origins.indexLimit() ? lastForgotten + 1 : 0;
+            final Origin candidate = origins.at(lastForgotten);
+            if (candidate != null && isForgettable(candidate) && (visitsLeft < lap || !ranges.isStored(candidate)))
+            {
+                forget(candidate);
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private boolean makeIndexRoom(final int sequenceCount)
+    {
+        final long lapEnd = log.head();
+        while (!index.hasRoom(sequenceCount))
+        {
+            if (log.tail() >= lapEnd || !log.evictOldest())
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private static UnsafeBuffer requireLength(final UnsafeBuffer memory, final int logLength)
+    {
+        if (memory.capacity() != logLength + MessageLog.TRAILER_LENGTH)
+        {
+            throw new IllegalArgumentException("memory of " + memory.capacity() + " bytes for a log of " + logLength);
+        }
+
+        return memory;
+    }
+}
