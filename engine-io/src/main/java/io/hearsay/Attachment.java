@@ -19,9 +19,9 @@ final class Attachment
     private volatile ClientConnection polled;
     private volatile boolean isClosed;
     /** Whether the application calls {@link #keepAlive()}, because no thread does. */
-    final boolean isExternallyKept;
+    final boolean isManualKeepAlive;
     private final Host host;
-    private long keepDeadlineNs;
+    private long heartbeatDeadlineNs;
     /** ID of the last request that may have used a previous connection. */
     private volatile long lastStaleRequestId;
     /** The latest connection whose preceding gap was reported. Polling thread only. */
@@ -33,9 +33,9 @@ final class Attachment
         this.connector = connector;
         reconnector = connector.context.reattaches ? new Reconnector(connector) : null;
         isPublishOnly = connector.context.isPublishOnly();
-        isExternallyKept = connector.context.isExternallyKept();
+        isManualKeepAlive = connector.context.isManualKeepAlive();
         host = connector.host;
-        keepDeadlineNs = host.nanoTime();
+        heartbeatDeadlineNs = host.nanoTime();
         current = connector.connect();
         polled = current;
     }
@@ -73,14 +73,14 @@ final class Attachment
         final ClientConnection connection = enter();
         if (connection == null)
         {
-            return GossipClient.CLOSED;
+            return ResultCodes.CLOSED;
         }
 
         try
         {
-            if (length > GossipClient.MAX_CLAIM_LENGTH)
+            if (length > ClientConnection.MAX_CLAIM_LENGTH)
             {
-                return connection.offerParts(buffer, offset, length, topic, flags);
+                return connection.offerFragmented(buffer, offset, length, topic, flags);
             }
 
             final long index = connection.claim(length, topic, flags);
@@ -111,7 +111,7 @@ final class Attachment
         final ClientConnection connection = enter();
         if (connection == null)
         {
-            return GossipClient.CLOSED;
+            return ResultCodes.CLOSED;
         }
 
         try
@@ -130,7 +130,7 @@ final class Attachment
         final ClientConnection connection = enter();
         if (connection == null)
         {
-            return GossipClient.CLOSED;
+            return ResultCodes.CLOSED;
         }
 
         final long index = connection.claim(length, topic, flags);
@@ -140,7 +140,7 @@ final class Attachment
             return index;
         }
 
-        final long position = connection.positionBehind((int)index, length);
+        final long position = connection.positionAfter((int)index, length);
         connection.wrap(claim, (int)index, length);
         return position;
     }
@@ -154,8 +154,8 @@ final class Attachment
         }
 
         final long position = connection.deliveryPosition();
-        final int count = connection.isCorrupt() ? 0 : connection.poll(handler, limit);
-        final boolean isDrained = count == 0 && limit > 0 && !connection.isRefusedByHandler() &&
+        final int count = connection.reader.isCorrupt() ? 0 : connection.poll(handler, limit);
+        final boolean isDrained = count == 0 && limit > 0 && !connection.reader.isAbortedByHandler() &&
             connection.deliveryPosition() == position; // else gaps were read
         if (!isDrained || isClosed)
         {
@@ -175,7 +175,7 @@ final class Attachment
     private void reconcile(final ClientConnection previous, final ClientConnection next)
     {
         final ClientContext context = connector.context;
-        if (gapReportedFor != next && !context.follows())
+        if (gapReportedFor != next && !context.tailsJournal())
         {
             gapReportedFor = next;
             if (context.gapHandler != null)
@@ -200,33 +200,33 @@ final class Attachment
     /** Keep the client alive if that is up to the application, and due. Returns 1 if it was, else 0. */
     int keepAlive()
     {
-        return isExternallyKept ? keepIfDue() : 0;
+        return isManualKeepAlive ? maintainIfDue() : 0;
     }
 
     /** A cycle of the host that keeps the client alive in the place of a thread. */
-    int keepOnHost()
+    int doWork()
     {
-        return isClosed ? Host.ENDED : keepIfDue();
+        return isClosed ? Host.ENDED : maintainIfDue();
     }
 
-    private int keepIfDue()
+    private int maintainIfDue()
     {
         final long nowNs = host.nanoTime();
-        if (keepDeadlineNs - nowNs > 0)
+        if (heartbeatDeadlineNs - nowNs > 0)
         {
             return 0;
         }
 
-        keepDeadlineNs = nowNs + current.beatIntervalNs;
-        keep(nowNs);
+        heartbeatDeadlineNs = nowNs + current.heartbeatIntervalNs;
+        maintain(nowNs);
         return 1;
     }
 
     /** Exchange heartbeats, and reattach if the engine is gone. */
-    void keep(final long nowNs)
+    void maintain(final long nowNs)
     {
         final ClientConnection connection = current;
-        connection.beat(nowNs);
+        connection.heartbeat(nowNs);
         if (reconnector == null)
         {
             return;
@@ -258,7 +258,7 @@ final class Attachment
             }
             else
             {
-                next.follow(old);
+                next.continueFrom(old);
                 lastStaleRequestId = connector.requests.lastId();
                 current = next;
                 polled = isPublishOnly ? next : polled;
@@ -281,11 +281,11 @@ final class Attachment
         }
 
         final ClientConnection connection = current;
-        return connection.closeReason() != 0 || connection.isRefused();
+        return connection.closeReason() != 0 || connection.isRejected();
     }
 
     /** Whether the client is closed, or its engine gone for good. */
-    boolean isOver()
+    boolean isTerminated()
     {
         return isClosed() || reconnector == null && !current.isConnected();
     }

@@ -1,28 +1,20 @@
 package io.hearsay;
 
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import java.util.function.ToLongFunction;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.Fragmenter;
-import io.hearsay.internal.core.rings.MessageAssembler;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
-import io.hearsay.internal.core.table.TableReader;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.shm.ClientFile;
 import io.hearsay.internal.shm.ClientFileDescriptor;
 import io.hearsay.internal.shm.CommandDescriptor;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.EngineFileDescriptor;
-import io.hearsay.internal.shm.FileFailure;
 import io.hearsay.internal.shm.HeartbeatMonitor;
-import io.hearsay.internal.shm.TableFile;
-import io.hearsay.internal.status.EngineStatus;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -36,30 +28,25 @@ import org.agrona.concurrent.ringbuffer.RecordDescriptor;
 final class ClientConnection
 {
     /** Shortest silence after which an engine counts as dead: several heartbeats. */
-    static final long MIN_ENGINE_SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    static final long MIN_ENGINE_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    static final int MAX_CLAIM_LENGTH = BatchFlyweight.MAX_PAYLOAD_LENGTH;
 
-    private static final long MIN_BEAT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final long MAX_BEAT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final int BEATS_PER_TIMEOUT = 10;
-    private static final ControlledMessageHandler NO_MESSAGES =
-        (payload, offset, length, header) -> ControlledMessageHandler.Action.CONTINUE;
+    private static final long MIN_HEARTBEAT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long MAX_HEARTBEAT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final int HEARTBEATS_PER_TIMEOUT = 10;
 
-    private final Path directory;
     private final Host host;
     private final ClientFile file;
     private final EngineFile engine;
     final EngineLink link;
+    final EngineView view;
+    final MessageReader reader;
     final PendingWrites pendingWrites;
     private final ManyToOneRingBuffer publication;
-    private final DeliveryWalker deliveryWalker;
-    private final ReassemblyBudget reassemblyBudget = new ReassemblyBudget();
-    /** Null if the client does not read the journal. */
-    private final JournalReplay replay;
-    private final HeartbeatMonitor engineLife;
+    private final HeartbeatMonitor engineHeartbeat;
     private final boolean reattaches;
-    final long beatIntervalNs;
+    final long heartbeatIntervalNs;
     private final UseCount uses = new UseCount(this::free);
-    private DeliveryWalker walker;
     private volatile boolean isEngineAlive = true;
     private volatile int lastReason;
     private volatile long nodeId;
@@ -67,37 +54,26 @@ final class ClientConnection
     private long firstPosition;
     private long confirmedBefore;
     private int engineGeneration;
-    /** Created on first use. Guarded by this. */
-    private EngineStatus status;
-    /** Opened on first use. Guarded by this. */
-    private TableFile table;
 
     ClientConnection(
         final Connector connector, final ClientFile file, final EngineFile engine, final JournalReplay replay)
     {
-        final ClientContext context = connector.context;
-        directory = connector.directory;
         host = connector.host;
-        this.replay = replay;
         this.file = file;
         this.engine = engine;
         link = new EngineLink(host, engine, file.id());
         publication = file.publication();
         pendingWrites = new PendingWrites(publication);
-        final MessageAssembler assembler = replay != null ? replay.walker.assembler :
-            DeliveryWalker.newAssembler(context.gapHandler, reassemblyBudget::tryReserve, host);
-        final MemberDirectory members = new MemberDirectory(connector.memberHandler, this::members);
-        deliveryWalker = new DeliveryWalker(
-            file.delivery(), context.gapHandler, connector.requests, assembler, members);
-        walker = replay == null ? deliveryWalker : replay.walker;
-        walker.header.members = members;
-        reattaches = context.reattaches;
+        view = new EngineView(connector.directory, engine, uses, this::isConnected);
+        reader = new MessageReader(connector, file, view, replay);
+        reattaches = connector.context.reattaches;
         nodeId = engine.nodeId();
         final long timeoutNs = engine.info().livenessTimeoutNs();
-        beatIntervalNs =
-            Math.min(MAX_BEAT_INTERVAL_NS, Math.max(MIN_BEAT_INTERVAL_NS, timeoutNs / BEATS_PER_TIMEOUT));
-        engineLife =
-            new HeartbeatMonitor(Math.max(MIN_ENGINE_SILENCE_NS, timeoutNs), engine.activityMs(), host.nanoTime());
+        heartbeatIntervalNs =
+            Math.min(
+                MAX_HEARTBEAT_INTERVAL_NS, Math.max(MIN_HEARTBEAT_INTERVAL_NS, timeoutNs / HEARTBEATS_PER_TIMEOUT));
+        engineHeartbeat =
+            new HeartbeatMonitor(Math.max(MIN_ENGINE_TIMEOUT_NS, timeoutNs), engine.activityMs(), host.nanoTime());
     }
 
     long id()
@@ -124,13 +100,13 @@ final class ClientConnection
     /** Claim room for a message. Returns the record's index in the ring, or a code of {@link GossipClient}. */
     long claim(final int length, final int topic, final int flags)
     {
-        if (length > GossipClient.MAX_CLAIM_LENGTH)
+        if (length > MAX_CLAIM_LENGTH)
         {
-            return GossipClient.TOO_LONG;
+            return ResultCodes.TOO_LONG;
         }
-        if (!isServed())
+        if (!isAttached())
         {
-            return refusal();
+            return disconnectedResult();
         }
 
         final int index = publication.tryClaim(
@@ -138,7 +114,7 @@ final class ClientConnection
             PublicationDescriptor.payloadOffset(flags) + length);
         if (index < 0)
         {
-            return noRoom(flags);
+            return onRingFull(flags);
         }
 
         publication.buffer().putInt(index + PublicationDescriptor.TOPIC_OFFSET, topic);
@@ -146,7 +122,7 @@ final class ClientConnection
         return index;
     }
 
-    private boolean isServed()
+    private boolean isAttached()
     {
         return file.state() == ClientFileDescriptor.STATE_ATTACHED && isEngineAlive;
     }
@@ -155,16 +131,16 @@ final class ClientConnection
      * Publish a message that is too long for a claim. Returns the position behind it, or a negative code of
      * {@link GossipClient}.
      */
-    long offerParts(
+    long offerFragmented(
         final DirectBuffer buffer, final int offset, final int length, final int topic, final int flags)
     {
         if (length > maxMessageLength())
         {
-            return GossipClient.TOO_LONG;
+            return ResultCodes.TOO_LONG;
         }
-        if (!isServed())
+        if (!isAttached())
         {
-            return refusal();
+            return disconnectedResult();
         }
 
         return onWritten(Fragmenter.write(publication, topic, flags, buffer, offset, length), flags);
@@ -174,10 +150,10 @@ final class ClientConnection
     {
         if (end == Fragmenter.NO_ROOM)
         {
-            return noRoom(flags);
+            return onRingFull(flags);
         }
 
-        return file.state() == ClientFileDescriptor.STATE_ATTACHED ? firstPosition + end : refusal();
+        return file.state() == ClientFileDescriptor.STATE_ATTACHED ? firstPosition + end : disconnectedResult();
     }
 
     int maxMessageLength()
@@ -192,7 +168,7 @@ final class ClientConnection
      * @param header of a request or an answer; may be empty.
      */
     long offerTo(
-        final long to,
+        final long destinationId,
         final DirectBuffer header,
         final DirectBuffer buffer,
         final int offset,
@@ -202,55 +178,55 @@ final class ClientConnection
         final int headerLength = header.capacity();
         if (length > maxMessageLength() - headerLength)
         {
-            return GossipClient.TOO_LONG;
+            return ResultCodes.TOO_LONG;
         }
-        if (!isServed())
+        if (!isAttached())
         {
-            return refusal();
+            return disconnectedResult();
         }
 
-        final int wholeLength = headerLength + length;
-        if (wholeLength > GossipClient.MAX_CLAIM_LENGTH)
+        final int totalLength = headerLength + length;
+        if (totalLength > MAX_CLAIM_LENGTH)
         {
-            final long end = Fragmenter.writeTo(publication, to, topic, header, buffer, offset, length);
+            final long end = Fragmenter.writeTo(publication, destinationId, topic, header, buffer, offset, length);
             return onWritten(end, PublicationDescriptor.POINT_TO_POINT);
         }
 
-        final long index = claim(wholeLength, topic, PublicationDescriptor.POINT_TO_POINT);
+        final long index = claim(totalLength, topic, PublicationDescriptor.POINT_TO_POINT);
         if (index < 0)
         {
             return index;
         }
 
-        final int at = (int)index + PublicationDescriptor.payloadOffset(PublicationDescriptor.POINT_TO_POINT);
-        publication.buffer().putLong(at - PublicationDescriptor.TO_LENGTH, to);
-        publication.buffer().putBytes(at, header, 0, headerLength);
-        publication.buffer().putBytes(at + headerLength, buffer, offset, length);
-        final long position = positionBehind((int)index, PublicationDescriptor.TO_LENGTH + wholeLength);
-        return release((int)index, true) ? position : refusal();
+        final int headerOffset = (int)index + PublicationDescriptor.payloadOffset(PublicationDescriptor.POINT_TO_POINT);
+        publication.buffer().putLong(headerOffset - PublicationDescriptor.TO_LENGTH, destinationId);
+        publication.buffer().putBytes(headerOffset, header, 0, headerLength);
+        publication.buffer().putBytes(headerOffset + headerLength, buffer, offset, length);
+        final long position = positionAfter((int)index, PublicationDescriptor.TO_LENGTH + totalLength);
+        return release((int)index, true) ? position : disconnectedResult();
     }
 
-    private long refusal()
+    private long disconnectedResult()
     {
-        return isRefused() || closeReason() != 0 ? GossipClient.CLOSED : GossipClient.NOT_CONNECTED;
+        return isRejected() || closeReason() != 0 ? ResultCodes.CLOSED : ResultCodes.NOT_CONNECTED;
     }
 
-    private long noRoom(final int flags)
+    private long onRingFull(final int flags)
     {
-        if ((flags & GossipClient.BEST_EFFORT) != 0)
+        if ((flags & PublicationDescriptor.BEST_EFFORT) != 0)
         {
             file.countDropped();
-            return GossipClient.DROPPED;
+            return ResultCodes.DROPPED;
         }
 
-        return GossipClient.BACK_PRESSURED;
+        return ResultCodes.BACK_PRESSURED;
     }
 
     /**
      * Position behind a claimed message. Until its commit the engine cannot pass it, so the end of the ring is at most
      * one lap ahead.
      */
-    long positionBehind(final int index, final int length)
+    long positionAfter(final int index, final int length)
     {
         final long tail = publication.producerPosition();
         final int end =
@@ -259,12 +235,12 @@ final class ClientConnection
     }
 
     /** Continue the positions of a connection to an engine that is gone, and with it perhaps some messages. */
-    void follow(final ClientConnection previous)
+    void continueFrom(final ClientConnection previous)
     {
         engineGeneration = previous.engineGeneration + (nodeId == previous.nodeId ? 0 : 1);
         confirmedBefore = previous.confirmedPosition();
         firstPosition = previous.firstPosition +
-            previous.ask(shown -> shown.publication().producerPosition() + shown.publication().capacity(), 0);
+            previous.readField(mapped -> mapped.publication().producerPosition() + mapped.publication().capacity(), 0);
     }
 
     /** Returns a number that is equal for all connections of a client to the same engine. */
@@ -276,22 +252,22 @@ final class ClientConnection
     /** Position up to which every live node has the client's messages; 0 if the connection is closed. */
     long confirmedPosition()
     {
-        final long confirmed = ask(ClientFile::confirmed, 0);
+        final long confirmed = readField(ClientFile::confirmed, 0);
         return confirmed == 0 ? confirmedBefore : firstPosition + confirmed;
     }
 
     /** Position up to which a live node may lack messages: at least all that went to previous engines. */
     long unconfirmedPosition()
     {
-        return firstPosition + ask(ClientFile::givenUp, 0);
+        return firstPosition + readField(ClientFile::givenUp, 0);
     }
 
     /** Write a message to its claim and publish it. Returns the position behind it, or a negative code. */
     long putAndCommit(final int index, final DirectBuffer buffer, final int offset, final int length)
     {
         publication.buffer().putBytes(index + PublicationDescriptor.PAYLOAD_OFFSET, buffer, offset, length);
-        final long position = positionBehind(index, length);
-        return release(index, true) ? position : refusal();
+        final long position = positionAfter(index, length);
+        return release(index, true) ? position : disconnectedResult();
     }
 
     /**
@@ -338,32 +314,6 @@ final class ClientConnection
         uses.exit(claimant);
     }
 
-    private DeliveryWalker nextWalker()
-    {
-        if (replay != null && replay.isFollowing)
-        {
-            deliveryWalker.poll(NO_MESSAGES, 1); // gaps
-        }
-        if (replay != null && walker == replay.walker && !replay.read(file))
-        {
-            walker = deliveryWalker;
-        }
-
-        return walker;
-    }
-
-    /** Position in the journal, or -1 if the client does not read it. Polling thread only. */
-    long replayedPosition()
-    {
-        return replay == null ? -1 : replay.position();
-    }
-
-    /** Whether messages come from the journal and not from the engine. Polling thread only. */
-    boolean isReplaying()
-    {
-        return walker != deliveryWalker;
-    }
-
     /** Read messages until the handler stops. Polling thread only. */
     int poll(final ControlledMessageHandler handler, final int limit)
     {
@@ -374,7 +324,7 @@ final class ClientConnection
 
         try
         {
-            return nextWalker().poll(handler, limit);
+            return reader.poll(handler, limit);
         }
         finally
         {
@@ -382,19 +332,13 @@ final class ClientConnection
         }
     }
 
-    /** Whether the last poll ended because the handler refused a message. Polling thread only. */
-    boolean isRefusedByHandler()
-    {
-        return walker.isRefused();
-    }
-
     /** Position up to which the delivery ring was read, messages and gaps; -1 if the connection is closed. */
     long deliveryPosition()
     {
-        return ask(shown -> shown.delivery().consumerPosition(), -1);
+        return readField(mapped -> mapped.delivery().consumerPosition(), -1);
     }
 
-    private long ask(final ToLongFunction<ClientFile> question, final long ifClosed)
+    private long readField(final ToLongFunction<ClientFile> getter, final long ifClosed)
     {
         if (!enter())
         {
@@ -403,7 +347,7 @@ final class ClientConnection
 
         try
         {
-            return question.applyAsLong(file);
+            return getter.applyAsLong(file);
         }
         finally
         {
@@ -412,7 +356,7 @@ final class ClientConnection
     }
 
     /** Send a heartbeat to the engine and check the engine's. Keeping thread only. */
-    void beat(final long nowNs)
+    void heartbeat(final long nowNs)
     {
         if (!enter())
         {
@@ -422,18 +366,15 @@ final class ClientConnection
         try
         {
             file.heartbeatMs(host.time());
-            if (replay != null)
-            {
-                replay.onBeat();
-            }
-            if (reattaches && isCorrupt() && isServed())
+            reader.onHeartbeat();
+            if (reattaches && reader.isCorrupt() && isAttached())
             {
                 link.tryCommand(CommandDescriptor.DETACH_TYPE_ID);
             }
             nodeId = engine.nodeId();
             final long activityMs = engine.activityMs();
             isEngineAlive =
-                engineLife.isAlive(activityMs, nowNs) && activityMs != EngineFileDescriptor.ACTIVITY_CLOSED;
+                engineHeartbeat.isAlive(activityMs, nowNs) && activityMs != EngineFileDescriptor.ACTIVITY_CLOSED;
         }
         finally
         {
@@ -444,16 +385,16 @@ final class ClientConnection
     /** State that the engine set, see {@link ClientFileDescriptor}; closed also if this connection is. */
     int state()
     {
-        return (int)ask(ClientFile::state, ClientFileDescriptor.STATE_CLOSED);
+        return (int)readField(ClientFile::state, ClientFileDescriptor.STATE_CLOSED);
     }
 
     int reason()
     {
-        ask(shown -> lastReason = shown.reason(), 0);
+        readField(mapped -> lastReason = mapped.reason(), 0);
         return lastReason;
     }
 
-    boolean isRefused()
+    boolean isRejected()
     {
         return state() == ClientFileDescriptor.STATE_REFUSED;
     }
@@ -470,58 +411,10 @@ final class ClientConnection
         return isEngineAlive && state() == ClientFileDescriptor.STATE_ATTACHED;
     }
 
-    /** Another reader of the engine's table. Only while this is entered. */
-    synchronized TableReader newTableReader()
-    {
-        try
-        {
-            if (table == null)
-            {
-                table = TableFile.ofEngine(directory);
-            }
-            return new TableReader(table.memory(), table.tableLength());
-        }
-        catch (final IOException ex)
-        {
-            throw new IllegalStateException(
-                "cannot read the table of the engine in " + directory + ": " + FileFailure.describe(ex), ex);
-        }
-    }
-
-    /** Returns an engine counter, or 0 if the engine is not connected. */
-    synchronized long counter(final CounterDescriptor descriptor)
-    {
-        return look(EngineStatus::get, descriptor, 0L);
-    }
-
-    /** The member with a node id, or {@link MemberDirectory#ALL}; none if the engine is not connected. */
-    synchronized List<Member> members(final long nodeId)
-    {
-        return look((shown, id) -> Member.listOf(shown.members(newTableReader(), id)), nodeId, List.of());
-    }
-
-    private <A, T> T look(final BiFunction<EngineStatus, A, T> question, final A argument, final T otherwise)
-    {
-        if (!isConnected() || !enter())
-        {
-            return otherwise;
-        }
-
-        try
-        {
-            status = status == null ? EngineStatus.of(engine) : status;
-            return question.apply(status, argument);
-        }
-        finally
-        {
-            exit();
-        }
-    }
-
     /** Returns true if the engine has died, closed, or evicted this client. */
     boolean isLost()
     {
-        return state() == ClientFileDescriptor.STATE_CLOSED || !isEngineAlive && !isRefused();
+        return state() == ClientFileDescriptor.STATE_CLOSED || !isEngineAlive && !isRejected();
     }
 
     /** Returns true if a running engine disconnected this client. */
@@ -530,15 +423,10 @@ final class ClientConnection
         return state() == ClientFileDescriptor.STATE_CLOSED && reason() != ClientPort.CLOSED_BY_ENGINE;
     }
 
-    boolean isCorrupt()
-    {
-        return deliveryWalker.isCorrupt();
-    }
-
     /** Returns true if no message or gap is unread. The next engine reports the membership again. */
     boolean isDrained()
     {
-        return ask(shown -> DeliveryWalker.hasOnlyMemberEvents(shown.delivery()) ? 0 : 1, 0) == 0;
+        return readField(mapped -> DeliveryWalker.hasOnlyMemberEvents(mapped.delivery()) ? 0 : 1, 0) == 0;
     }
 
     /** Detach from the engine. Idempotent, any thread. */
@@ -554,9 +442,9 @@ final class ClientConnection
         {
             final int state = file.state();
             lastReason = state == ClientFileDescriptor.STATE_CLOSED ? file.reason() : 0;
-            final boolean isServed =
+            final boolean isAttached =
                 state == ClientFileDescriptor.STATE_ATTACHED || state == ClientFileDescriptor.STATE_NEW;
-            if (!isServed || !isEngineAlive || !link.command(CommandDescriptor.DETACH_TYPE_ID, null))
+            if (!isAttached || !isEngineAlive || !link.command(CommandDescriptor.DETACH_TYPE_ID, null))
             {
                 file.delete();
             }
@@ -569,7 +457,7 @@ final class ClientConnection
         {
             file.close();
             engine.close();
-            CloseHelper.closeAll(reassemblyBudget, replay, table);
+            CloseHelper.closeAll(reader, view);
         }
     }
 }

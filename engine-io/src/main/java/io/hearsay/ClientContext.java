@@ -23,9 +23,9 @@ public final class ClientContext
     private static final int[] NO_TOPICS = {};
 
     private boolean isUnordered;
-    boolean deliversOwn;
+    boolean deliversLocal;
     private boolean isObserver;
-    private boolean isExternallyKept;
+    private boolean isManualKeepAlive;
     boolean reattaches;
     /** If false, the client reattaches only after a running engine has evicted it. */
     boolean followsEngineRestarts = true;
@@ -60,9 +60,9 @@ public final class ClientContext
     }
 
     /** Deliver what clients of the same engine publish, including this one. */
-    public ClientContext deliverOwn(final boolean deliversOwn)
+    public ClientContext deliverLocal(final boolean deliversLocal)
     {
-        this.deliversOwn = deliversOwn;
+        this.deliversLocal = deliversLocal;
         return this;
     }
 
@@ -79,9 +79,9 @@ public final class ClientContext
      * waits for such a client; if it is slower than the journal's retention, it gets a gap. It is refused if the next
      * engine has another journal or none.
      */
-    public ClientContext history(final History wanted)
+    public ClientContext history(final History source)
     {
-        history = Objects.requireNonNull(wanted, "wanted");
+        history = Objects.requireNonNull(source, "wanted");
         return this;
     }
 
@@ -146,9 +146,9 @@ public final class ClientContext
      * Whether the application calls {@link GossipClient#keepAlive()}. Otherwise a daemon thread, one for all clients of
      * the process, sends the heartbeats and reattaches.
      */
-    public ClientContext manualKeepAlive(final boolean isExternal)
+    public ClientContext manualKeepAlive(final boolean isManual)
     {
-        isExternallyKept = isExternal;
+        isManualKeepAlive = isManual;
         return this;
     }
 
@@ -240,7 +240,7 @@ public final class ClientContext
         }
 
         final IntStream reserved = requestHandler == null ?
-            IntStream.of(Requests.ANSWER_TOPIC) : IntStream.of(Requests.REQUEST_TOPIC, Requests.ANSWER_TOPIC);
+            IntStream.of(Requests.RESPONSE_TOPIC) : IntStream.of(Requests.REQUEST_TOPIC, Requests.RESPONSE_TOPIC);
         return IntStream.concat(reserved, Arrays.stream(topics)).toArray();
     }
 
@@ -258,20 +258,21 @@ public final class ClientContext
     int flags()
     {
         return (isUnordered || replays() || isPublishOnly() ? 0 : ClientFileDescriptor.FLAG_ORDERED) |
-            (deliversOwn ? ClientFileDescriptor.FLAG_OWN : 0) |
+            (deliversLocal ? ClientFileDescriptor.FLAG_OWN : 0) |
             (history != null && !replays() ? ClientFileDescriptor.FLAG_RETAINED : 0) |
             (replays() ? ClientFileDescriptor.FLAG_REPLAYS : 0) |
-            (follows() ? ClientFileDescriptor.FLAG_FOLLOWS : 0) |
-            (requestHandler != null && !isPublishOnly() && !follows() ? ClientFileDescriptor.FLAG_RESPONDS : 0) |
+            (tailsJournal() ? ClientFileDescriptor.FLAG_FOLLOWS : 0) |
+            (requestHandler != null && !isPublishOnly() && !tailsJournal() ? ClientFileDescriptor.FLAG_RESPONDS : 0) |
             (isObserver ? ClientFileDescriptor.FLAG_OBSERVES : 0);
     }
 
     void conclude()
     {
-        final String ignored = isUnordered ? "unordered" : deliversOwn ? "deliverOwn" : history != null ? "history" :
+        final String ignored =
+            isUnordered ? "unordered" : deliversLocal ? "deliverLocal" : history != null ? "history" :
             isObserver ? "observer" : gapHandler != null ? "gapHandler" : memberHandler != null ? "memberHandler" :
             deliveryRingLength != 0 ? "deliveryRingLength" : null;
-        if (memberHandler != null && follows())
+        if (memberHandler != null && tailsJournal())
         {
             throw new IllegalArgumentException("memberHandler does not go together with a journal and reattach: " +
                 "take another client for it");
@@ -284,7 +285,7 @@ public final class ClientContext
     }
 
     /** Whether the client keeps reading the journal, so that it gets the same messages across engines. */
-    boolean follows()
+    boolean tailsJournal()
     {
         return replays() && reattaches;
     }
@@ -301,23 +302,23 @@ public final class ClientContext
     }
 
     /** Whether the application has to call {@link GossipClient#keepAlive()}, because no thread does. */
-    public boolean isExternallyKept()
+    public boolean isManualKeepAlive()
     {
-        return isExternallyKept;
+        return isManualKeepAlive;
     }
 
-    int publicationRingLengthOr(final int proposed)
+    int publicationRingLengthOr(final int defaultLength)
     {
-        return publicationRingLength == 0 ? proposed : publicationRingLength;
+        return publicationRingLength == 0 ? defaultLength : publicationRingLength;
     }
 
-    int deliveryRingLengthOr(final int proposed)
+    int deliveryRingLengthOr(final int defaultLength)
     {
         if (isPublishOnly())
         {
             return ClientFileDescriptor.MIN_RING_LENGTH;
         }
 
-        return deliveryRingLength == 0 ? proposed : deliveryRingLength;
+        return deliveryRingLength == 0 ? defaultLength : deliveryRingLength;
     }
 }

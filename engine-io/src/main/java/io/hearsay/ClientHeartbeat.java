@@ -9,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 final class ClientHeartbeat implements Runnable
 {
     private static final Object LOCK = new Object();
-    private static final long END_TIMEOUT_MS = 1_000;
+    private static final long JOIN_TIMEOUT_MS = 1_000;
     private static final long MAX_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static ClientHeartbeat instance;
 
@@ -43,7 +43,7 @@ final class ClientHeartbeat implements Runnable
     /** After the last client this waits a moment for the end of the thread. */
     static void remove(final Attachment client)
     {
-        final Thread ended;
+        final Thread stopping;
         synchronized (LOCK)
         {
             if (instance == null || !instance.clients.remove(client) || !instance.clients.isEmpty())
@@ -51,16 +51,16 @@ final class ClientHeartbeat implements Runnable
                 return;
             }
 
-            ended = instance.thread;
+            stopping = instance.thread;
             instance = null;
         }
 
-        LockSupport.unpark(ended);
-        if (ended != Thread.currentThread())
+        LockSupport.unpark(stopping);
+        if (stopping != Thread.currentThread())
         {
             try
             {
-                ended.join(END_TIMEOUT_MS);
+                stopping.join(JOIN_TIMEOUT_MS);
             }
             catch (final InterruptedException ignore)
             {
@@ -77,7 +77,7 @@ final class ClientHeartbeat implements Runnable
             long intervalNs = MAX_INTERVAL_NS;
             for (final Attachment client : clients)
             {
-                intervalNs = Math.min(intervalNs, keep(client));
+                intervalNs = Math.min(intervalNs, maintain(client));
             }
             // An interrupted thread cannot park.
             Thread.interrupted();
@@ -86,22 +86,22 @@ final class ClientHeartbeat implements Runnable
     }
 
     /** Returns the time until the next call. */
-    private long keep(final Attachment client)
+    private long maintain(final Attachment client)
     {
         try
         {
-            client.keep(System.nanoTime());
-            return client.current().beatIntervalNs;
+            client.maintain(System.nanoTime());
+            return client.current().heartbeatIntervalNs;
         }
         catch (final Throwable ex)
         {
-            tell(ex);
+            report(ex);
             return MAX_INTERVAL_NS;
         }
     }
 
     /** The other clients need the thread, so whatever a client throws is reported as if it had ended the thread. */
-    private void tell(final Throwable error)
+    private void report(final Throwable error)
     {
         try
         {

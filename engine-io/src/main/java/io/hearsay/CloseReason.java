@@ -21,7 +21,8 @@ public enum CloseReason
     CLIENT_CLOSED(ClientPort.CLOSED_BY_CLIENT, "this client was closed"),
 
     /** This process stood still for longer than <code>clientLivenessTimeout</code>. Connect again. */
-    SILENT(ClientPort.CLOSED_SILENT, "the engine closed this client: it showed no sign of life for too long"),
+    HEARTBEAT_TIMEOUT(
+        ClientPort.CLOSED_SILENT, "the engine closed this client: it showed no sign of life for too long"),
 
     /** The engine is of a later version. */
     UNKNOWN(-1, "the engine closed this client for a reason that this version does not know");

@@ -32,7 +32,7 @@ final class ClusterSecret
     char[] passphrase;
     boolean isInsecure;
     /** Null if whoever has the key is trusted. */
-    NodeCredentials membership;
+    NodeCredentials credentials;
     private final Map<KeySource, Integer> sources = new LinkedHashMap<>();
 
     /** Makes a key file the only source. */
@@ -101,9 +101,9 @@ final class ClusterSecret
     {
         final ClusterProtection protection =
             new ClusterProtection().algorithm(algorithm).clusterName(clusterName).settings(settings);
-        if (membership != null)
+        if (credentials != null)
         {
-            protection.senderKeys(new SecureRandom(), membership::senderKeys);
+            protection.senderKeys(new SecureRandom(), credentials::senderKeys);
         }
         if (isInsecure)
         {

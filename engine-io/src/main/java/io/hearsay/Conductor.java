@@ -146,7 +146,7 @@ final class Conductor
         final ClientContext options = new ClientContext()
             .connectTimeoutNs(0)
             .reattach(true)
-            .deliverOwn(true)
+            .deliverLocal(true)
             .errorHandler(errors)
             .gapHandler(gaps)
             .memberHandler(members)
@@ -238,7 +238,7 @@ final class Conductor
 
     private void runTimers(final long nowNs)
     {
-        client.attachment.keepOnHost();
+        client.attachment.doWork();
         if (nowNs - timerDeadlineNs >= 0)
         {
             timerDeadlineNs = nowNs + TIMER_INTERVAL_NS;

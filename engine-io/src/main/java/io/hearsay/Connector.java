@@ -30,8 +30,8 @@ final class Connector
     /** Outlives the connections. Null if the application has no handler. */
     final MemberHandler memberHandler;
     /** The client's reader of the journal, kept across engines; null until the first attach. */
-    private JournalReplay followed;
-    private Path followedJournal;
+    private JournalReplay sharedReplay;
+    private Path journalDirectory;
 
     Connector(final Path directory, final ClientContext context, final Host host)
     {
@@ -63,7 +63,7 @@ final class Connector
                 throw new IllegalStateException("the engine in " + directory + " does not take commands");
             }
 
-            awaitAnswer(connection);
+            awaitResponse(connection);
             return connection;
         }
         catch (final RuntimeException ex)
@@ -125,10 +125,10 @@ final class Connector
     {
         // Without an earlier heartbeat to compare with, the engine's time is compared with this process's clock.
         final long activityMs = engine.activityMs();
-        final long silenceNs =
-            Math.max(ClientConnection.MIN_ENGINE_SILENCE_NS, engine.info().livenessTimeoutNs());
+        final long timeoutNs =
+            Math.max(ClientConnection.MIN_ENGINE_TIMEOUT_NS, engine.info().livenessTimeoutNs());
         return activityMs != EngineFileDescriptor.ACTIVITY_CLOSED &&
-            host.time() - activityMs <= TimeUnit.NANOSECONDS.toMillis(silenceNs);
+            host.time() - activityMs <= TimeUnit.NANOSECONDS.toMillis(timeoutNs);
     }
 
     private ClientConnection create(final EngineFile engine, final int flags)
@@ -138,7 +138,7 @@ final class Connector
         {
             replay = replay();
             final ClientConnection connection = new ClientConnection(this, createFile(engine, flags), engine, replay);
-            connection.beat(host.nanoTime());
+            connection.heartbeat(host.nanoTime());
             return connection;
         }
         catch (final IOException ex)
@@ -169,23 +169,23 @@ final class Connector
             throw new IOException(NO_JOURNAL);
         }
 
-        if (followed == null)
+        if (sharedReplay == null)
         {
-            followed = new JournalReplay(journal, context, host);
-            followedJournal = journal;
-            return followed;
+            sharedReplay = new JournalReplay(journal, context, host);
+            journalDirectory = journal;
+            return sharedReplay;
         }
-        if (!journal.equals(followedJournal))
+        if (!journal.equals(journalDirectory))
         {
-            throw new IOException("it has another journal, " + journal + ", than " + followedJournal);
+            throw new IOException("it has another journal, " + journal + ", than " + journalDirectory);
         }
 
-        return followed.share();
+        return sharedReplay.retain();
     }
 
     private ClientFile createFile(final EngineFile engine, final int flags) throws IOException
     {
-        final EngineInfo facts = engine.info();
+        final EngineInfo info = engine.info();
         while (true)
         {
             try
@@ -193,8 +193,8 @@ final class Connector
                 return ClientFile.create(directory, new ClientInfo(
                     engine.commands().nextCorrelationId() + 1,
                     ProcessHandle.current().pid(),
-                    context.publicationRingLengthOr(facts.publicationRingLength()),
-                    context.deliveryRingLengthOr(facts.deliveryRingLength()),
+                    context.publicationRingLengthOr(info.publicationRingLength()),
+                    context.deliveryRingLengthOr(info.deliveryRingLength()),
                     flags,
                     context.topicsToDeliver()));
             }
@@ -205,7 +205,7 @@ final class Connector
         }
     }
 
-    private void awaitAnswer(final ClientConnection connection)
+    private void awaitResponse(final ClientConnection connection)
     {
         final long deadlineNs = host.nanoTime() + context.connectTimeoutNs;
         while (context.connectTimeoutNs > 0 && connection.state() == ClientFileDescriptor.STATE_NEW)
@@ -213,26 +213,26 @@ final class Connector
             final long nowNs = host.nanoTime();
             if (deadlineNs - nowNs < 0)
             {
-                throw new IllegalStateException(noAnswer());
+                throw new IllegalStateException(timeoutMessage());
             }
-            connection.beat(nowNs);
+            connection.heartbeat(nowNs);
             EngineLink.pause(host, context.engineInvoker);
         }
 
-        if (connection.isRefused())
+        if (connection.isRejected())
         {
-            throw new IllegalStateException(refusal(connection));
+            throw new IllegalStateException(rejectionMessage(connection));
         }
     }
 
     /** Error message for an engine that did not answer in time. */
-    String noAnswer()
+    String timeoutMessage()
     {
         return "the engine in " + directory + " did not answer in " +
             TimeUnit.NANOSECONDS.toMillis(context.connectTimeoutNs) + " ms";
     }
 
-    String refusal(final ClientConnection connection)
+    String rejectionMessage(final ClientConnection connection)
     {
         final int reason = connection.reason();
         final String cause = switch (reason)

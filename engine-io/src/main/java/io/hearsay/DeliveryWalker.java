@@ -40,7 +40,7 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
     private Throwable thrown;
     private boolean isPolling;
     private boolean isStopped;
-    private boolean isRefused;
+    private boolean isAborted;
     private volatile boolean isCorrupt;
     private int remaining;
     private int resumeOffset;
@@ -99,9 +99,9 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
     }
 
     /** Whether the last poll ended because the handler refused a message. */
-    boolean isRefused()
+    boolean isAborted()
     {
-        return isRefused;
+        return isAborted;
     }
 
     /** Returns true if a poll has found corrupt data. Any thread. */
@@ -120,7 +120,7 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
 
         isPolling = true;
         isStopped = false;
-        isRefused = false;
+        isAborted = false;
         handler = messageHandler;
         remaining = limit;
         try
@@ -168,15 +168,15 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
 
         if (isBatch(typeId))
         {
-            header.isOwn = (typeId & DeliveryDescriptor.LOCAL) != 0;
+            header.isLocal = (typeId & DeliveryDescriptor.LOCAL) != 0;
             header.isHistory = (typeId & DeliveryDescriptor.HISTORY) != 0;
-            return onRun(buffer, index, length);
+            return onBatch(buffer, index, length);
         }
 
         return typeId == GAP_TYPE_ID ? onGap(buffer, index, length) : Action.CONTINUE;
     }
 
-    private Action onRun(final MutableDirectBuffer buffer, final int index, final int length)
+    private Action onBatch(final MutableDirectBuffer buffer, final int index, final int length)
     {
         if (length < BatchFlyweight.HEADER_LENGTH)
         {
@@ -190,7 +190,7 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         header.hops = BatchFlyweight.hops(buffer, index);
         final int count = BatchFlyweight.count(buffer, index);
         final int end = index + length;
-        int at = index + (resumeOffset == 0 ? BatchFlyweight.HEADER_LENGTH : resumeOffset);
+        int entryOffset = index + (resumeOffset == 0 ? BatchFlyweight.HEADER_LENGTH : resumeOffset);
         int i = resumeCount;
         try
         {
@@ -200,30 +200,31 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
             }
             while (i < count && remaining > 0 && !isStopped)
             {
-                final int start = at;
-                final int payloadAt = at + BatchFlyweight.ENTRY_HEADER_LENGTH;
+                final int start = entryOffset;
+                final int payloadOffset = entryOffset + BatchFlyweight.ENTRY_HEADER_LENGTH;
                 // read once: the writer may change it after the check
-                final int payloadLength = payloadAt > end ? -1 : BatchFlyweight.entryLength(buffer, at);
-                if (payloadLength < 0 || payloadLength > end - payloadAt)
+                final int payloadLength = payloadOffset > end ? -1 : BatchFlyweight.entryLength(buffer, entryOffset);
+                if (payloadLength < 0 || payloadLength > end - payloadOffset)
                 {
                     return corrupt();
                 }
 
-                final boolean isPart = BatchFlyweight.isFragment(buffer, at);
-                final boolean isWhole =
-                    !isPart || assembler.add(header.origin, firstSequence + i, buffer, payloadAt, payloadLength);
-                at = payloadAt + payloadLength;
+                final boolean isFragment = BatchFlyweight.isFragment(buffer, entryOffset);
+                final boolean isComplete =
+                    !isFragment ||
+                    assembler.add(header.origin, firstSequence + i, buffer, payloadOffset, payloadLength);
+                entryOffset = payloadOffset + payloadLength;
                 i++;
-                if (!isWhole)
+                if (!isComplete)
                 {
                     continue;
                 }
 
                 remaining--;
-                header.sequence = isPart ? assembler.sequence() : firstSequence + i - 1;
-                if (isPart ? !isAssembledTaken() : !isTaken(buffer, payloadAt, payloadLength))
+                header.sequence = isFragment ? assembler.sequence() : firstSequence + i - 1;
+                if (isFragment ? !deliverAssembled() : !deliver(buffer, payloadOffset, payloadLength))
                 {
-                    at = start;
+                    entryOffset = start;
                     i--;
                     remaining++;
                 }
@@ -237,7 +238,7 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         if (i < count)
         {
             resumeCount = i;
-            resumeOffset = at - index;
+            resumeOffset = entryOffset - index;
             return Action.ABORT;
         }
 
@@ -246,23 +247,23 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         return thrown == null && !isStopped ? Action.CONTINUE : Action.BREAK;
     }
 
-    private boolean isAssembledTaken()
+    private boolean deliverAssembled()
     {
-        isRefused = false;
+        isAborted = false;
         try
         {
-            return isTaken(assembler.message(), 0, assembler.length());
+            return deliver(assembler.message(), 0, assembler.length());
         }
         finally
         {
-            if (!isRefused)
+            if (!isAborted)
             {
                 assembler.release();
             }
         }
     }
 
-    private boolean isTaken(final MutableDirectBuffer payload, final int offset, final int length)
+    private boolean deliver(final MutableDirectBuffer payload, final int offset, final int length)
     {
         if (Requests.isReserved(header) && requests != null)
         {
@@ -272,8 +273,8 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
 
         final ControlledMessageHandler.Action action = handler.onMessage(payload, offset, length, header);
         isStopped = action != ControlledMessageHandler.Action.CONTINUE;
-        isRefused = action == ControlledMessageHandler.Action.ABORT;
-        return !isRefused;
+        isAborted = action == ControlledMessageHandler.Action.ABORT;
+        return !isAborted;
     }
 
     private Action onGap(final MutableDirectBuffer buffer, final int index, final int length)

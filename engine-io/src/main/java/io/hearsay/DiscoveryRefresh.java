@@ -77,7 +77,7 @@ final class DiscoveryRefresh implements AutoCloseable
     }
 
     /** Queries every source in the calling thread and publishes the result. Rethrows the first failure. */
-    void ask()
+    void refreshNow()
     {
         Throwable failure = null;
         for (final SourcePoller poller : pollers)

@@ -31,7 +31,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class EngineControl implements AutoCloseable
 {
     private static final long SEND_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final long ANSWER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long RESPONSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long FILES_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(120);
 
     private final Path directory;
@@ -39,7 +39,7 @@ public final class EngineControl implements AutoCloseable
     private final EngineFile engine;
     private final AgentInvoker invoker;
     private final OfferedKeys offered;
-    private final ResponseReceiver answers;
+    private final ResponseReceiver responses;
     private final UnsafeBuffer command = new UnsafeBuffer(
         new byte[KeyringCommandDescriptor.TEXT_OFFSET + KeyringCommandDescriptor.MAX_TEXT_LENGTH]);
     private boolean isClosed;
@@ -56,7 +56,7 @@ public final class EngineControl implements AutoCloseable
         this.engine = engine;
         this.invoker = invoker;
         this.offered = offered;
-        answers = new ResponseReceiver(engine.responses());
+        responses = new ResponseReceiver(engine.responses());
     }
 
     /**
@@ -107,13 +107,13 @@ public final class EngineControl implements AutoCloseable
     /** An entry for each accepted key with each accepted algorithm, keys in the order of their addition. */
     public List<KeyStatus> keys()
     {
-        return ask(KeyringOperation.LIST, "");
+        return execute(KeyringOperation.LIST, "");
     }
 
     /** Also accept packets under the key in a file that only the engine's user can access. */
     public List<KeyStatus> addKey(final Path keyFile)
     {
-        return ask(KeyringOperation.ADD_KEY_FILE, absolute(keyFile));
+        return execute(KeyringOperation.ADD_KEY_FILE, absolute(keyFile));
     }
 
     /**
@@ -124,15 +124,15 @@ public final class EngineControl implements AutoCloseable
      */
     public List<KeyStatus> addKey(final byte[] key)
     {
-        final ClusterKey taken = ClusterKey.take(key);
+        final ClusterKey clusterKey = ClusterKey.take(key);
         if (offered == null)
         {
-            taken.close();
+            clusterKey.close();
             throw new IllegalStateException(
                 "a key without a file can only be added in the engine's process: use GossipEngine.control()");
         }
 
-        return askToAdd(taken);
+        return addOfferedKey(clusterKey);
     }
 
     /**
@@ -141,7 +141,7 @@ public final class EngineControl implements AutoCloseable
      */
     public List<KeyStatus> addPassphrase(final Path passphraseFile)
     {
-        return ask(KeyringOperation.ADD_PASSPHRASE_FILE, absolute(passphraseFile));
+        return execute(KeyringOperation.ADD_PASSPHRASE_FILE, absolute(passphraseFile));
     }
 
     /**
@@ -150,19 +150,19 @@ public final class EngineControl implements AutoCloseable
      */
     public List<KeyStatus> reloadKeys()
     {
-        return ask(KeyringOperation.RELOAD, "");
+        return execute(KeyringOperation.RELOAD, "");
     }
 
     /** Send under an accepted key from the next packet on. */
     public List<KeyStatus> useKey(final String keyId)
     {
-        return ask(KeyringOperation.USE_KEY, keyId);
+        return execute(KeyringOperation.USE_KEY, keyId);
     }
 
     /** No longer accept packets under a key, which must not be the one used for sending. */
     public List<KeyStatus> removeKey(final String keyId)
     {
-        return ask(KeyringOperation.REMOVE_KEY, keyId);
+        return execute(KeyringOperation.REMOVE_KEY, keyId);
     }
 
     /** Release the engine's file; the engine continues. Idempotent. */
@@ -176,12 +176,12 @@ public final class EngineControl implements AutoCloseable
         }
     }
 
-    private synchronized List<KeyStatus> ask(final KeyringOperation operation, final String text)
+    private synchronized List<KeyStatus> execute(final KeyringOperation operation, final String text)
     {
         return exchange(nextCorrelationId(), operation, text);
     }
 
-    private synchronized List<KeyStatus> askToAdd(final ClusterKey key)
+    private synchronized List<KeyStatus> addOfferedKey(final ClusterKey key)
     {
         final long correlationId;
         try
@@ -201,10 +201,10 @@ public final class EngineControl implements AutoCloseable
         }
         finally
         {
-            final ClusterKey left = offered.take(correlationId);
-            if (left != null)
+            final ClusterKey unused = offered.take(correlationId);
+            if (unused != null)
             {
-                left.close();
+                unused.close();
             }
         }
     }
@@ -221,29 +221,29 @@ public final class EngineControl implements AutoCloseable
 
     private List<KeyStatus> exchange(final long correlationId, final KeyringOperation operation, final String text)
     {
-        final long missed = answers.missedCount();
+        final long missed = responses.missedCount();
         send(KeyringCommandDescriptor.encode(command, correlationId, operation, text));
-        final long timeoutNs = operation.readsFiles() ? FILES_TIMEOUT_NS : ANSWER_TIMEOUT_NS;
+        final long timeoutNs = operation.readsFiles() ? FILES_TIMEOUT_NS : RESPONSE_TIMEOUT_NS;
         final long deadlineNs = host.nanoTime() + timeoutNs;
-        KeyringResponse answer = answers.poll(correlationId);
-        while (answer == null)
+        KeyringResponse response = responses.poll(correlationId);
+        while (response == null)
         {
             requireAlive();
             if (deadlineNs - host.nanoTime() < 0)
             {
                 throw new IllegalStateException("the engine in " + directory + " did not answer in " +
                     TimeUnit.NANOSECONDS.toSeconds(timeoutNs) + " s" +
-                    (answers.missedCount() > missed ? ", or its answer was overwritten by others" : ""));
+                    (responses.missedCount() > missed ? ", or its answer was overwritten by others" : ""));
             }
             EngineLink.pause(host, invoker);
-            answer = answers.poll(correlationId);
+            response = responses.poll(correlationId);
         }
-        if (answer.refusal() != null)
+        if (response.refusal() != null)
         {
-            throw new IllegalArgumentException(answer.refusal());
+            throw new IllegalArgumentException(response.refusal());
         }
 
-        return KeyStatus.listOf(answer.entries());
+        return KeyStatus.listOf(response.entries());
     }
 
     private void send(final int length)

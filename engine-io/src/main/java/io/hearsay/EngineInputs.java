@@ -61,7 +61,7 @@ final class EngineInputs
     JournalContext journal;
     NanoClock journalClock = host;
     /** The application's own discovery, or null. */
-    Discovery registry;
+    Discovery customDiscovery;
     List<AddressSource> discovery;
     AddressSource advertised;
     IdleStrategy idleStrategy;
@@ -73,7 +73,7 @@ final class EngineInputs
     Long seed;
     boolean isExternalAgent;
     /** Only with an identity. */
-    boolean hasOriginProof;
+    boolean hasOriginAuthentication;
 
     private final Map<EngineProperty, String> texts = new EnumMap<>(EngineProperty.class);
     private boolean isConcluded;
@@ -141,12 +141,12 @@ final class EngineInputs
             idleStrategy = idleStrategy(get(EngineProperty.IDLE_STRATEGY));
         }
         discovery = new ArrayList<>(parse(EngineProperty.DISCOVERY, get(EngineProperty.DISCOVERY), Discoveries::parse));
-        if (registry != null)
+        if (customDiscovery != null)
         {
-            discovery.add(new RegistryAddresses(registry));
+            discovery.add(new RegistryAddresses(customDiscovery));
         }
         advertised = parse(EngineProperty.ADVERTISE, get(EngineProperty.ADVERTISE), Discoveries::parseAdvertised);
-        hasOriginProof = flag(EngineProperty.ORIGIN_AUTHENTICATION);
+        hasOriginAuthentication = flag(EngineProperty.ORIGIN_AUTHENTICATION);
         concludeDirectory();
         concludeJournal();
         isConcluded = true;
@@ -232,12 +232,12 @@ final class EngineInputs
         }
         if (overrides.containsKey(EngineProperty.DISCOVERY))
         {
-            registry = null;
+            customDiscovery = null;
         }
     }
 
     /** Opens this node's membership, or returns null if whoever has the cluster's key is trusted. */
-    NodeCredentials membership()
+    NodeCredentials openCredentials()
     {
         final String identity = get(EngineProperty.IDENTITY);
         final String trustList = get(EngineProperty.TRUST);

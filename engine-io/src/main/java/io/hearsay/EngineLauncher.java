@@ -92,7 +92,7 @@ final class EngineLauncher
         return resource;
     }
 
-    private void join(final UdpTransport transport, final String group)
+    private void joinMulticastGroup(final UdpTransport transport, final String group)
     {
         try
         {
@@ -116,9 +116,9 @@ final class EngineLauncher
         final long random = inputs.host.random();
         final long seed = inputs.seed != null ? inputs.seed : inputs.host.random();
         final String cluster = inputs.get(EngineProperty.CLUSTER);
-        final NodeCredentials membership = inputs.membership();
-        undo.push(() -> CloseHelper.close(membership));
-        inputs.secret.membership = membership;
+        final NodeCredentials credentials = inputs.openCredentials();
+        undo.push(() -> CloseHelper.close(credentials));
+        inputs.secret.credentials = credentials;
         final Keyring protection = undoable(inputs.secret.protection(
             inputs.algorithm, inputs.accepted, cluster, inputs.settings));
         final SenderKeys senderKeys = protection.senderKeys();
@@ -129,13 +129,13 @@ final class EngineLauncher
         final PacketTransport transport = undoable(port.transport());
         resources.file().address(port.address());
 
-        final OriginAuthenticator proof =
-            membership != null && inputs.hasOriginProof ? membership.originAuthentication(cluster) : null;
-        if (membership != null)
+        final OriginAuthenticator authenticator =
+            credentials != null && inputs.hasOriginAuthentication ? credentials.originAuthentication(cluster) : null;
+        if (credentials != null)
         {
-            membership.start(resources.errors());
+            credentials.start(resources.errors());
         }
-        final MemberEntry self = describe();
+        final MemberEntry self = newMemberEntry();
         final GossipAgent gossip = new GossipAgent(new GossipContext(
             nodeId,
             transport,
@@ -149,7 +149,7 @@ final class EngineLauncher
             resources.log().buffer(),
             resources.table().memory(),
             resources.journal(),
-            proof), self);
+            authenticator), self);
         final KeyringCommands keys = new KeyringCommands(
             protection, inputs.secret.origin(cluster), resources.file().responses(), resources.errors());
         final EngineAgent agent = new EngineAgent(resources, gossip, keys, "hearsay-" + inputs.nodeName);
@@ -182,7 +182,7 @@ final class EngineLauncher
 
         final UdpTransport udp =
             undoable(UdpTransport.bind(address, inputs.settings, resources.counters(), resources.errors()));
-        join(udp, inputs.get(EngineProperty.MULTICAST));
+        joinMulticastGroup(udp, inputs.get(EngineProperty.MULTICAST));
         return new Host.Port(
             inputs.transportDecorator.apply(lossy(udp, seed, resources.counters())),
             udp.localAddress(),
@@ -190,7 +190,7 @@ final class EngineLauncher
     }
 
     /** Creates the member entry of this node. {@link LocalMember} adds the address. */
-    private MemberEntry describe()
+    private MemberEntry newMemberEntry()
     {
         final String name = inputs.get(EngineProperty.NODE_NAME); // one from the port says nothing on other machines
         // A simulation must send the same bytes whether it runs from a jar or from class files.

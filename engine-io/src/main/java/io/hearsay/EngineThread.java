@@ -42,7 +42,7 @@ final class EngineThread implements AutoCloseable
 
         runner = new AgentRunner(idleStrategy, this::onFailedCycle, null, agent);
         AgentRunner.startOnThread(runner, task -> threadFactory.newThread(new ServiceTask(
-            () -> run(task), () -> {}, "the node closes, and so do its clients: start it again", this::onEnded)));
+            () -> run(task), () -> {}, "the node closes, and so do its clients: start it again", this::onTerminated)));
     }
 
     private int cycle()
@@ -84,7 +84,7 @@ final class EngineThread implements AutoCloseable
         }
     }
 
-    private void onEnded(final Throwable cause)
+    private void onTerminated(final Throwable cause)
     {
         try
         {

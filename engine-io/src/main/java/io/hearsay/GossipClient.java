@@ -6,7 +6,6 @@ import java.util.function.LongSupplier;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
-import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.shm.JvmFlags;
 import org.agrona.DirectBuffer;
@@ -27,25 +26,25 @@ import org.agrona.DirectBuffer;
 public final class GossipClient implements AutoCloseable
 {
     /** Result of an offer: see {@link OfferResult#NOT_CONNECTED}. Value of Aeron's NOT_CONNECTED. */
-    public static final long NOT_CONNECTED = -1;
+    public static final long NOT_CONNECTED = ResultCodes.NOT_CONNECTED;
 
     /** Result of an offer: see {@link OfferResult#BACK_PRESSURED}. Value of Aeron's BACK_PRESSURED. */
-    public static final long BACK_PRESSURED = -2;
+    public static final long BACK_PRESSURED = ResultCodes.BACK_PRESSURED;
 
     /** Result of an offer: see {@link OfferResult#CLOSED}. Value of Aeron's CLOSED. */
-    public static final long CLOSED = -4;
+    public static final long CLOSED = ResultCodes.CLOSED;
 
     /** Result of an offer: see {@link OfferResult#DROPPED}. Aeron has no such code. */
-    public static final long DROPPED = -6;
+    public static final long DROPPED = ResultCodes.DROPPED;
 
     /** Result of an offer: see {@link OfferResult#TOO_LONG}. Aeron throws an exception instead. */
-    public static final long TOO_LONG = -7;
+    public static final long TOO_LONG = ResultCodes.TOO_LONG;
 
     /** Result of {@link SharedTable#put}: see {@link OfferResult#TABLE_FULL}. Aeron has no such code. */
-    public static final long TABLE_FULL = -8;
+    public static final long TABLE_FULL = ResultCodes.TABLE_FULL;
 
     /** Longest message in bytes that can be claimed and written in place. Longer ones are offered. */
-    public static final int MAX_CLAIM_LENGTH = BatchFlyweight.MAX_PAYLOAD_LENGTH;
+    public static final int MAX_CLAIM_LENGTH = ClientConnection.MAX_CLAIM_LENGTH;
 
     /** Flags of a message that waits for room and is held until enough nodes have it. */
     public static final int RELIABLE = PublicationDescriptor.RELIABLE;
@@ -66,7 +65,7 @@ public final class GossipClient implements AutoCloseable
     {
         attachment = new Attachment(connector);
         requests = connector.requests;
-        requests.bind(attachment::offerTo, () -> attachment.current().counter(CounterDescriptor.REQUEST_HANDLERS));
+        requests.bind(attachment::offerTo, () -> attachment.current().view.counter(CounterDescriptor.REQUEST_HANDLERS));
         wait = new Wait(connector.host, connector.context.engineInvoker);
     }
 
@@ -91,7 +90,7 @@ public final class GossipClient implements AutoCloseable
         JvmFlags.require();
         context.conclude();
         final GossipClient client = new GossipClient(new Connector(directory, context, host));
-        if (!context.isExternallyKept() && !host.runs(client.attachment::keepOnHost, client.attachment::close))
+        if (!context.isManualKeepAlive() && !host.runs(client.attachment::doWork, client.attachment::close))
         {
             ClientHeartbeat.add(client.attachment);
         }
@@ -204,7 +203,7 @@ public final class GossipClient implements AutoCloseable
     private long settledPosition()
     {
         attachment.keepAlive();
-        return attachment.isOver() ? Wait.CLOSED : Math.max(confirmedPosition(), unconfirmedPosition());
+        return attachment.isTerminated() ? Wait.CLOSED : Math.max(confirmedPosition(), unconfirmedPosition());
     }
 
     /**
@@ -262,7 +261,7 @@ public final class GossipClient implements AutoCloseable
     public long offerTo(
         final long nodeId, final DirectBuffer buffer, final int offset, final int length, final int topic)
     {
-        return attachment.offerTo(nodeId, Requests.NOTHING, buffer, offset, length, topic);
+        return attachment.offerTo(nodeId, Requests.EMPTY, buffer, offset, length, topic);
     }
 
     /**
@@ -282,7 +281,7 @@ public final class GossipClient implements AutoCloseable
         final long timeoutNs,
         final ResponseHandler handler)
     {
-        final long id = requests.expect(nodeId, timeoutNs, handler);
+        final long id = requests.register(nodeId, timeoutNs, handler);
         long result = CLOSED;
         try
         {
@@ -294,7 +293,7 @@ public final class GossipClient implements AutoCloseable
         {
             if (result < 0)
             {
-                requests.withdraw(id);
+                requests.cancel(id);
             }
         }
     }
@@ -383,7 +382,7 @@ public final class GossipClient implements AutoCloseable
      */
     public long replayedPosition()
     {
-        return attachment.polled().replayedPosition();
+        return attachment.polled().reader.replayedPosition();
     }
 
     /**
@@ -392,7 +391,7 @@ public final class GossipClient implements AutoCloseable
      */
     public boolean isReplaying()
     {
-        return attachment.polled().isReplaying();
+        return attachment.polled().reader.isReplaying();
     }
 
     /**
@@ -405,7 +404,7 @@ public final class GossipClient implements AutoCloseable
      */
     public int keepAlive()
     {
-        if (!attachment.isExternallyKept)
+        if (!attachment.isManualKeepAlive)
         {
             throw new IllegalStateException("this client is kept alive by a thread: set manualKeepAlive(true)");
         }
@@ -436,7 +435,7 @@ public final class GossipClient implements AutoCloseable
     private long memberCount()
     {
         attachment.keepAlive();
-        return isClosed() ? Wait.CLOSED : attachment.current().counter(CounterDescriptor.MEMBERS);
+        return isClosed() ? Wait.CLOSED : attachment.current().view.counter(CounterDescriptor.MEMBERS);
     }
 
     /**
@@ -445,7 +444,7 @@ public final class GossipClient implements AutoCloseable
      */
     public List<Member> members()
     {
-        return attachment.current().members(MemberDirectory.ALL);
+        return attachment.current().view.members(MemberDirectory.ALL);
     }
 
     /**

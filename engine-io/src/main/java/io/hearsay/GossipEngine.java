@@ -221,7 +221,7 @@ public final class GossipEngine implements AutoCloseable
      */
     public void discover()
     {
-        discovery.ask();
+        discovery.refreshNow();
     }
 
     boolean isCloseRequested()
@@ -328,15 +328,15 @@ public final class GossipEngine implements AutoCloseable
          * Where the other nodes are: <code>host:port</code>, <code>file:PATH</code>, <code>dns:NAME:PORT</code> or
          * <code>dns:SERVICE</code>, any number of them.
          */
-        public Context discovery(final String... places)
+        public Context discovery(final String... sources)
         {
-            return option(EngineProperty.DISCOVERY.key(), String.join(",", places));
+            return option(EngineProperty.DISCOVERY.key(), String.join(",", sources));
         }
 
         /** A registry of your own that knows where the other nodes are, besides the places that are given as text. */
-        public Context discovery(final Discovery registry)
+        public Context discovery(final Discovery discovery)
         {
-            inputs.registry = Objects.requireNonNull(registry, "registry");
+            inputs.customDiscovery = Objects.requireNonNull(discovery, "registry");
             return this;
         }
 

@@ -30,12 +30,12 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 final class JournalReplay implements JournalHandler, AutoCloseable
 {
     private static final int RING_LENGTH = 1024 * 1024;
-    private static final int RECORDS = 32;
+    private static final int RECORDS_PER_READ = 32;
     /** Reads per poll while nothing matches the client's topics. */
-    private static final int READS = 64;
+    private static final int MAX_READS_PER_POLL = 64;
     private static final long UNDECIDED = -1;
     /** Each segment that is entered or left may add a gap. Records above this count as part of the last one. */
-    private static final int MAX_WRITTEN = 2 * RECORDS;
+    private static final int MAX_WRITTEN = 2 * RECORDS_PER_READ;
 
     private final UnsafeBuffer gap = new UnsafeBuffer(new byte[DeliveryDescriptor.GAP_LENGTH]);
     private final OneToOneRingBuffer ring = new OneToOneRingBuffer(new UnsafeBuffer(BufferUtil.allocateDirectAligned(
@@ -44,8 +44,8 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     private final ReassemblyBudget reassemblyBudget = new ReassemblyBudget();
     private final JournalReader reader;
     private final int[] topics;
-    private final boolean deliversOwn;
-    final boolean isFollowing;
+    private final boolean deliversLocal;
+    final boolean isTailing;
     /** End of the journal when the client connected. */
     private final long historyEnd;
     /** End in the ring, and position in the journal, of each record in the ring. */
@@ -53,11 +53,11 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     private final long[] positions = new long[MAX_WRITTEN];
     private int writtenCount;
     private long livePosition = UNDECIDED;
-    private boolean isWaiting;
-    private boolean isOver;
-    private boolean isBehindLook;
-    private volatile boolean isToLook = true;
-    private int shares = 1;
+    private boolean isLiveRequested;
+    private boolean isFinished;
+    private boolean isCatchingUp;
+    private volatile boolean isScanDue = true;
+    private int referenceCount = 1;
 
     JournalReplay(final Path journal, final ClientContext context, final NanoClock clock) throws IOException
     {
@@ -65,8 +65,8 @@ final class JournalReplay implements JournalHandler, AutoCloseable
             DeliveryWalker.newAssembler(context.gapHandler, reassemblyBudget::tryReserve, clock);
         walker = new DeliveryWalker(ring, context.gapHandler, null, assembler, null);
         topics = context.topics;
-        deliversOwn = context.deliversOwn;
-        isFollowing = context.follows();
+        deliversLocal = context.deliversLocal;
+        isTailing = context.tailsJournal();
         reader = JournalReader.open(journal);
         try
         {
@@ -83,16 +83,16 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     /** Position up to which the client has received everything. Long messages that lack parts begin behind it. */
     long position()
     {
-        final long position = handedOverPosition();
+        final long position = deliveredPosition();
         return Math.min(position, walker.assembler.firstMark(position - MessageAssembler.MAX_CAPACITY, position));
     }
 
-    private long handedOverPosition()
+    private long deliveredPosition()
     {
-        final long handedOver = ring.consumerPosition();
+        final long delivered = ring.consumerPosition();
         for (int i = 0; i < writtenCount; i++)
         {
-            if (ringEnds[i] > handedOver)
+            if (ringEnds[i] > delivered)
             {
                 return positions[i];
             }
@@ -104,26 +104,26 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     /** Read more once all is polled. False at the end of the replay: the delivery ring has what follows. */
     boolean read(final ClientFile file)
     {
-        for (int i = 0; i < READS && ring.consumerPosition() == ring.producerPosition(); i++)
+        for (int i = 0; i < MAX_READS_PER_POLL && ring.consumerPosition() == ring.producerPosition(); i++)
         {
-            if (isOver || !readOn(file))
+            if (isFinished || !readNext(file))
             {
-                return !isOver;
+                return !isFinished;
             }
         }
 
         return true;
     }
 
-    private boolean readOn(final ClientFile file)
+    private boolean readNext(final ClientFile file)
     {
         writtenCount = 0;
         walker.assembler.mark(reader.position());
-        if (isFollowing)
+        if (isTailing)
         {
-            return follow();
+            return tail();
         }
-        if (isWaiting && livePosition == UNDECIDED)
+        if (isLiveRequested && livePosition == UNDECIDED)
         {
             livePosition = file.livePosition();
             if (livePosition == UNDECIDED)
@@ -133,12 +133,12 @@ final class JournalReplay implements JournalHandler, AutoCloseable
         }
 
         // Everything before the live position is written by now, so 0 means that it is read.
-        if (poll() == 0 || isWaiting && reader.position() >= livePosition)
+        if (poll() == 0 || isLiveRequested && reader.position() >= livePosition)
         {
-            isOver = isWaiting;
-            if (!isWaiting)
+            isFinished = isLiveRequested;
+            if (!isLiveRequested)
             {
-                isWaiting = true;
+                isLiveRequested = true;
                 file.askForLive();
             }
         }
@@ -148,29 +148,29 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     /**
      * Looking for another segment takes time and allocates, so that happens once per heartbeat while nothing arrives.
      */
-    private boolean follow()
+    private boolean tail()
     {
-        if (!isToLook && !isBehindLook && !reader.isMore())
+        if (!isScanDue && !isCatchingUp && !reader.isMore())
         {
             return false;
         }
 
-        isToLook = false;
-        isBehindLook = poll() > 0;
-        return isBehindLook;
+        isScanDue = false;
+        isCatchingUp = poll() > 0;
+        return isCatchingUp;
     }
 
     /** A heartbeat was sent. Any thread. */
-    void onBeat()
+    void onHeartbeat()
     {
-        isToLook = true;
+        isScanDue = true;
     }
 
     private int poll()
     {
         try
         {
-            return reader.poll(this, RECORDS);
+            return reader.poll(this, RECORDS_PER_READ);
         }
         catch (final IOException ex)
         {
@@ -181,20 +181,20 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     @Override
     public void onRun(
         final long position,
-        final boolean isOwn,
+        final boolean isLocal,
         final long timeMs,
         final DirectBuffer buffer,
         final int offset,
         final int length)
     {
         final int topic = BatchFlyweight.topic(buffer, offset);
-        final boolean isWanted = (deliversOwn || !isOwn) && topic != BatchFlyweight.TABLE_TOPIC &&
+        final boolean isWanted = (deliversLocal || !isLocal) && topic != BatchFlyweight.TABLE_TOPIC &&
             (topics == null || Arrays.binarySearch(topics, topic) >= 0);
-        if (isWanted && !isBehind(position))
+        if (isWanted && !isDeliveredLive(position))
         {
             write(
                 position,
-                DeliveryDescriptor.BATCH_TYPE_ID | (isOwn ? DeliveryDescriptor.LOCAL : 0) |
+                DeliveryDescriptor.BATCH_TYPE_ID | (isLocal ? DeliveryDescriptor.LOCAL : 0) |
                     (position < historyEnd ? DeliveryDescriptor.HISTORY : 0),
                 buffer,
                 offset,
@@ -205,7 +205,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     @Override
     public void onGap(final long position, final long count, final long timeMs)
     {
-        if (!isBehind(position))
+        if (!isDeliveredLive(position))
         {
             writeGap(position, 1, count, DeliveryDescriptor.GAP_CAUSE_JOURNAL_FULL);
         }
@@ -214,7 +214,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     @Override
     public void onSkip(final long position, final long nextPosition, final SkipCause cause)
     {
-        if (!isBehind(position))
+        if (!isDeliveredLive(position))
         {
             writeGap(position, position, nextPosition - 1, cause == SkipCause.REMOVED ?
                 DeliveryDescriptor.GAP_CAUSE_JOURNAL_REMOVED : DeliveryDescriptor.GAP_CAUSE_JOURNAL_CORRUPT);
@@ -222,7 +222,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     }
 
     /** Whether the engine delivers it. */
-    private boolean isBehind(final long position)
+    private boolean isDeliveredLive(final long position)
     {
         return livePosition != UNDECIDED && position >= livePosition;
     }
@@ -241,7 +241,8 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     {
         if (!ring.write(typeId, buffer, offset, length))
         {
-            throw new IllegalStateException("the ring has no room for " + RECORDS + " records"); // it is large enough
+            // it is large enough
+            throw new IllegalStateException("the ring has no room for " + RECORDS_PER_READ + " records");
         }
 
         if (writtenCount == MAX_WRITTEN)
@@ -256,14 +257,14 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     }
 
     /** Use it for one more connection, which also closes it; not after all others were closed. Any thread. */
-    synchronized JournalReplay share() throws IOException
+    synchronized JournalReplay retain() throws IOException
     {
-        if (shares == 0)
+        if (referenceCount == 0)
         {
             throw new IOException("the client is closed");
         }
 
-        shares++;
+        referenceCount++;
         return this;
     }
 
@@ -271,7 +272,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     @Override
     public synchronized void close()
     {
-        if (--shares == 0)
+        if (--referenceCount == 0)
         {
             reassemblyBudget.close();
             reader.close();

@@ -21,7 +21,7 @@ import io.hearsay.internal.status.MemberStatus;
  * @param metadata    whatever it says besides, see {@link GossipEngine#metadata}.
  * @param startedMs   time of its start in milliseconds since the epoch, by its clock.
  * @param state       whether it is there.
- * @param lastHeardMs time of its last packet in milliseconds since the epoch; 0 = never.
+ * @param lastSeenMs time of its last packet in milliseconds since the epoch; 0 = never.
  */
 public record Member(
     long nodeId,
@@ -31,7 +31,7 @@ public record Member(
     String metadata,
     long startedMs,
     State state,
-    long lastHeardMs)
+    long lastSeenMs)
 {
     /** Whether a node is there. */
     public enum State
@@ -40,7 +40,7 @@ public record Member(
         ALIVE,
 
         /** It was not heard from for half of <code>hearsay.peerTimeout</code>, or not yet. It still counts. */
-        SILENT,
+        SUSPECT,
 
         /** It closed in good order. */
         LEFT,
@@ -68,7 +68,7 @@ public record Member(
     /** Whether it counts as a part of the cluster. */
     public boolean isPresent()
     {
-        return state == State.ALIVE || state == State.SILENT;
+        return state == State.ALIVE || state == State.SUSPECT;
     }
 
     /**
@@ -80,17 +80,17 @@ public record Member(
     public static Member find(final String text, final List<Member> members)
     {
         final List<Member> present = members.stream().filter(Member::isPresent).toList();
-        final List<Member> chosen = present.stream().filter(member ->
+        final List<Member> matches = present.stream().filter(member ->
             text.equals(member.name) || text.equals(member.address) || text.equals(member.id())).toList();
-        if (chosen.size() != 1)
+        if (matches.size() != 1)
         {
-            throw new IllegalArgumentException((chosen.isEmpty() ? "no node is " : "several nodes are ") + text +
-                "; there is " + (chosen.isEmpty() ? present : chosen).stream()
+            throw new IllegalArgumentException((matches.isEmpty() ? "no node is " : "several nodes are ") + text +
+                "; there is " + (matches.isEmpty() ? present : matches).stream()
                     .map(member -> member.name + ", " + member.id() + ", at " + member.address)
                     .collect(Collectors.joining("; ")));
         }
 
-        return chosen.get(0);
+        return matches.get(0);
     }
 
     /** The node id as tools show it: 16 hexadecimal digits. */
@@ -99,9 +99,9 @@ public record Member(
         return Amounts.nodeId(nodeId);
     }
 
-    Member in(final State other)
+    Member withState(final State newState)
     {
-        return new Member(nodeId, name, address, version, metadata, startedMs, other, lastHeardMs);
+        return new Member(nodeId, name, address, version, metadata, startedMs, newState, lastSeenMs);
     }
 
     static Member of(final MemberStatus status)
@@ -111,12 +111,12 @@ public record Member(
             case MemberEntry.STATE_ALIVE -> State.ALIVE;
             case MemberEntry.STATE_LEFT -> State.LEFT;
             case MemberEntry.STATE_FAILED -> State.FAILED;
-            default -> State.SILENT;
+            default -> State.SUSPECT;
         };
         return of(status.nodeId(), status.entry(), state, status.lastSeenMs());
     }
 
-    static Member of(final long nodeId, final MemberEntry entry, final State state, final long lastHeardMs)
+    static Member of(final long nodeId, final MemberEntry entry, final State state, final long lastSeenMs)
     {
         return new Member(
             nodeId,
@@ -126,7 +126,7 @@ public record Member(
             entry.text(),
             entry.startedMs(),
             state,
-            lastHeardMs);
+            lastSeenMs);
     }
 
     static List<Member> listOf(final List<MemberStatus> members)

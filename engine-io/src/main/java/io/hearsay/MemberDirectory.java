@@ -58,7 +58,7 @@ final class MemberDirectory
         final Member member = source.apply(nodeId).stream().filter(found -> found.nodeId() == nodeId).findFirst()
             .orElseGet(() -> Member.of(nodeId, MemberEntry.UNKNOWN, Member.State.FAILED, 0));
         replayed.put(nodeId, member);
-        apply(handler == null ? member : member.in(Member.State.ALIVE));
+        apply(handler == null ? member : member.withState(Member.State.ALIVE));
     }
 
     /** Applies a membership record of the delivery ring. Can be repeated if the handler throws. */
@@ -100,7 +100,7 @@ final class MemberDirectory
         final Member member = replayed.remove(replayed.keySet().iterator().next());
         try
         {
-            apply(member.isPresent() ? member.in(Member.State.FAILED) : member);
+            apply(member.isPresent() ? member.withState(Member.State.FAILED) : member);
         }
         finally
         {

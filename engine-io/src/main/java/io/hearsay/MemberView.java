@@ -56,7 +56,7 @@ final class MemberView implements MemberHandler
                     source.apply(member.nodeId()).stream().anyMatch(latest -> latest.state() == Member.State.LEFT);
                 onMember(
                     hasLeft ? Member.Event.LEFT : Member.Event.FAILED,
-                    member.in(hasLeft ? Member.State.LEFT : Member.State.FAILED));
+                    member.withState(hasLeft ? Member.State.LEFT : Member.State.FAILED));
             }
         }
     }

@@ -16,7 +16,7 @@ public final class MessageHeader
     int topic;
     int hops;
     boolean isHistory;
-    boolean isOwn;
+    boolean isLocal;
     /** Number of a request, unique for the client that asks; {@link #NO_REQUEST} for other messages. */
     long requestId;
     /** The time for which the requester was still going to wait when it sent the request. */
@@ -94,9 +94,9 @@ public final class MessageHeader
      * Whether a client of the same engine published it: in this life of the engine, or in any earlier one if the
      * message comes from the journal.
      */
-    public boolean isOwn()
+    public boolean isLocal()
     {
-        return isOwn;
+        return isLocal;
     }
 
     /** Whether it is for the clients of this node alone, see {@link GossipClient#offerTo}. */
@@ -115,7 +115,7 @@ public final class MessageHeader
         copy.topic = topic;
         copy.hops = hops;
         copy.isHistory = isHistory;
-        copy.isOwn = isOwn;
+        copy.isLocal = isLocal;
         copy.requestId = requestId;
         copy.requestTimeoutMs = requestTimeoutMs;
         copy.member = member();

@@ -7,23 +7,23 @@ public enum OfferResult
     ACCEPTED(1, "the message will be published"),
 
     /** With {@link ClientContext#reattach} try again; else close the client and connect again. */
-    NOT_CONNECTED(GossipClient.NOT_CONNECTED, "the engine has not answered yet, or it is gone"),
+    NOT_CONNECTED(ResultCodes.NOT_CONNECTED, "the engine has not answered yet, or it is gone"),
 
     /** Try again, after polling or an idle strategy, or offer with a timeout. */
     BACK_PRESSURED(
-        GossipClient.BACK_PRESSURED, "the publication ring is full: the engine or other nodes are slower than this"),
+        ResultCodes.BACK_PRESSURED, "the publication ring is full: the engine or other nodes are slower than this"),
 
     /** See {@link GossipClient#closeReason()}. */
-    CLOSED(GossipClient.CLOSED, "the client is closed"),
+    CLOSED(ResultCodes.CLOSED, "the client is closed"),
 
     /** Only for best-effort messages. */
-    DROPPED(GossipClient.DROPPED, "the publication ring is full, and the message was dropped: it is best effort"),
+    DROPPED(ResultCodes.DROPPED, "the publication ring is full, and the message was dropped: it is best effort"),
 
     /** Nothing was published. See {@link GossipClient#maxMessageLength()}. */
-    TOO_LONG(GossipClient.TOO_LONG, "the message is longer than this client can send"),
+    TOO_LONG(ResultCodes.TOO_LONG, "the message is longer than this client can send"),
 
     /** Nothing was published. Values that are not longer than those they replace, and removals, are still accepted. */
-    TABLE_FULL(GossipClient.TABLE_FULL,
+    TABLE_FULL(ResultCodes.TABLE_FULL,
         "the table is full: remove keys, or set a larger hearsay.tableLength on all nodes");
 
     private static final OfferResult[] VALUES = values();

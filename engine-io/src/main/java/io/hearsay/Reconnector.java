@@ -13,7 +13,7 @@ import org.agrona.ErrorHandler;
 final class Reconnector
 {
     private static final long RETRY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long MIN_ANSWER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MIN_RESPONSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Connector connector;
     private final ErrorHandler errorHandler;
@@ -21,7 +21,7 @@ final class Reconnector
     private boolean isClosed;
     private long retryDeadlineNs;
     private boolean hasTried;
-    private long answerDeadlineNs;
+    private long responseDeadlineNs;
     private String lastFailure;
 
     Reconnector(final Connector connector)
@@ -36,7 +36,7 @@ final class Reconnector
         final ClientConnection candidate = pending();
         if (candidate != null)
         {
-            return checkAnswer(candidate, nowNs);
+            return checkResponse(candidate, nowNs);
         }
 
         if (!hasTried || nowNs - retryDeadlineNs >= 0)
@@ -54,11 +54,11 @@ final class Reconnector
         try
         {
             final ClientConnection candidate = connector.tryReconnect(old);
-            if (candidate != null && !keep(candidate))
+            if (candidate != null && !trySetPending(candidate))
             {
                 candidate.close();
             }
-            answerDeadlineNs = nowNs + Math.max(MIN_ANSWER_TIMEOUT_NS, connector.context.connectTimeoutNs);
+            responseDeadlineNs = nowNs + Math.max(MIN_RESPONSE_TIMEOUT_NS, connector.context.connectTimeoutNs);
         }
         catch (final RuntimeException ex)
         {
@@ -66,9 +66,9 @@ final class Reconnector
         }
     }
 
-    private ClientConnection checkAnswer(final ClientConnection candidate, final long nowNs)
+    private ClientConnection checkResponse(final ClientConnection candidate, final long nowNs)
     {
-        candidate.beat(nowNs);
+        candidate.heartbeat(nowNs);
         switch (candidate.state())
         {
             case ClientFileDescriptor.STATE_ATTACHED ->
@@ -78,20 +78,20 @@ final class Reconnector
             }
             case ClientFileDescriptor.STATE_NEW ->
             {
-                if (answerDeadlineNs - nowNs < 0)
+                if (responseDeadlineNs - nowNs < 0)
                 {
                     drop();
-                    report(new IllegalStateException(connector.noAnswer()));
+                    report(new IllegalStateException(connector.timeoutMessage()));
                 }
             }
             case ClientFileDescriptor.STATE_REFUSED ->
             {
                 final boolean isClosing = candidate.reason() == ClientFileDescriptor.REFUSED_CLOSING;
-                final String refusal = connector.refusal(candidate);
+                final String message = connector.rejectionMessage(candidate);
                 drop();
                 if (!isClosing) // else wait for the next engine
                 {
-                    report(new IllegalStateException(refusal));
+                    report(new IllegalStateException(message));
                 }
             }
             default -> drop();
@@ -116,7 +116,7 @@ final class Reconnector
         return pending;
     }
 
-    private synchronized boolean keep(final ClientConnection candidate)
+    private synchronized boolean trySetPending(final ClientConnection candidate)
     {
         pending = isClosed ? null : candidate;
         return !isClosed;

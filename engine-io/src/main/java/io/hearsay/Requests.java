@@ -29,26 +29,26 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
 final class Requests
 {
     static final int REQUEST_TOPIC = Integer.MIN_VALUE;
-    static final int ANSWER_TOPIC = Integer.MIN_VALUE + 1;
+    static final int RESPONSE_TOPIC = Integer.MIN_VALUE + 1;
 
     private static final int ID_LENGTH = Long.BYTES;
     private static final int TIMEOUT_OFFSET = ID_LENGTH + Integer.BYTES;
     private static final long MAX_TIMEOUT_MS = 0xFFFF_FFFFL;
     static final int REQUEST_HEADER_LENGTH = TIMEOUT_OFFSET + Integer.BYTES;
 
-    private static final int ANSWER_HEADER_LENGTH = ID_LENGTH + 1;
+    private static final int RESPONSE_HEADER_LENGTH = ID_LENGTH + 1;
 
     static final byte STATUS_OK = 0;
     private static final byte STATUS_FAILED = 1;
     private static final byte STATUS_DECLINED = 2;
     private static final int MAX_REASON_CHARS = 300;
 
-    static final DirectBuffer NOTHING = new UnsafeBuffer(0, 0);
+    static final DirectBuffer EMPTY = new UnsafeBuffer(0, 0);
 
     /** Null if this client answers no requests. */
     private final MessageHandler handler;
     private final Host host;
-    private final Map<Long, Open> open = new ConcurrentHashMap<>();
+    private final Map<Long, PendingRequest> pending = new ConcurrentHashMap<>();
     /** Other clients of the engine get the answers too, so the numbers of two clients must differ. */
     private final AtomicLong lastId;
     private Sender sender;
@@ -61,7 +61,8 @@ final class Requests
         long offerTo(long nodeId, DirectBuffer header, DirectBuffer body, int offset, int length, int topic);
     }
 
-    private record Open(long id, long to, long deadlineNs, ResponseHandler handler, AtomicInteger declineCount)
+    private record PendingRequest(
+        long id, long destinationId, long deadlineNs, ResponseHandler handler, AtomicInteger declineCount)
     {
     }
 
@@ -86,14 +87,16 @@ final class Requests
 
     boolean hasPending()
     {
-        return !open.isEmpty();
+        return !pending.isEmpty();
     }
 
     /** Expect an answer, before the request is offered. Returns the request's number. */
-    long expect(final long to, final long timeoutNs, final ResponseHandler answerHandler)
+    long register(final long destinationId, final long timeoutNs, final ResponseHandler responseHandler)
     {
         final long id = lastId.incrementAndGet();
-        open.put(id, new Open(id, to, host.nanoTime() + timeoutNs, answerHandler, new AtomicInteger()));
+        pending.put(
+            id, new PendingRequest(
+                id, destinationId, host.nanoTime() + timeoutNs, responseHandler, new AtomicInteger()));
         return id;
     }
 
@@ -116,10 +119,10 @@ final class Requests
                 "this is the header of no request: copy() the one that the request handler got to answer later");
         }
 
-        final UnsafeBuffer header = new UnsafeBuffer(new byte[ANSWER_HEADER_LENGTH]);
+        final UnsafeBuffer header = new UnsafeBuffer(new byte[RESPONSE_HEADER_LENGTH]);
         header.putLong(0, request.requestId, BIG_ENDIAN);
         header.putByte(ID_LENGTH, status);
-        return sender.offerTo(request.origin(), header, buffer, offset, length, ANSWER_TOPIC);
+        return sender.offerTo(request.origin(), header, buffer, offset, length, RESPONSE_TOPIC);
     }
 
     long fail(final MessageHeader request, final String reason)
@@ -153,15 +156,15 @@ final class Requests
     }
 
     /** The request was not accepted. */
-    void withdraw(final long id)
+    void cancel(final long id)
     {
-        open.remove(id);
+        pending.remove(id);
     }
 
     /** Whether a message is a request or an answer, and not for the application's handler. */
     static boolean isReserved(final MessageHeader header)
     {
-        return header.topic <= ANSWER_TOPIC && header.isPointToPoint();
+        return header.topic <= RESPONSE_TOPIC && header.isPointToPoint();
     }
 
     /** A request or an answer arrived. What is too short, or answers nothing that is open, is ignored. */
@@ -172,30 +175,30 @@ final class Requests
         {
             onRequest(payload, offset, length, header);
         }
-        else if (header.topic == ANSWER_TOPIC && length >= ANSWER_HEADER_LENGTH)
+        else if (header.topic == RESPONSE_TOPIC && length >= RESPONSE_HEADER_LENGTH)
         {
-            final Open request = open.get(payload.getLong(offset, BIG_ENDIAN));
-            if (request != null && request.to == header.origin)
+            final PendingRequest request = pending.get(payload.getLong(offset, BIG_ENDIAN));
+            if (request != null && request.destinationId == header.origin)
             {
                 final byte status = payload.getByte(offset + ID_LENGTH);
-                onResponse(request, status, payload, offset + ANSWER_HEADER_LENGTH, length - ANSWER_HEADER_LENGTH);
+                onResponse(request, status, payload, offset + RESPONSE_HEADER_LENGTH, length - RESPONSE_HEADER_LENGTH);
             }
         }
     }
 
     private void onResponse(
-        final Open request, final byte status, final DirectBuffer payload, final int offset, final int length)
+        final PendingRequest request, final byte status, final DirectBuffer payload, final int offset, final int length)
     {
         if (status == STATUS_DECLINED)
         {
             if (length >= Integer.BYTES &&
                 request.declineCount.incrementAndGet() >= payload.getInt(offset, BIG_ENDIAN) &&
-                open.remove(request.id, request))
+                pending.remove(request.id, request))
             {
-                request.handler.onResponse(ResponseHandler.Outcome.NO_RESPONDER, NOTHING, 0, 0);
+                request.handler.onResponse(ResponseHandler.Outcome.NO_RESPONDER, EMPTY, 0, 0);
             }
         }
-        else if (open.remove(request.id, request))
+        else if (pending.remove(request.id, request))
         {
             final ResponseHandler.Outcome outcome =
                 status == STATUS_OK ? ResponseHandler.Outcome.OK : ResponseHandler.Outcome.FAILED;
@@ -232,36 +235,36 @@ final class Requests
     }
 
     /** A node did not get some messages of this client. Which ones is not known, so all requests to it end. */
-    void onUndeliverable(final long to)
+    void onUndeliverable(final long destinationId)
     {
-        end(ResponseHandler.Outcome.UNDELIVERABLE, (request) -> request.to == to);
+        completeMatching(ResponseHandler.Outcome.UNDELIVERABLE, (request) -> request.destinationId == destinationId);
     }
 
     /** Ends the requests up to an ID, because their responses may have been lost with a connection. */
     void onDisconnected(final long lastAffectedId)
     {
-        end(ResponseHandler.Outcome.DISCONNECTED, (request) -> request.id - lastAffectedId <= 0);
+        completeMatching(ResponseHandler.Outcome.DISCONNECTED, (request) -> request.id - lastAffectedId <= 0);
     }
 
     /** End requests whose time is over. */
     void onPoll()
     {
-        if (!open.isEmpty())
+        if (!pending.isEmpty())
         {
             final long nowNs = host.nanoTime();
-            end(ResponseHandler.Outcome.TIMED_OUT, (request) -> request.deadlineNs - nowNs <= 0);
+            completeMatching(ResponseHandler.Outcome.TIMED_OUT, (request) -> request.deadlineNs - nowNs <= 0);
         }
     }
 
-    private void end(final ResponseHandler.Outcome outcome, final Predicate<Open> condition)
+    private void completeMatching(final ResponseHandler.Outcome outcome, final Predicate<PendingRequest> condition)
     {
-        for (final Iterator<Open> requests = open.values().iterator(); requests.hasNext();)
+        for (final Iterator<PendingRequest> requests = pending.values().iterator(); requests.hasNext();)
         {
-            final Open request = requests.next();
+            final PendingRequest request = requests.next();
             if (condition.test(request))
             {
                 requests.remove();
-                request.handler.onResponse(outcome, NOTHING, 0, 0);
+                request.handler.onResponse(outcome, EMPTY, 0, 0);
             }
         }
     }

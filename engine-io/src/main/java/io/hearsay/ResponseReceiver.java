@@ -11,7 +11,7 @@ final class ResponseReceiver
 {
     private static final int LIMIT = 256;
 
-    private final UnsafeBuffer answer = new UnsafeBuffer(new byte[KeyringResponse.MAX_LENGTH]);
+    private final UnsafeBuffer response = new UnsafeBuffer(new byte[KeyringResponse.MAX_LENGTH]);
     private final BroadcastReceiver receiver;
     private final int capacity;
 
@@ -49,8 +49,8 @@ final class ResponseReceiver
             return null;
         }
 
-        answer.putBytes(0, receiver.buffer(), offset, length);
-        return receiver.validate() && answer.getLong(KeyringResponse.CORRELATION_ID_OFFSET) == correlationId ?
-            KeyringResponse.decode(answer, 0, length) : null;
+        response.putBytes(0, receiver.buffer(), offset, length);
+        return receiver.validate() && response.getLong(KeyringResponse.CORRELATION_ID_OFFSET) == correlationId ?
+            KeyringResponse.decode(response, 0, length) : null;
     }
 }

@@ -2,6 +2,7 @@ package io.hearsay;
 
 import java.nio.charset.StandardCharsets;
 
+import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.core.wire.BatchFlyweight;
@@ -71,7 +72,7 @@ public final class SharedTable
     {
         if (keyLength > MAX_KEY_LENGTH || valueLength > MAX_VALUE_LENGTH)
         {
-            return GossipClient.TOO_LONG;
+            return ResultCodes.TOO_LONG;
         }
 
         final int valueAt = EntryFlyweight.put(entry, 0, 0, name, key, keyOffset, keyLength);
@@ -82,7 +83,7 @@ public final class SharedTable
     /** Remove a key and its value, on all nodes. Returns as {@link #put}. */
     public long remove(final DirectBuffer key, final int keyOffset, final int keyLength)
     {
-        return keyLength > MAX_KEY_LENGTH ? GossipClient.TOO_LONG :
+        return keyLength > MAX_KEY_LENGTH ? ResultCodes.TOO_LONG :
             offer(EntryFlyweight.put(entry, 0, EntryFlyweight.REMOVED, name, key, keyOffset, keyLength));
     }
 
@@ -90,26 +91,26 @@ public final class SharedTable
     {
         if (!enter())
         {
-            return GossipClient.CLOSED;
+            return ResultCodes.CLOSED;
         }
 
         try
         {
             if (!reader.admits(length))
             {
-                return GossipClient.TOO_LONG;
+                return ResultCodes.TOO_LONG;
             }
             if (reader.mayOverflow(connection.pendingWrites.update()))
             {
-                return GossipClient.BACK_PRESSURED;
+                return ResultCodes.BACK_PRESSURED;
             }
             if (!reader.hasRoom(entry, 0, length))
             {
-                return GossipClient.TABLE_FULL;
+                return ResultCodes.TABLE_FULL;
             }
 
             final long result =
-                attachment.offer(entry, 0, length, BatchFlyweight.TABLE_TOPIC, GossipClient.RELIABLE);
+                attachment.offer(entry, 0, length, BatchFlyweight.TABLE_TOPIC, PublicationDescriptor.RELIABLE);
             if (result > 0)
             {
                 connection.pendingWrites.onOffered(TableReader.storedLength(length));
@@ -185,12 +186,12 @@ public final class SharedTable
     private void onEntry(final DirectBuffer buffer, final int offset, final int length)
     {
         final int nameLength = EntryFlyweight.nameLength(buffer, offset);
-        boolean isMine = nameLength == name.length;
-        for (int i = 0; i < nameLength && isMine; i++)
+        boolean isThisTable = nameLength == name.length;
+        for (int i = 0; i < nameLength && isThisTable; i++)
         {
-            isMine = buffer.getByte(offset + HEADER_LENGTH + i) == name[i];
+            isThisTable = buffer.getByte(offset + HEADER_LENGTH + i) == name[i];
         }
-        if (isMine)
+        if (isThisTable)
         {
             count++;
             final int keyEnd = EntryFlyweight.keyEnd(buffer, offset);
@@ -211,10 +212,10 @@ public final class SharedTable
      */
     public boolean awaitInitialSync(final long timeoutNs)
     {
-        return wait.await(1, timeoutNs, this::completeness);
+        return wait.await(1, timeoutNs, this::initialSyncState);
     }
 
-    private long completeness()
+    private long initialSyncState()
     {
         attachment.keepAlive();
         if (!enter())
@@ -274,7 +275,7 @@ public final class SharedTable
         {
             if (current != connection)
             {
-                final TableReader next = current.newTableReader();
+                final TableReader next = current.view.newTableReader();
                 if (connection != null && connection.engineGeneration() == current.engineGeneration())
                 {
                     next.resumeFrom(reader);

@@ -39,7 +39,7 @@ final class UseCount
     {
         final long id = Thread.currentThread().getId();
         final int slot = slot(id);
-        if (slots[slot] != id && !own(slot, id))
+        if (slots[slot] != id && !tryAcquireSlot(slot, id))
         {
             shared.getAndIncrement();
         }
@@ -65,14 +65,14 @@ final class UseCount
     }
 
     /** End a use in any thread, by the id of the thread that began it. */
-    void exit(final long beginner)
+    void exit(final long enteringThreadId)
     {
-        final int slot = slot(beginner);
-        if (slots[slot] != beginner)
+        final int slot = slot(enteringThreadId);
+        if (slots[slot] != enteringThreadId)
         {
             shared.decrementAndGet();
         }
-        else if (beginner == Thread.currentThread().getId())
+        else if (enteringThreadId == Thread.currentThread().getId())
         {
             LONGS.setRelease(slots, slot + 1, slots[slot + 1] - 1);
         }
@@ -119,7 +119,7 @@ final class UseCount
         return ((int)threadId & SLOTS - 1) * SLOT_LENGTH + SLOT_LENGTH / 2;
     }
 
-    private boolean own(final int slot, final long id)
+    private boolean tryAcquireSlot(final int slot, final long id)
     {
         return slots[slot] == 0 && LONGS.compareAndSet(slots, slot, 0L, id);
     }

@@ -52,7 +52,7 @@ public final class ChildJvm implements AutoCloseable
         return start(command(main, args));
     }
 
-    static ChildJvm start(final List<String> command)
+    public static ChildJvm start(final List<String> command)
     {
         try
         {

@@ -60,7 +60,7 @@ class ClientDeathTest
         engine = GossipEngine.launch(TestEngines.context(parent.resolve("engine"))
             .option(EngineOption.CLIENT_LIVENESS_TIMEOUT.key(), LIVENESS_TIMEOUT_NS)
             .errorHandler(errors::add));
-        observer = GossipClient.connect(engine.directory(), new ClientContext().deliverOwn(true));
+        observer = GossipClient.connect(engine.directory(), new ClientContext().deliverLocal(true));
         publisher = GossipClient.connect(engine.directory(), new ClientContext().publishOnly());
     }
 
@@ -73,7 +73,7 @@ class ClientDeathTest
         publisher.close();
         engine.close();
         assertEquals(List.of(), errors);
-        TestEngines.assertNothingLeft(parent);
+        TestEngines.assertNoLeaks(parent);
     }
 
     private ChildJvm start(final Mode mode, final int tag, final long number)
@@ -235,7 +235,7 @@ class ClientDeathTest
         awaitGone(0, 1);
         child.signal("CONT");
 
-        assertEquals("closed " + CloseReason.SILENT + " true", child.line());
+        assertEquals("closed " + CloseReason.HEARTBEAT_TIMEOUT + " true", child.line());
         assertEquals(0, child.exitCode());
         assertEquals(List.of(), wrong);
     }

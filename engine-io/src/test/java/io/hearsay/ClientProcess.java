@@ -50,8 +50,8 @@ public final class ClientProcess
         final ClientContext context = new ClientContext();
         switch (mode)
         {
-            case POLL -> context.deliverOwn(true).topics(POLL_TOPIC);
-            case TRAFFIC -> context.deliverOwn(true);
+            case POLL -> context.deliverLocal(true).topics(POLL_TOPIC);
+            case TRAFFIC -> context.deliverLocal(true);
             default -> context.publishOnly();
         }
         client = GossipClient.connect(Path.of(args[0]), context);

@@ -43,7 +43,7 @@ class CloseTest
     {
         assertEquals(List.of(), failures);
         Await.until(() -> !TestEngines.hasThreads(), "the end of all threads");
-        TestEngines.assertNothingLeft(parent);
+        TestEngines.assertNoLeaks(parent);
     }
 
     @Test
@@ -94,7 +94,7 @@ class CloseTest
             expected += accepted.get();
             final long published = expected;
             Await.until(() ->
-                count(engine, CounterDescriptor.MESSAGES_PUBLISHED) == published + TestEngines.OWN_MESSAGES, "all");
+                count(engine, CounterDescriptor.MESSAGES_PUBLISHED) == published + TestEngines.STARTUP_MESSAGES, "all");
             Await.until(() -> count(engine, CounterDescriptor.CLIENTS) == 0, "the detach");
             assertEquals(GossipClient.CLOSED, client.offer(new UnsafeBuffer(new byte[8]), 0, 8));
             assertEquals(0, client.poll((payload, at, length, header) -> {}, 10));

@@ -97,13 +97,13 @@ class DeliveryWalkerTest
         run(4, 0, "d");
 
         assertEquals(0, walker.poll(refusing("a"), 10));
-        assertTrue(walker.isRefused());
+        assertTrue(walker.isAborted());
         assertEquals(1, walker.poll(refusing("b"), 10));
         assertEquals(0, walker.poll(refusing("b"), 10));
         assertEquals(2, walker.poll(refusing("d"), 10));
-        assertTrue(walker.isRefused());
+        assertTrue(walker.isAborted());
         assertEquals(1, poll(this::record, 10));
-        assertEquals(false, walker.isRefused());
+        assertEquals(false, walker.isAborted());
         assertEquals(List.of("7/1/0/a", "7/2/0/b", "7/3/0/c", "7/4/0/d"), received);
         assertEquals(0, ring.size());
     }
@@ -142,7 +142,7 @@ class DeliveryWalkerTest
         {
             assertEquals(1, walker.poll(one, 10));
             assertEquals(i, received.size());
-            assertEquals(false, walker.isRefused());
+            assertEquals(false, walker.isAborted());
         }
         assertEquals(0, walker.poll(one, 10));
         assertEquals(0, ring.size());

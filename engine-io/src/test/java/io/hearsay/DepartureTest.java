@@ -80,7 +80,7 @@ class DepartureTest
     {
         final GossipEngine a = offerAndClose(Way.ENGINE_ALONE, MESSAGES);
 
-        assertEquals(MESSAGES + TestEngines.OWN_MESSAGES, a.counter("messages-published"));
+        assertEquals(MESSAGES + TestEngines.STARTUP_MESSAGES, a.counter("messages-published"));
     }
 
     private GossipEngine offerAndClose(final Way way, final int count)

@@ -82,7 +82,7 @@ class DiscoveryResultsTest
         source.addresses = null;
         seedLists.clear();
 
-        assertThrows(IllegalStateException.class, refresh::ask);
+        assertThrows(IllegalStateException.class, refresh::refreshNow);
         assertEquals(List.of(List.of(B, A)), seedLists);
     }
 
@@ -103,7 +103,7 @@ class DiscoveryResultsTest
         advance(DiscoveryRefresh.REPEAT_INTERVAL_NS - 1);
         assertEquals(1, seedLists.size());
         advance(1);
-        refresh.ask();
+        refresh.refreshNow();
         source.addresses = List.of(B);
         advance(1);
         assertEquals(List.of(List.of(A), List.of(A), List.of(A), List.of(B)), seedLists);
@@ -133,7 +133,7 @@ class DiscoveryResultsTest
         source.addresses = List.of("127.0.1.1:7400", A, B);
         advance(SourcePoller.RETRY_INTERVAL_NS);
         source.addresses = List.of(B, A);
-        refresh.ask();
+        refresh.refreshNow();
         assertEquals(A, entry.get(MemberEntry.ADDRESS));
         assertEquals(A, entry.get(MemberEntry.NAME));
         assertEquals("zone=1", entry.text());

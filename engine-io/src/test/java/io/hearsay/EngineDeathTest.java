@@ -54,7 +54,7 @@ class EngineDeathTest
         // each time that the only other engine is killed, the peer says once that nobody confirms what it publishes
         assertEquals(List.of(), errors.stream()
             .filter((error) -> !String.valueOf(error.getMessage()).startsWith("no other node confirmed")).toList());
-        TestEngines.assertNothingLeft(parent);
+        TestEngines.assertNoLeaks(parent);
     }
 
     private GossipEngine engine(final String name)
@@ -134,7 +134,7 @@ class EngineDeathTest
         final Path directory = parent.resolve("engine");
         offering = closeable(GossipClient.connect(directory, context().reattach(true).publishOnly()));
         polling = closeable(GossipClient.connect(
-            directory, context().reattach(true).deliverOwn(true).history(History.inMemory())));
+            directory, context().reattach(true).deliverLocal(true).history(History.inMemory())));
         staying = closeable(GossipClient.connect(directory, context()));
 
         Seeded.run(3, random ->

@@ -19,7 +19,7 @@ class ExplanationsTest
     void shouldNameEachReasonOfAClose()
     {
         assertEquals(CloseReason.NONE, CloseReason.of(0));
-        assertEquals(CloseReason.SILENT, CloseReason.of(ClientPort.CLOSED_SILENT));
+        assertEquals(CloseReason.HEARTBEAT_TIMEOUT, CloseReason.of(ClientPort.CLOSED_SILENT));
         assertEquals(CloseReason.UNKNOWN, CloseReason.of(ClientPort.CLOSED_SILENT + 1));
         assertEquals(
             CloseReason.values().length,

@@ -78,7 +78,7 @@ class FragmentationTest
         {
             received.clear();
             final GossipClient client =
-                connect(engine, new ClientContext().history(History.inJournal()).deliverOwn(true));
+                connect(engine, new ClientContext().history(History.inJournal()).deliverLocal(true));
             offer(publisher, MIB, publisher);
             Await.until(() -> poll(client) == offered.size(), "all messages");
             assertEquals(offered, received);
@@ -102,7 +102,7 @@ class FragmentationTest
         for (int i = 0; i < 100 && received.size() < 10; i++)
         {
             try (GossipClient client = GossipClient.connect(engine.directory(), new ClientContext()
-                .history(History.inJournalFrom(position)).deliverOwn(true)))
+                .history(History.inJournalFrom(position)).deliverLocal(true)))
             {
                 for (int polls = 0; polls < 10 + i && client.poll(this::onMessage, 1) == 0; polls++)
                 {

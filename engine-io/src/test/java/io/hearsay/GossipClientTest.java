@@ -297,7 +297,7 @@ class GossipClientTest
             assertFalse(client.isClosed());
 
             engine.file.activityMs(1);
-            client.attachment.keep(0);
+            client.attachment.maintain(0);
             assertTrue(client.isConnected(), "it moves again");
             final IllegalStateException refusal =
                 assertThrows(IllegalStateException.class, () -> GossipClient.connect(directory));
@@ -310,7 +310,7 @@ class GossipClientTest
         for (long nowNs = 0; client.isConnected(); nowNs += TIMEOUT_NS / 10)
         {
             assertTrue(nowNs <= 2 * TIMEOUT_NS, "it lives for ever");
-            client.attachment.keep(nowNs);
+            client.attachment.maintain(nowNs);
         }
     }
 
@@ -374,7 +374,7 @@ class GossipClientTest
                 .requestHandler((payload, offset, length, header) -> {})))
         {
             assertNull(engine.ports.get(0).topics());
-            assertArrayEquals(new int[]{Requests.ANSWER_TOPIC, -3, 7}, engine.ports.get(1).topics());
+            assertArrayEquals(new int[]{Requests.RESPONSE_TOPIC, -3, 7}, engine.ports.get(1).topics());
             assertEquals(256, engine.ports.get(2).topics().length);
             assertTrue(all.isConnected() && some.isConnected() && most.isConnected());
         }
@@ -402,7 +402,7 @@ class GossipClientTest
     {
         for (final ClientContext context : List.of(
             new ClientContext().publishOnly().unordered(),
-            new ClientContext().publishOnly().deliverOwn(true),
+            new ClientContext().publishOnly().deliverLocal(true),
             new ClientContext().publishOnly().history(History.inMemory()),
             new ClientContext().publishOnly().observer(true),
             new ClientContext().publishOnly().deliveryRingLength(1 << 20),
@@ -469,7 +469,7 @@ class GossipClientTest
     {
         try (GossipClient plain = connect(new ClientContext());
             GossipClient all = connect(new ClientContext()
-                .unordered().deliverOwn(true).history(History.inMemory())
+                .unordered().deliverLocal(true).history(History.inMemory())
                 .publicationRingLength(128 * 1024).deliveryRingLength(256 * 1024)))
         {
             final ClientPort first = engine.ports.get(0);

@@ -43,7 +43,7 @@ class GossipEngineTest
     {
         engines.forEach(GossipEngine::close);
         assertEquals(List.of(), errors);
-        TestEngines.assertNothingLeft(parent);
+        TestEngines.assertNoLeaks(parent);
     }
 
     private GossipEngine.Context context(final String name)
@@ -118,7 +118,7 @@ class GossipEngineTest
         final GossipEngine here = launch(context("here"));
         final GossipEngine there = launch(context("there"));
         assertTrue(here.awaitMembers(2, TimeUnit.SECONDS.toNanos(10)));
-        try (GossipClient sender = here.newClient(new ClientContext().deliverOwn(true));
+        try (GossipClient sender = here.newClient(new ClientContext().deliverLocal(true));
             GossipClient first = there.newClient())
         {
             offer(sender, "old");
@@ -131,7 +131,7 @@ class GossipEngineTest
                 await(() -> received.size() == 6, () -> List.of(sender, late, unordered).forEach(client -> client.poll(
                     (payload, at, length, header) -> received.add(
                         payload.getStringWithoutLengthAscii(at, length) + header.hops() +
-                            (header.isOwn() ? " own" : "") + (header.isHistory() ? " history" : "") +
+                            (header.isLocal() ? " own" : "") + (header.isHistory() ? " history" : "") +
                             (header.origin() == here.nodeId() ? " from here" : "")),
                     64)));
             }
@@ -216,7 +216,7 @@ class GossipEngineTest
         {
             invoker.start();
             try (GossipClient client =
-                GossipClient.connect(engine.directory(), new ClientContext().deliverOwn(true).engineInvoker(invoker)))
+                GossipClient.connect(engine.directory(), new ClientContext().deliverLocal(true).engineInvoker(invoker)))
             {
                 offer(client, "own");
                 await(() -> poll(client) > 0, invoker::invoke);
@@ -237,7 +237,7 @@ class GossipEngineTest
             invoker.start();
             final List<Long> missed = new ArrayList<>();
             final ClientContext context = new ClientContext()
-                .engineInvoker(invoker).deliverOwn(true).observer(true).deliveryRingLength(1 << 16)
+                .engineInvoker(invoker).deliverLocal(true).observer(true).deliveryRingLength(1 << 16)
                 .gapHandler((origin, first, last, cause) ->
                 {
                     assertEquals(GapCause.SLOW_CONSUMER, cause);

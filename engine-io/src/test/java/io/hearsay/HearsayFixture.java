@@ -44,7 +44,7 @@ abstract class HearsayFixture
     {
         release.countDown();
         TestEngines.closeAll(nodes);
-        TestEngines.assertNothingLeft(parent);
+        TestEngines.assertNoLeaks(parent);
     }
 
     Hearsay join(final String name)

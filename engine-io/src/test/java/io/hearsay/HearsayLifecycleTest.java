@@ -120,7 +120,7 @@ class HearsayLifecycleTest extends HearsayFixture
         synchronized (b.engine().counters) // suspends the conductor at its next health update
         {
             Await.until(() -> b.engine().counter("client-timeouts") == 1, "the disconnection");
-            awaitProblem(b, "SILENT");
+            awaitProblem(b, "HEARTBEAT_TIMEOUT");
             c.close();
             nodes.remove(c);
             Await.until(() -> !b.awaitMembers(3, Duration.ZERO), "c to leave");
@@ -269,7 +269,7 @@ class HearsayLifecycleTest extends HearsayFixture
         a.subscribe("a", message -> close.accept(a));
         a.publish("a", "");
         assertEquals("closed true", events.take());
-        TestEngines.assertNothingLeft(parent);
+        TestEngines.assertNoLeaks(parent);
     }
 
     @Test
@@ -281,7 +281,7 @@ class HearsayLifecycleTest extends HearsayFixture
         nodes.get(0).close();
 
         assertEquals(1, interrupted.get());
-        TestEngines.assertNothingLeft(parent);
+        TestEngines.assertNoLeaks(parent);
         awaitCollected(listener);
         nodes.clear();
         awaitCollected(engine);

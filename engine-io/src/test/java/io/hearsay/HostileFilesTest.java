@@ -59,7 +59,7 @@ class HostileFilesTest
         invoker = new AgentInvoker(errors::add, null, engine.agent());
         invoker.start();
         client = GossipClient.connect(
-            engine.directory(), new ClientContext().deliverOwn(true).topics(1).engineInvoker(invoker));
+            engine.directory(), new ClientContext().deliverLocal(true).topics(1).engineInvoker(invoker));
     }
 
     @AfterEach

@@ -131,7 +131,7 @@ class HostileFloodTest
             work();
         }
 
-        assertEquals(100 + TestEngines.OWN_MESSAGES, a.counter("messages-published"));
+        assertEquals(100 + TestEngines.STARTUP_MESSAGES, a.counter("messages-published"));
         final ByteBuffer answer = ByteBuffer.allocate(9_000);
         int length = 0;
         while (attacker.receive(answer.clear()) != null)

@@ -3,7 +3,6 @@ package io.hearsay;
 import java.nio.file.Path;
 import java.util.List;
 
-import io.hearsay.internal.cli.HearsayCommand;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,21 +36,6 @@ class JournalLoadingTest
                 line = engine.line();
             }
             assertTrue(isEngine && line != null);
-        }
-    }
-
-    @Test
-    void shouldBeLoadedByTheCommandOnlyWhenThereIsAJournal(@TempDir final Path directory)
-    {
-        final List<String> command = ChildJvm.command(HearsayCommand.class, "journal", "list", directory.toString());
-        command.add(1, "-verbose:class");
-        try (ChildJvm tool = ChildJvm.start(command))
-        {
-            for (String line = tool.line(); line != null; line = tool.line())
-            {
-                assertFalse(line.contains(LIBRARY), line);
-            }
-            assertEquals(1, tool.exitCode());
         }
     }
 

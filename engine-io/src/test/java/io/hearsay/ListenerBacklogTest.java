@@ -76,8 +76,8 @@ class ListenerBacklogTest extends HearsayFixture
         stall();
 
         members.onMember(Member.Event.JOINED, member(3));
-        members.onMember(Member.Event.FAILED, member(3).in(Member.State.FAILED));
-        members.onMember(Member.Event.FAILED, member(1).in(Member.State.FAILED));
+        members.onMember(Member.Event.FAILED, member(3).withState(Member.State.FAILED));
+        members.onMember(Member.Event.FAILED, member(1).withState(Member.State.FAILED));
         members.onMember(Member.Event.JOINED, member(4));
         resume(members::reconcile);
 

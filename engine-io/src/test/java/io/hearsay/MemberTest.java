@@ -12,7 +12,7 @@ class MemberTest
     private final List<Member> members = List.of(
         member(0xabc, "pricing-3", "10.0.0.5:7400", Member.State.ALIVE),
         member(5, "pricing-4", "10.0.0.6:7400", Member.State.FAILED),
-        member(6, "pricing-4", "10.0.0.6:7400", Member.State.SILENT),
+        member(6, "pricing-4", "10.0.0.6:7400", Member.State.SUSPECT),
         member(7, "twin", "10.0.0.7:7400", Member.State.ALIVE),
         member(8, "twin", "10.0.0.8:7400", Member.State.ALIVE));
 

@@ -89,7 +89,7 @@ class MembersTest
         assertEquals("b", member.name());
         assertEquals(b.localAddress(), member.address());
         assertEquals(Member.State.ALIVE, member.state());
-        assertTrue(member.lastHeardMs() > 0 && member.startedMs() > 0);
+        assertTrue(member.lastSeenMs() > 0 && member.startedMs() > 0);
         assertEquals(Member.State.ALIVE, find(a.members(), a.nodeId()).state());
         assertTrue(client.awaitMembers(2, EVER_NS));
         assertEquals(2, client.members().size());

@@ -40,7 +40,7 @@ class NodeIdentityTest
     void stop()
     {
         TestEngines.closeAll(engines);
-        TestEngines.assertNothingLeft(parent);
+        TestEngines.assertNoLeaks(parent);
     }
 
     private GossipEngine launch(final String name, final UnaryOperator<GossipEngine.Context> options)

@@ -87,7 +87,7 @@ class ReattachTest
         for (int i = 0; i < 3; i++)
         {
             nowNs += STEP_NS;
-            client.attachment.keep(nowNs);
+            client.attachment.maintain(nowNs);
             invoker.invoke();
         }
     }
@@ -207,7 +207,7 @@ class ReattachTest
             for (int i = 0; i < 20; i++)
             {
                 nowNs += STEP_NS;
-                client.attachment.keep(nowNs);
+                client.attachment.maintain(nowNs);
             }
             assertEquals(GossipClient.NOT_CONNECTED, offer(client, "a"));
             invoker.invoke();
@@ -443,7 +443,7 @@ class ReattachTest
             for (int i = 0; i < steps; i++)
             {
                 nowNs += STEP_NS;
-                client.attachment.keep(nowNs);
+                client.attachment.maintain(nowNs);
                 if (i > 0)
                 {
                     invoker.invoke();
@@ -451,7 +451,7 @@ class ReattachTest
             }
             client.close();
             client.close();
-            client.attachment.keep(nowNs + STEP_NS);
+            client.attachment.maintain(nowNs + STEP_NS);
             assertEquals(0, poll(client));
             assertEquals(GossipClient.CLOSED, offer(client, "a"));
             assertEquals(steps > 2, client.nodeId() != oldNodeId);

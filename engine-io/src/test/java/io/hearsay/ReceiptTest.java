@@ -42,7 +42,7 @@ class ReceiptTest
     void stop()
     {
         CloseHelper.closeAll(open);
-        TestEngines.assertNothingLeft(parent);
+        TestEngines.assertNoLeaks(parent);
     }
 
     private <T extends AutoCloseable> T opened(final T resource)

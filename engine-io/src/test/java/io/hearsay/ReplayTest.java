@@ -59,7 +59,7 @@ class ReplayTest
         launch();
         publish(COUNT);
         awaitJournaled(COUNT);
-        final GossipClient client = connect(new ClientContext().history(History.inJournal()).deliverOwn(true));
+        final GossipClient client = connect(new ClientContext().history(History.inJournal()).deliverLocal(true));
         receive(client, COUNT);
         for (int i = 0; i < 10; i++)
         {
@@ -80,7 +80,7 @@ class ReplayTest
         for (int i = 0; i < 20; i++)
         {
             received = 0;
-            final GossipClient client = connect(new ClientContext().history(History.inJournal()).deliverOwn(true));
+            final GossipClient client = connect(new ClientContext().history(History.inJournal()).deliverLocal(true));
             receive(client, i < 19 ? published.get() : MANY);
             client.close();
         }
@@ -93,11 +93,12 @@ class ReplayTest
     {
         launch();
         publish(COUNT);
-        Await.until(() -> engine.counter("journal-appended") == COUNT + TestEngines.OWN_MESSAGES, "all is journaled");
+        Await.until(
+            () -> engine.counter("journal-appended") == COUNT + TestEngines.STARTUP_MESSAGES, "all is journaled");
         engine.close();
         launch();
         publish(COUNT);
-        final GossipClient client = connect(new ClientContext().history(History.inJournal()).deliverOwn(true));
+        final GossipClient client = connect(new ClientContext().history(History.inJournal()).deliverLocal(true));
         receive(client, 2 * COUNT);
         assertEquals(0, engine.counter("journal-damaged"));
     }
@@ -107,7 +108,7 @@ class ReplayTest
     {
         launch();
         publish(COUNT);
-        final GossipClient first = connect(new ClientContext().history(History.inJournal()).deliverOwn(true));
+        final GossipClient first = connect(new ClientContext().history(History.inJournal()).deliverLocal(true));
         receive(first, COUNT);
         Await.until(
             () -> first.poll(this::onMessage, 1) == 0 && first.replayedPosition() == position(), "all is replayed");
@@ -116,13 +117,13 @@ class ReplayTest
 
         received = COUNT;
         final GossipClient second = connect(
-            new ClientContext().history(History.inJournalFrom(first.replayedPosition())).deliverOwn(true));
+            new ClientContext().history(History.inJournalFrom(first.replayedPosition())).deliverLocal(true));
         receive(second, 2 * COUNT);
         received = 0;
-        receive(connect(new ClientContext().history(History.inJournalSince(0)).deliverOwn(true)), 2 * COUNT);
+        receive(connect(new ClientContext().history(History.inJournalSince(0)).deliverLocal(true)), 2 * COUNT);
         received = 2 * COUNT;
         final GossipClient last = connect(
-            new ClientContext().history(History.inJournalSince(Long.MAX_VALUE)).deliverOwn(true));
+            new ClientContext().history(History.inJournalSince(Long.MAX_VALUE)).deliverLocal(true));
         Await.until(
             () -> last.poll(this::onMessage, 1) == 0 && last.replayedPosition() == position(), "nothing is newer");
         publish(COUNT);
@@ -136,7 +137,7 @@ class ReplayTest
         publish(COUNT);
         final GossipClient others = connect(new ClientContext().history(History.inJournal()));
         final GossipClient topic =
-            connect(new ClientContext().history(History.inJournal()).deliverOwn(true).topics(7));
+            connect(new ClientContext().history(History.inJournal()).deliverLocal(true).topics(7));
         Await.until(
             () -> others.poll(this::onMessage, 1) == 0 && others.replayedPosition() == position(), "all is read");
         final UnsafeBuffer message = message(0);
@@ -191,7 +192,7 @@ class ReplayTest
         connect(new ClientContext().history(History.inJournalFrom(0)));
         publish(COUNT);
         awaitJournaled(COUNT);
-        final GossipClient client = connect(new ClientContext().history(History.inJournal()).deliverOwn(true));
+        final GossipClient client = connect(new ClientContext().history(History.inJournal()).deliverLocal(true));
         Await.until(() -> client.poll(this::onMessage, 100) == 0 && !client.isReplaying(), "live");
         final long end = client.replayedPosition();
         connect(new ClientContext().history(History.inJournalFrom(end)));
@@ -208,7 +209,7 @@ class ReplayTest
     {
         launch();
         publish(COUNT);
-        final GossipClient client = connect(new ClientContext().history(History.inJournal()).deliverOwn(true));
+        final GossipClient client = connect(new ClientContext().history(History.inJournal()).deliverLocal(true));
         long lastPosition = 0;
         while (received < COUNT)
         {
@@ -218,7 +219,7 @@ class ReplayTest
             lastPosition = position;
             final List<Long> values = new ArrayList<>();
             try (GossipClient other = GossipClient.connect(engine.directory(),
-                new ClientContext().history(History.inJournalFrom(position)).deliverOwn(true)))
+                new ClientContext().history(History.inJournalFrom(position)).deliverLocal(true)))
             {
                 Await.until(() ->
                 {
@@ -311,12 +312,13 @@ class ReplayTest
 
     private void awaitJournaled(final int count)
     {
-        Await.until(() -> engine.counter("journal-appended") == count + TestEngines.OWN_MESSAGES, "all is journaled");
+        Await.until(
+            () -> engine.counter("journal-appended") == count + TestEngines.STARTUP_MESSAGES, "all is journaled");
     }
 
     private static ClientContext following()
     {
-        return new ClientContext().history(History.inJournal()).deliverOwn(true).reattach(true);
+        return new ClientContext().history(History.inJournal()).deliverLocal(true).reattach(true);
     }
 
     /** The keeping thread may be checking an engine at this moment. */

@@ -55,7 +55,7 @@ class RequestTest
         clients.forEach(GossipClient::close);
         engines.forEach(GossipEngine::close);
         assertEquals(List.of(), errors);
-        TestEngines.assertNothingLeft(parent);
+        TestEngines.assertNoLeaks(parent);
     }
 
     private String[] addresses()
@@ -117,7 +117,7 @@ class RequestTest
     @Test
     void shouldReachTheClientsOfOneNodeAlone()
     {
-        final GossipClient sender = connect(0, new ClientContext().deliverOwn(true));
+        final GossipClient sender = connect(0, new ClientContext().deliverLocal(true));
         connect(1, new ClientContext());
         connect(2, new ClientContext());
         final int length = message.putStringWithoutLengthAscii(0, "secret");
@@ -149,7 +149,7 @@ class RequestTest
 
         for (int i = 0; i < 100; i++)
         {
-            assertTrue(events.contains("ANSWERED " + (1 + i % 2) + "/7/question " + i));
+            assertTrue(events.contains("OK " + (1 + i % 2) + "/7/question " + i));
         }
     }
 
@@ -176,7 +176,7 @@ class RequestTest
             final int length = message.putLongAscii(0, copy.sequence() - copies.get(0).sequence());
             assertTrue(server.respond(copy, message, 0, length) > 0);
         }
-        await(() -> events.equals(List.of("ANSWERED 0", "ANSWERED 1")));
+        await(() -> events.equals(List.of("OK 0", "OK 1")));
     }
 
     @Test
@@ -196,7 +196,7 @@ class RequestTest
             assertTrue(asking.request(to, question, 0, length, 7, LONG_NS, (outcome, payload, offset, answerLength) ->
                 events.add(outcome + " " + new UnsafeBuffer(payload, offset, answerLength).equals(
                     new UnsafeBuffer(question, 0, length)))) > 0);
-            await(() -> events.equals(List.of("ANSWERED true")));
+            await(() -> events.equals(List.of("OK true")));
         }
 
         message.setMemory(0, message.capacity(), (byte)'x');
@@ -222,7 +222,7 @@ class RequestTest
         serve(1);
         ask(asking, 1, "served", LONG_NS);
         await(() -> events.size() == 3);
-        assertEquals(List.of("NO_RESPONDER ", "NO_RESPONDER ", "ANSWERED 1/7/served"), events);
+        assertEquals(List.of("NO_RESPONDER ", "NO_RESPONDER ", "OK 1/7/served"), events);
     }
 
     @Test
@@ -252,12 +252,12 @@ class RequestTest
             for (final String sent : List.of("", "\2\0", body))
             {
                 final int length = Long.BYTES + message.putStringWithoutLengthAscii(Long.BYTES, sent);
-                assertTrue(server.offerTo(asking.nodeId(), message, 0, length, Requests.ANSWER_TOPIC) > 0);
+                assertTrue(server.offerTo(asking.nodeId(), message, 0, length, Requests.RESPONSE_TOPIC) > 0);
             }
         }
 
         await(() -> events.size() == 4);
-        assertEquals(List.of("ANSWERED ok", "FAILED why", "NO_RESPONDER ", "FAILED unknown"), events);
+        assertEquals(List.of("OK ok", "FAILED why", "NO_RESPONDER ", "FAILED unknown"), events);
     }
 
     @Test

@@ -210,7 +210,7 @@ final class RotatingCluster implements Agent, AutoCloseable
 
     private boolean hasAll(final Node node)
     {
-        final long last = node.published + TestEngines.OWN_MESSAGES;
+        final long last = node.published + TestEngines.STARTUP_MESSAGES;
         return nodes.stream().allMatch(other -> other == node || other.last(node) == last);
     }
 

@@ -34,7 +34,7 @@ class SharedTableTest
     void stop()
     {
         CloseHelper.closeAll(open);
-        TestEngines.assertNothingLeft(parent);
+        TestEngines.assertNoLeaks(parent);
         assertEquals(List.of(), errors);
     }
 

@@ -19,7 +19,7 @@ import org.agrona.CloseHelper;
 public final class TestEngines
 {
     /** Messages that a node publishes by itself: the first one says who it is. */
-    public static final int OWN_MESSAGES = 1;
+    public static final int STARTUP_MESSAGES = 1;
 
     private TestEngines()
     {
@@ -60,7 +60,7 @@ public final class TestEngines
     }
 
     /** Fail if engines below a directory left a directory, a mapping or a thread. */
-    static void assertNothingLeft(final Path parent)
+    static void assertNoLeaks(final Path parent)
     {
         try (var left = Files.list(parent))
         {

@@ -96,14 +96,14 @@ class ThreadEndTest
         try (GossipEngine engine = launchWithJournal())
         {
             publish(engine, MESSAGES);
-            await(engine, CounterDescriptor.JOURNAL_APPENDED, MESSAGES + TestEngines.OWN_MESSAGES);
+            await(engine, CounterDescriptor.JOURNAL_APPENDED, MESSAGES + TestEngines.STARTUP_MESSAGES);
 
             fault = new AssertionError("no more");
             await(engine, CounterDescriptor.JOURNAL_FAILED, 1);
             publish(engine, MESSAGES);
             await(engine, CounterDescriptor.JOURNAL_SKIPPED, MESSAGES);
 
-            assertEquals(MESSAGES + TestEngines.OWN_MESSAGES, engine.counter("journal-appended"));
+            assertEquals(MESSAGES + TestEngines.STARTUP_MESSAGES, engine.counter("journal-appended"));
             assertEquals(1, engine.counter("threads-failed"));
             assertTold("thread hearsay-journal ended by java.lang.AssertionError: no more: ", ": start it again");
             fault = null;
@@ -111,7 +111,7 @@ class ThreadEndTest
 
         try (GossipEngine engine = launchWithJournal())
         {
-            assertEquals(MESSAGES + TestEngines.OWN_MESSAGES, engine.counter("journal-restored"));
+            assertEquals(MESSAGES + TestEngines.STARTUP_MESSAGES, engine.counter("journal-restored"));
             assertEquals(0, engine.counter("journal-failed"));
         }
         assertEquals(1, errors.size(), errors.toString());
@@ -148,7 +148,7 @@ class ThreadEndTest
             assertTold("the journal found no memory and tries again soon", "(-Xmx)");
             publish(engine, MESSAGES);
 
-            await(engine, CounterDescriptor.JOURNAL_APPENDED, MESSAGES + TestEngines.OWN_MESSAGES);
+            await(engine, CounterDescriptor.JOURNAL_APPENDED, MESSAGES + TestEngines.STARTUP_MESSAGES);
             Await.until(() -> engine.counter("journal-synced-position") ==
                 engine.counter("journal-position"), "all to be forced");
             assertEquals(0, engine.counter("journal-failed"));

@@ -115,6 +115,6 @@ class TwoFullNodesTest
             nodes.forEach((node) -> node.engine.close());
         }
         assertEquals(List.of(), errors);
-        TestEngines.assertNothingLeft(parent);
+        TestEngines.assertNoLeaks(parent);
     }
 }

@@ -101,7 +101,7 @@ public final class CloseEngineStress
     /** An engine and its client. */
     static class Served extends Launched
     {
-        final GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().deliverOwn(true));
+        final GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().deliverLocal(true));
         private final UnsafeBuffer message = new UnsafeBuffer(ByteBuffer.allocateDirect(MESSAGE_LENGTH));
         private long accepted;
         private long received;

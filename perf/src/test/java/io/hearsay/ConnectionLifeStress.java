@@ -198,7 +198,7 @@ public final class ConnectionLifeStress
             long nowNs = 0;
             while (connection.state() != ClientFileDescriptor.STATE_CLOSED)
             {
-                connection.beat(nowNs++);
+                connection.heartbeat(nowNs++);
                 accepted += connection.isLost() && connection.closeReason() != 0 ? 1 : 0;
             }
             connection.close();

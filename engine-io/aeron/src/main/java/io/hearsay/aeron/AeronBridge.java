@@ -57,7 +57,7 @@ public final class AeronBridge implements Agent, AutoCloseable
     {
         errorHandler = errors(context);
         final ClientContext clientContext = context.clientContext();
-        isKeeper = clientContext.isExternallyKept();
+        isKeeper = clientContext.isManualKeepAlive();
         limit = context.limit;
         intervalNs = context.retryIntervalNs;
         driver = new DriverLink(context.aeronContexts, errors(context), counters, intervalNs);
@@ -427,7 +427,7 @@ public final class AeronBridge implements Agent, AutoCloseable
             final ClientContext chosen = client != null ? client :
                 new ClientContext().reattach(true).errorHandler(errorHandler);
             return outs.isEmpty() ? chosen.publishOnly() :
-                chosen.deliverOwn(origins != Origins.OTHERS)
+                chosen.deliverLocal(origins != Origins.OTHERS)
                     .topics(outs.stream().mapToInt(Mapping::topic).toArray());
         }
     }

@@ -41,7 +41,7 @@ final class Republisher implements ControlledMessageHandler, ReservedValueSuppli
     public Action onMessage(final DirectBuffer payload, final int offset, final int length, final MessageHeader header)
     {
         final OutStream stream = streams.get(header.topic());
-        if (stream == null || isOwnOnly && !header.isOwn() || header.isPointToPoint())
+        if (stream == null || isOwnOnly && !header.isLocal() || header.isPointToPoint())
         {
             counters.increment(AeronBridgeCounter.NOT_WANTED);
             return Action.CONTINUE;

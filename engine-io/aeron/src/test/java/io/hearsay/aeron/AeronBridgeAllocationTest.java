@@ -128,7 +128,7 @@ class AeronBridgeAllocationTest
         engine.start();
         resources.add(engine);
         client = GossipClient.connect(
-            node.directory(), new ClientContext().engineInvoker(engine).topics(IN_TOPIC).deliverOwn(true));
+            node.directory(), new ClientContext().engineInvoker(engine).topics(IN_TOPIC).deliverLocal(true));
         resources.add(client);
         final AeronBridge measured = AeronBridge.connect(new AeronBridge.Context()
             .engine(node.directory())

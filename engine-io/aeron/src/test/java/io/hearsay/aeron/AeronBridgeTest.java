@@ -118,7 +118,7 @@ class AeronBridgeTest
         rig.awaitBridges();
         final Subscription out = rig.subscription(IPC, OUT_STREAM);
         final ExclusivePublication in = rig.publication(IPC, IN_STREAM);
-        final GossipClient client = rig.client(0, new ClientContext().deliverOwn(true).topics(IN_TOPIC));
+        final GossipClient client = rig.client(0, new ClientContext().deliverLocal(true).topics(IN_TOPIC));
         final UnsafeBuffer nothing = new UnsafeBuffer(new byte[0]);
         final int[] seen = {-1, -1};
 
@@ -213,7 +213,7 @@ class AeronBridgeTest
                 .subscribe(channel, IN_STREAM, IN_TOPIC));
         rig.awaitBridges();
         final ExclusivePublication in = rig.publication(channel, IN_STREAM);
-        final GossipClient client = rig.client(0, new ClientContext().deliverOwn(true));
+        final GossipClient client = rig.client(0, new ClientContext().deliverLocal(true));
         final Exchange incoming = new Exchange();
         final int[] lengths = {10, 32 * 1024 + 1, 32 * 1024, 100_000, 20};
 

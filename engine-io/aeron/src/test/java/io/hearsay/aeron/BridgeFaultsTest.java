@@ -305,7 +305,7 @@ class BridgeFaultsTest
         final String refused = "aeron:udp?endpoint=127.0.0.1:0|mtu=1400|term-length=100";
         rig.startDriver();
         rig.startEngines(1);
-        client = rig.client(0, new ClientContext().deliverOwn(true));
+        client = rig.client(0, new ClientContext().deliverLocal(true));
         final String channel;
         try (DatagramChannel socket = DatagramChannel.open())
         {
@@ -353,7 +353,7 @@ class BridgeFaultsTest
         rig.await(() -> count(bridge, AeronBridgeCounter.GOSSIP_NOT_CONNECTED) > 0, "the bridge to notice");
         rig.restartEngine(0);
         rig.runEngines(true);
-        client = rig.client(0, new ClientContext().topics(IN_TOPIC).deliverOwn(true));
+        client = rig.client(0, new ClientContext().topics(IN_TOPIC).deliverLocal(true));
         rig.await(() -> incoming.poll(client) > 0, "the message that waited for an engine");
         offer(PART, 2 * PART);
         awaitOut(rig.subscription(IPC, OUT_STREAM), 2 * PART);
@@ -375,7 +375,7 @@ class BridgeFaultsTest
         rig.await(() -> outgoing.offer(other, OUT_TOPIC, 3 * PART, LENGTH) > 0, "room");
         rig.await(() -> other.poll((payload, offset, length, header) -> {}, PART) > 0, "gossip");
         rig.await(
-            () -> rig.engines.get(0).counter("journal-appended") == PART + 1 + 2 * TestEngines.OWN_MESSAGES,
+            () -> rig.engines.get(0).counter("journal-appended") == PART + 1 + 2 * TestEngines.STARTUP_MESSAGES,
             "the journal");
 
         rig.closeEngine(0);

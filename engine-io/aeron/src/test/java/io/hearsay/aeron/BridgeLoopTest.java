@@ -48,7 +48,7 @@ class BridgeLoopTest
             final AeronBridge second = rig.bridge(rig.context(1)
                 .republish(TOPIC, IPC, WEST).subscribe(IPC, EAST, TOPIC).awaitReaders(true));
             rig.awaitBridges();
-            final GossipClient client = rig.client(1, new ClientContext().deliverOwn(true));
+            final GossipClient client = rig.client(1, new ClientContext().deliverLocal(true));
             final Subscription out = rig.subscription(IPC, EAST);
             final ExclusivePublication in = rig.publication(IPC, EAST);
             final Exchange atGossip = new Exchange();
@@ -100,7 +100,7 @@ class BridgeLoopTest
             rig.startEngines(1);
             final AeronBridge bridge = rig.bridge(rig.context(0, new ClientContext()).subscribe(IPC, WEST, TOPIC));
             rig.awaitBridges();
-            final GossipClient client = rig.client(0, new ClientContext().deliverOwn(true));
+            final GossipClient client = rig.client(0, new ClientContext().deliverLocal(true));
             final ExclusivePublication in = rig.publication(IPC, WEST);
             final int[] offered = new int[1];
             final List<Integer> expected = new ArrayList<>();

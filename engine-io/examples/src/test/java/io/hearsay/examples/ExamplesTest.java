@@ -141,7 +141,7 @@ class ExamplesTest
         {
             assertTrue(AttachExample.run(node, message, 3) > 0);
             Await.until(
-                () -> engine.counter("messages-published") == 1 + TestEngines.OWN_MESSAGES,
+                () -> engine.counter("messages-published") == 1 + TestEngines.STARTUP_MESSAGES,
                 "the message to be published");
         }
     }
@@ -208,7 +208,7 @@ class ExamplesTest
         {
             assertTrue(client.offer(new UnsafeBuffer(new byte[3]), 0, 3) > 0);
             Await.until(
-                () -> engine.counter("journal-appended") == 1 + TestEngines.OWN_MESSAGES,
+                () -> engine.counter("journal-appended") == 1 + TestEngines.STARTUP_MESSAGES,
                 "the message to be journaled");
         }
         assertEquals(1, JournalExample.run(secret, journal));

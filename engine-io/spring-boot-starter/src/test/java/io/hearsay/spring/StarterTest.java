@@ -219,7 +219,7 @@ class StarterTest
         assertEquals(Status.UP, status(true, Map.of()));
         assertEquals(Status.DOWN, status(false, Map.of()));
         assertEquals(Status.UP, status(true, Map.of(2L, Member.State.FAILED, 3L, Member.State.ALIVE)));
-        assertEquals(Status.DOWN, status(true, Map.of(2L, Member.State.FAILED, 3L, Member.State.SILENT)));
+        assertEquals(Status.DOWN, status(true, Map.of(2L, Member.State.FAILED, 3L, Member.State.SUSPECT)));
         assertEquals(Status.UP, status(true, Map.of(2L, Member.State.LEFT)));
     }
 

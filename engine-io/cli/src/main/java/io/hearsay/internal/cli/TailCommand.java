@@ -80,7 +80,7 @@ final class TailCommand implements Callable<Integer>
             throw new ParameterException(spec.commandLine(), "--raw does not go together with --json");
         }
 
-        final ClientContext context = new ClientContext().deliverOwn(deliversOwn).observer(true);
+        final ClientContext context = new ClientContext().deliverLocal(deliversOwn).observer(true);
         if (isUnordered)
         {
             context.unordered();

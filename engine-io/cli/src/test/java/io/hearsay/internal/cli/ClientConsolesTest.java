@@ -138,10 +138,10 @@ class ClientConsolesTest
 
                 assertEquals(0, new ClientConsole(new PrintStream(out), err).publish(client, publisher));
                 assertEquals(2, publisher.accepted);
-                assertTrue(engine.counter("messages-published") <= TestEngines.OWN_MESSAGES);
+                assertTrue(engine.counter("messages-published") <= TestEngines.STARTUP_MESSAGES);
             }
             invoker.close();
-            assertEquals(2 + TestEngines.OWN_MESSAGES, engine.counter("messages-published"));
+            assertEquals(2 + TestEngines.STARTUP_MESSAGES, engine.counter("messages-published"));
         }
     }
 
@@ -156,7 +156,8 @@ class ClientConsolesTest
 
             assertEquals(0, new ClientConsole(new PrintStream(out), err).publish(client, publisher));
             Await.until(
-                () -> engine.counter("messages-published") == 10_000 + TestEngines.OWN_MESSAGES, "what was accepted");
+                () -> engine.counter("messages-published") == 10_000 + TestEngines.STARTUP_MESSAGES,
+                "what was accepted");
             assertEquals("", errors.toString());
         }
     }
@@ -207,7 +208,7 @@ class ClientConsolesTest
     {
         final String text = "first line\r\n" + "x".repeat(100_000) + "\n";
         try (GossipEngine engine = GossipEngine.launch(context("a"));
-            GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().deliverOwn(true)))
+            GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().deliverLocal(true)))
         {
             for (final String input : List.of(text, ""))
             {
@@ -310,7 +311,7 @@ class ClientConsolesTest
     void shouldPrintWhatTheEngineDeliveredBeforeItEnded()
     {
         final GossipEngine engine = GossipEngine.launch(context("a"));
-        try (GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().deliverOwn(true)))
+        try (GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().deliverLocal(true)))
         {
             publish(client, "last", "words");
             Await.until(() -> engine.counter("messages-delivered") == 2, "the delivery");
@@ -326,7 +327,7 @@ class ClientConsolesTest
     void shouldEndWithEnoughMessagesOrWithoutAReader()
     {
         try (GossipEngine engine = GossipEngine.launch(context("a"));
-            GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().deliverOwn(true)))
+            GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().deliverLocal(true)))
         {
             publish(client, "one", "two", "three");
             assertEquals(0, tail(client, true, 2));
@@ -433,9 +434,9 @@ class ClientConsolesTest
             GossipClient client = GossipClient.connect(engine.directory()))
         {
             publish(client, "one", "two");
-            Await.until(() -> engine.counter("journal-appended") == 2 + TestEngines.OWN_MESSAGES, "both");
+            Await.until(() -> engine.counter("journal-appended") == 2 + TestEngines.STARTUP_MESSAGES, "both");
             try (GossipClient reader = GossipClient.connect(
-                engine.directory(), new ClientContext().history(HistoryText.parse("beginning")).deliverOwn(true)))
+                engine.directory(), new ClientContext().history(HistoryText.parse("beginning")).deliverLocal(true)))
             {
                 assertEquals(0, tail(reader, false, 1));
                 assertTrue(errors.toString().matches(

@@ -247,7 +247,7 @@ class NodeProcessTest
                 if (client == null)
                 {
                     client = GossipClient.connect(Path.of(path), new ClientContext()
-                        .history(History.inJournal()).deliverOwn(true).reattach(true));
+                        .history(History.inJournal()).deliverLocal(true).reattach(true));
                 }
                 type(node, ("life " + life + "\n").repeat(100));
                 final GossipClient follower = client;

@@ -263,7 +263,7 @@ class ToolProcessTest
             assertEquals(
                 "hearsay: standard input cannot be read: it is closed", publish.errorReader(UTF_8).readLine());
             assertEquals(1, publish.waitFor());
-            assertEquals(TestEngines.OWN_MESSAGES, engine.counter("messages-published"));
+            assertEquals(TestEngines.STARTUP_MESSAGES, engine.counter("messages-published"));
         }
     }
 }

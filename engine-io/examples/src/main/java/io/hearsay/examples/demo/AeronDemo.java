@@ -63,7 +63,7 @@ public final class AeronDemo
         {
             // The bridge publishes through the first node, so that node must also deliver locally published messages.
             clients.add(cluster.closeLater(GossipClient.connect(
-                engines.get(i).directory(), new ClientContext().topics(IN_TOPIC).deliverOwn(true))));
+                engines.get(i).directory(), new ClientContext().topics(IN_TOPIC).deliverLocal(true))));
             toAeron.add(new DeliveryCheck("node " + i + " to Aeron", messages));
             fromAeron.add(new DeliveryCheck("Aeron to node " + i, messages));
         }

@@ -36,7 +36,7 @@ final class PollingSubscriber
         node = application.node();
         final ClientContext context = new ClientContext()
             .topics(TopicNumber.of(Application.TOPIC))
-            .deliverOwn(true)
+            .deliverLocal(true)
             .reattach(true)
             .observer(mode == Mode.OBSERVER)
             .errorHandler(error -> node.errors.add(new NodeHistory.ErrorReport(cluster.nowNs(), error)))

@@ -1,0 +1,93 @@
+package io.hearsay;
+
+import io.hearsay.internal.core.rings.MessageAssembler;
+import io.hearsay.internal.shm.ClientFile;
+import org.agrona.CloseHelper;
+
+/**
+ * Reads the messages of one client connection, first from the journal if the client requested a replay, and then from
+ * the delivery ring. Only the polling thread may read, and that thread must keep the shared memory mapped.
+ */
+final class MessageReader implements AutoCloseable
+{
+    private static final ControlledMessageHandler NO_MESSAGES =
+        (payload, offset, length, header) -> ControlledMessageHandler.Action.CONTINUE;
+
+    private final ClientFile file;
+    private final DeliveryWalker deliveryWalker;
+    private final ReassemblyBudget reassemblyBudget = new ReassemblyBudget();
+    /** Null if the client does not read the journal. */
+    private final JournalReplay replay;
+    private DeliveryWalker walker;
+
+    MessageReader(final Connector connector, final ClientFile file, final EngineView view, final JournalReplay replay)
+    {
+        final ClientContext context = connector.context;
+        this.file = file;
+        this.replay = replay;
+        final MessageAssembler assembler = replay != null ? replay.walker.assembler :
+            DeliveryWalker.newAssembler(context.gapHandler, reassemblyBudget::tryReserve, connector.host);
+        final MemberDirectory members = new MemberDirectory(connector.memberHandler, view::members);
+        deliveryWalker = new DeliveryWalker(
+            file.delivery(), context.gapHandler, connector.requests, assembler, members);
+        walker = replay == null ? deliveryWalker : replay.walker;
+        walker.header.members = members;
+    }
+
+    int poll(final ControlledMessageHandler handler, final int limit)
+    {
+        return nextWalker().poll(handler, limit);
+    }
+
+    private DeliveryWalker nextWalker()
+    {
+        if (replay != null && replay.isTailing)
+        {
+            deliveryWalker.poll(NO_MESSAGES, 1); // gaps
+        }
+        if (replay != null && walker == replay.walker && !replay.read(file))
+        {
+            walker = deliveryWalker;
+        }
+
+        return walker;
+    }
+
+    /** Position in the journal, or -1 if the client does not read it. Polling thread only. */
+    long replayedPosition()
+    {
+        return replay == null ? -1 : replay.position();
+    }
+
+    /** Whether messages come from the journal and not from the engine. Polling thread only. */
+    boolean isReplaying()
+    {
+        return walker != deliveryWalker;
+    }
+
+    /** Whether the last poll ended because the handler refused a message. Polling thread only. */
+    boolean isAbortedByHandler()
+    {
+        return walker.isAborted();
+    }
+
+    boolean isCorrupt()
+    {
+        return deliveryWalker.isCorrupt();
+    }
+
+    /** Schedules a scan for new journal segments. Any thread may call this method. */
+    void onHeartbeat()
+    {
+        if (replay != null)
+        {
+            replay.onHeartbeat();
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.closeAll(reassemblyBudget, replay);
+    }
+}
