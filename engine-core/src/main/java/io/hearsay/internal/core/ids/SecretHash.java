@@ -3,8 +3,8 @@ package io.hearsay.internal.core.ids;
 import java.security.SecureRandom;
 
 /**
- * Hash for keys that come from the network. It depends on a secret of this process, so that nobody can choose colliding
- * keys and turn each lookup into a search.
+ * Hashes map keys that come from the network. The hash is seeded with a per-process secret, so that an attacker cannot
+ * slow down lookups by choosing colliding keys.
  */
 public final class SecretHash
 {
@@ -24,13 +24,13 @@ public final class SecretHash
     {
     }
 
-    /** Mix a key. Distinct keys give distinct results, which can be the keys of any map. */
+    /** Scrambles a key. The function is a bijection, so its result can replace the key in any map. */
     public static long mix(final long key)
     {
         return fold(fold(fold((key ^ MASK) * FACTOR) * SECOND_FACTOR) * FACTOR);
     }
 
-    /** The high half of a product depends on all bits of its factors, the low half does not. */
+    /** Mixes the high half of a product into the low half, which otherwise depends only on the low input bits. */
     private static long fold(final long product)
     {
         return product ^ product >>> Integer.SIZE;

@@ -3,14 +3,16 @@ package io.hearsay.internal.core.ids;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32;
 
-/** Topics by name. */
+/**
+ * Maps topic names to the numbers that identify topics on the wire.
+ */
 public final class TopicNumber
 {
     private TopicNumber()
     {
     }
 
-    /** The same number on every node: CRC-32 of the name in UTF-8, without its highest bit. */
+    /** Returns the CRC-32 of the UTF-8 topic name with the sign bit cleared. */
     public static int of(final String name)
     {
         final CRC32 crc = new CRC32();

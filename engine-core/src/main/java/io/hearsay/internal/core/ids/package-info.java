@@ -1,2 +1,4 @@
-/** Hashing of keys that come from the network. */
+/**
+ * Hash functions for identifiers: topic numbers, and map keys that come from the network.
+ */
 package io.hearsay.internal.core.ids;

@@ -3,9 +3,10 @@ package io.hearsay.internal.core.rings;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Records of a delivery ring, in the layout of Agrona's many-to-one ring. Only the engine writes them; the client reads
- * and zeroes them and moves the head, the one value that the engine reads, and checks. A RUN is a message group as on
- * the wire ({@link io.hearsay.internal.core.wire.BatchFlyweight}, big-endian). A GAP, in native byte order:
+ * Describes the records of a delivery ring, which has the layout of Agrona's many-to-one ring buffer. Only the engine
+ * writes records. The client reads and zeroes them and advances the head, which the engine validates before use. A
+ * batch record has the big-endian wire format of {@link io.hearsay.internal.core.wire.BatchFlyweight}. A gap record has
+ * the following layout, in native byte order:
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
@@ -25,16 +26,16 @@ import org.agrona.MutableDirectBuffer;
  */
 public final class DeliveryDescriptor
 {
-    /** Record type of a run of messages, with or without {@link #LOCAL} and {@link #HISTORY}. */
+    /** Record type of a message batch. It can be combined with {@link #LOCAL} and {@link #HISTORY}. */
     public static final int BATCH_TYPE_ID = 1;
 
-    /** Flag in the record type of a run that a client of the same engine published. */
+    /** Record type flag: a client of the same engine published the batch. */
     public static final int LOCAL = 2;
 
-    /** Flag in the record type of a run that the engine had before the client attached. */
+    /** Record type flag: the engine accepted the batch before the client attached. */
     public static final int HISTORY = 4;
 
-    /** Record type of a gap. */
+    /** Record type of a gap, which reports messages that will not be delivered. */
     public static final int GAP_TYPE_ID = 2;
 
     public static final int GAP_ORIGIN_OFFSET = 0;
@@ -43,42 +44,42 @@ public final class DeliveryDescriptor
     public static final int GAP_CAUSE_OFFSET = GAP_LAST_OFFSET + Long.BYTES;
     public static final int GAP_LENGTH = GAP_CAUSE_OFFSET + Integer.BYTES;
 
-    /** No live peer holds the messages. */
+    /** Gap cause: no live peer retains the messages. */
     public static final int GAP_CAUSE_LOST = 1;
 
-    /** The log was full of successors, so an ordered client was moved past the missing predecessors. */
+    /** Gap cause: out-of-order messages filled the log, so an ordered client had to skip the missing messages. */
     public static final int GAP_CAUSE_ORDER = 2;
 
     /**
-     * The journal lacks this many messages, because the disk was full. Their origins are unknown: the origin is 0, the
-     * sequences count from 1.
+     * Gap cause: messages were not journaled because the disk was full. Their origins are unknown, so the origin is 0
+     * and the range is 1 to the number of messages.
      */
     public static final int GAP_CAUSE_JOURNAL_FULL = 3;
 
     /**
-     * A part of the journal was removed before the client read it. The origin is 0, and positions of the journal
-     * replace the sequences.
+     * Gap cause: a section of the journal was deleted before the client read it. The origin is 0 and the range consists
+     * of journal positions.
      */
     public static final int GAP_CAUSE_JOURNAL_REMOVED = 4;
 
-    /** A part of the journal is corrupt. The origin is 0, and positions of the journal replace the sequences. */
+    /** Gap cause: a section of the journal is corrupt. The origin is 0 and the range consists of journal positions. */
     public static final int GAP_CAUSE_JOURNAL_CORRUPT = 5;
 
     /**
-     * This many messages, or reports of lost ones, left the log before an observer read them. The origin is 0, the
-     * sequences count from 1.
+     * Gap cause: messages or gap reports were evicted from the log before an observer read them. The origin is 0 and
+     * the range is 1 to the number of missed messages.
      */
     public static final int GAP_CAUSE_SLOW_CONSUMER = 6;
 
     /**
-     * A node did not get this many of the client's own messages to it, as it ended, left, or did not answer. The origin
-     * is that node, the sequences count from 1.
+     * Gap cause: the client's point-to-point messages were not delivered because their destination terminated, left or
+     * did not acknowledge them. The origin is the destination and the range is 1 to the number of messages.
      */
     public static final int GAP_CAUSE_UNDELIVERABLE = 7;
 
     /**
-     * A long message that a client gave up, since parts of it were missing while it needed the memory for others. First
-     * and last are the sequences of parts that arrived. Only a {@link MessageAssembler} reports it.
+     * Gap cause: the client's {@link MessageAssembler} dropped a partially received message. The range extends from the
+     * sequence of the first fragment to the highest sequence received.
      */
     public static final int GAP_CAUSE_INCOMPLETE = 8;
 
@@ -93,7 +94,7 @@ public final class DeliveryDescriptor
     public static final int MEMBER_EVENT_OFFSET = MEMBER_LAST_SEEN_OFFSET + Long.BYTES;
     public static final int MEMBER_ENTRY_OFFSET = MEMBER_EVENT_OFFSET + Integer.BYTES;
 
-    /** The member joined. Always precedes its first message in the ring. */
+    /** The member joined. This event always precedes the member's first message in the ring. */
     public static final int MEMBER_JOINED = 1;
 
     /** The member's name, address or metadata changed. */
@@ -108,7 +109,10 @@ public final class DeliveryDescriptor
     /** The client can discard a departed member: no message from it follows without another join event. */
     public static final int MEMBER_EXPIRED = 5;
 
-    /** All current members were reported. Only for clients that reattach or replay the journal; the node ID is 0. */
+    /**
+     * All current members have been reported. This event has node ID 0 and is only sent to clients that reattach or
+     * replay the journal.
+     */
     public static final int MEMBER_SNAPSHOT_END = 6;
 
     private DeliveryDescriptor()

@@ -19,31 +19,31 @@ import static org.agrona.concurrent.ringbuffer.RingBufferDescriptor.HEAD_POSITIO
 import static org.agrona.concurrent.ringbuffer.RingBufferDescriptor.TAIL_POSITION_OFFSET;
 
 /**
- * Writes a message that is longer than one payload to a publication ring, as a record for each part. All of them are
- * claimed at once and the first one is committed last. So the engine sees the whole message, and nothing of it if the
- * client dies before that. Any thread, beside others that use the ring itself.
+ * Splits a message that exceeds the maximum payload length into fragments, and writes each fragment to a publication
+ * ring as one record. All records are claimed atomically and the first record is committed last, so the engine reads
+ * either the whole message or, if the client dies, none of it. Thread-safe, including with other ring producers.
  */
 public final class Fragmenter
 {
-    /** No room for the message now. */
+    /** Returned if the ring does not currently have enough free space for the message. */
     public static final long NO_ROOM = -1;
 
-    /** For a message without a header. */
+    /** An empty buffer to pass for a message that has no header. */
     public static final DirectBuffer NO_HEADER = new UnsafeBuffer(0, 0);
 
     private Fragmenter()
     {
     }
 
-    /** Longest message that a publication ring takes: one of half its size always fits into an empty ring. */
+    /** Returns the maximum message length for a ring. A message of half the capacity always fits into an empty ring. */
     public static int maxMessageLength(final RingBuffer ring)
     {
         return Math.min(FragmentFlyweight.MAX_MESSAGE_LENGTH, ring.capacity() / 2);
     }
 
     /**
-     * Writes a message that is longer than {@link BatchFlyweight#MAX_PAYLOAD_LENGTH}. Returns the ring's position
-     * behind it, or {@link #NO_ROOM}.
+     * Writes a broadcast message that is longer than {@link BatchFlyweight#MAX_PAYLOAD_LENGTH}. Returns the ring
+     * position after the message, or {@link #NO_ROOM}.
      */
     public static long write(
         final ManyToOneRingBuffer ring,
@@ -57,9 +57,9 @@ public final class Fragmenter
     }
 
     /**
-     * Like {@link #write(ManyToOneRingBuffer, int, int, DirectBuffer, int, int)}, to one node.
+     * Writes a point-to-point message. Returns the ring position after the message, or {@link #NO_ROOM}.
      *
-     * @param header that precedes the payload in the message: of a request or an answer.
+     * @param header the request or response header that precedes the payload.
      */
     public static long writeTo(
         final ManyToOneRingBuffer ring,
@@ -73,7 +73,7 @@ public final class Fragmenter
         return write(ring, topic, PublicationDescriptor.POINT_TO_POINT, to, header, source, offset, length);
     }
 
-    /** Writes to everyone, or, with {@link PublicationDescriptor#POINT_TO_POINT}, to one node. */
+    /** Writes a message, which is a broadcast unless the flags include {@link PublicationDescriptor#POINT_TO_POINT}. */
     public static long write(
         final ManyToOneRingBuffer ring,
         final int topic,
@@ -110,7 +110,8 @@ public final class Fragmenter
         }
         while (!buffer.compareAndSetLong(capacity + TAIL_POSITION_OFFSET, tail, tail + claimed + padding));
 
-        // all lengths come first: whoever skips the claim of a dead client must not take a payload for a length
+        // Write all record lengths before any payload. If this client dies, the engine scans the claimed space for the
+        // next length field and must not mistake payload bytes for it.
         if (padding > 0)
         {
             claim(buffer, capacity - padding, padding, RingBuffer.PADDING_MSG_TYPE_ID);
@@ -129,7 +130,8 @@ public final class Fragmenter
             final int headerLength = i == 0 ? header.capacity() : 0;
             buffer.putInt(body + PublicationDescriptor.TOPIC_OFFSET, topic);
             buffer.putInt(body + PublicationDescriptor.FLAGS_OFFSET, flags | PublicationDescriptor.FRAGMENT);
-            buffer.putLong(body + PublicationDescriptor.PAYLOAD_OFFSET, to); // overwritten if it is to everyone
+            // A broadcast has no destination field, so its fragment header overwrites this value.
+            buffer.putLong(body + PublicationDescriptor.PAYLOAD_OFFSET, to);
             FragmentFlyweight.putHeader(buffer, record + partOffset, 0, written, length);
             buffer.putBytes(record + bytesOffset, header, 0, headerLength);
             buffer.putBytes(
@@ -144,7 +146,7 @@ public final class Fragmenter
             final int recordLength = bytesOffset + bytesLength(i, length);
             if (buffer.getIntVolatile(lengthOffset(record)) != -recordLength)
             {
-                break; // the engine took this client for dead and skipped the claim
+                break; // The engine timed this client out and skipped the claimed records.
             }
             buffer.putIntRelease(lengthOffset(record), recordLength);
         }

@@ -26,13 +26,16 @@ public final class MessageAssembler
     /** Pool capacity in bytes if the heap is large enough. */
     public static final int MAX_CAPACITY = 128 * 1024 * 1024;
 
-    /** Several times the default gap timeout, after which a missing fragment is no longer requested. */
+    /**
+     * Idle time after which a partial message may be evicted. It is several times the default gap timeout, after which
+     * a missing fragment is no longer requested.
+     */
     static final long IDLE_TIMEOUT_NS = 60_000_000_000L;
 
-    /** Bounds the search for a fragment's message. */
+    /** Limits the partial messages per origin, because each fragment is matched to its message by linear search. */
     static final int MAX_MESSAGES_PER_ORIGIN = 1_024;
 
-    /** Enough for the longest message and the overhead of its pages. */
+    /** A per-origin quota of this many bytes fits a message of the maximum length, including page overhead. */
     private static final int MIN_QUOTA = FragmentFlyweight.MAX_MESSAGE_LENGTH / 16 * 17;
     private static final long SWEEP_INTERVAL_NS = 1_000_000_000L;
     private static final long NO_MARK = -1;
@@ -56,26 +59,26 @@ public final class MessageAssembler
     private long mark = NO_MARK;
     private PartialMessage complete;
 
-    /** Receives the messages that are dropped. */
+    /** Callback for messages that could not be reassembled. */
     @FunctionalInterface
     public interface GapConsumer
     {
         /**
          * Reports a message that exceeded a memory limit or whose fragments were inconsistent.
          *
-         * @param first sequence of its first fragment.
-         * @param last  highest sequence of its received fragments.
+         * @param first the sequence of the first fragment.
+         * @param last the highest sequence among the received fragments.
          */
         void onIncomplete(long origin, long first, long last);
     }
 
     /**
-     * Creates an assembler with an empty pool.
+     * Creates an assembler with an empty page pool.
      *
-     * @param capacity   of the pool in bytes. One origin may use half of it, or up to seven eighths if the longest
-     *                   message needs that.
-     * @param heapBudget grants or denies the allocation of a number of bytes, for a page or the output buffer.
-     * @param clock      is read about once per page.
+     * @param capacity the pool capacity in bytes. One origin may use half of the pool, or up to seven eighths if
+     *     necessary to fit a message of the maximum length.
+     * @param heapBudget decides whether a number of bytes may be allocated for a page or the output buffer.
+     * @param clock the clock for idle timeouts, which is read about once per page.
      */
     public MessageAssembler(
         final int capacity, final IntPredicate heapBudget, final NanoClock clock, final GapConsumer gaps)
@@ -88,8 +91,8 @@ public final class MessageAssembler
     }
 
     /**
-     * Adds a fragment. Returns whether its message is complete: {@link #message()} is then valid until the next call,
-     * and {@link #release()} must follow, unless the same fragment will be added again.
+     * Adds a fragment and returns true if it completes a message. In that case {@link #message()} is valid until the
+     * next call, and the caller must either call {@link #release()} or retry by adding the same fragment again.
      */
     public boolean add(
         final long origin, final long sequence, final DirectBuffer buffer, final int part, final int length)
@@ -99,7 +102,8 @@ public final class MessageAssembler
             return false;
         }
 
-        // Read once and checked again below, because the writer can change shared memory at any time.
+        // Copy the header fields and validate the copies below, because the writer can change shared memory at any
+        // time.
         final int offset = FragmentFlyweight.offsetInMessage(buffer, part);
         final int messageLength = FragmentFlyweight.messageLength(buffer, part);
         final long first = sequence - FragmentFlyweight.distance(buffer, part);
@@ -136,7 +140,7 @@ public final class MessageAssembler
         return message.receivedLength >= message.length && finish(message);
     }
 
-    /** Sets the source position of the following fragments, for {@link #firstMark}. Positions ascend. */
+    /** Sets the source position of subsequent fragments, for {@link #firstMark}. Positions must not decrease. */
     public void mark(final long position)
     {
         startMark = startMark == NO_MARK ? position : startMark;
@@ -144,8 +148,8 @@ public final class MessageAssembler
     }
 
     /**
-     * Returns the lowest mark, not below a limit, at which an incomplete message began, or <code>otherwise</code> if
-     * there is none. Messages that seem to have begun before the first mark do not count.
+     * Returns the lowest source position at or above <code>limit</code> at which an incomplete message began, or
+     * <code>otherwise</code> if there is none. Ignores messages that appear to have begun before the first mark.
      */
     public long firstMark(final long limit, final long otherwise)
     {
@@ -213,7 +217,10 @@ public final class MessageAssembler
         return length <= output.length;
     }
 
-    /** Trades free pages for the output buffer if necessary, so that a large pool cannot block delivery permanently. */
+    /**
+     * Reserves heap for the output buffer. Discards free pages if the heap budget is exhausted, so that a large page
+     * pool cannot block delivery permanently.
+     */
     private boolean reserveOutput(final int length)
     {
         if (heapBudget.test(length))
@@ -234,7 +241,7 @@ public final class MessageAssembler
         return true;
     }
 
-    /** Returns null if there are already as many open messages as the pool has pages. */
+    /** Finds or creates a partial message. Returns null if there is already one partial message per pool page. */
     private PartialMessage findOrOpen(final long origin, final long first, final int length)
     {
         final OriginUsage usage = usage(origin);
@@ -352,7 +359,7 @@ public final class MessageAssembler
         report(message);
     }
 
-    /** Must be the last step of a state change, because the consumer can throw. */
+    /** Reports a dropped message once. Call this after all state changes, because the consumer can throw. */
     private void report(final PartialMessage message)
     {
         if (!message.isDropped)
@@ -397,7 +404,7 @@ public final class MessageAssembler
         return usageByOrigin.get(SecretHash.mix(origin));
     }
 
-    /** The open messages of one origin, and the number of pages that they occupy. */
+    /** The partial messages of one origin, and the number of pages that they occupy. */
     private static final class OriginUsage
     {
         private PartialMessage newest;

@@ -27,13 +27,13 @@ final class PartialMessage
     int receivedLength;
     boolean hasFirst;
 
-    /** A dropped message has no pages. It stays open to absorb its remaining fragments without further reports. */
+    /** A dropped message has no pages. It is still tracked so that its remaining fragments are discarded silently. */
     boolean isDropped;
 
-    /** Index in the assembler's list of open messages. */
+    /** Index in the assembler's list of partial messages. */
     int index;
 
-    /** The previous open message of the same origin. */
+    /** The next older partial message from the same origin. */
     PartialMessage older;
 
     private Page firstPage;

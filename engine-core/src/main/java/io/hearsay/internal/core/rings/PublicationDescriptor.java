@@ -1,9 +1,10 @@
 package io.hearsay.internal.core.rings;
 
 /**
- * Record of a publication ring, in the layout of Agrona's many-to-one ring: one message, or a part of a long one whose
- * parts follow each other ({@link Fragmenter}). Native byte order. Written by any thread of the client; read, zeroed
- * and released by the engine with a {@link RingReader}.
+ * Describes the records of a publication ring, which has the layout of Agrona's many-to-one ring buffer. A record
+ * contains one message or one fragment, and the fragments of a message are consecutive (see {@link Fragmenter}). Any
+ * client thread may write records, and the engine consumes them with a {@link RingReader}. Fields use native byte
+ * order.
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
@@ -23,21 +24,21 @@ public final class PublicationDescriptor
     public static final int FLAGS_OFFSET = TOPIC_OFFSET + Integer.BYTES;
     public static final int PAYLOAD_OFFSET = FLAGS_OFFSET + Integer.BYTES;
 
-    /** Flags of a message that waits for room and is held until enough peers have it. */
+    /** Default flags: the message waits for log capacity and is retained until enough peers have acknowledged it. */
     public static final int RELIABLE = 0;
 
-    /** Flag of a message that is dropped and counted if there is no room for it. */
+    /** Flag: the message is dropped and counted if the engine has no capacity for it. */
     public static final int BEST_EFFORT = 1;
 
-    /** Flag of a message to one node, whose id (8 bytes) precedes the message in the payload. */
+    /** Flag: the message is point-to-point, and the 8-byte destination node ID precedes its payload. */
     public static final int POINT_TO_POINT = 2;
 
-    /** Length of the node id before a directed message. */
+    /** Length of the destination node ID of a point-to-point message. */
     public static final int TO_LENGTH = Long.BYTES;
 
     /**
-     * Flag: the payload is a {@link io.hearsay.internal.core.wire.FragmentFlyweight}, whose distance the engine
-     * computes.
+     * Flag: the payload is a {@link io.hearsay.internal.core.wire.FragmentFlyweight}. The engine fills in its distance
+     * field.
      */
     public static final int FRAGMENT = 4;
 
@@ -45,7 +46,7 @@ public final class PublicationDescriptor
     {
     }
 
-    /** Offset of the message, or its part, behind the id of the node that it is for. */
+    /** Returns the offset of the payload in a record, skipping the destination node ID if there is one. */
     public static int payloadOffset(final int flags)
     {
         return PAYLOAD_OFFSET + ((flags & POINT_TO_POINT) != 0 ? TO_LENGTH : 0);

@@ -14,15 +14,16 @@ import org.agrona.concurrent.ControlledMessageHandler;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
- * Reader of a many-to-one ring that untrusted producers write. It keeps its own position, reads each length once,
- * checks it, and never computes an address outside the ring, with or without Agrona's bounds checks. One thread.
+ * Reads a many-to-one ring buffer whose producers are untrusted. The reader keeps a private copy of its position, reads
+ * and validates each record length once, and never accesses memory outside the ring, even if Agrona's bounds checks are
+ * disabled. Not thread-safe.
  */
 public final class RingReader
 {
-    /** Result: the ring is corrupt, and stays so until {@link #reset()}. */
+    /** Returned if the ring is corrupt. The ring remains unreadable until {@link #reset()} is called. */
     public static final int CORRUPT = -1;
 
-    /** Most bytes of an abandoned claim to skip in one call. */
+    /** Maximum number of claimed but unwritten bytes that one call skips. */
     private static final int MAX_HOLE_LENGTH = 64 * 1024;
 
     private static final byte[] ZEROS = new byte[4 * 1024];
@@ -32,7 +33,7 @@ public final class RingReader
     private long head;
     private boolean isCorrupt;
 
-    /** Continues where the last reader of the ring stopped. There must be no other from now on. */
+    /** Creates a reader that resumes at the ring's head position. It must be the ring's only reader. */
     public RingReader(final RingBuffer ring)
     {
         buffer = ring.buffer();
@@ -42,9 +43,11 @@ public final class RingReader
     }
 
     /**
-     * Reads up to {@code limit} records, including padding, or up to the end of the buffer. They are zeroed and
-     * released to the producers together, or earlier if the handler returns COMMIT. A record whose handler throws
-     * counts as read. Returns the number of records read, or {@link #CORRUPT}, possibly after some were read.
+     * Reads up to {@code limit} records, counting padding, without wrapping around the end of the buffer. The records
+     * are zeroed and released to the producers at the end of the call, or when the handler returns COMMIT. A record is
+     * consumed even if its handler throws.
+     *
+     * @return the number of records read, or {@link #CORRUPT}, in which case some records may have been handled.
      */
     public int read(final ControlledMessageHandler handler, final int limit)
     {
@@ -106,35 +109,36 @@ public final class RingReader
         return isCorrupt ? CORRUPT : count;
     }
 
-    /** Position of the next record in bytes since the ring was new. */
+    /** Returns the position of the next record, in bytes since the ring was created or reset. */
     public long position()
     {
         return head;
     }
 
-    /** Number of bytes that the producers have claimed and this reader has not read, at most the ring's capacity. */
+    /** Returns the number of bytes that are claimed but not yet read, limited to the ring's capacity. */
     public int unread()
     {
         final long length = buffer.getLongVolatile(capacity + TAIL_POSITION_OFFSET) - head;
         return (int)Math.max(0, Math.min(length, capacity));
     }
 
-    /** Whether everything that the producers claimed was read. False if their position is invalid. */
+    /** Returns true if all claimed bytes have been read. Returns false if the tail position is invalid. */
     public boolean isEmpty()
     {
         return buffer.getLongVolatile(capacity + TAIL_POSITION_OFFSET) == head;
     }
 
-    /** Whether the next record is claimed but not committed, so that it blocks the records behind it. */
+    /** Returns true if the next record is claimed but not committed, which blocks all later records. */
     public boolean isClaimOpen()
     {
         return unread() > 0 && buffer.getIntVolatile(lengthOffset((int)head & capacity - 1)) <= 0;
     }
 
     /**
-     * Skips the next record if it is claimed but not committed because its producer died. If the producer died before
-     * it wrote the length, this skips to the next record, but at most 64 KiB: call again. Returns the number of bytes
-     * skipped, 0 if the next record is committed or there is none, or {@link #CORRUPT}.
+     * Skips the next record if its producer died between claiming and committing it. If the record length was never
+     * written, scans for the following record, at most 64 KiB per call.
+     *
+     * @return the number of bytes skipped, 0 if the ring is empty or the next record is committed, or {@link #CORRUPT}.
      */
     public int skipClaim()
     {
@@ -176,7 +180,8 @@ public final class RingReader
     }
 
     /**
-     * Claimed memory is zero until its length is written, so the next length that is not zero begins the next record.
+     * Returns the distance to the next record. Claimed memory is zero until a record length is written, so the next
+     * nonzero length field starts a record.
      */
     private int holeLength(final int index, final int limit)
     {
@@ -190,7 +195,7 @@ public final class RingReader
         return at - index;
     }
 
-    /** Only this reader may write the head. If it has changed, the producers miscalculate the free space. */
+    /** Returns false if another process overwrote the head position, from which producers compute the free space. */
     private boolean isHeadMine()
     {
         return buffer.getLongVolatile(capacity + HEAD_POSITION_OFFSET) == head;
@@ -203,7 +208,7 @@ public final class RingReader
         buffer.putLongRelease(capacity + HEAD_POSITION_OFFSET, head);
     }
 
-    /** By copies: setMemory crashes JDK 17 if the mapped file was truncated. */
+    /** Zeroes a range by copying from an array, because setMemory crashes JDK 17 if the mapped file was truncated. */
     private void zero(final int index, final int length)
     {
         final int end = index + length;

@@ -3,70 +3,76 @@ package io.hearsay.internal.core.spi;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
- * The engine's side of one client: its two rings and its options. Called by the agent's thread only. All but
- * {@link #asksForLive()} is read once, when the client attaches.
+ * The engine's view of one client: its publication ring, its delivery ring and its options. Only the agent thread calls
+ * these methods. The options are read once when the client attaches, whereas {@link #asksForLive()} is polled.
  */
 public interface ClientPort
 {
-    /** Reason: the client was so slow that the log refused messages. */
+    /** Close reason: the client consumed so slowly that the log filled up and rejected messages. */
     int CLOSED_TOO_SLOW = 1;
 
-    /** Reason: the client's rings are corrupt. */
+    /** Close reason: one of the client's rings is corrupt. */
     int CLOSED_CORRUPT = 2;
 
-    /** Reason: the engine itself closes. */
+    /** Close reason: the engine is shutting down. */
     int CLOSED_BY_ENGINE = 3;
 
-    /** Reason: the client detached, and everything that it had offered is published. */
+    /** Close reason: the client detached, and all messages that it offered have been published. */
     int CLOSED_BY_CLIENT = 4;
 
-    /** Reason: the client fell silent. What it had offered is published, except for open claims. */
+    /** Close reason: the client's heartbeat timed out. Its committed messages have been published. */
     int CLOSED_SILENT = 5;
 
-    /** Number of the client, unique in the life of the engine. */
+    /** Returns the client ID, which is unique for the lifetime of the engine. */
     long id();
 
-    /** Name of the client for people, for example its process id. ASCII. */
+    /** Returns a human-readable ASCII name for the client, such as its process ID. */
     default String label()
     {
         return "";
     }
 
     /**
-     * Ring of the client's offers ({@link io.hearsay.internal.core.rings.PublicationDescriptor}), read by the engine.
+     * Returns the ring from which the engine reads the client's messages. See
+     * {@link io.hearsay.internal.core.rings.PublicationDescriptor}.
      */
     RingBuffer publication();
 
-    /** Ring of deliveries ({@link io.hearsay.internal.core.rings.DeliveryDescriptor}), written by the engine only. */
+    /**
+     * Returns the ring to which the engine writes messages for the client. See
+     * {@link io.hearsay.internal.core.rings.DeliveryDescriptor}.
+     */
     RingBuffer delivery();
 
-    /** Whether to deliver in the order of each origin's sequences instead of the order of arrival. */
+    /** Returns true to deliver each origin's messages in sequence order instead of arrival order. */
     default boolean isOrdered()
     {
         return false;
     }
 
-    /** Whether to deliver messages of clients of the same engine. */
+    /** Returns true to also deliver messages that were published through this engine. */
     default boolean deliversOwn()
     {
         return false;
     }
 
-    /** Whether to deliver everything that the log retains first, instead of new messages only. */
+    /** Returns true to start with the messages retained in the log, or false to deliver only new messages. */
     default boolean fromRetained()
     {
         return false;
     }
 
-    /** Whether the log never waits for the client, which then gets one gap for the messages that it missed. */
+    /**
+     * Returns true if the client never causes back pressure. If it is too slow, it misses messages and receives a gap.
+     */
     default boolean isObserver()
     {
         return false;
     }
 
     /**
-     * Whether the client reads the engine's journal first. Nothing is delivered until it {@link #asksForLive()}, then
-     * everything behind the position of {@link #onLive}. Requires a journal and the order of arrival.
+     * Returns true if the client replays the journal first. Live delivery starts once {@link #asksForLive()} returns
+     * true, at the position passed to {@link #onLive}. Replay requires a journal and delivery in arrival order.
      */
     default boolean replays()
     {
@@ -79,29 +85,29 @@ public interface ClientPort
         return false;
     }
 
-    /** Whether a client that {@link #replays()} keeps reading the journal, so that only gaps are delivered. */
+    /** Returns true if a replaying client keeps tailing the journal, so the engine delivers gaps but no messages. */
     default boolean follows()
     {
         return false;
     }
 
-    /** Whether a client that {@link #replays()} has reached the end of the journal and waits for deliveries. */
+    /** Returns true once a replaying client has reached the end of the journal and requests live delivery. */
     default boolean asksForLive()
     {
         return false;
     }
 
     /**
-     * Deliveries start behind this position of the journal. Called once, before the first delivery to a client that
-     * {@link #replays()}.
+     * Notifies a replaying client of the journal position at which live delivery starts. Called once, before the first
+     * live message.
      */
     default void onLive(final long journalPosition)
     {
     }
 
     /**
-     * Topics to deliver, null for all. Gaps are delivered for all topics, since those of lost messages are unknown. A
-     * client without topics only publishes and gets neither.
+     * Returns the topics to deliver, or null for all topics. Gaps are not filtered, because the topic of a lost message
+     * is unknown. An empty array denotes a publish-only client, which receives neither messages nor gaps.
      */
     default int[] topics()
     {
@@ -109,27 +115,25 @@ public interface ClientPort
     }
 
     /**
-     * Messages of this client were settled. Positions are those of its publication ring.
+     * Reports the delivery outcome of the client's messages as positions in its publication ring.
      *
-     * @param confirmed end of the last messages that every live node has, and with them everything offered before,
-     *                  except for what was given up.
-     * @param givenUp   end of the last messages that a live node may lack.
+     * @param confirmed the position up to which every live node has received the messages, except for messages reported
+     *     as unconfirmed.
+     * @param givenUp the end position of the latest message that a live node may not have received.
      */
     default void onSettled(final long confirmed, final long givenUp)
     {
     }
 
     /**
-     * The engine is about to close this client and to count its unread offers. The client must see this before, or its
-     * offers in between would be lost without being counted. {@link #onClosed} follows.
+     * Notifies the client that the engine is about to close it and count its unread messages as dropped. The
+     * notification must be visible to the client before this method returns, or later offers could be lost without
+     * being counted. {@link #onClosed} follows.
      */
     default void onClosing(final int reason)
     {
     }
 
-    /**
-     * The engine has closed this client, or released it after it detached, and will not access its rings again, so
-     * their memory may be released.
-     */
+    /** Signals that the engine will no longer access the client's rings, so their memory can be released. */
     void onClosed(int reason);
 }

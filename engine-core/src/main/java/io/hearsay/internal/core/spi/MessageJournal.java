@@ -3,87 +3,90 @@ package io.hearsay.internal.core.spi;
 import org.agrona.DirectBuffer;
 
 /**
- * Stores accepted messages for longer than the log. Only the agent's thread calls it. No call blocks, waits for a disk
- * or allocates, except {@link #restore}, which runs once, before the first duty cycle. Slow work is done elsewhere, and
- * later calls return its results.
+ * Persistent storage that retains accepted messages for longer than the in-memory log. Only the agent thread calls
+ * these methods. They do not block or allocate, except for {@link #restore}, which runs before the first duty cycle.
+ * Disk I/O happens in the background, and its results are polled.
  * <p>
- * Positions are bytes since the journal's first record ever; they only grow, across restarts as well.
+ * A position is a byte count since the journal was created. Positions increase monotonically, even across restarts.
  */
 public interface MessageJournal
 {
-    /** Result of {@link #append}: nothing was written, because the disk is full or slower than the engine. */
+    /** Result of {@link #append}: nothing was written, because the disk is full or cannot keep up. */
     long FULL = -1;
 
     /**
-     * Reports the messages accepted before this start, whether they are still stored or not. Called first, once. Ranges
-     * come origin by origin, the one appended to longest ago first; ascending, disjoint, not adjacent.
+     * Reports the sequence ranges that were accepted before the restart, including messages that have since been
+     * deleted. Called once, before any other method. Ranges are grouped by origin, starting with the least recently
+     * active origin. Within an origin they are ascending, and neither overlapping nor adjacent.
      */
     void restore(RangeHandler handler);
 
     /**
-     * Appends a run ({@link io.hearsay.internal.core.wire.BatchFlyweight}) and returns the position behind it, or
+     * Appends a {@linkplain io.hearsay.internal.core.wire.BatchFlyweight batch} and returns the position after it, or
      * {@link #FULL}.
      *
-     * @param isOwn  whether a client of this engine published it.
-     * @param timeMs of the append, since the epoch.
+     * @param isOwn true if a client of this engine published the batch.
+     * @param timeMs the current time in epoch milliseconds.
      */
     long append(DirectBuffer buffer, int offset, int length, boolean isOwn, long timeMs);
 
     /**
-     * Records that {@code count} accepted messages are missing here, because there was no room for too long. Returns
-     * the position behind the record, or {@link #FULL}.
+     * Records that {@code count} accepted messages were skipped because the journal was full for too long. Returns the
+     * position after the record, or {@link #FULL}.
      */
     long appendGap(long count, long timeMs);
 
     /**
-     * Whether this journal has failed: until the node restarts it appends nothing, answers nothing, and has nothing
-     * stored that this node may send.
+     * Returns true if the journal has failed. A failed journal neither stores nor serves messages until the node
+     * restarts.
      */
     default boolean isFailed()
     {
         return false;
     }
 
-    /** Position behind the last record; before the first append, the restored end. */
+    /** Returns the position after the last appended or restored record. */
     long position();
 
     /**
-     * Lowest sequence of an origin from which on everything appended or restored is still stored, or
-     * {@link Long#MAX_VALUE} if nothing is. May rise from call to call.
+     * Returns the lowest sequence from which all journaled messages of an origin are still stored, or
+     * {@link Long#MAX_VALUE} if none are stored. The value increases as old messages are deleted.
      */
     long storedFrom(long origin);
 
     /**
-     * Asks for stored messages, both ends inclusive. {@link #poll} delivers the answers in the order of the questions;
-     * they lack messages removed meanwhile. The caller gives up an answer that never ends or is passed over.
+     * Requests an asynchronous read of an inclusive sequence range. {@link #poll} returns results in request order and
+     * omits messages that have been deleted. The caller must abandon a read that times out or is overtaken by a later
+     * read.
      *
-     * @param token identifies the answer; higher than all before.
-     * @return false if too many questions are open: ask again later.
+     * @param token the request ID, which must be higher than all previous tokens.
+     * @return false if too many reads are pending, in which case the caller should retry later.
      */
     boolean ask(long token, long origin, long first, long last);
 
-    /** Delivers up to {@code limit} runs and ends of answers. Returns their number. */
+    /** Passes up to {@code limit} batches and read completions to the handler, and returns their number. */
     int poll(ReadHandler handler, int limit);
 
-    /** Receives restored ranges. */
+    /** Receives the sequence ranges that are restored from the journal at startup. */
     @FunctionalInterface
     interface RangeHandler
     {
-        /** All of these sequences were accepted, both ends inclusive. */
+        /** Reports an inclusive range of sequences that were accepted before the restart. */
         void onRange(long origin, long first, long last);
     }
 
-    /** Receives answers. */
+    /** Receives the results of journal reads. */
     interface ReadHandler
     {
         /**
-         * A stored run, which may hold more than was asked for. The buffer is valid during the call.
+         * Handles a stored batch, which may extend beyond the requested range. The buffer is only valid during the
+         * call.
          *
-         * @return false to end this {@link #poll} and get the run again from the next one.
+         * @return false to stop this {@link #poll} and receive the same batch again in the next poll.
          */
         boolean onBatch(long token, DirectBuffer buffer, int offset, int length);
 
-        /** The answer is complete. */
+        /** Signals that all batches of a read request have been delivered. */
         void onEnd(long token);
     }
 }

@@ -4,49 +4,50 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Proves to each member of a cluster that a run comes from its origin, whoever hands it over, and that a datagram
- * comes from its sender. Owned by the agent's thread. No call allocates, or throws on input from the network.
+ * Authenticates the origin of a message batch, even if the batch was relayed, and the sender of a datagram. Only the
+ * agent thread calls these methods. They do not allocate or throw on network input.
  * <p>
- * A proof covers the id of its origin, whose lowest byte is the number of the member that published, and a
- * {@linkplain io.hearsay.internal.core.wire.BatchFlyweight run}, of at most 1 152 bytes, without the byte at
- * <code>HOPS_OFFSET</code>: that changes on the way. The proof follows the run.
+ * An authenticator follows its {@linkplain io.hearsay.internal.core.wire.BatchFlyweight batch}, which is at most 1,152
+ * bytes long. It covers the origin ID, whose lowest byte is the publisher's member number, and the whole batch except
+ * for the hop count, which relays change.
  */
 public interface OriginAuthenticator
 {
-    /** Longest proof: 8 bytes for each of 32 members. */
+    /** Maximum authenticator length: an 8-byte MAC for each of 32 members. */
     int MAX_LENGTH = 256;
 
-    /** Result of {@link #verify}: the run comes from its origin. */
+    /** Result of {@link #verify}: the batch was published by its stated origin. */
     int VALID = 1;
 
-    /** Result of {@link #verify}: the run does not come from its origin, or that is not known. */
+    /** Result of {@link #verify}: the batch is forged or its origin is unknown. */
     int INVALID = -1;
 
-    /** Result of {@link #verify}: the proof is for members that were there before this one. */
+    /** Result of {@link #verify}: the batch was published before this node became a member, so it has no MAC for it. */
     int TOO_OLD = -2;
 
-    /** Length of what {@link #hash} writes. */
+    /** Length of the output of {@link #hash}. */
     int HASH_LENGTH = 32;
 
-    /** Length of the next proofs of this node. Changes only between duty cycles. */
+    /** Returns the length of the authenticators that this node writes. The length only changes between duty cycles. */
     int length();
 
     /**
-     * Writes {@link #length()} bytes behind a run of this node. They are for this member as well: it may get the run
-     * again in a later life.
+     * Appends an authenticator of {@link #length()} bytes to a locally published batch. It includes a MAC for the local
+     * member, which may receive the batch from a peer after a restart.
      */
     void prove(long origin, MutableDirectBuffer buffer, int offset, int length);
 
-    /** Checks the proof behind a run that arrived. A length of 0, or any other, is possible. */
+    /** Verifies the authenticator that follows a received batch. The authenticator length is untrusted and may be 0. */
     int verify(long origin, DirectBuffer buffer, int offset, int length, int proofLength);
 
     /**
-     * Hashes a clear datagram, without what its protection writes and what the proofs of its runs cover.
+     * Hashes a plaintext datagram, excluding the fields written by sealing and the payloads that batch authenticators
+     * already cover.
      *
-     * @param length without padding.
+     * @param length the datagram length without padding.
      */
     void hash(DirectBuffer packet, int offset, int length, MutableDirectBuffer hash);
 
-    /** A code for a hash that only this node and another can compute, or 0 if the other is no member. */
+    /** Returns the MAC of a hash under the key shared with the given node, or 0 if that node is not a member. */
     long mac(long nodeId, DirectBuffer hash);
 }

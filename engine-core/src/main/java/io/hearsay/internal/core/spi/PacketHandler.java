@@ -3,8 +3,8 @@ package io.hearsay.internal.core.spi;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Receives the datagrams of {@link PacketTransport#poll}. A datagram may be decrypted in place, and is valid during the
- * call. The address is a handle, see {@link PacketTransport}.
+ * Receives datagrams from {@link PacketTransport#poll}. The buffer is only valid during the call and may be decrypted
+ * in place. The source address is a handle assigned by the {@link PacketTransport}.
  */
 @FunctionalInterface
 public interface PacketHandler

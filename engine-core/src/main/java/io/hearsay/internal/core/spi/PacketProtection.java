@@ -4,90 +4,93 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Seals and opens packets in place (PROTOCOL.md, "Packet protection"). Owned by the agent's thread. It also decides
- * which packets are fresh: replay windows and the clock check of unknown senders belong here, since they may change
- * only after a tag was verified. No input from the network makes a call throw.
+ * Encrypts and authenticates packets in place (PROTOCOL.md, "Packet protection"). Implementations also provide replay
+ * protection, because replay state may only change after a tag has been verified. Only the agent thread calls these
+ * methods, and they do not throw on network input.
  * <p>
- * The caller has checked label and header before {@link #open}: the length matches, version and type are known.
+ * The caller must validate a packet's length, version and type before calling {@link #open}.
  */
 public interface PacketProtection extends AutoCloseable
 {
-    /** The packet names a key that this node does not have. */
+    /** This node has no key with the packet's key ID. */
     int UNKNOWN_KEY = -1;
 
     /** This node does not accept the packet's algorithm. */
     int ALGORITHM_NOT_ACCEPTED = -2;
 
-    /** The sender is unknown, and the packet's time differs from this node's by more than {@code maxClockSkew}. */
+    /** The sender is unknown, and the packet's timestamp is more than {@code maxClockSkew} from the local clock. */
     int STALE = -3;
 
-    /** A packet of this sender with this number was accepted before. */
+    /** A packet with the same sender and packet number has already been accepted. */
     int REPLAYED = -4;
 
-    /** The packet number is behind the sender's replay window, or of a key epoch that is no longer kept. */
+    /** The packet number is below the sender's replay window, or belongs to an expired key epoch. */
     int TOO_OLD = -5;
 
-    /** The tag does not verify. */
+    /** The packet's authentication tag is invalid. */
     int NOT_AUTHENTIC = -6;
 
-    /** The sender is unknown, and the table of senders is full. */
+    /** The sender is unknown, and the sender table is full. */
     int SENDERS_FULL = -7;
 
-    /** The sender is unknown, and the key derivations of this duty cycle are used up. */
+    /** The sender is unknown, and the key derivation budget for this duty cycle is exhausted. */
     int DERIVATIONS_EXHAUSTED = -8;
 
-    /** The length of the body is impossible for the algorithm. */
+    /** The body length is not valid for the packet's algorithm. */
     int MALFORMED = -9;
 
-    /** Number of the algorithm that this node sends in (the second byte of the label). */
+    /** Returns the wire ID of the algorithm with which this node seals packets. */
     int algorithm();
 
-    /** Most bytes by which a sealed body is longer than a clear one: tag and padding, at most 32. */
+    /** Returns the maximum number of bytes that sealing adds for the tag and padding, which is at most 32. */
     int overheadLength();
 
-    /** Decides whether a packet comes from its sender, where others can seal in that one's name. */
+    /** Authenticates a packet's sender. The tag is not sufficient, because all members know the sender's key. */
     @FunctionalInterface
     interface SenderCheck
     {
-        /** The packet is opened, but its flags and body are not checked. */
+        /**
+         * Returns true if the stated sender sent the packet. The packet is decrypted, but its flags and body have not
+         * been validated.
+         */
         boolean isFromSender(DirectBuffer packet, int offset, int bodyLength);
     }
 
-    /** Sets what {@link #open} asks about each packet but a KeyExchange before it accepts that. */
+    /** Sets the sender check that {@link #open} applies before accepting any packet other than a KeyExchange. */
     void senderCheck(SenderCheck check);
 
-    /** Starts a duty cycle: its time, and new budgets. */
+    /** Updates the current time and resets the work budgets at the start of a duty cycle. */
     void onCycle(long nowNs, long nowUs);
 
     /**
-     * Seals a packet in place, and writes algorithm, size and key id. The rest of label and header is written, and
-     * there is room for {@link #overheadLength()} more bytes. Returns the length up to the end of the tag.
+     * Seals a packet in place and writes its algorithm, size and key ID. The caller must write the other header fields
+     * and leave {@link #overheadLength()} bytes free after the body. Returns the packet length including the tag.
      */
     int seal(MutableDirectBuffer packet, int offset, int bodyLength);
 
     /**
-     * Authenticates and decrypts a packet in place. Returns the length of the clear body, which follows the header, or
-     * one of the negative codes above. Then nothing has changed here, and the bytes of the body are undefined.
+     * Authenticates and decrypts a packet in place. A rejected packet changes no state, and its body is left undefined.
      *
-     * @param length up to the end of the tag.
-     * @param discovered whether discovery names the address that it came from: those are served first where work for
-     *     unknown senders is bounded.
+     * @param length the packet length up to the end of the tag.
+     * @param discovered true if discovery returned the source address. Such addresses have priority in the limited work
+     *     budget for unknown senders.
+     * @return the length of the plaintext body, or one of the negative result codes of this interface.
      */
     int open(MutableDirectBuffer packet, int offset, int length, boolean discovered);
 
     /**
-     * Explains to a person why {@link #open} refused a packet, if its sender's configuration may be to blame, else
-     * returns null. The text continues a sentence that begins with the sender's address, and says what to do.
+     * Returns the reason why {@link #open} rejected a packet and the remedy, or null if the result does not suggest a
+     * configuration error. The caller logs the text after the sender's address.
      */
     String explain(int code, DirectBuffer packet, int offset);
 
-    /** Keys of the nodes, if each seals under its own; null if the cluster's key serves all. */
+    /** Returns the per-node sender keys, or null if all nodes seal packets with the shared cluster key. */
     default SenderKeys senderKeys()
     {
         return null;
     }
 
-    /** Wipes the keys. Idempotent. */
+    /** Erases the keys from memory. This method is idempotent. */
     @Override
     void close();
 }

@@ -3,77 +3,76 @@ package io.hearsay.internal.core.spi;
 import org.agrona.DirectBuffer;
 
 /**
- * Carries datagrams between this node and its peers. Owned by the agent's thread. No call blocks, and no input from the
- * network makes one throw.
+ * Sends and receives datagrams. Only the agent thread calls these methods. They do not block or throw on network input.
  * <p>
- * Addresses are handles: small, dense, non-negative numbers that the transport assigns, and reuses after
- * {@link #release(int)}. The handle of a datagram from an address that is not retained is valid until the
- * {@link PacketHandler} returns, unless {@link #retain(int)} is called before. So unknown senders cost no memory.
+ * Addresses are represented by handles: small non-negative integers that the transport assigns, and reuses after
+ * {@link #release(int)}. The handle of a new source address expires when the {@link PacketHandler} returns, unless the
+ * handler calls {@link #retain(int)}. Unknown senders therefore consume no memory.
  */
 public interface PacketTransport extends AutoCloseable
 {
     int NULL_ADDRESS = -1;
 
-    /** Address for {@link #send}: all peers that hear the multicast group, with one datagram. Never a sender's. */
+    /** Destination handle for the multicast group. It is never the source address of a datagram. */
     int GROUP = -2;
 
     /** Result of {@link #send}: nothing was sent, because the send buffer is full. Try again in a later cycle. */
     int BACK_PRESSURED = -1;
 
-    /** Result of {@link #send}: this datagram cannot be sent to this address. The transport counted the cause. */
+    /** Result of {@link #send}: the datagram cannot be sent to this address. The transport has counted the error. */
     int FAILED = -2;
 
-    /** Whether there is a multicast group to send to. Each peer has to show that it hears it. */
+    /** Returns true if multicast is configured. Whether a peer receives multicast must be probed separately. */
     default boolean hasGroup()
     {
         return false;
     }
 
-    /** Longest UDP payload that the interface carries without fragmentation, at most 8 192 bytes. */
+    /** Returns the largest UDP payload that the interface sends without IP fragmentation, at most 8,192 bytes. */
     int maxDatagramLength();
 
     /**
-     * Parses a raw address ({@code host:port} or {@code [v6]:port}, the host being a literal) and retains its handle.
-     * The same address gives the same handle. Returns {@link #NULL_ADDRESS} if the transport cannot use it.
+     * Parses an IP literal with a port ({@code ip:port} or {@code [ipv6]:port}) and returns its retained handle. Equal
+     * addresses have the same handle. Returns {@link #NULL_ADDRESS} if the transport cannot use the address.
      */
     int resolve(String rawAddress);
 
-    /** Why {@link #resolve} refuses an address, as the end of a sentence for a person. Allocates. */
+    /** Returns the reason why {@link #resolve} rejects an address, as a clause for an error message. May allocate. */
     default String objection(final String rawAddress)
     {
-        return "it is no address like 10.0.0.5:7400 or [fd00::5]:7400";
+        return "expected an address such as 10.0.0.5:7400 or [fd00::5]:7400";
     }
 
-    /** Keeps the handle of an address until {@link #release(int)}. No effect if it is retained already. */
+    /** Keeps an address handle valid until {@link #release(int)}. Has no effect if the handle is already retained. */
     void retain(int address);
 
-    /** Forgets an address. Its handle may be assigned to another one from now on. */
+    /** Releases an address handle, which may then be reused for a different address. */
     void release(int address);
 
-    /** An address as text, for example {@code 10.0.0.5:7400}. Allocates. */
+    /** Formats an address, for example as {@code 10.0.0.5:7400}. This method allocates. */
     String describe(int address);
 
     /**
-     * Receives datagrams, and returns their number. It makes no further call to the kernel once {@code limit} is
-     * reached, but handles all that the last call returned.
+     * Receives datagrams and returns their number. The result can exceed {@code limit}, because all datagrams from the
+     * last system call are handled.
      */
     int poll(PacketHandler handler, int limit);
 
     /**
-     * Sends a datagram, with the next {@link #flush()} at the latest. Returns its length, {@link #BACK_PRESSURED} or
-     * {@link #FAILED}.
+     * Sends a datagram or queues it until the next {@link #flush()}.
      *
-     * @param address handle of the receiver, or {@link #GROUP}, which is {@link #FAILED} without a group.
-     * @param packet  backed by a direct {@link java.nio.ByteBuffer}.
+     * @param address the destination handle, or {@link #GROUP}, which fails unless multicast is configured.
+     * @param packet a buffer that is backed by a direct {@link java.nio.ByteBuffer}.
+     * @return the datagram length, {@link #BACK_PRESSURED} or {@link #FAILED}.
      */
     int send(int address, DirectBuffer packet, int offset, int length);
 
-    /** Sends the datagrams that were kept to leave together. */
+    /** Sends all datagrams that were queued for batching. */
     default void flush()
     {
     }
 
-    /** Closes the sockets. Idempotent. */
+    /** Closes the sockets. This method is idempotent. */
     @Override
     void close();
 }

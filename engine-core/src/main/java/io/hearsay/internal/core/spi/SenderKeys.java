@@ -3,22 +3,22 @@ package io.hearsay.internal.core.spi;
 import org.agrona.DirectBuffer;
 
 /**
- * The keys under which nodes seal their datagrams, each its own, and the handshakes by which members exchange them
- * (PROTOCOL.md, "Sender keys"). Owned by the agent's thread. A handshake takes some milliseconds, so its steps are
- * computed elsewhere; their results come with {@link #poll}.
+ * Manages the per-node keys that seal datagrams, and the handshakes that exchange these keys (PROTOCOL.md, "Node
+ * identities"). Only the agent thread calls these methods. A handshake takes several milliseconds, so its steps run in
+ * the background and {@link #poll} returns their results.
  */
 public interface SenderKeys extends AutoCloseable
 {
-    /** The bits of a node id that are the number of its member. */
+    /** Mask of the node ID bits that contain the node's member number in the trust list. */
     long MEMBER_MASK = 0xFF;
 
-    /** Id of no key. */
+    /** The key ID that denotes a missing key. */
     int NO_KEY = 0;
 
-    /** Result of {@link #pollList}: this node uses another list from now on. */
+    /** Result of {@link #pollList}: this node has adopted a newer trust list. */
     int LIST_ADOPTED = 1;
 
-    /** Result of {@link #pollList}: another node put a list that is older, or not the operator's. */
+    /** Result of {@link #pollList}: a received trust list was outdated or not signed by the operator. */
     int LIST_REFUSED = 2;
 
     /** Receives the results of {@link #ask} and {@link #answer}. */
@@ -26,70 +26,70 @@ public interface SenderKeys extends AutoCloseable
     interface StepHandler
     {
         /**
-         * A step is over.
+         * Handles a completed handshake step.
          *
-         * @param kind    of the datagram to send, one of {@link io.hearsay.internal.core.wire.KeyFlyweight}; 0 if the
-         *                message was not genuine.
-         * @param message to send with it; null for none.
+         * @param kind the {@link io.hearsay.internal.core.wire.KeyFlyweight} kind to send next, or 0 if the received
+         *     message failed authentication.
+         * @param message the handshake message to send, or null if there is none.
          */
         void onStep(int kind, long peerId, int address, byte[] message);
     }
 
-    /** Number of the member that a node belongs to. */
+    /** Returns the trust list member number that a node ID contains. */
     static int memberOf(final long nodeId)
     {
         return (int)(nodeId & MEMBER_MASK);
     }
 
-    /** Makes the id of this node, which ends with the number of its member. */
+    /** Creates a node ID by replacing the lowest byte of a random value with the local member number. */
     long nodeId(long random);
 
-    /** Whether the member that a node id names may take part. */
+    /** Returns true if the trust list admits the member that the node ID belongs to. */
     boolean isAdmitted(long nodeId);
 
-    /** Id of this node's newest key, which every peer should have. */
+    /** Returns the ID of this node's newest sender key, which every peer needs. */
     int ownKeyId();
 
-    /** Id of the newest key of another node, or {@link #NO_KEY}. */
+    /** Returns the ID of the newest sender key received from a node, or {@link #NO_KEY}. */
     int keyId(long nodeId);
 
-    /** Draws a new key for this node, which has this id from now on, and ends all handshakes. */
+    /** Generates a new sender key, sets the local node ID, and aborts all handshakes in progress. */
     void draw(long nodeId);
 
-    /** Seals under the newest key from now on, and wipes the one before. */
+    /** Starts sealing with the newest sender key, and erases the previous key. */
     void use();
 
     /**
-     * Asks another node for its keys, and gives it this node's: begins a handshake, or repeats its first message.
+     * Initiates a handshake to exchange sender keys with a peer, or retransmits the first handshake message.
      *
-     * @param address handed back with the result.
-     * @return whether a result will come: not if another step is under way.
+     * @param address the peer's address, which is passed back with the result.
+     * @return true if a result will follow, or false if another step is in progress.
      */
     boolean ask(long peerId, int address);
 
     /**
-     * Answers a message of a handshake.
+     * Starts processing a received handshake message.
      *
-     * @param kind         of the message: ASK, GIVE or RETURN.
-     * @param address      that it came from, handed back with the result.
-     * @param clusterKeyId of the cluster's key under which it came.
-     * @return whether a result will come: not if another step is under way, or the message answers nothing.
+     * @param kind the kind of the message: ASK, GIVE or RETURN.
+     * @param address the source address, which is passed back with the result.
+     * @param clusterKeyId the ID of the cluster key that sealed the message.
+     * @return true if a result will follow, or false if another step is in progress or the message is unexpected.
      */
     boolean answer(int kind, long peerId, int address, int clusterKeyId, DirectBuffer message, int offset);
 
-    /** Hands over the results that are there, and returns their number. */
+    /** Passes completed handshake steps to the handler and returns their number. */
     int poll(StepHandler handler);
 
-    /** The list of members that this node uses, signed by the operator. */
+    /** Returns the current trust list, including the operator's signature. */
     byte[] list();
 
-    /** Another node put a list. Whether it is used instead is known later. */
+    /** Submits a received trust list for verification. {@link #pollList} returns the result. */
     void onList(byte[] list);
 
-    /** Returns {@link #LIST_ADOPTED}, {@link #LIST_REFUSED} or 0 if there is no news. */
+    /** Returns {@link #LIST_ADOPTED}, {@link #LIST_REFUSED}, or 0 if no result is available. */
     int pollList();
 
-    /** Closed by the protection. Idempotent. */
+    /** Releases the keys. The owning {@link PacketProtection} calls this method, which is idempotent. */
     @Override
     void close();
 }

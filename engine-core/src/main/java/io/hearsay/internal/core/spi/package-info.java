@@ -1,6 +1,5 @@
 /**
- * Interfaces of what an engine is built on: network, packet protection, journal, and the rings of a client.
- * engine-crypto and engine-io implement them. No implementation blocks the agent's thread, or throws on input from
- * outside.
+ * The interfaces through which the core accesses the network, cryptography, the journal and clients. The engine-crypto
+ * and engine-io modules implement them. Implementations must not block the agent thread or throw on external input.
  */
 package io.hearsay.internal.core.spi;

@@ -8,19 +8,19 @@ import org.agrona.MutableDirectBuffer;
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
 /**
- * Entry of a table: a key with its value or, if it is removed, without one. The bytes are the same in a message on
- * {@link BatchFlyweight#TABLE_TOPIC}, long or not, and in the memory of the table. Big-endian.
+ * Accessors for a table entry, which is either a key with a value or a tombstone for a removed key. The same big-endian
+ * encoding is used in messages on {@link BatchFlyweight#TABLE_TOPIC} and in table memory.
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
  *  +---------------------------------------------------------------+
- *  |      version (8): microseconds since 1970, or a bit more      |
+ *  |      version (8): a timestamp in microseconds since 1970      |
  *  +---------------------------------------------------------------+
- *  |          writer (8): id of the node that published it         |
+ *  |          writer (8): ID of the node that published it         |
  *  +---------------+---------------+-------------------------------+
- *  |     flags     | name's length |          key's length         |
+ *  |     flags     |  name length  |           key length          |
  *  +---------------+---------------+-------------------------------+
- *  |              name of the table, key, value                   ...
+ *  |                    table name, key, value                    ...
  * </pre>
  */
 public final class EntryFlyweight
@@ -37,10 +37,10 @@ public final class EntryFlyweight
     public static final int MAX_VALUE_LENGTH = 64 * 1024;
     public static final int MAX_LENGTH = HEADER_LENGTH + MAX_NAME_LENGTH + MAX_KEY_LENGTH + MAX_VALUE_LENGTH;
 
-    /** Versions are below it, so that a greater one always exists. */
+    /** Exclusive upper bound of entry versions, which ensures that incrementing a version cannot overflow. */
     public static final long VERSION_LIMIT = 1L << 62;
 
-    /** Flag: the key is removed. */
+    /** Flag: the entry is a tombstone. */
     public static final byte REMOVED = 1;
 
     private static final long FNV_BASIS = 0xcbf29ce484222325L;
@@ -50,7 +50,7 @@ public final class EntryFlyweight
     {
     }
 
-    /** Writes all but version, writer and value. Returns the offset of the value. */
+    /** Writes the header, table name and key, with the version and writer set to 0. Returns the offset of the value. */
     public static int put(
         final MutableDirectBuffer buffer,
         final int offset,
@@ -70,7 +70,7 @@ public final class EntryFlyweight
         return offset + HEADER_LENGTH + name.length + keyLength;
     }
 
-    /** Whether an entry of this length can be read, whatever its version. */
+    /** Returns true if the entry's lengths and flags are valid. Does not check the version. */
     public static boolean isValid(final DirectBuffer buffer, final int offset, final int length)
     {
         if (length < HEADER_LENGTH || keyLength(buffer, offset) > MAX_KEY_LENGTH ||
@@ -115,13 +115,13 @@ public final class EntryFlyweight
         return buffer.getShort(offset + KEY_LENGTH_OFFSET, BIG_ENDIAN) & 0xFFFF;
     }
 
-    /** Length of an entry without its value. */
+    /** Returns the length of an entry without its value. */
     public static int keyEnd(final DirectBuffer buffer, final int offset)
     {
         return HEADER_LENGTH + nameLength(buffer, offset) + keyLength(buffer, offset);
     }
 
-    /** Whether an entry is newer than another one of the same key. The larger node id wins a tie. */
+    /** Returns true if the first entry has the higher version or, if the versions are equal, the higher writer ID. */
     static boolean isNewer(
         final DirectBuffer buffer, final int offset, final DirectBuffer otherBuffer, final int otherOffset)
     {
@@ -131,7 +131,7 @@ public final class EntryFlyweight
             Long.compareUnsigned(writer(buffer, offset), writer(otherBuffer, otherOffset)) > 0;
     }
 
-    /** Whether two entries have the same table and key. */
+    /** Returns true if two entries have the same table name and key. */
     static boolean isSameKey(
         final DirectBuffer buffer, final int offset, final DirectBuffer otherBuffer, final int otherOffset)
     {
@@ -147,7 +147,9 @@ public final class EntryFlyweight
         return true;
     }
 
-    /** Hash of table and key, the same on all nodes: its highest bits are the bucket. */
+    /**
+     * Returns a hash of the table name and key that is identical on all nodes. Its top bits select the digest bucket.
+     */
     public static long hash(final DirectBuffer buffer, final int offset)
     {
         final int end = offset + keyEnd(buffer, offset);
@@ -160,14 +162,17 @@ public final class EntryFlyweight
         return mix(hash);
     }
 
-    /** Digest of an entry with a value. One that is removed has none, since nodes forget it at different times. */
+    /**
+     * Returns the anti-entropy digest of an entry. The digest of a tombstone is 0, because nodes expire tombstones at
+     * different times.
+     */
     static long digest(final DirectBuffer buffer, final int offset, final long hash)
     {
         return isRemoved(buffer, offset) ?
             0 : mix(mix(hash + version(buffer, offset)) + writer(buffer, offset));
     }
 
-    /** Hash of table and key that nobody can foresee without the secret. */
+    /** Returns a keyed hash of the table name and key, which cannot be predicted without the secret. */
     static long secretHash(final DirectBuffer buffer, final int offset, final long secret)
     {
         final int end = offset + keyEnd(buffer, offset);
@@ -185,7 +190,7 @@ public final class EntryFlyweight
         return hash;
     }
 
-    /** The finaliser of SplitMix64 (Steele, Lea, Flood 2014). */
+    /** Applies the finalizer of SplitMix64 (Steele, Lea and Flood, 2014). */
     private static long mix(final long value)
     {
         final long first = (value ^ value >>> 30) * 0xbf58476d1ce4e5b9L;

@@ -11,7 +11,7 @@ import org.agrona.ErrorHandler;
 /** Reassembles the table entries that peers send, checks their versions, and stores them. */
 public final class EntryReceiver
 {
-    /** Enough for about 120 entries of the maximum length. */
+    /** Reassembly memory in bytes, which is enough for about 120 entries of the maximum length. */
     private static final int REASSEMBLY_CAPACITY = 8 * 1024 * 1024;
     private static final long REPORT_INTERVAL_US = 60_000_000L;
 
@@ -39,12 +39,12 @@ public final class EntryReceiver
     }
 
     /**
-     * Applies the entries in received messages.
+     * Applies the table entries in consecutive received messages.
      *
-     * @param originId   of the stream.
-     * @param first      sequence of the first message.
-     * @param at         offset of the first message with its length.
-     * @param isPointToPoint whether they are a response to a request of this node.
+     * @param originId the ID of the stream that the messages belong to.
+     * @param first the sequence of the first message.
+     * @param at the offset of the first message's length field.
+     * @param isPointToPoint true if the messages are a response to an anti-entropy request from this node.
      */
     public void onMessages(
         final long originId,

@@ -13,62 +13,63 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What a node says of itself: the value of its node id in the table without a name. Lines <code>fact=text</code> in
- * UTF-8, an empty line, and up to {@link #MAX_METADATA_LENGTH} bytes of the application. Immutable.
+ * The immutable description that a node publishes about itself. It is stored under the node ID in the system table,
+ * whose name is empty. The encoding consists of UTF-8 lines of the form <code>attribute=value</code>, an empty line,
+ * and up to {@link #MAX_METADATA_LENGTH} bytes of application metadata.
  *
- * @param facts    in their order, without line breaks.
- * @param metadata not to be modified.
+ * @param facts the attributes in encoding order. They must not contain line breaks.
+ * @param metadata the application metadata, which callers must not modify.
  */
 public record MemberEntry(Map<String, String> facts, byte[] metadata)
 {
     public static final String NAME = "name";
 
-    /** Host and port at which others reach the node. */
+    /** Attribute: the host and port at which peers can reach the node. */
     public static final String ADDRESS = "address";
 
-    /** Release of its software. */
+    /** Attribute: the Hearsay version that the node runs. */
     public static final String VERSION = "version";
 
-    /** Milliseconds since the epoch. */
+    /** Attribute: the node's start time in epoch milliseconds. */
     public static final String STARTED = "started";
 
-    /** Names of the members that the node does not hear although they did not leave, separated by commas. */
+    /** Attribute: the comma-separated names of members that have not left but are unreachable from the node. */
     public static final String UNREACHABLE = "unheard";
 
-    /** Fact of a node that closes, with any text. */
+    /** Attribute that is present, with any value, once the node leaves the cluster. */
     public static final String LEFT = "left";
 
     public static final int MAX_METADATA_LENGTH = 1_024;
 
-    /** State, as one node sees another: heard recently. */
+    /** Member state: this node recently received a packet from the member. */
     public static final int STATE_ALIVE = 1;
 
-    /** State: not heard for a while, or not yet. */
+    /** Member state: this node has received no packet from the member recently, but has not declared it failed. */
     public static final int STATE_SILENT = 2;
 
-    /** State: closed in good order. */
+    /** Member state: the member left gracefully. */
     public static final int STATE_LEFT = 3;
 
-    /** State: no longer heard. */
+    /** Member state: this node's failure detector considers the member unreachable. */
     public static final int STATE_FAILED = 4;
 
     /** Placeholder for a node whose entry has not been received. */
     public static final MemberEntry UNKNOWN = new MemberEntry(Map.of(), new byte[0]);
 
-    /** Longest value that is read. */
+    /** Maximum length of an encoded value. Any further bytes are ignored. */
     public static final int MAX_LENGTH = 4 * 1_024;
 
-    /** Name of the members' table. */
+    /** The system table, which contains the member entries, has an empty name. */
     private static final byte[] NO_NAME = {};
 
-    /** The metadata is copied. */
+    /** Creates an entry from copies of the attributes and the metadata. */
     public MemberEntry(final Map<String, String> facts, final byte[] metadata)
     {
         this.facts = Collections.unmodifiableMap(new LinkedHashMap<>(facts));
         this.metadata = metadata.clone();
     }
 
-    /** The same entry with one more fact, or another text for it. */
+    /** Returns a copy of this entry with an attribute added or replaced. */
     public MemberEntry with(final String fact, final String text)
     {
         final Map<String, String> changed = new LinkedHashMap<>(facts);
@@ -77,9 +78,9 @@ public record MemberEntry(Map<String, String> facts, byte[] metadata)
     }
 
     /**
-     * The same entry with other metadata.
+     * Returns a copy of this entry with different metadata.
      *
-     * @throws IllegalArgumentException if it has more than {@link #MAX_METADATA_LENGTH} bytes in UTF-8.
+     * @throws IllegalArgumentException if the text is longer than {@link #MAX_METADATA_LENGTH} bytes in UTF-8.
      */
     public MemberEntry with(final String text)
     {
@@ -87,49 +88,50 @@ public record MemberEntry(Map<String, String> facts, byte[] metadata)
         if (bytes.length > MAX_METADATA_LENGTH)
         {
             throw new IllegalArgumentException(
-                "metadata of " + bytes.length + " bytes: at most " + MAX_METADATA_LENGTH);
+                "The member metadata is " + bytes.length + " bytes long. Shorten it to at most " + MAX_METADATA_LENGTH +
+                " bytes.");
         }
 
         return new MemberEntry(facts, bytes);
     }
 
-    /** Text of a fact; empty if the node does not say. */
+    /** Returns the value of an attribute, or an empty string if the attribute is absent. */
     public String get(final String fact)
     {
         return facts.getOrDefault(fact, "");
     }
 
-    /** Names of the members that the node does not hear. */
+    /** Returns the names of the members that the node reports as unreachable. */
     public List<String> unreachable()
     {
         return get(UNREACHABLE).isEmpty() ? List.of() : List.of(get(UNREACHABLE).split(","));
     }
 
-    /** The metadata as text. */
+    /** Returns the metadata decoded as UTF-8. */
     public String text()
     {
         return new String(metadata, StandardCharsets.UTF_8);
     }
 
-    /** Milliseconds since the epoch at which the node started, by its clock; 0 if it does not say. */
+    /** Returns the node's start time in epoch milliseconds, or 0 if the attribute is absent or malformed. */
     public long startedMs()
     {
         return get(STARTED).matches("[0-9]{1,18}") ? Long.parseLong(get(STARTED)) : 0;
     }
 
-    /** Whether an entry of the table is of a member, perhaps a removed one. */
+    /** Returns true if a table entry is a member entry or the tombstone of a member entry. */
     public static boolean isOne(final DirectBuffer buffer, final int entry)
     {
         return EntryFlyweight.nameLength(buffer, entry) == 0 && EntryFlyweight.keyLength(buffer, entry) == Long.BYTES;
     }
 
-    /** Id of the node that such an entry is about. */
+    /** Returns the ID of the node that an encoded member entry describes. */
     public static long nodeId(final DirectBuffer buffer, final int entry)
     {
         return buffer.getLong(entry + EntryFlyweight.HEADER_LENGTH, ByteOrder.BIG_ENDIAN);
     }
 
-    /** Writes version, writer and key of an entry without a value, and returns its length. */
+    /** Writes the header and key of a member entry, and returns the number of bytes written. */
     public static int putKey(final MutableDirectBuffer buffer, final int offset, final long nodeId, final int flags)
     {
         final UnsafeBuffer key = new UnsafeBuffer(new byte[Long.BYTES]);
@@ -137,7 +139,7 @@ public record MemberEntry(Map<String, String> facts, byte[] metadata)
         return EntryFlyweight.put(buffer, offset, flags, NO_NAME, key, 0, Long.BYTES) - offset;
     }
 
-    /** Writes a whole entry, and returns its length. */
+    /** Encodes this member as a complete table entry, and returns the number of bytes written. */
     public int put(final MutableDirectBuffer buffer, final int offset, final long nodeId)
     {
         final byte[] value = value();
@@ -157,14 +159,14 @@ public record MemberEntry(Map<String, String> facts, byte[] metadata)
         return value;
     }
 
-    /** Returns true if this entry differs from an earlier one in a way that applications are notified of. */
+    /** Returns true if the name, address or metadata has changed. Applications are only notified of these changes. */
     public boolean isUpdateOf(final MemberEntry earlier)
     {
         return !Arrays.equals(metadata, earlier.metadata) || !get(NAME).equals(earlier.get(NAME)) ||
             !get(ADDRESS).equals(earlier.get(ADDRESS));
     }
 
-    /** Reads the value of an entry. What is no fact is left out, and metadata that is too long is cut. */
+    /** Decodes the value of a member entry. Skips malformed attribute lines and truncates oversized metadata. */
     public static MemberEntry read(final DirectBuffer buffer, final int offset, final int length)
     {
         final byte[] value = new byte[Math.min(length, MAX_LENGTH)];

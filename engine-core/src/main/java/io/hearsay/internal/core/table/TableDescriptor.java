@@ -6,25 +6,25 @@ import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 
 /**
- * Memory of the table: a {@link MessageLog} of entries, counts, and an index of the newest entry of each key. Native
- * byte order. One thread writes; readers see a consistent state if {@link #CHANGES_OFFSET} was even, and still is.
+ * Describes the layout of table memory: a {@link MessageLog} of entries, a metadata section, and a hash index of the
+ * newest entry for each key. Fields use native byte order. There is one writer. Readers use the sequence lock at
+ * {@link #CHANGES_OFFSET}: a read is consistent if that counter was even before the read and is unchanged after it.
  * <pre>
- *  +----------------------+------------------+--------+------------------------------------------+
- *  | records              | trailer of the   | counts | index: for each slot of key hashes a     |
- *  | (a power of two)     | log: head, tail  |        | record's offset + 1, 0 if none (4)       |
- *  +----------------------+------------------+--------+------------------------------------------+
+ *  +------------------+--------------+----------+---------------------------------------------+
+ *  | records          | log trailer: | metadata | index: for each hash slot, the offset + 1   |
+ *  | (a power of two) | head, tail   |          | of its first record, or 0 if empty (4)      |
+ *  +------------------+--------------+----------+---------------------------------------------+
  *
- *  record: header as in the message log, but
- *    bucket (2)
- *    next (4)      offset + 1 of the next record of the slot, 0 if none
+ *  A record is a log record header followed by an {@link EntryFlyweight}. Four header fields are reused:
+ *    bucket (2)    digest bucket of the key
+ *    next (4)      offset + 1 of the next record in the hash chain, or 0
  *    checksum (4)  CRC-32C of the entry
- *    change (8)    number of the change that brought the entry: 1, 2, 3, …
- *  and an {@link EntryFlyweight}
+ *    change (8)    number of the change that stored the entry, starting at 1
  * </pre>
  */
 final class TableDescriptor
 {
-    /** Flag of a record: a newer entry took its place. */
+    /** Record flag: a newer record has replaced this record. */
     static final byte REPLACED = 1;
 
     static final int BUCKET_OFFSET = RecordDescriptor.EXPECTED_ACKS_OFFSET;
@@ -32,19 +32,19 @@ final class TableDescriptor
     static final int CHECKSUM_OFFSET = RecordDescriptor.SOURCE_OFFSET;
     static final int CHANGE_OFFSET = RecordDescriptor.HOLDERS_OFFSET;
 
-    /** Offsets of counts, from their beginning. Odd while the memory changes. */
+    /** Metadata field: the sequence lock, which is odd while the writer modifies the table. */
     static final int CHANGES_OFFSET = 0;
 
-    /** Number of the latest change. */
+    /** Metadata field: the number of the latest change. */
     static final int LATEST_OFFSET = CHANGES_OFFSET + Long.BYTES;
 
-    /** Length of the records that are not replaced. */
+    /** Metadata field: the total length of all records that have not been replaced. */
     static final int USED_OFFSET = LATEST_OFFSET + Long.BYTES;
 
-    /** 1 once the table lacks nothing that other nodes had when this one started. */
+    /** Metadata field: 1 once the initial table sync has finished, otherwise 0. */
     static final int COMPLETE_OFFSET = USED_OFFSET + Long.BYTES;
 
-    /** What the slots of keys depend on. */
+    /** Metadata field: the secret that seeds the hash function of the index. */
     static final int SECRET_OFFSET = COMPLETE_OFFSET + Long.BYTES;
     static final int COUNTS_LENGTH = 2 * BitUtil.CACHE_LINE_LENGTH;
 
@@ -64,7 +64,7 @@ final class TableDescriptor
         return counts(capacity) + COUNTS_LENGTH;
     }
 
-    /** Offset of the slot of an entry's name and key. */
+    /** Returns the offset of the index slot for an entry's table name and key. */
     static int slot(final DirectBuffer memory, final int capacity, final DirectBuffer buffer, final int entry)
     {
         final long secret = memory.getLong(counts(capacity) + SECRET_OFFSET);

@@ -5,10 +5,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Finds the record of a key in the memory of a table: a chain of records for each slot. A <em>link</em> is the offset
- * of the number that leads to a record, in the slot or in the record before.
+ * A chained hash index from keys to records in table memory. A <em>link</em> is the offset of the field that points to
+ * a record. That field is either an index slot or the next field of the previous record in the chain.
  * <p>
- * Slots depend on a secret, or whoever may choose keys could make each lookup a search through thousands of them.
+ * The hash function is seeded with a secret, so that an attacker cannot slow down lookups by choosing colliding keys.
  */
 final class TableIndex
 {
@@ -17,7 +17,7 @@ final class TableIndex
     private final UnsafeBuffer memory;
     private final int capacity;
 
-    /** An empty one. */
+    /** Creates an empty index, overwriting any index that the memory contains. */
     TableIndex(final UnsafeBuffer memory, final int capacity)
     {
         this.memory = memory;
@@ -28,7 +28,7 @@ final class TableIndex
             TableDescriptor.counts(capacity) + TableDescriptor.SECRET_OFFSET, SecretHash.mix(capacity));
     }
 
-    /** The link to the record with the name and key of an entry, or {@link #NONE}. */
+    /** Returns the link to the record that has the same table name and key as the entry, or {@link #NONE}. */
     int find(final DirectBuffer buffer, final int entry)
     {
         int link = TableDescriptor.slot(memory, capacity, buffer, entry);
@@ -42,7 +42,7 @@ final class TableIndex
         return record == NONE ? NONE : link;
     }
 
-    /** The record that a link leads to, or {@link #NONE}. */
+    /** Returns the offset of the record that a link points to, or {@link #NONE}. */
     int record(final int link)
     {
         return memory.getInt(link) - 1;
@@ -60,7 +60,7 @@ final class TableIndex
         memory.putInt(link, memory.getInt(record(link) + TableDescriptor.NEXT_OFFSET));
     }
 
-    /** The record that a link leads to was copied to another place. */
+    /** Updates a link after its record has been copied to a new offset. */
     void move(final int link, final int record)
     {
         memory.putInt(link, record + 1);

@@ -53,7 +53,7 @@ final class TableIntegrity
         return isValid;
     }
 
-    /** Passes the offset of each intact, current record to a consumer. Returns the number that it accepted. */
+    /** Passes the offset of each intact, current record to a consumer. Returns the number of records accepted. */
     int forEachIntact(final IntPredicate consumer)
     {
         int count = 0;

@@ -10,15 +10,16 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Reads the memory of a table while its node changes it, from any process. The node never waits for a reader and does
- * not know it. A reader that is slow sees fewer values, never one that was replaced before it looked. One thread.
+ * Reads table memory from any process while the engine modifies it. The engine does not track or wait for readers. A
+ * slow reader skips intermediate values, and never returns a value that had been replaced before the read began. Not
+ * thread-safe.
  */
 public final class TableReader
 {
     /** Result of {@link #get}: the key has no value. */
     public static final int NO_VALUE = -1;
 
-    /** If the memory never rests for so long, its node died while it changed it. */
+    /** Maximum attempts to get a consistent read. If all fail, the engine probably died in the middle of a write. */
     private static final int MAX_LOOKS = 100_000;
 
     private static final long NONE = -1;
@@ -29,36 +30,43 @@ public final class TableReader
     private final ExpandableArrayBuffer found = new ExpandableArrayBuffer(1_024);
     private final ExpandableArrayBuffer copy = new ExpandableArrayBuffer(1_024);
 
-    /** Number of the latest change when this reader began: it needs no removal from before. */
+    /** Number of the latest change when this reader was created. Tombstones up to this change are not reported. */
     private long firstChange;
     private long position;
 
-    /** All changes up to this one were read. */
+    /** All changes up to and including this change number have been read. */
     private long readChange;
 
-    /** Up to where entries are read in the order of the memory, not of their changes. */
+    /** End position of the current full scan, which reads entries in storage order instead of change order. */
     private long lapEnd;
 
-    /** Number of the latest change when that lap began. */
+    /** Number of the latest change when the current full scan began. */
     private long lapChange;
 
-    /** Takes what {@link #poll} reads. */
+    /** Receives the entries that {@link #poll} reads. */
     @FunctionalInterface
     public interface EntryHandler
     {
-        /** An entry changed, or existed when the reader began. The buffer is valid during the call. */
+        /**
+         * Handles an entry that changed or that existed when the reader was created. The buffer is only valid during
+         * the call.
+         */
         void onEntry(DirectBuffer buffer, int offset, int length);
     }
 
     /**
-     * @param memory of a table.
-     * @param length of its entries' memory, a power of two.
+     * Creates a reader that starts with the table's current entries.
+     *
+     * @param memory the table memory.
+     * @param length the length of the record section, which is a power of two.
      */
     public TableReader(final UnsafeBuffer memory, final int length)
     {
         if (memory.capacity() < TableDescriptor.length(length))
         {
-            throw new IllegalArgumentException("memory of " + memory.capacity() + " bytes for a table of " + length);
+            throw new IllegalArgumentException(
+                "A buffer of " + memory.capacity() + " bytes is too small for a table of " + length +
+                " bytes and its index.");
         }
 
         this.memory = memory;
@@ -78,13 +86,16 @@ public final class TableReader
         lapChange = previous.lapChange;
     }
 
-    /** Number of bytes that current entries take. */
+    /** Returns the number of bytes that the current entries occupy. */
     public long usedLength()
     {
         return memory.getLongVolatile(counts + TableDescriptor.USED_OFFSET);
     }
 
-    /** Whether clients may put an entry now: it is removed, not longer than the one that it replaces, or fits. */
+    /**
+     * Returns true if a client may write the entry: it is a tombstone, is no longer than the entry that it replaces, or
+     * leaves the table at most half full.
+     */
     public boolean hasRoom(final DirectBuffer entry, final int offset, final int length)
     {
         if (usedLength() + TableDescriptor.entry(length) <= capacity / 2 || EntryFlyweight.isRemoved(entry, offset))
@@ -97,7 +108,7 @@ public final class TableReader
         return known != NO_VALUE && (growth <= 0 || usedLength() + growth <= capacity / 2);
     }
 
-    /** Returns true if writes that are not applied yet could use up half of the reserve above the clients' limit. */
+    /** Returns true if pending writes could use more than half of the reserve that is kept for concurrent writes. */
     public boolean mayOverflow(final long pendingLength)
     {
         return pendingLength > 0 && usedLength() + pendingLength > capacity / 2 + capacity / 16;
@@ -109,16 +120,16 @@ public final class TableReader
         return RecordDescriptor.aligned(TableDescriptor.entry(entryLength));
     }
 
-    /** Whether an entry of this length fits into the table at all. */
+    /** Returns true if the length is within the limit for a single entry, regardless of the free space. */
     public boolean admits(final int entryLength)
     {
         return TableDescriptor.entry(entryLength) <= capacity / 32;
     }
 
     /**
-     * Copies the value of a key.
+     * Copies the value of a key to the given buffer.
      *
-     * @param entry with the name and the key, see {@link EntryFlyweight#put}.
+     * @param entry an entry that contains the table name and key, as written by {@link EntryFlyweight#put}.
      * @return the length of the value, or {@link #NO_VALUE}.
      */
     public int get(final DirectBuffer entry, final int offset, final MutableDirectBuffer value, final int valueOffset)
@@ -131,7 +142,7 @@ public final class TableReader
         return length;
     }
 
-    /** Copies the value of a key to the buffer of found ones. Returns as {@link #get}. */
+    /** Copies a key's value to a scratch buffer under the sequence lock. Returns its length, or {@link #NO_VALUE}. */
     private int look(final DirectBuffer entry, final int offset)
     {
         int length = NO_VALUE;
@@ -148,11 +159,11 @@ public final class TableReader
         return length;
     }
 
-    /** The length of what it copies may be wrong until the memory was seen to be stable. */
+    /** Attempts one lookup. The result is only valid if the sequence lock shows that there was no concurrent write. */
     private int find(final DirectBuffer key, final int keyOffset)
     {
         int record = memory.getInt(TableDescriptor.slot(memory, capacity, key, keyOffset)) - 1;
-        // bounded, as the memory may change meanwhile, and be corrupt
+        // The loop is bounded because a concurrent write or corruption could create a cycle in the hash chain.
         for (int i = 0; i < capacity && isRecord(record); i += RecordDescriptor.BODY_OFFSET)
         {
             final int entry = TableDescriptor.entry(record);
@@ -185,16 +196,18 @@ public final class TableReader
             length <= Math.min(EntryFlyweight.MAX_LENGTH, capacity - TableDescriptor.entry(record));
     }
 
-    /** Whether the table lacks nothing that other nodes had when its node started. */
+    /** Returns true if the node has finished its initial table sync. */
     public boolean isComplete()
     {
         return memory.getLongVolatile(counts + TableDescriptor.COMPLETE_OFFSET) != 0;
     }
 
     /**
-     * Reads entries: first the current ones, then each change, removals too. What was replaced meanwhile is left out.
-     * If this reader fell behind by a whole lap of the memory, it may read an entry twice. Returns the number of
-     * entries read, of at most {@code limit} records looked at.
+     * Reads the current entries first, and then each change, including removals. Entries that have already been
+     * replaced are skipped. If the writer laps this reader, an entry may be reported twice.
+     *
+     * @param limit the maximum number of records to examine.
+     * @return the number of entries passed to the handler.
      */
     public int poll(final EntryHandler handler, final int limit)
     {
@@ -214,19 +227,19 @@ public final class TableReader
         return count;
     }
 
-    /** Whether nothing is left to read now. */
+    /** Returns true if this reader has caught up with the writer. */
     public boolean isAtEnd()
     {
         return position >= memory.getLongVolatile(capacity + MessageLog.HEAD_OFFSET);
     }
 
-    /** Moves on by a record. Returns the length of its entry, or 0 if that is not to be read. */
+    /** Advances by one record and copies its entry. Returns the entry length, or 0 if the record is skipped. */
     private int copyEntry()
     {
         final long before = tail();
         if (position < before)
         {
-            beginLap(before); // overtaken: what is current was moved to the head
+            beginLap(before); // The writer lapped this reader and relocated the current entries, so rescan the table.
         }
 
         final int record = (int)position & capacity - 1;
@@ -243,12 +256,13 @@ public final class TableReader
         VarHandle.loadLoadFence();
         if (tail() > position)
         {
-            return 0; // overwritten perhaps: the next call begins at the tail
+            return 0; // The record may have been overwritten. The next call restarts at the tail.
         }
         if (recordLength < RecordDescriptor.ALIGNMENT || recordLength > capacity - record ||
             isWanted && !EntryFlyweight.isValid(copy, 0, length))
         {
-            throw new IllegalStateException("corrupt table: a record of " + recordLength + " bytes at " + record);
+            throw new IllegalStateException(
+                "The table is corrupt: invalid record of " + recordLength + " bytes at offset " + record + ".");
         }
 
         position += RecordDescriptor.aligned(recordLength);

@@ -17,11 +17,11 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The newest entry of each key: a message log in which an entry is kept until a newer one replaces it, with a
- * {@link TableIndex}. Nodes compare it by digests of {@link #BUCKET_COUNT} buckets.
+ * Stores the newest entry for each key in a compacting {@link MessageLog} with a {@link TableIndex}. For anti-entropy,
+ * nodes compare their stores by the digests of {@link #BUCKET_COUNT} buckets.
  * <p>
- * Clients can put entries until it is half full. An eighth more is for those that other nodes accepted at the same
- * time, and the rest keeps the moving of current entries cheap.
+ * Clients can add entries until the store is half full. Another eighth is reserved for entries that other nodes
+ * accepted concurrently. The remaining free space keeps compaction cheap.
  */
 public final class TableStore implements EvictionHandler
 {
@@ -29,13 +29,15 @@ public final class TableStore implements EvictionHandler
 
     private static final int NONE = TableIndex.NONE;
 
-    /** Used while a table is restored: no tombstone expires and no version is implausible. */
+    /**
+     * Replaces the current time during a restore, which disables tombstone expiry and the check for future versions.
+     */
     private static final long UNKNOWN_TIME = 0;
 
-    /** Records that one call of {@link #forEach} looks at. */
+    /** Maximum number of records that one step of an incremental scan examines. */
     private static final int MAX_LOOKS = 1_024;
 
-    /** Bytes of old records looked at for each new byte: more than become free otherwise. */
+    /** Bytes compacted for each byte written. The factor is high enough to free space faster than writes use it. */
     private static final int CLEANING_FACTOR = 4;
 
     private final int capacity;
@@ -46,7 +48,7 @@ public final class TableStore implements EvictionHandler
     private EntryConsumer trustList = members;
     private EntryConsumer receivedMembers = members;
 
-    /** Null until the first entry, as the rest, if the memory is not shared. */
+    /** Unless the memory is shared, this field and the structures below are null until the first entry arrives. */
     private UnsafeBuffer memory;
     private TableIntegrity integrity;
     private long[] digests;
@@ -62,8 +64,10 @@ public final class TableStore implements EvictionHandler
     private boolean isComplete;
 
     /**
-     * @param length of the entries' memory, a power of two.
-     * @param memory zeroed or of a former table; null to allocate it with the first entry.
+     * Creates a store and restores any entries that the memory contains.
+     *
+     * @param length the length of the record section, which is a power of two.
+     * @param memory zeroed memory, a persisted table, or null to allocate memory when the first entry arrives.
      */
     public TableStore(
         final int length, final UnsafeBuffer memory, final EngineCounters counters, final ErrorHandler errorHandler)
@@ -78,7 +82,7 @@ public final class TableStore implements EvictionHandler
         }
     }
 
-    /** Length of the memory for a table. */
+    /** Returns the total memory required for a table, including its metadata and index. */
     public static int memoryLength(final int length)
     {
         return TableDescriptor.length(length);
@@ -99,14 +103,14 @@ public final class TableStore implements EvictionHandler
         restore();
         if (damaged != null)
         {
-            errorHandler.onError(new IllegalStateException("the table of this node's former life is damaged: " +
-                copy(damaged, capacity) + " keys are left, and the others come from other nodes"));
+            errorHandler.onError(new IllegalStateException("The persisted table is damaged. Recovered " +
+                copy(damaged, capacity) + " keys; the remaining keys will be fetched from other nodes."));
         }
     }
 
     /**
-     * Builds the index of a former table. The newest entry of each key is still there, whatever the node was doing when
-     * it died, so the marks of replaced ones are not needed. Who was there then is forgotten.
+     * Rebuilds the index of a persisted table. The newest entry for each key survives a crash at any point, so the
+     * replaced flags are recomputed from the change numbers. Member entries are stale and are discarded.
      */
     private void restore()
     {
@@ -138,8 +142,8 @@ public final class TableStore implements EvictionHandler
     }
 
     /**
-     * Takes every entry that is whole from the memory of another table, whatever else is there: the machine may have
-     * died before all of it was written to the disk. Returns their number.
+     * Copies all intact entries from another table's memory and returns their number. The source may be corrupt, for
+     * example if the machine crashed before all pages were written to disk.
      */
     public int copy(final UnsafeBuffer source, final int length)
     {
@@ -147,7 +151,7 @@ public final class TableStore implements EvictionHandler
             apply(source, TableDescriptor.entry(record), TableDescriptor.entryLength(source, record), UNKNOWN_TIME));
     }
 
-    /** Hands over all {@linkplain MemberEntry entries of members}, and from now on each change of one. */
+    /** Passes all current {@linkplain MemberEntry member entries} and all later changes to the consumer. */
     public void onMembers(final EntryConsumer consumer)
     {
         members = consumer;
@@ -167,7 +171,7 @@ public final class TableStore implements EvictionHandler
         return (int)(hash >>> Long.SIZE - Integer.numberOfTrailingZeros(BUCKET_COUNT));
     }
 
-    /** Hands over the {@linkplain TrustEntry trust list}, and from now on each change of it. */
+    /** Passes the current {@linkplain TrustEntry trust list} and all later changes to the consumer. */
     public void onTrustList(final EntryConsumer consumer)
     {
         trustList = consumer;
@@ -175,13 +179,13 @@ public final class TableStore implements EvictionHandler
             !TrustEntry.isOne(buffer, offset) || consumer.accept(buffer, offset, length));
     }
 
-    /** Memory for a {@link TableReader}; null until the first entry, if it is not shared. */
+    /** Returns the memory for a {@link TableReader}, or null if it has not been allocated yet. */
     public UnsafeBuffer memory()
     {
         return memory;
     }
 
-    /** It lacks nothing that other nodes had when this one started. */
+    /** Marks the initial table sync as finished. */
     public void complete()
     {
         isComplete = true;
@@ -197,19 +201,19 @@ public final class TableStore implements EvictionHandler
         return isComplete;
     }
 
-    /** Whether entries were refused for want of room, and there still is little. */
+    /** Returns true if an entry was rejected because the table was full, and space has not been freed since. */
     public boolean isFull()
     {
         return isFull;
     }
 
-    /** Whether it never had an entry. */
+    /** Returns true if no entry has ever been stored. */
     public boolean isEmpty()
     {
         return latestChange == 0;
     }
 
-    /** Digest of the entries in a range of buckets. */
+    /** Returns the combined digest of an inclusive range of buckets. */
     public long digest(final int firstBucket, final int lastBucket)
     {
         long digest = 0;
@@ -221,27 +225,27 @@ public final class TableStore implements EvictionHandler
         return digest;
     }
 
-    /** Takes entries until it returns false. */
+    /** Receives table entries. */
     @FunctionalInterface
     public interface EntryConsumer
     {
-        /** Returns false if it does not take this entry. */
+        /** Handles an entry. Returns false to pause the scan without consuming the entry. */
         boolean accept(DirectBuffer buffer, int offset, int length);
     }
 
-    /** Position of the oldest entry: see {@link #forEach(long, long, long[], EntryConsumer)}. */
+    /** Returns the log position of the oldest record, where a scan starts. */
     public long tail()
     {
         return log == null ? 0 : log.tail();
     }
 
-    /** Position behind the newest entry. */
+    /** Returns the log position after the newest record. */
     public long head()
     {
         return log == null ? 0 : log.head();
     }
 
-    /** Goes through all entries, removed ones too. The consumer has to take them all. */
+    /** Visits all entries, including tombstones. The consumer must always return true. */
     public void forEach(final EntryConsumer consumer)
     {
         long position = tail();
@@ -252,11 +256,11 @@ public final class TableStore implements EvictionHandler
     }
 
     /**
-     * Goes through the next entries of some buckets, removed ones too. Once the {@link #tail} passed a position, what
-     * was there is replaced, or is behind the former {@link #head}.
+     * Performs one step of an incremental scan that includes tombstones. If the {@link #tail} overtakes the scan, the
+     * skipped entries have either been replaced or been relocated beyond the previous {@link #head}.
      *
-     * @param buckets a bit for each that is wanted; null for all.
-     * @return the position to go on from.
+     * @param buckets a bit set of the buckets to visit, or null for all buckets.
+     * @return the position at which to resume.
      */
     public long forEach(final long from, final long to, final long[] buckets, final EntryConsumer consumer)
     {
@@ -316,7 +320,7 @@ public final class TableStore implements EvictionHandler
         endChange();
     }
 
-    /** Keeps an entry that is not published: other nodes make the same one, or find it by digests. */
+    /** Stores an entry without publishing it. Other nodes derive the same entry or receive it through anti-entropy. */
     public void keep(
         final MutableDirectBuffer buffer, final int length, final long version, final long writer, final long timeUs)
     {
@@ -325,7 +329,7 @@ public final class TableStore implements EvictionHandler
         apply(buffer, 0, length, timeUs);
     }
 
-    /** Keeps an entry if it is newer than what is known of its key. Returns whether it is kept. */
+    /** Stores an entry if it supersedes the current entry for its key. Returns true if the entry was stored. */
     boolean apply(final DirectBuffer source, final int offset, final int length, final long timeUs)
     {
         return merge(source, offset, length, timeUs) == MergeResult.STORED;
@@ -389,7 +393,7 @@ public final class TableStore implements EvictionHandler
         clean(alignedLength);
         final int known = index.find(source, offset);
         final int freed = known == NONE ? 0 : aligned(RecordDescriptor.length(memory, index.record(known)));
-        // the trust list always finds room: a member that fills the table has to be removed
+        // The trust list has extra capacity, so that an operator can still remove a member that has filled the table.
         final int limit = capacity / 8 * (TrustEntry.isOne(source, offset) ? 6 : 5);
         if (recordLength > maxRecordLength || usedLength - freed + alignedLength > limit)
         {
@@ -402,17 +406,18 @@ public final class TableStore implements EvictionHandler
             return false;
         }
 
-        // whenever the node dies, one of the two entries is there
+        // Append the new entry before invalidating the old entry, so that a crash cannot lose both.
         final int entry = TableDescriptor.entry(record);
         memory.putBytes(entry, source, offset, length);
         final int checksum = integrity.checksum(entry, length);
         log.append(record, recordLength, RecordDescriptor.ENTRY, 0, 0, checksum, ++latestChange);
-        replace(index.find(source, offset)); // the claim may have moved it
+        // Look up the old record again, because claiming space may have relocated it.
+        replace(index.find(source, offset));
         add(record);
         return true;
     }
 
-    /** The record that a link leads to is no longer the newest of its key. */
+    /** Removes the linked record, if any, from the index and marks it as replaced. */
     private void replace(final int link)
     {
         if (link != NONE)
@@ -435,7 +440,7 @@ public final class TableStore implements EvictionHandler
         digests[bucket] ^= EntryFlyweight.digest(memory, TableDescriptor.entry(record), hash);
     }
 
-    /** The record that a link leads to is no longer current. */
+    /** Removes the linked record from the index, the space accounting and its bucket digest. */
     private void remove(final int link)
     {
         final int record = index.record(link);
@@ -446,13 +451,13 @@ public final class TableStore implements EvictionHandler
             EntryFlyweight.digest(memory, entry, EntryFlyweight.hash(memory, entry));
     }
 
-    /** Looks at some old records while little is free, so that no single entry has to wait for a whole lap. */
+    /** Compacts incrementally while free space is low, so that no single write has to compact the whole log. */
     private void clean(final int length)
     {
         final long end = log.tail() + (long)CLEANING_FACTOR * length;
         while (log.freeLength() < capacity / 4 && log.tail() < end && log.evictOldest())
         {
-            // those that are kept move to the head
+            // Each call discards an obsolete record or relocates a current record to the head.
         }
     }
 
@@ -463,8 +468,8 @@ public final class TableStore implements EvictionHandler
         {
             isFull = true;
             errorHandler.onError(new IllegalStateException(
-                "no room for a value in the table: this node keeps an older one or none. " +
-                "Set a larger hearsay.tableLength on all nodes, or remove keys"));
+                "The table is full, so this node rejected an entry and keeps the previous value, if any. " +
+                "Set a larger hearsay.tableLength on all nodes, or remove keys."));
         }
     }
 

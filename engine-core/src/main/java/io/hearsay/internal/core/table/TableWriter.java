@@ -9,7 +9,7 @@ import org.agrona.MutableDirectBuffer;
 /** Assigns versions to this node's table writes and stores them before they are published. */
 public final class TableWriter
 {
-    /** The effect of a write on its publication and its receipt. */
+    /** The outcome of a table write, which determines whether the write is published and confirmed. */
     public enum Result
     {
         /** The entry is stored, a later write has already replaced it, or more fragments follow. */
@@ -25,7 +25,10 @@ public final class TableWriter
     private final TableStore store;
     private final long clockMarginUs;
 
-    /** Separate from the store's assembler, which peers can fill. Only abandoned writes are ever evicted from it. */
+    /**
+     * Reassembles local writes. Received entries use a separate assembler, so peers cannot cause a local write to be
+     * evicted.
+     */
     private final MessageAssembler assembler =
         new MessageAssembler(16 * EntryFlyweight.MAX_LENGTH, length -> true, () -> 0, (origin, first, last) -> {});
 
@@ -40,10 +43,10 @@ public final class TableWriter
     }
 
     /**
-     * Processes a local message on the table topic, and writes the version and the writer into it.
+     * Assigns a version and writer ID to a local table message in place, and stores the entry once it is complete.
      *
-     * @param at     offset of the message's length field.
-     * @param number of the message: ascends like its sequence, but continues when the node ID changes.
+     * @param at the offset of the message's length field.
+     * @param number a message counter that increases like the sequence, but is not reset when the node ID changes.
      */
     public Result write(
         final MutableDirectBuffer buffer, final int at, final long number, final long nodeId, final long nowUs)

@@ -6,7 +6,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** The entry of the members' table that holds the trust list. Its key is no node id. */
+/**
+ * Encodes the trust list as an entry in the system table. The key's length distinguishes it from member entries.
+ */
 public final class TrustEntry
 {
     private static final byte[] NO_NAME = {};
@@ -27,7 +29,7 @@ public final class TrustEntry
         return isKey;
     }
 
-    /** Writes the entry for a list, and returns its length. */
+    /** Encodes a trust list as a table entry, and returns the number of bytes written. */
     public static int put(final MutableDirectBuffer buffer, final int offset, final byte[] list)
     {
         final int value = EntryFlyweight.put(buffer, offset, 0, NO_NAME, KEY, 0, KEY.capacity());

@@ -1,5 +1,5 @@
 /**
- * The table: the newest value of each key, which every node holds. Written by the agent's thread; any thread or process
- * reads its memory.
+ * Storage for the replicated key-value tables, in which the last writer wins. Only the agent thread writes table
+ * memory, and any thread or process can read it. Anti-entropy between nodes is in the <code>replication</code> package.
  */
 package io.hearsay.internal.core.table;

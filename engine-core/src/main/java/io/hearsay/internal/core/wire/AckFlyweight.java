@@ -6,7 +6,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * An acknowledgement: the record of PushAck, whose body begins with the node id that is acknowledged. Big-endian.
+ * Accessors for a big-endian ACK record. The body of a PushAck consists of the destination node ID followed by these
+ * records.
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
@@ -19,16 +20,19 @@ import org.agrona.MutableDirectBuffer;
  */
 public final class AckFlyweight
 {
-    /** Length of the node id before the records. */
+    /** Length of the destination node ID that precedes the ACK records. */
     public static final int TO_LENGTH = Long.BYTES;
 
-    /** Length of a record. */
+    /** Length of one ACK record. */
     public static final int LENGTH = Long.BYTES + Short.BYTES;
 
-    /** In place of a count: at least one message was refused for want of room. */
+    /**
+     * Reserved value of the new count field: the receiver rejected at least one message, so the sender should slow
+     * down.
+     */
     public static final int BACK_PRESSURE = 0xFFFF;
 
-    /** In place of a count: the packet was a probe. */
+    /** Reserved value of the new count field: the acknowledged packet was a probe. */
     public static final int PROBE = 0xFFFE;
 
     private static final int NEW_COUNT_OFFSET = Long.BYTES;
@@ -37,7 +41,6 @@ public final class AckFlyweight
     {
     }
 
-    /** Write a record. */
     public static void put(
         final MutableDirectBuffer buffer, final int offset, final long packetNumber, final int newCount)
     {
@@ -45,13 +48,13 @@ public final class AckFlyweight
         buffer.putShort(offset + NEW_COUNT_OFFSET, (short)newCount, BIG_ENDIAN);
     }
 
-    /** Number of the packet that is acknowledged. */
+    /** Returns the number of the acknowledged packet. */
     public static long packetNumber(final DirectBuffer buffer, final int offset)
     {
         return buffer.getLong(offset, BIG_ENDIAN);
     }
 
-    /** Messages of the packet that the receiver had not known, {@link #BACK_PRESSURE} or {@link #PROBE}. */
+    /** Returns the number of messages that were new to the receiver, {@link #BACK_PRESSURE} or {@link #PROBE}. */
     public static int newCount(final DirectBuffer buffer, final int offset)
     {
         return buffer.getShort(offset + NEW_COUNT_OFFSET, BIG_ENDIAN) & 0xFFFF;

@@ -6,8 +6,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Run: consecutive messages of one origin, topic, hop count and time of publication. The bytes are the same on the wire
- * (a message group of PROTOCOL.md), in the message log and in a delivery ring. Big-endian.
+ * Accessors for a batch: consecutive messages that share an origin, topic, hop count and publication time. The same
+ * big-endian encoding is used on the wire, in the message log and in delivery rings.
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
@@ -22,15 +22,15 @@ import org.agrona.MutableDirectBuffer;
  *  +---------------------------------------------------------------+
  *  |                             topic                             |
  *  +-------------------------------+-+-----------------------------+
- *  |             count             |P|            length           |
+ *  |             count             |F|            length           |
  *  +-------------------------------+-+-----------------------------+
  *  |                            payload                           ...
  *  +-+-----------------------------+-------------------------------+
- *  |P|            length           |            payload           ...
+ *  |F|            length           |            payload           ...
  *  +-+-----------------------------+-------------------------------+
- *  |        length of proof        |  proof, if a flag says so    ...
+ *  |authenticator length (optional)|   authenticator (optional)   ...
  * </pre>
- * P: the payload is a {@link FragmentFlyweight}.
+ * Each length field and its payload form an <em>entry</em>. Bit F is set if the payload is a {@link FragmentFlyweight}.
  */
 public final class BatchFlyweight
 {
@@ -46,27 +46,27 @@ public final class BatchFlyweight
     public static final int AUTHENTICATOR_HEADER_LENGTH = Short.BYTES;
 
     /**
-     * Longest payload. With it a datagram has {@link PacketFlyweight#BASE_PACKET_LENGTH} bytes under every algorithm,
-     * so each message fits into every path. Longer ones are published in parts.
+     * Maximum payload length. A message of this length fits into {@link PacketFlyweight#BASE_PACKET_LENGTH} bytes with
+     * any cipher, and therefore into every path MTU. Longer messages are fragmented.
      */
     public static final int MAX_PAYLOAD_LENGTH = PacketFlyweight.BASE_PACKET_LENGTH - PacketFlyweight.BODY_OFFSET -
         PacketFlyweight.MAX_OVERHEAD_LENGTH - HEADER_LENGTH - ENTRY_HEADER_LENGTH;
 
-    /** Longest run with a proof: it is never cut, so it fits into every path. */
+    /** Maximum length of a batch with an authenticator. Such a batch cannot be split, so it must fit every path MTU. */
     public static final int MAX_PROVEN_LENGTH = HEADER_LENGTH + ENTRY_HEADER_LENGTH + MAX_PAYLOAD_LENGTH;
 
     public static final int MAX_COUNT = 0xFFFF;
 
     /**
-     * Highest sequence of a message to everyone. Those above it are of messages to one node, whose id then replaces
-     * that of the origin.
+     * Highest sequence of a broadcast message. Higher sequences identify point-to-point messages, whose origin field
+     * contains the destination node ID.
      */
     public static final long MAX_BROADCAST_SEQUENCE = 1L << 62;
 
-    /** Topic of entries of the table, to everyone and to one node. Clients do not get them as messages. */
+    /** Reserved topic for table entries, both broadcast and point-to-point. It is not delivered to clients. */
     public static final int TABLE_TOPIC = Integer.MIN_VALUE + 2;
 
-    /** Flag: an {@link io.hearsay.internal.core.spi.OriginAuthenticator} follows the last message. */
+    /** Flag: an origin authenticator follows the last message of the batch. */
     static final byte PROVEN = 0x10;
 
     private static final int PART = 0x8000;
@@ -76,7 +76,7 @@ public final class BatchFlyweight
     {
     }
 
-    /** Writes the header of a new run, without a {@link #publishedMs time}. */
+    /** Writes a batch header with the flags and the publication time set to 0. */
     public static void putHeader(
         final MutableDirectBuffer buffer,
         final int offset,
@@ -93,7 +93,7 @@ public final class BatchFlyweight
         count(buffer, offset, count);
     }
 
-    /** Writes the header of a run that passes on some messages of another one. */
+    /** Writes a batch header that copies the hop count, flags, publication time and topic from another batch. */
     public static void copyHeader(
         final MutableDirectBuffer buffer,
         final int offset,
@@ -105,7 +105,8 @@ public final class BatchFlyweight
     {
         buffer.putLong(offset + ORIGIN_OFFSET, origin, BIG_ENDIAN);
         buffer.putLong(offset + FIRST_SEQUENCE_OFFSET, firstSequence, BIG_ENDIAN);
-        buffer.putLong(offset + HOPS_OFFSET, source.getLong(run + HOPS_OFFSET)); // hops, flags and time
+        // One 64-bit word contains the hop count, the flags and the publication time.
+        buffer.putLong(offset + HOPS_OFFSET, source.getLong(run + HOPS_OFFSET));
         buffer.putInt(offset + TOPIC_OFFSET, source.getInt(run + TOPIC_OFFSET));
         count(buffer, offset, count);
     }
@@ -120,13 +121,11 @@ public final class BatchFlyweight
         return buffer.getLong(offset + FIRST_SEQUENCE_OFFSET, BIG_ENDIAN);
     }
 
-    /** Whether a run holds messages to one node. */
     public static boolean isPointToPoint(final DirectBuffer buffer, final int offset)
     {
         return isPointToPoint(firstSequence(buffer, offset));
     }
 
-    /** Whether a sequence is of a message to one node. */
     public static boolean isPointToPoint(final long sequence)
     {
         return sequence > MAX_BROADCAST_SEQUENCE;
@@ -152,13 +151,11 @@ public final class BatchFlyweight
         return buffer.getByte(offset + FLAGS_OFFSET);
     }
 
-    /** Whether a proof follows the last message. */
     public static boolean hasAuthenticator(final DirectBuffer buffer, final int offset)
     {
         return (flags(buffer, offset) & PROVEN) != 0;
     }
 
-    /** Says whether a proof follows the last message. */
     public static void hasAuthenticator(
         final MutableDirectBuffer buffer, final int offset, final boolean hasAuthenticator)
     {
@@ -166,7 +163,7 @@ public final class BatchFlyweight
         buffer.putByte(offset + FLAGS_OFFSET, (byte)(hasAuthenticator ? others | PROVEN : others));
     }
 
-    /** Time of publication in milliseconds since 1970, by the clock of the origin: 0 … 2^48 − 1. */
+    /** Returns the 48-bit publication time in epoch milliseconds, according to the origin's clock. */
     public static long publishedMs(final DirectBuffer buffer, final int offset)
     {
         return buffer.getLong(offset + HOPS_OFFSET, BIG_ENDIAN) & PUBLISHED_MASK;
@@ -198,7 +195,7 @@ public final class BatchFlyweight
         buffer.putShort(entryOffset, (short)length, BIG_ENDIAN);
     }
 
-    /** Whether the payload of an entry is a {@link FragmentFlyweight}. */
+    /** Returns true if the payload of an entry is a {@link FragmentFlyweight}. */
     public static boolean isFragment(final DirectBuffer buffer, final int entryOffset)
     {
         return buffer.getShort(entryOffset, BIG_ENDIAN) < 0;
@@ -220,7 +217,7 @@ public final class BatchFlyweight
         buffer.putShort(lengthOffset, (short)length, BIG_ENDIAN);
     }
 
-    /** Returns the offset behind {@code count} entries. */
+    /** Returns the offset after the next {@code count} entries. */
     public static int skipEntries(final DirectBuffer buffer, final int entryOffset, final int count)
     {
         int at = entryOffset;

@@ -4,8 +4,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Part of a run: as many of its messages as fit into a packet or a ring's record, copied as a run of its own. Only with
- * all of them it keeps its proof. Reusable; one thread.
+ * Selects consecutive messages from a batch and copies them as a new batch, for example to fit a packet or a ring
+ * record. The origin authenticator is only preserved if the whole batch is selected. Reusable and not thread-safe.
  */
 public final class BatchSlice
 {
@@ -17,7 +17,7 @@ public final class BatchSlice
     private int count;
     private boolean isProven;
 
-    /** Selects all messages but the first {@code skippedCount}. */
+    /** Selects all messages except the first {@code skippedCount}. */
     public void selectRest(final DirectBuffer source, final int runOffset, final int runEnd, final int skippedCount)
     {
         wrap(source, runOffset, skippedCount);
@@ -28,8 +28,8 @@ public final class BatchSlice
     }
 
     /**
-     * Selects the messages behind the first {@code skippedCount} that fit into {@code maxLength}, header included: at
-     * least one, even if it is longer, and at most {@code maxCount}.
+     * Skips {@code skippedCount} messages and selects up to {@code maxCount} messages that fit into {@code maxLength}
+     * bytes, including the batch header. Always selects at least one message, even if it does not fit.
      */
     public void select(
         final DirectBuffer source,
@@ -55,7 +55,7 @@ public final class BatchSlice
         entriesLength = end - entries;
     }
 
-    /** Copies the selected messages as a run. */
+    /** Writes the selected messages as a new batch with the given hop count. */
     public void copyTo(final MutableDirectBuffer target, final int offset, final int hops)
     {
         BatchFlyweight.copyHeader(
@@ -75,7 +75,7 @@ public final class BatchSlice
         return BatchFlyweight.firstSequence(buffer, run) + skipped;
     }
 
-    /** Length of the run that {@link #copyTo} writes. */
+    /** Returns the length of the batch that {@link #copyTo} writes. */
     public int length()
     {
         return BatchFlyweight.HEADER_LENGTH + entriesLength;

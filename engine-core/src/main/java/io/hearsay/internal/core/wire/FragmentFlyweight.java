@@ -6,13 +6,14 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Part of a long message: the payload of an entry whose length is marked as {@link BatchFlyweight#isFragment}. Parts
- * have ascending sequences; short messages of other clients may stand in between. Big-endian.
+ * Accessors for a message fragment, which is the payload of a batch entry marked with
+ * {@link BatchFlyweight#markFragment}. The fragments of a message have ascending sequences, and messages from other
+ * clients may be interleaved with them. Fields are big-endian.
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
  *  +---------------------------------------------------------------+
- *  |     distance: its sequence − the sequence of the first part   |
+ *  |     distance: this sequence - sequence of the first fragment  |
  *  +---------------------------------------------------------------+
  *  |                     offset in the message                     |
  *  +---------------------------------------------------------------+
@@ -28,10 +29,10 @@ public final class FragmentFlyweight
     public static final int MESSAGE_LENGTH_OFFSET = OFFSET_OFFSET + Integer.BYTES;
     public static final int HEADER_LENGTH = MESSAGE_LENGTH_OFFSET + Integer.BYTES;
 
-    /** Longest message. */
+    /** Maximum length of a reassembled message. */
     public static final int MAX_MESSAGE_LENGTH = 16 * 1024 * 1024;
 
-    /** Bytes in each part but the last: two parts fill a datagram on Ethernet and on most tunnels over it. */
+    /** Message bytes in every fragment except the last. Two fragments fill a datagram on Ethernet and most tunnels. */
     public static final int BYTES_LENGTH = 640;
 
     private FragmentFlyweight()
@@ -65,7 +66,7 @@ public final class FragmentFlyweight
         return buffer.getInt(part + MESSAGE_LENGTH_OFFSET, BIG_ENDIAN);
     }
 
-    /** Whether a part of this length, with this sequence, lies within its message and behind the first part. */
+    /** Returns true if a fragment is not empty, lies within its message, and has a consistent distance field. */
     public static boolean isValid(final DirectBuffer buffer, final int part, final int length, final long sequence)
     {
         if (length <= HEADER_LENGTH)
@@ -78,7 +79,7 @@ public final class FragmentFlyweight
             isWithin(offsetInMessage(buffer, part), length - HEADER_LENGTH, messageLength(buffer, part));
     }
 
-    /** Whether some bytes lie within a message, are not all of it, and it is not too long. */
+    /** Returns true if a byte range is a proper subrange of a message that does not exceed the maximum length. */
     public static boolean isWithin(final int offsetInMessage, final int length, final int messageLength)
     {
         return offsetInMessage >= 0 && messageLength <= MAX_MESSAGE_LENGTH && length < messageLength &&

@@ -6,14 +6,15 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Body of a KeyExchange. It always has the same length, so that no answer is longer than its question. Big-endian.
+ * Accessors for the big-endian body of a KeyExchange packet. The length is fixed, so that a response is never longer
+ * than its request and cannot be used for traffic amplification.
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
  *  +---------------------------------------------------------------+
- *  |                id of the sender's newest key                  |
+ *  |                ID of the sender's newest key                  |
  *  +---------------------------------------------------------------+
- *  |    id of the receiver's newest key that the sender has, or 0  |
+ *  |    ID of the receiver's newest key that the sender has, or 0  |
  *  +---------------+-----------------------------------------------+
  *  |     kind      |             handshake message (112)          ...
  *  +---------------+-----------------------------------------------+
@@ -21,22 +22,22 @@ import org.agrona.MutableDirectBuffer;
  */
 public final class KeyFlyweight
 {
-    /** Asks whether the receiver has the sender's newest key. Answered by ASK or HAVE. */
+    /** Advertises the ID of the sender's newest key. The response is {@link #ASK} or {@link #HAVE}. */
     public static final int OFFER = 1;
 
-    /** First message of a handshake. Answered by GIVE. */
+    /** First handshake message, which requests the receiver's keys. The response is {@link #GIVE}. */
     public static final int ASK = 2;
 
-    /** Second message of a handshake, with the keys of its sender. Answered by RETURN. */
+    /** Second handshake message, which carries the responder's keys. The response is {@link #RETURN}. */
     public static final int GIVE = 3;
 
-    /** Last message of a handshake, with the keys of its sender. Answered by HAVE. */
+    /** Last handshake message, which carries the initiator's keys. The response is {@link #HAVE}. */
     public static final int RETURN = 4;
 
-    /** Says which keys its sender has. Not answered, unless it names one that is lacking. */
+    /** Reports which keys the sender has. The receiver only responds if it is missing the sender's newest key. */
     public static final int HAVE = 5;
 
-    /** Length of the longest handshake message, GIVE's. Others are followed by zeros. */
+    /** Length of the longest handshake message. Shorter messages are padded with zeros. */
     public static final int MESSAGE_LENGTH = 112;
 
     private static final int HELD_KEY_OFFSET = Integer.BYTES;
@@ -48,7 +49,7 @@ public final class KeyFlyweight
     {
     }
 
-    /** Write a body. The message may be null, or shorter than {@link #MESSAGE_LENGTH}. */
+    /** Writes a KeyExchange body. The handshake message may be null or shorter than {@link #MESSAGE_LENGTH}. */
     public static void put(
         final MutableDirectBuffer buffer,
         final int offset,
@@ -67,7 +68,7 @@ public final class KeyFlyweight
         }
     }
 
-    /** Whether a datagram of this kind has a handshake message. */
+    /** Returns true if a KeyExchange of this kind carries a handshake message. */
     public static boolean isHandshake(final int kind)
     {
         return kind >= ASK && kind <= RETURN;

@@ -6,7 +6,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Label and header of a datagram. Big-endian.
+ * Accessors for the big-endian label (the first six bytes) and header of a datagram.
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
@@ -15,7 +15,7 @@ import org.agrona.MutableDirectBuffer;
  *  +---------------+---------------+---------------+---------------+
  *  |          the label)           |   version     |     flags     |
  *  +-------------------------------+---------------+---------------+
- *  |            padding            |             key id            |
+ *  |            padding            |             key ID            |
  *  +-------------------------------+-------------------------------+
  *  |                               |             sender           ...
  *  ...                           (8)                               |
@@ -28,10 +28,10 @@ import org.agrona.MutableDirectBuffer;
  *  +---------------------------------------------------------------+
  *  |                   tag (16, none for algorithm 0)              |
  *  +---------------------------------------------------------------+
- *  |    codes (8 each) and their number (1), if a flag says so    ...
+ *  |     MACs (8 each) and MAC count (1), if HAS_MACS is set      ...
  *  +---------------------------------------------------------------+
  * </pre>
- * Nothing here checks its arguments: {@link PacketValidator} does that once.
+ * The accessors do not validate their input. Check received datagrams with {@link PacketValidator} first.
  */
 public final class PacketFlyweight
 {
@@ -43,7 +43,7 @@ public final class PacketFlyweight
     public static final byte PULL_REQUEST = 4;
     public static final byte PULL_RESPONSE = 5;
 
-    /** Only where nodes have identities. */
+    /** Packet type that is only used in clusters with node identities. */
     public static final byte KEY_EXCHANGE = 6;
 
     public static final int TYPE_OFFSET = 0;
@@ -60,34 +60,36 @@ public final class PacketFlyweight
     public static final int BODY_OFFSET = SENT_AT_OFFSET + Long.BYTES;
     public static final int HEADER_LENGTH = BODY_OFFSET - LABEL_LENGTH;
 
-    /** Flag: the sender is leaving and publishes nothing new. */
+    /** Flag: the sender is leaving the cluster and will publish no more messages. */
     public static final byte LEAVING = 1;
 
-    /** Flag: the sender is new, so its table may lack values. */
+    /** Flag: the sender has not finished its initial table sync. */
     public static final byte NEW = 2;
 
     /**
-     * Flag: codes of the sender follow the tag, by which each receiver knows it
-     * ({@link io.hearsay.internal.core.spi.OriginAuthenticator#mac}).
+     * Flag: pairwise MACs that authenticate the sender follow the tag. See
+     * {@link io.hearsay.internal.core.spi.OriginAuthenticator#mac}.
      */
     public static final byte HAS_MACS = 0x10;
 
     public static final int MAX_PACKET_LENGTH = 8_192;
 
     /**
-     * Every path has to carry datagrams of this length: IP packets of 1 200 bytes, as for QUIC (RFC 9000 §14), without
-     * the headers of IPv6 and UDP.
+     * Datagram length that every network path must support: a 1,200-byte IP packet minus the IPv6 and UDP headers. QUIC
+     * has a similar minimum (RFC 9000, section 14).
      */
     public static final int BASE_PACKET_LENGTH = 1_152;
 
-    /** Longest tag and padding of any algorithm. */
+    /** Maximum number of bytes that any cipher adds for its tag and block padding. */
     public static final int MAX_OVERHEAD_LENGTH = 32;
 
     private PacketFlyweight()
     {
     }
 
-    /** Writes the header of a packet without padding. The protection adds algorithm, size and key id. */
+    /**
+     * Writes a packet header without flags or padding. The algorithm, size and key ID are written when it is sealed.
+     */
     public static void putHeader(
         final MutableDirectBuffer buffer,
         final int offset,
@@ -125,7 +127,10 @@ public final class PacketFlyweight
         return (buffer.getByte(offset + FLAGS_OFFSET) & NEW) != 0;
     }
 
-    /** Length of the codes that follow the tag, and their number. It may be more than there is. */
+    /**
+     * Returns the length of the trailing MACs and their count byte. In a malformed datagram, the result can exceed the
+     * datagram length.
+     */
     public static int macsLength(final DirectBuffer buffer, final int offset, final int length)
     {
         return (buffer.getByte(offset + FLAGS_OFFSET) & HAS_MACS) == 0 ? 0 :
@@ -133,9 +138,9 @@ public final class PacketFlyweight
     }
 
     /**
-     * Writes the fields that belong to the protection.
+     * Writes the algorithm, size and key ID of a packet that is being sealed.
      *
-     * @param length up to the end of the tag: the tag covers the size as it is without codes.
+     * @param length the packet length up to the end of the tag. The authenticated size excludes trailing MACs.
      */
     public static void putProtection(
         final MutableDirectBuffer buffer, final int offset, final byte algorithm, final int length, final int keyId)
@@ -155,13 +160,13 @@ public final class PacketFlyweight
         return buffer.getByte(offset + ALGORITHM_OFFSET);
     }
 
-    /** Whether the body of a type is made of runs. */
+    /** Returns true if packets of this type carry message batches. */
     public static boolean hasBatches(final byte type)
     {
         return type == PUSH_MESSAGE || type == PULL_RESPONSE;
     }
 
-    /** Number of bytes after the label. */
+    /** Returns the declared number of bytes after the label. */
     public static int size(final DirectBuffer buffer, final int offset)
     {
         return buffer.getInt(offset + SIZE_OFFSET, BIG_ENDIAN);
@@ -177,7 +182,7 @@ public final class PacketFlyweight
         return buffer.getByte(offset + VERSION_OFFSET);
     }
 
-    /** Length of the padding at the end of the clear body. */
+    /** Returns the length of the padding at the end of the plaintext body. */
     public static int padding(final DirectBuffer buffer, final int offset)
     {
         return buffer.getShort(offset + PADDING_OFFSET, BIG_ENDIAN) & 0xFFFF;

@@ -6,17 +6,20 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import org.agrona.DirectBuffer;
 
 /**
- * Checks the format of datagrams (PROTOCOL.md, section 2) before anything else reads them. The flyweights rely on it
- * and check nothing again.
+ * Validates the format of received datagrams (PROTOCOL.md, section 2). The flyweights perform no checks, so a datagram
+ * must be validated before it is read.
  */
 public final class PacketValidator
 {
-    /** Result of {@link #endOfBatch}: a newer node set a flag that this one must not ignore. */
+    /** Result of {@link #endOfBatch}: the batch has a critical flag that this version does not support. */
     public static final int UNKNOWN_FLAG = -2;
 
     private static final int MALFORMED = -1;
 
-    /** Flags that a receiver has to know to read what carries them. This version has one, of packets and runs. */
+    /**
+     * Mask of the critical flags. A receiver rejects data with an unknown critical flag and ignores other unknown
+     * flags.
+     */
     private static final int CRITICAL_FLAGS = 0xF0;
 
     private PacketValidator()
@@ -24,8 +27,8 @@ public final class PacketValidator
     }
 
     /**
-     * Checks label and header, before authentication. Returns null if they are valid, else the counter of the
-     * violation.
+     * Validates the label and header before authentication. Returns null if they are valid, or otherwise the error
+     * counter to increment.
      */
     public static CounterDescriptor checkHeader(final DirectBuffer buffer, final int offset, final int length)
     {
@@ -44,25 +47,25 @@ public final class PacketValidator
             CounterDescriptor.MALFORMED_TYPE : null;
     }
 
-    /** Whether an entry with these flags may be read. Unknown ones in the lower half mean nothing. */
+    /** Returns true if the flags of a table entry contain no unknown critical flag. */
     public static boolean areFlagsKnown(final byte flags)
     {
         return (flags & CRITICAL_FLAGS) == 0;
     }
 
-    /** Whether a packet with these flags may be read. */
+    /** Returns true if the flags of a packet contain no unknown critical flag. */
     public static boolean arePacketFlagsKnown(final byte flags)
     {
         return (flags & CRITICAL_FLAGS & ~PacketFlyweight.HAS_MACS) == 0;
     }
 
-    /** Whether a run with these flags may be read. */
+    /** Returns true if the flags of a batch contain no unknown critical flag. */
     public static boolean areRunFlagsKnown(final byte flags)
     {
         return (flags & CRITICAL_FLAGS & ~BatchFlyweight.PROVEN) == 0;
     }
 
-    /** Checks the clear body, after authentication. */
+    /** Validates the plaintext body of an authenticated packet. */
     public static boolean isBodyValid(final byte type, final DirectBuffer buffer, final int offset, final int length)
     {
         switch (type)
@@ -93,13 +96,13 @@ public final class PacketValidator
         }
     }
 
-    /** Returns the offset behind a run, or a negative code if it is invalid or extends beyond {@code end}. */
+    /** Returns the offset after a batch, or a negative value if the batch is invalid or extends beyond {@code end}. */
     public static int endOfBatch(final DirectBuffer buffer, final int offset, final int end)
     {
         return endOfBatch(buffer, offset, end, BatchFlyweight.MAX_PAYLOAD_LENGTH);
     }
 
-    /** As the other method, for memory in which payloads may be longer than in a datagram. */
+    /** Validates a batch like {@link #endOfBatch(DirectBuffer, int, int)}, but with a custom payload length limit. */
     public static int endOfBatch(
         final DirectBuffer buffer, final int offset, final int end, final int maxPayloadLength)
     {

@@ -6,7 +6,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Record of a PullSync or PullRequest: a range of sequences of one origin, both ends inclusive. Big-endian.
+ * Accessors for a big-endian range record in a PullSync or PullRequest. The record identifies an inclusive range of one
+ * origin's sequences.
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
@@ -27,15 +28,15 @@ public final class RangeFlyweight
     public static final int LENGTH = LAST_OFFSET + Long.BYTES;
 
     /**
-     * First "sequence" of a range of buckets of the table, above those of all messages. The digest of the entries in
-     * these buckets then replaces the origin.
+     * The sequence value that represents table bucket 0. It is higher than any message sequence. In a record that
+     * describes a bucket range, the origin field contains the digest of those buckets.
      */
     public static final long FIRST_BUCKET = BatchFlyweight.MAX_BROADCAST_SEQUENCE / 2 * 3 + 1;
 
-    /** Number of buckets of the table. */
+    /** Number of hash buckets into which table entries are divided for anti-entropy. */
     public static final int BUCKET_COUNT = 4_096;
 
-    /** Length of the node id that precedes the records of a PullRequest. */
+    /** Length of the destination node ID that precedes the records of a PullRequest. */
     public static final int TO_LENGTH = Long.BYTES;
 
     private RangeFlyweight()
@@ -60,13 +61,12 @@ public final class RangeFlyweight
         return buffer.getLong(offset + FIRST_OFFSET, BIG_ENDIAN);
     }
 
-    /** Whether this is a range of messages to one node. */
     public static boolean isPointToPoint(final DirectBuffer buffer, final int offset)
     {
         return BatchFlyweight.isPointToPoint(first(buffer, offset));
     }
 
-    /** Whether this is a range of buckets of the table. */
+    /** Returns true if the record describes table buckets instead of message sequences. */
     public static boolean isTable(final DirectBuffer buffer, final int offset)
     {
         return first(buffer, offset) >= FIRST_BUCKET && last(buffer, offset) < FIRST_BUCKET + BUCKET_COUNT;

@@ -1,5 +1,5 @@
 /**
- * Layouts of the bytes on the wire (PROTOCOL.md, section 2) as static accessors, for any thread, and
- * {@link PacketValidator}, which decides what they may read.
+ * The wire format (PROTOCOL.md, section 2). The flyweights are stateless accessors that perform no checks, so received
+ * data must first pass {@link PacketValidator}.
  */
 package io.hearsay.internal.core.wire;
