@@ -148,7 +148,7 @@ final class ClientConnection
 
     private long onWritten(final long end, final int flags)
     {
-        if (end == Fragmenter.NO_ROOM)
+        if (end == Fragmenter.FULL)
         {
             return onRingFull(flags);
         }

@@ -22,7 +22,7 @@ public enum CloseReason
 
     /** This process stood still for longer than <code>clientLivenessTimeout</code>. Connect again. */
     HEARTBEAT_TIMEOUT(
-        ClientPort.CLOSED_SILENT, "the engine closed this client: it showed no sign of life for too long"),
+        ClientPort.CLOSED_TIMED_OUT, "the engine closed this client: it showed no sign of life for too long"),
 
     /** The engine is of a later version. */
     UNKNOWN(-1, "the engine closed this client for a reason that this version does not know");

@@ -120,7 +120,7 @@ public record Member(
     {
         return new Member(
             nodeId,
-            entry.facts().getOrDefault(MemberEntry.NAME, Amounts.nodeId(nodeId)),
+            entry.attributes().getOrDefault(MemberEntry.NAME, Amounts.nodeId(nodeId)),
             entry.get(MemberEntry.ADDRESS),
             entry.get(MemberEntry.VERSION),
             entry.text(),

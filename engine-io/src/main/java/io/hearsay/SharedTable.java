@@ -96,7 +96,7 @@ public final class SharedTable
 
         try
         {
-            if (!reader.admits(length))
+            if (!reader.isLengthAllowed(length))
             {
                 return ResultCodes.TOO_LONG;
             }
@@ -104,7 +104,7 @@ public final class SharedTable
             {
                 return ResultCodes.BACK_PRESSURED;
             }
-            if (!reader.hasRoom(entry, 0, length))
+            if (!reader.hasCapacity(entry, 0, length))
             {
                 return ResultCodes.TABLE_FULL;
             }

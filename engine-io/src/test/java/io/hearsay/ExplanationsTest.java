@@ -19,11 +19,11 @@ class ExplanationsTest
     void shouldNameEachReasonOfAClose()
     {
         assertEquals(CloseReason.NONE, CloseReason.of(0));
-        assertEquals(CloseReason.HEARTBEAT_TIMEOUT, CloseReason.of(ClientPort.CLOSED_SILENT));
-        assertEquals(CloseReason.UNKNOWN, CloseReason.of(ClientPort.CLOSED_SILENT + 1));
+        assertEquals(CloseReason.HEARTBEAT_TIMEOUT, CloseReason.of(ClientPort.CLOSED_TIMED_OUT));
+        assertEquals(CloseReason.UNKNOWN, CloseReason.of(ClientPort.CLOSED_TIMED_OUT + 1));
         assertEquals(
             CloseReason.values().length,
-            IntStream.rangeClosed(0, ClientPort.CLOSED_SILENT + 1).mapToObj(CloseReason::of).distinct().count());
+            IntStream.rangeClosed(0, ClientPort.CLOSED_TIMED_OUT + 1).mapToObj(CloseReason::of).distinct().count());
     }
 
     @Test

@@ -225,7 +225,7 @@ class GossipClientTest
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {ClientPort.CLOSED_SILENT, ClientPort.CLOSED_TOO_SLOW, ClientPort.CLOSED_BY_ENGINE})
+    @ValueSource(ints = {ClientPort.CLOSED_TIMED_OUT, ClientPort.CLOSED_TOO_SLOW, ClientPort.CLOSED_BY_ENGINE})
     void shouldNotSayThatAMessageIsPublishedThatCameAfterTheEngineLetGo(final int reason)
     {
         try (GossipClient client = connect(new ClientContext()))
@@ -474,8 +474,8 @@ class GossipClientTest
         {
             final ClientPort first = engine.ports.get(0);
             final ClientPort second = engine.ports.get(1);
-            assertTrue(first.isOrdered() && !first.deliversOwn() && !first.fromRetained());
-            assertTrue(!second.isOrdered() && second.deliversOwn() && second.fromRetained());
+            assertTrue(first.isOrdered() && !first.deliversLocal() && !first.fromRetained());
+            assertTrue(!second.isOrdered() && second.deliversLocal() && second.fromRetained());
             assertEquals(64 * 1024, first.publication().capacity());
             assertEquals(128 * 1024, second.publication().capacity());
             assertEquals(256 * 1024, second.delivery().capacity());

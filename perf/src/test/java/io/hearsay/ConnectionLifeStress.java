@@ -286,7 +286,7 @@ public final class ConnectionLifeStress
         @Actor
         public void engine()
         {
-            stressed.engineEnd.state(ClientFileDescriptor.STATE_CLOSED, ClientPort.CLOSED_SILENT);
+            stressed.engineEnd.state(ClientFileDescriptor.STATE_CLOSED, ClientPort.CLOSED_TIMED_OUT);
             stressed.skipClaim();
             published = stressed.publish();
         }

@@ -49,7 +49,7 @@ final class AttachedClient implements ClientPort
     }
 
     @Override
-    public boolean deliversOwn()
+    public boolean deliversLocal()
     {
         return file.has(ClientFileDescriptor.FLAG_OWN);
     }
@@ -85,7 +85,7 @@ final class AttachedClient implements ClientPort
     }
 
     @Override
-    public boolean asksForLive()
+    public boolean isLiveRequested()
     {
         return file.asksForLive();
     }
@@ -117,7 +117,7 @@ final class AttachedClient implements ClientPort
     @Override
     public void onClosing(final int reason)
     {
-        setClosed(isAbandoned ? ClientPort.CLOSED_SILENT : reason);
+        setClosed(isAbandoned ? ClientPort.CLOSED_TIMED_OUT : reason);
         // A client commits, then reads its state: either it sees the close, or its commit is seen here.
         VarHandle.fullFence();
     }
@@ -126,7 +126,7 @@ final class AttachedClient implements ClientPort
     public void onClosed(final int reason)
     {
         isClosed = true;
-        setClosed(isAbandoned ? ClientPort.CLOSED_SILENT : reason);
+        setClosed(isAbandoned ? ClientPort.CLOSED_TIMED_OUT : reason);
     }
 
     private void setClosed(final int reason)
@@ -151,7 +151,7 @@ final class AttachedClient implements ClientPort
     {
         isLeaving = true;
         isAbandoned = true;
-        setClosed(ClientPort.CLOSED_SILENT);
+        setClosed(ClientPort.CLOSED_TIMED_OUT);
     }
 
     /** Whether the protocol's agent has given up the rings, so that the memory may be released. */

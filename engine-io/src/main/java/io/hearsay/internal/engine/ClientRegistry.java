@@ -214,7 +214,7 @@ final class ClientRegistry implements MessageHandler
                 client.onAbandoned();
                 if (!gossip.abandon().test(client.id()))
                 {
-                    client.onClosed(ClientPort.CLOSED_SILENT);
+                    client.onClosed(ClientPort.CLOSED_TIMED_OUT);
                 }
             }
         }

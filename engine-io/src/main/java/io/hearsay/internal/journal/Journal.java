@@ -204,7 +204,7 @@ public final class Journal implements MessageJournal, AutoCloseable
     }
 
     @Override
-    public boolean ask(final long token, final long origin, final long first, final long last)
+    public boolean requestRead(final long token, final long origin, final long first, final long last)
     {
         return !isFailed && questions.ask(token, origin, first, last);
     }

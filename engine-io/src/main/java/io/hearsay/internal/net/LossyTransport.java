@@ -30,9 +30,9 @@ public final class LossyTransport implements PacketTransport
     }
 
     @Override
-    public boolean hasGroup()
+    public boolean hasMulticast()
     {
-        return delegate.hasGroup();
+        return delegate.hasMulticast();
     }
 
     @Override
@@ -48,9 +48,9 @@ public final class LossyTransport implements PacketTransport
     }
 
     @Override
-    public String objection(final String rawAddress)
+    public String rejectionReason(final String rawAddress)
     {
-        return delegate.objection(rawAddress);
+        return delegate.rejectionReason(rawAddress);
     }
 
     @Override

@@ -166,11 +166,11 @@ public final class UdpTransport implements PacketTransport
     }
 
     @Override
-    public String objection(final String rawAddress)
+    public String rejectionReason(final String rawAddress)
     {
         final InetSocketAddress address = AddressLiteral.parse(rawAddress, 1);
         final String objection =
-            address == null ? PacketTransport.super.objection(rawAddress) : local.objection(address);
+            address == null ? PacketTransport.super.rejectionReason(rawAddress) : local.objection(address);
         return objection == null ? "there is no room for more than twice maxPeers addresses" : objection;
     }
 
@@ -234,7 +234,7 @@ public final class UdpTransport implements PacketTransport
     }
 
     @Override
-    public boolean hasGroup()
+    public boolean hasMulticast()
     {
         return channels.toGroup() != null;
     }
@@ -242,9 +242,9 @@ public final class UdpTransport implements PacketTransport
     @Override
     public int send(final int address, final DirectBuffer packet, final int offset, final int length)
     {
-        if (address == GROUP)
+        if (address == MULTICAST)
         {
-            return isClosed || !hasGroup() ? FAILED : sender.send(channels.toGroup(), packet, offset, length);
+            return isClosed || !hasMulticast() ? FAILED : sender.send(channels.toGroup(), packet, offset, length);
         }
 
         final InetSocketAddress target = addresses.get(address);
@@ -283,7 +283,7 @@ public final class UdpTransport implements PacketTransport
         if (!isClosed)
         {
             isClosed = true;
-            if (hasGroup())
+            if (hasMulticast())
             {
                 sender.onClosing(channels.toGroup());
             }

@@ -76,7 +76,7 @@ class JournalAllocationTest implements MessageJournal.ReadHandler
             }
             if (sequence % 64 == 0)
             {
-                journal.ask(sequence, 0, sequence - 10, sequence);
+                journal.requestRead(sequence, 0, sequence - 10, sequence);
                 journal.appendGap(1, sequence);
             }
             journal.poll(this, 16);

@@ -103,7 +103,7 @@ class ClientRegistryTest
             registry.sweep();
 
             assertEquals(ClientFileDescriptor.STATE_CLOSED, file.state());
-            assertEquals(ClientPort.CLOSED_SILENT, file.reason());
+            assertEquals(ClientPort.CLOSED_TIMED_OUT, file.reason());
             assertEquals(1, engine.published.size());
             assertEquals(1, engine.counters.get(CounterDescriptor.CLIENT_TIMEOUTS));
             assertFalse(Files.exists(directory.resolve("client-1.dat")));

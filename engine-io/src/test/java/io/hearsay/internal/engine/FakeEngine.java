@@ -140,7 +140,7 @@ public final class FakeEngine implements Agent
             {
                 counters.increment(CounterDescriptor.CLIENT_TIMEOUTS);
                 drain(port);
-                cutOff(port, ClientPort.CLOSED_SILENT);
+                cutOff(port, ClientPort.CLOSED_TIMED_OUT);
                 return true;
             }
         }

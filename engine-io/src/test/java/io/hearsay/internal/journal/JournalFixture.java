@@ -159,7 +159,7 @@ final class JournalFixture implements AutoCloseable
     {
         final TreeSet<Long> sequences = new TreeSet<>();
         final boolean[] isEnd = new boolean[1];
-        assertTrue(journal.ask(99, origin, first, last));
+        assertTrue(journal.requestRead(99, origin, first, last));
         for (int i = 0; !isEnd[0]; i++)
         {
             assertTrue(i < 100_000, "no end of the answer");

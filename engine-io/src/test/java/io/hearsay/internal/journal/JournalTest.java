@@ -160,8 +160,8 @@ class JournalTest
     {
         fixture.open();
         fixture.fill(5, 1, 300);
-        assertTrue(fixture.journal.ask(1, 5, 1, 300));
-        assertTrue(fixture.journal.ask(2, 5, 300, 300));
+        assertTrue(fixture.journal.requestRead(1, 5, 1, 300));
+        assertTrue(fixture.journal.requestRead(2, 5, 300, 300));
         fixture.keep();
         final List<String> taken = new ArrayList<>();
         final int[] refusals = new int[1];
@@ -205,7 +205,7 @@ class JournalTest
     {
         fixture.open();
         int count = 0;
-        while (fixture.journal.ask(count, 5, 1, 1))
+        while (fixture.journal.requestRead(count, 5, 1, 1))
         {
             count++;
         }
@@ -228,7 +228,7 @@ class JournalTest
         };
         assertEquals(64, fixture.journal.poll(handler, 100));
         assertEquals(63L, ends.get(63));
-        assertTrue(fixture.journal.ask(0, 5, 1, 1));
+        assertTrue(fixture.journal.requestRead(0, 5, 1, 1));
     }
 
     @Test
@@ -461,7 +461,7 @@ class JournalTest
         assertEquals(MessageJournal.FULL, fixture.tryAppend(1, 2, 1, 100));
         assertEquals(MessageJournal.FULL, fixture.journal.appendGap(1, 1));
         assertEquals(JournalFixture.NONE, fixture.journal.storedFrom(1));
-        assertFalse(fixture.journal.ask(1, 1, 1, 1));
+        assertFalse(fixture.journal.requestRead(1, 1, 1, 1));
         assertEquals(1, fixture.errors.size());
         fixture.errors.clear();
         fault.set(null);

@@ -140,7 +140,7 @@ public final class SimulatedTransport implements PacketTransport
     }
 
     @Override
-    public boolean hasGroup()
+    public boolean hasMulticast()
     {
         return groupLength >= 0;
     }
@@ -219,7 +219,7 @@ public final class SimulatedTransport implements PacketTransport
     @Override
     public int send(final int handle, final DirectBuffer packet, final int offset, final int length)
     {
-        if (handle != GROUP)
+        if (handle != MULTICAST)
         {
             requireValid(handle);
         }
@@ -227,7 +227,7 @@ public final class SimulatedTransport implements PacketTransport
         {
             throw new IllegalArgumentException("datagram of " + length + " bytes");
         }
-        if (isClosed || handle == GROUP && !hasGroup())
+        if (isClosed || handle == MULTICAST && !hasMulticast())
         {
             return FAILED;
         }
@@ -238,7 +238,7 @@ public final class SimulatedTransport implements PacketTransport
 
         final byte[] copy = new byte[length];
         packet.getBytes(offset, copy);
-        if (handle == GROUP)
+        if (handle == MULTICAST)
         {
             network.transmitToGroup(number, copy);
         }

@@ -218,7 +218,7 @@ class SimulatedFaultsTest
         assertEquals(1, closing.receivedCount());
         assertEquals(0, closing.messages().size());
         assertEquals(ClientPort.CLOSED_BY_CLIENT, closing.closedReason());
-        assertEquals(ClientPort.CLOSED_SILENT, dying.closedReason());
+        assertEquals(ClientPort.CLOSED_TIMED_OUT, dying.closedReason());
         assertEquals("the last word", cluster.node(1).client().messages().get(0).text());
     }
 

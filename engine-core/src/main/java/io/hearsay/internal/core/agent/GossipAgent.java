@@ -112,7 +112,7 @@ public final class GossipAgent implements Agent
         pathProber =
             new PathMtuProber(node.clock, node.peers, node.sender, node.settings, node.errorHandler, transport, prober);
         groupProber = new MulticastProber(
-            node.clock, node.topology, node.peers, node.sender, node.settings, prober, transport.hasGroup());
+            node.clock, node.topology, node.peers, node.sender, node.settings, prober, transport.hasMulticast());
         pushLimit = new CongestionWindow(
             node.sender.maxDatagramLength(),
             node.store.log().capacity() / 2,
@@ -281,8 +281,8 @@ public final class GossipAgent implements Agent
 
     /**
      * Detach a client that shows no sign of life. What it offered is still published; claims that nobody will commit
-     * are skipped and counted. Then {@link ClientPort#onClosed} is called with {@link ClientPort#CLOSED_SILENT}, unless
-     * the client detached before. Returns false if there is no such client.
+     * are skipped and counted. Then {@link ClientPort#onClosed} is called with {@link ClientPort#CLOSED_TIMED_OUT},
+     * unless the client detached before. Returns false if there is no such client.
      */
     public boolean abandon(final long clientId)
     {

@@ -46,7 +46,7 @@ final class ArrivalDelivery implements Delivery
         this.ring = ring;
         this.members = members;
         clientId = port.id();
-        this.deliversOwn = port.deliversOwn();
+        this.deliversOwn = port.deliversLocal();
         this.attachedAt = attachedAt;
         missed = new MissedMessages(counters, ring);
         cursor = port.isObserver() ? new LogCursor(this::onOvertaken) : new LogCursor();

@@ -392,7 +392,7 @@ final class ClientSession implements ControlledMessageHandler
             closeReason = ClientPort.CLOSED_BY_ENGINE; // the client can continue with the journal of the next engine
             return 0;
         }
-        if (isReplaying && port.asksForLive())
+        if (isReplaying && port.isLiveRequested())
         {
             isReplaying = false;
             final long start = journalCursor.position();
@@ -476,7 +476,7 @@ final class ClientSession implements ControlledMessageHandler
         {
             counters.increment(CounterDescriptor.CLIENT_TIMEOUTS);
         }
-        detach(ClientPort.CLOSED_SILENT);
+        detach(ClientPort.CLOSED_TIMED_OUT);
         passClaims();
     }
 

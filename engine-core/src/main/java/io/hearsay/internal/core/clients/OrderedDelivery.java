@@ -83,7 +83,7 @@ final class OrderedDelivery implements Delivery
         this.ring = ring;
         this.members = members;
         clientId = port.id();
-        this.deliversOwn = port.deliversOwn();
+        this.deliversOwn = port.deliversLocal();
         attachedAt = log.head();
         isObserver = port.isObserver();
         missed = new MissedMessages(counters, ring);

@@ -132,7 +132,7 @@ public final class KeyExchange
         }
 
         final int kind = KeyFlyweight.kind(buffer, body);
-        final boolean hasOurs = KeyFlyweight.heldKey(buffer, body) == keys.ownKeyId();
+        final boolean hasOurs = KeyFlyweight.knownKey(buffer, body) == keys.localKeyId();
         final boolean isLacking = keys.keyId(senderId) != KeyFlyweight.newestKey(buffer, body);
         settledNs = hasOurs && !isLacking ? clock.nowNs() : settledNs;
         if (peers.isKept(address))
@@ -143,11 +143,11 @@ public final class KeyExchange
         if (KeyFlyweight.isHandshake(kind))
         {
             begin(address, () ->
-                keys.answer(kind, senderId, address, keyId, buffer, body + KeyFlyweight.MESSAGE_OFFSET));
+                keys.respond(kind, senderId, address, keyId, buffer, body + KeyFlyweight.MESSAGE_OFFSET));
         }
         else if (isLacking && isAsking(senderId, hasOurs))
         {
-            begin(address, () -> keys.ask(senderId, address));
+            begin(address, () -> keys.initiate(senderId, address));
         }
         else if (kind == KeyFlyweight.OFFER)
         {
@@ -231,7 +231,7 @@ public final class KeyExchange
     /** Draws a new key, and hands it to all peers. */
     public void draw()
     {
-        keys.draw(localNode.id());
+        keys.generateKey(localNode.id());
         drawnNs = clock.nowNs();
         isHandingOver = true;
         contacts.values().forEach(contact -> contact.hasOurs = false);
@@ -262,7 +262,7 @@ public final class KeyExchange
         if (isHandingOver && (clock.nowNs() - drawnNs >= HAND_OVER_NS || isHandedOver()))
         {
             isHandingOver = false;
-            keys.use();
+            keys.activateKey();
         }
         return work;
     }
@@ -307,7 +307,7 @@ public final class KeyExchange
         }
         else if (contact.id != localNode.id() && !hasKeyOf(contact) && isAsking(contact.id, contact.hasOurs))
         {
-            begin(contact.address, () -> keys.ask(contact.id, contact.address));
+            begin(contact.address, () -> keys.initiate(contact.id, contact.address));
         }
         else
         {
@@ -385,7 +385,7 @@ public final class KeyExchange
             KeyFlyweight.put(
                 sender.packet(),
                 PacketFlyweight.BODY_OFFSET,
-                keys.ownKeyId(),
+                keys.localKeyId(),
                 keys.keyId(nodeId),
                 kind,
                 message);

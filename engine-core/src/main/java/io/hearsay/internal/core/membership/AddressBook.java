@@ -155,7 +155,7 @@ public final class AddressBook
         {
             counters.increment(CounterDescriptor.ADDRESSES_INVALID);
             errorHandler.onError(new IllegalArgumentException(
-                "discovery names " + shown + ", which is left out: " + transport.objection(raw)));
+                "discovery names " + shown + ", which is left out: " + transport.rejectionReason(raw)));
         }
     }
 }

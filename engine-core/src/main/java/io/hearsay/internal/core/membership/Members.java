@@ -260,7 +260,7 @@ public final class Members
     /** Keeps the entry in the buffer. Whoever makes the same one of the same version need not exchange it. */
     private void keep(final long id, final int length, final long version)
     {
-        table.keep(buffer, length, version, id, clock.nowUs());
+        table.storeUnpublished(buffer, length, version, id, clock.nowUs());
     }
 
     /** An entry of a member came, or was there when this node started. */

@@ -79,7 +79,7 @@ public final class TrustSpread
             onAdopted();
             putAfter(0);
         }
-        else if (news == SenderKeys.LIST_REFUSED || !isTableComplete && table.isComplete())
+        else if (news == SenderKeys.LIST_REJECTED || !isTableComplete && table.isComplete())
         {
             isTableComplete |= table.isComplete();
             putAfter(random.nextLong(MAX_DELAY_NS));

@@ -111,7 +111,7 @@ public final class PacketSender
 
     private int capacity(final int pathLength)
     {
-        return bodyLength(Math.min(pathLength, maxDatagramLength)) - codesLength(transport.hasGroup() ? 0 : 1);
+        return bodyLength(Math.min(pathLength, maxDatagramLength)) - codesLength(transport.hasMulticast() ? 0 : 1);
     }
 
     /** Longest body that fits into a datagram of this length. */
@@ -296,7 +296,7 @@ public final class PacketSender
     public boolean sendTo(final int address, final long nowNs)
     {
         final int length = packetLength + (hasCodes ? codesLength(receiverAt(address)) : 0);
-        if (address == PacketTransport.GROUP)
+        if (address == PacketTransport.MULTICAST)
         {
             if (hasCodes && length > sharedLength)
             {
@@ -317,18 +317,18 @@ public final class PacketSender
     /** Node that the packet is for if it goes to this address, or 0 if that is not known. */
     private long receiverAt(final int address)
     {
-        final Peer peer = receiver != 0 || address == PacketTransport.GROUP ? null : peers.at(address);
+        final Peer peer = receiver != 0 || address == PacketTransport.MULTICAST ? null : peers.at(address);
         return peer == null ? receiver : peer.id();
     }
 
     private boolean isKept(final int address)
     {
-        return address == PacketTransport.GROUP || peers.isKept(address);
+        return address == PacketTransport.MULTICAST || peers.isKept(address);
     }
 
     private void send(final int address, final long nowNs)
     {
-        final Peer peer = address == PacketTransport.GROUP ? null : peers.at(address);
+        final Peer peer = address == PacketTransport.MULTICAST ? null : peers.at(address);
         final int length = hasCodes ? putCodes(receiverAt(address)) : packetLength;
         final int result = transport.send(address, packet, 0, length);
         if (result == PacketTransport.BACK_PRESSURED)

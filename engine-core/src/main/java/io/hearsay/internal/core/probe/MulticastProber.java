@@ -74,7 +74,7 @@ public final class MulticastProber
         }
         intervalNs = Math.min(MAX_INTERVAL_NS, 2 * intervalNs);
         packetNumber = prober.send(
-            PacketTransport.GROUP, 0, sender.probePadding(sender.sharedLength(), 0));
+            PacketTransport.MULTICAST, 0, sender.probePadding(sender.sharedLength(), 0));
         return 1;
     }
 

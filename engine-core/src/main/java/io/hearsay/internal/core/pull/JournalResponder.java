@@ -86,7 +86,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
         }
 
         triedNs = clock.nowNs();
-        if (nextToken - firstToken == MAX_QUESTIONS || !journal.ask(nextToken, origin, first, last))
+        if (nextToken - firstToken == MAX_QUESTIONS || !journal.requestRead(nextToken, origin, first, last))
         {
             counters.increment(CounterDescriptor.JOURNAL_READS_REJECTED);
             onRefused(answer, last);

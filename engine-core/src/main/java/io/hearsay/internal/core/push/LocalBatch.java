@@ -203,7 +203,7 @@ final class LocalBatch
         BatchFlyweight.hasAuthenticator(logBuffer, run, true);
         BatchFlyweight.authenticatorLength(logBuffer, offset + length, authenticator.length());
         length += BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH;
-        authenticator.prove(stream.publisher(), logBuffer, run, length - RecordDescriptor.BODY_OFFSET);
+        authenticator.authenticate(stream.publisher(), logBuffer, run, length - RecordDescriptor.BODY_OFFSET);
         length += authenticator.length();
     }
 
@@ -212,7 +212,7 @@ final class LocalBatch
     {
         final int capacity = sender.batchCapacity();
         return RecordDescriptor.BODY_OFFSET +
-            (authenticator == null ? capacity : Math.min(capacity, BatchFlyweight.MAX_PROVEN_LENGTH));
+            (authenticator == null ? capacity : Math.min(capacity, BatchFlyweight.MAX_AUTHENTICATED_LENGTH));
     }
 
     /**

@@ -161,7 +161,7 @@ public final class Publisher
         final int payload = run.lastMessage(length);
         final boolean isPart =
             BatchFlyweight.isFragment(log.buffer(), payload - BatchFlyweight.ENTRY_HEADER_LENGTH);
-        return MemberEntry.isOne(log.buffer(), payload + (isPart ? FragmentFlyweight.HEADER_LENGTH : 0));
+        return MemberEntry.isMemberEntry(log.buffer(), payload + (isPart ? FragmentFlyweight.HEADER_LENGTH : 0));
     }
 
     /** Withdraws the last appended message before it is published. */

@@ -339,7 +339,7 @@ public final class Pusher
         }
 
         final long packetNumber = sender.seal(PacketFlyweight.PUSH_MESSAGE, bodyLength, clock.nowUs());
-        final boolean isToGroup = hearingCount(count) > 1 && sender.sendTo(PacketTransport.GROUP, clock.nowNs());
+        final boolean isToGroup = hearingCount(count) > 1 && sender.sendTo(PacketTransport.MULTICAST, clock.nowNs());
         counters.add(CounterDescriptor.PUSHES_SENT, isToGroup ? 1 : 0);
         int askedCount = 0;
         long slowestNs = 0;

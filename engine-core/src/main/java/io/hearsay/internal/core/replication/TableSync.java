@@ -148,9 +148,9 @@ public final class TableSync
     /** While a peer answers, only its answers are compared. */
     private boolean mayAsk(final Peer peer, final int first, final int last)
     {
-        if (entryReceiver.answeredCount() != answeredCount)
+        if (entryReceiver.responseCount() != answeredCount)
         {
-            answeredCount = entryReceiver.answeredCount();
+            answeredCount = entryReceiver.responseCount();
             activeNs = clock.nowNs();
         }
 

@@ -26,7 +26,7 @@ import static org.agrona.concurrent.ringbuffer.RingBufferDescriptor.TAIL_POSITIO
 public final class Fragmenter
 {
     /** Returned if the ring does not currently have enough free space for the message. */
-    public static final long NO_ROOM = -1;
+    public static final long FULL = -1;
 
     /** An empty buffer to pass for a message that has no header. */
     public static final DirectBuffer NO_HEADER = new UnsafeBuffer(0, 0);
@@ -43,7 +43,7 @@ public final class Fragmenter
 
     /**
      * Writes a broadcast message that is longer than {@link BatchFlyweight#MAX_PAYLOAD_LENGTH}. Returns the ring
-     * position after the message, or {@link #NO_ROOM}.
+     * position after the message, or {@link #FULL}.
      */
     public static long write(
         final ManyToOneRingBuffer ring,
@@ -57,20 +57,20 @@ public final class Fragmenter
     }
 
     /**
-     * Writes a point-to-point message. Returns the ring position after the message, or {@link #NO_ROOM}.
+     * Writes a point-to-point message. Returns the ring position after the message, or {@link #FULL}.
      *
      * @param header the request or response header that precedes the payload.
      */
     public static long writeTo(
         final ManyToOneRingBuffer ring,
-        final long to,
+        final long destination,
         final int topic,
         final DirectBuffer header,
         final DirectBuffer source,
         final int offset,
         final int length)
     {
-        return write(ring, topic, PublicationDescriptor.POINT_TO_POINT, to, header, source, offset, length);
+        return write(ring, topic, PublicationDescriptor.POINT_TO_POINT, destination, header, source, offset, length);
     }
 
     /** Writes a message, which is a broadcast unless the flags include {@link PublicationDescriptor#POINT_TO_POINT}. */
@@ -78,7 +78,7 @@ public final class Fragmenter
         final ManyToOneRingBuffer ring,
         final int topic,
         final int flags,
-        final long to,
+        final long destination,
         final DirectBuffer header,
         final DirectBuffer source,
         final int offset,
@@ -87,8 +87,8 @@ public final class Fragmenter
         final AtomicBuffer buffer = ring.buffer();
         final int capacity = ring.capacity();
         final int length = header.capacity() + payloadLength;
-        final int partOffset = HEADER_LENGTH + PublicationDescriptor.payloadOffset(flags);
-        final int bytesOffset = partOffset + FragmentFlyweight.HEADER_LENGTH;
+        final int fragmentOffset = HEADER_LENGTH + PublicationDescriptor.payloadOffset(flags);
+        final int bytesOffset = fragmentOffset + FragmentFlyweight.HEADER_LENGTH;
         final int stride = BitUtil.align(bytesOffset + FragmentFlyweight.BYTES_LENGTH, ALIGNMENT);
         final int last = (length - 1) / FragmentFlyweight.BYTES_LENGTH;
         final int claimed = last * stride + BitUtil.align(bytesOffset + bytesLength(last, length), ALIGNMENT);
@@ -105,7 +105,7 @@ public final class Fragmenter
             padding = claimed <= untilEnd ? 0 : untilEnd - countBeforeEnd * stride;
             if (claimed + padding > capacity - (tail - buffer.getLongVolatile(capacity + HEAD_POSITION_OFFSET)))
             {
-                return NO_ROOM;
+                return FULL;
             }
         }
         while (!buffer.compareAndSetLong(capacity + TAIL_POSITION_OFFSET, tail, tail + claimed + padding));
@@ -131,8 +131,8 @@ public final class Fragmenter
             buffer.putInt(body + PublicationDescriptor.TOPIC_OFFSET, topic);
             buffer.putInt(body + PublicationDescriptor.FLAGS_OFFSET, flags | PublicationDescriptor.FRAGMENT);
             // A broadcast has no destination field, so its fragment header overwrites this value.
-            buffer.putLong(body + PublicationDescriptor.PAYLOAD_OFFSET, to);
-            FragmentFlyweight.putHeader(buffer, record + partOffset, 0, written, length);
+            buffer.putLong(body + PublicationDescriptor.PAYLOAD_OFFSET, destination);
+            FragmentFlyweight.putHeader(buffer, record + fragmentOffset, 0, written, length);
             buffer.putBytes(record + bytesOffset, header, 0, headerLength);
             buffer.putBytes(
                 record + bytesOffset + headerLength,
@@ -161,13 +161,15 @@ public final class Fragmenter
         buffer.putInt(typeOffset(record), typeId);
     }
 
-    private static int recordOffset(final int part, final int start, final int countBeforeEnd, final int stride)
+    private static int recordOffset(
+        final int fragmentIndex, final int start, final int countBeforeEnd, final int stride)
     {
-        return part < countBeforeEnd ? start + part * stride : (part - countBeforeEnd) * stride;
+        return fragmentIndex < countBeforeEnd ? start + fragmentIndex * stride :
+            (fragmentIndex - countBeforeEnd) * stride;
     }
 
-    private static int bytesLength(final int part, final int messageLength)
+    private static int bytesLength(final int fragmentIndex, final int messageLength)
     {
-        return Math.min(FragmentFlyweight.BYTES_LENGTH, messageLength - part * FragmentFlyweight.BYTES_LENGTH);
+        return Math.min(FragmentFlyweight.BYTES_LENGTH, messageLength - fragmentIndex * FragmentFlyweight.BYTES_LENGTH);
     }
 }

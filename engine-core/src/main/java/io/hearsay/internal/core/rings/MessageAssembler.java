@@ -95,18 +95,19 @@ public final class MessageAssembler
      * next call, and the caller must either call {@link #release()} or retry by adding the same fragment again.
      */
     public boolean add(
-        final long origin, final long sequence, final DirectBuffer buffer, final int part, final int length)
+        final long origin, final long sequence, final DirectBuffer buffer, final int fragment, final int length)
     {
-        if (length > BatchFlyweight.MAX_PAYLOAD_LENGTH || !FragmentFlyweight.isValid(buffer, part, length, sequence))
+        if (length > BatchFlyweight.MAX_PAYLOAD_LENGTH ||
+            !FragmentFlyweight.isValid(buffer, fragment, length, sequence))
         {
             return false;
         }
 
         // Copy the header fields and validate the copies below, because the writer can change shared memory at any
         // time.
-        final int offset = FragmentFlyweight.offsetInMessage(buffer, part);
-        final int messageLength = FragmentFlyweight.messageLength(buffer, part);
-        final long first = sequence - FragmentFlyweight.distance(buffer, part);
+        final int offset = FragmentFlyweight.offsetInMessage(buffer, fragment);
+        final int messageLength = FragmentFlyweight.messageLength(buffer, fragment);
+        final long first = sequence - FragmentFlyweight.distance(buffer, fragment);
         final int bytesLength = length - FragmentFlyweight.HEADER_LENGTH;
         final PartialMessage message = findOrOpen(origin, first, messageLength);
         if (message == null)
@@ -127,7 +128,7 @@ public final class MessageAssembler
             if (messageLength == message.length && FragmentFlyweight.isWithin(offset, bytesLength, messageLength) &&
                 (message.hasSpace(bytesLength) || addPage(message)))
             {
-                message.append(offset, buffer, part + FragmentFlyweight.HEADER_LENGTH, bytesLength);
+                message.append(offset, buffer, fragment + FragmentFlyweight.HEADER_LENGTH, bytesLength);
             }
             else
             {

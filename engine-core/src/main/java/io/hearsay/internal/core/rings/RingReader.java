@@ -66,7 +66,7 @@ public final class RingReader
                 final int length = buffer.getIntVolatile(lengthOffset(index));
                 if (length < HEADER_LENGTH || length > capacity - index)
                 {
-                    isCorrupt = length > 0 || count == 0 && !isHeadMine();
+                    isCorrupt = length > 0 || count == 0 && !isHeadIntact();
                     break;
                 }
 
@@ -196,7 +196,7 @@ public final class RingReader
     }
 
     /** Returns false if another process overwrote the head position, from which producers compute the free space. */
-    private boolean isHeadMine()
+    private boolean isHeadIntact()
     {
         return buffer.getLongVolatile(capacity + HEAD_POSITION_OFFSET) == head;
     }

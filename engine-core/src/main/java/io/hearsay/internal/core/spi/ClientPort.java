@@ -4,7 +4,7 @@ import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
  * The engine's view of one client: its publication ring, its delivery ring and its options. Only the agent thread calls
- * these methods. The options are read once when the client attaches, whereas {@link #asksForLive()} is polled.
+ * these methods. The options are read once when the client attaches, whereas {@link #isLiveRequested()} is polled.
  */
 public interface ClientPort
 {
@@ -21,7 +21,7 @@ public interface ClientPort
     int CLOSED_BY_CLIENT = 4;
 
     /** Close reason: the client's heartbeat timed out. Its committed messages have been published. */
-    int CLOSED_SILENT = 5;
+    int CLOSED_TIMED_OUT = 5;
 
     /** Returns the client ID, which is unique for the lifetime of the engine. */
     long id();
@@ -51,7 +51,7 @@ public interface ClientPort
     }
 
     /** Returns true to also deliver messages that were published through this engine. */
-    default boolean deliversOwn()
+    default boolean deliversLocal()
     {
         return false;
     }
@@ -71,8 +71,8 @@ public interface ClientPort
     }
 
     /**
-     * Returns true if the client replays the journal first. Live delivery starts once {@link #asksForLive()} returns
-     * true, at the position passed to {@link #onLive}. Replay requires a journal and delivery in arrival order.
+     * Returns true if the client replays the journal first. Live delivery starts once {@link #isLiveRequested()}
+     * returns true, at the position passed to {@link #onLive}. Replay requires a journal and delivery in arrival order.
      */
     default boolean replays()
     {
@@ -92,7 +92,7 @@ public interface ClientPort
     }
 
     /** Returns true once a replaying client has reached the end of the journal and requests live delivery. */
-    default boolean asksForLive()
+    default boolean isLiveRequested()
     {
         return false;
     }
@@ -119,9 +119,9 @@ public interface ClientPort
      *
      * @param confirmed the position up to which every live node has received the messages, except for messages reported
      *     as unconfirmed.
-     * @param givenUp the end position of the latest message that a live node may not have received.
+     * @param unconfirmed the end position of the latest message that a live node may not have received.
      */
-    default void onSettled(final long confirmed, final long givenUp)
+    default void onSettled(final long confirmed, final long unconfirmed)
     {
     }
 

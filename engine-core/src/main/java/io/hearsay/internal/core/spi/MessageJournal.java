@@ -25,10 +25,10 @@ public interface MessageJournal
      * Appends a {@linkplain io.hearsay.internal.core.wire.BatchFlyweight batch} and returns the position after it, or
      * {@link #FULL}.
      *
-     * @param isOwn true if a client of this engine published the batch.
+     * @param isLocal true if a client of this engine published the batch.
      * @param timeMs the current time in epoch milliseconds.
      */
-    long append(DirectBuffer buffer, int offset, int length, boolean isOwn, long timeMs);
+    long append(DirectBuffer buffer, int offset, int length, boolean isLocal, long timeMs);
 
     /**
      * Records that {@code count} accepted messages were skipped because the journal was full for too long. Returns the
@@ -62,7 +62,7 @@ public interface MessageJournal
      * @param token the request ID, which must be higher than all previous tokens.
      * @return false if too many reads are pending, in which case the caller should retry later.
      */
-    boolean ask(long token, long origin, long first, long last);
+    boolean requestRead(long token, long origin, long first, long last);
 
     /** Passes up to {@code limit} batches and read completions to the handler, and returns their number. */
     int poll(ReadHandler handler, int limit);

@@ -35,10 +35,10 @@ public interface OriginAuthenticator
      * Appends an authenticator of {@link #length()} bytes to a locally published batch. It includes a MAC for the local
      * member, which may receive the batch from a peer after a restart.
      */
-    void prove(long origin, MutableDirectBuffer buffer, int offset, int length);
+    void authenticate(long origin, MutableDirectBuffer buffer, int offset, int length);
 
     /** Verifies the authenticator that follows a received batch. The authenticator length is untrusted and may be 0. */
-    int verify(long origin, DirectBuffer buffer, int offset, int length, int proofLength);
+    int verify(long origin, DirectBuffer buffer, int offset, int length, int authenticatorLength);
 
     /**
      * Hashes a plaintext datagram, excluding the fields written by sealing and the payloads that batch authenticators

@@ -14,7 +14,7 @@ public interface PacketTransport extends AutoCloseable
     int NULL_ADDRESS = -1;
 
     /** Destination handle for the multicast group. It is never the source address of a datagram. */
-    int GROUP = -2;
+    int MULTICAST = -2;
 
     /** Result of {@link #send}: nothing was sent, because the send buffer is full. Try again in a later cycle. */
     int BACK_PRESSURED = -1;
@@ -23,7 +23,7 @@ public interface PacketTransport extends AutoCloseable
     int FAILED = -2;
 
     /** Returns true if multicast is configured. Whether a peer receives multicast must be probed separately. */
-    default boolean hasGroup()
+    default boolean hasMulticast()
     {
         return false;
     }
@@ -38,7 +38,7 @@ public interface PacketTransport extends AutoCloseable
     int resolve(String rawAddress);
 
     /** Returns the reason why {@link #resolve} rejects an address, as a clause for an error message. May allocate. */
-    default String objection(final String rawAddress)
+    default String rejectionReason(final String rawAddress)
     {
         return "expected an address such as 10.0.0.5:7400 or [fd00::5]:7400";
     }
@@ -61,7 +61,7 @@ public interface PacketTransport extends AutoCloseable
     /**
      * Sends a datagram or queues it until the next {@link #flush()}.
      *
-     * @param address the destination handle, or {@link #GROUP}, which fails unless multicast is configured.
+     * @param address the destination handle, or {@link #MULTICAST}, which fails unless multicast is configured.
      * @param packet a buffer that is backed by a direct {@link java.nio.ByteBuffer}.
      * @return the datagram length, {@link #BACK_PRESSURED} or {@link #FAILED}.
      */

@@ -19,9 +19,9 @@ public interface SenderKeys extends AutoCloseable
     int LIST_ADOPTED = 1;
 
     /** Result of {@link #pollList}: a received trust list was outdated or not signed by the operator. */
-    int LIST_REFUSED = 2;
+    int LIST_REJECTED = 2;
 
-    /** Receives the results of {@link #ask} and {@link #answer}. */
+    /** Receives the results of {@link #initiate} and {@link #respond}. */
     @FunctionalInterface
     interface StepHandler
     {
@@ -48,16 +48,16 @@ public interface SenderKeys extends AutoCloseable
     boolean isAdmitted(long nodeId);
 
     /** Returns the ID of this node's newest sender key, which every peer needs. */
-    int ownKeyId();
+    int localKeyId();
 
     /** Returns the ID of the newest sender key received from a node, or {@link #NO_KEY}. */
     int keyId(long nodeId);
 
     /** Generates a new sender key, sets the local node ID, and aborts all handshakes in progress. */
-    void draw(long nodeId);
+    void generateKey(long nodeId);
 
     /** Starts sealing with the newest sender key, and erases the previous key. */
-    void use();
+    void activateKey();
 
     /**
      * Initiates a handshake to exchange sender keys with a peer, or retransmits the first handshake message.
@@ -65,7 +65,7 @@ public interface SenderKeys extends AutoCloseable
      * @param address the peer's address, which is passed back with the result.
      * @return true if a result will follow, or false if another step is in progress.
      */
-    boolean ask(long peerId, int address);
+    boolean initiate(long peerId, int address);
 
     /**
      * Starts processing a received handshake message.
@@ -75,7 +75,7 @@ public interface SenderKeys extends AutoCloseable
      * @param clusterKeyId the ID of the cluster key that sealed the message.
      * @return true if a result will follow, or false if another step is in progress or the message is unexpected.
      */
-    boolean answer(int kind, long peerId, int address, int clusterKeyId, DirectBuffer message, int offset);
+    boolean respond(int kind, long peerId, int address, int clusterKeyId, DirectBuffer message, int offset);
 
     /** Passes completed handshake steps to the handler and returns their number. */
     int poll(StepHandler handler);
@@ -86,7 +86,7 @@ public interface SenderKeys extends AutoCloseable
     /** Submits a received trust list for verification. {@link #pollList} returns the result. */
     void onList(byte[] list);
 
-    /** Returns {@link #LIST_ADOPTED}, {@link #LIST_REFUSED}, or 0 if no result is available. */
+    /** Returns {@link #LIST_ADOPTED}, {@link #LIST_REJECTED}, or 0 if no result is available. */
     int pollList();
 
     /** Releases the keys. The owning {@link PacketProtection} calls this method, which is idempotent. */

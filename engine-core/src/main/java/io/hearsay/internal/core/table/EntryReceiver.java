@@ -21,7 +21,7 @@ public final class EntryReceiver
     private final MessageAssembler assembler;
     private long nowUs;
     private long reportedUs = -REPORT_INTERVAL_US;
-    private long answeredCount;
+    private long responseCount;
 
     public EntryReceiver(final TableStore store, final EngineCounters counters, final ErrorHandler errorHandler)
     {
@@ -33,9 +33,9 @@ public final class EntryReceiver
     }
 
     /** Returns the number of messages received in response to this node's requests. */
-    public long answeredCount()
+    public long responseCount()
     {
-        return answeredCount;
+        return responseCount;
     }
 
     /**
@@ -80,7 +80,7 @@ public final class EntryReceiver
 
         if (isPointToPoint)
         {
-            answeredCount += count;
+            responseCount += count;
             counters.add(CounterDescriptor.TABLE_REPAIRED, newCount);
         }
     }

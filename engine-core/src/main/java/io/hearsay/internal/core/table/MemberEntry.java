@@ -17,10 +17,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * whose name is empty. The encoding consists of UTF-8 lines of the form <code>attribute=value</code>, an empty line,
  * and up to {@link #MAX_METADATA_LENGTH} bytes of application metadata.
  *
- * @param facts the attributes in encoding order. They must not contain line breaks.
+ * @param attributes the attributes in encoding order. They must not contain line breaks.
  * @param metadata the application metadata, which callers must not modify.
  */
-public record MemberEntry(Map<String, String> facts, byte[] metadata)
+public record MemberEntry(Map<String, String> attributes, byte[] metadata)
 {
     public static final String NAME = "name";
 
@@ -63,17 +63,17 @@ public record MemberEntry(Map<String, String> facts, byte[] metadata)
     private static final byte[] NO_NAME = {};
 
     /** Creates an entry from copies of the attributes and the metadata. */
-    public MemberEntry(final Map<String, String> facts, final byte[] metadata)
+    public MemberEntry(final Map<String, String> attributes, final byte[] metadata)
     {
-        this.facts = Collections.unmodifiableMap(new LinkedHashMap<>(facts));
+        this.attributes = Collections.unmodifiableMap(new LinkedHashMap<>(attributes));
         this.metadata = metadata.clone();
     }
 
     /** Returns a copy of this entry with an attribute added or replaced. */
-    public MemberEntry with(final String fact, final String text)
+    public MemberEntry with(final String attribute, final String text)
     {
-        final Map<String, String> changed = new LinkedHashMap<>(facts);
-        changed.put(fact, text);
+        final Map<String, String> changed = new LinkedHashMap<>(attributes);
+        changed.put(attribute, text);
         return new MemberEntry(changed, metadata);
     }
 
@@ -92,13 +92,13 @@ public record MemberEntry(Map<String, String> facts, byte[] metadata)
                 " bytes.");
         }
 
-        return new MemberEntry(facts, bytes);
+        return new MemberEntry(attributes, bytes);
     }
 
     /** Returns the value of an attribute, or an empty string if the attribute is absent. */
-    public String get(final String fact)
+    public String get(final String attribute)
     {
-        return facts.getOrDefault(fact, "");
+        return attributes.getOrDefault(attribute, "");
     }
 
     /** Returns the names of the members that the node reports as unreachable. */
@@ -120,7 +120,7 @@ public record MemberEntry(Map<String, String> facts, byte[] metadata)
     }
 
     /** Returns true if a table entry is a member entry or the tombstone of a member entry. */
-    public static boolean isOne(final DirectBuffer buffer, final int entry)
+    public static boolean isMemberEntry(final DirectBuffer buffer, final int entry)
     {
         return EntryFlyweight.nameLength(buffer, entry) == 0 && EntryFlyweight.keyLength(buffer, entry) == Long.BYTES;
     }
@@ -152,7 +152,7 @@ public record MemberEntry(Map<String, String> facts, byte[] metadata)
     public byte[] value()
     {
         final StringBuilder text = new StringBuilder();
-        facts.forEach((fact, value) -> text.append(fact).append('=').append(value).append('\n'));
+        attributes.forEach((attribute, value) -> text.append(attribute).append('=').append(value).append('\n'));
         final byte[] lines = text.append('\n').toString().getBytes(StandardCharsets.UTF_8);
         final byte[] value = Arrays.copyOf(lines, lines.length + metadata.length);
         System.arraycopy(metadata, 0, value, lines.length, metadata.length);
@@ -171,7 +171,7 @@ public record MemberEntry(Map<String, String> facts, byte[] metadata)
     {
         final byte[] value = new byte[Math.min(length, MAX_LENGTH)];
         buffer.getBytes(offset, value);
-        final Map<String, String> facts = new LinkedHashMap<>();
+        final Map<String, String> attributes = new LinkedHashMap<>();
         int line = 0;
         int end = lineEnd(value, line);
         while (end > line)
@@ -180,7 +180,7 @@ public record MemberEntry(Map<String, String> facts, byte[] metadata)
             final int equals = text.indexOf('=');
             if (equals > 0)
             {
-                facts.put(text.substring(0, equals), text.substring(equals + 1));
+                attributes.put(text.substring(0, equals), text.substring(equals + 1));
             }
             line = end + 1;
             end = lineEnd(value, line);
@@ -188,7 +188,7 @@ public record MemberEntry(Map<String, String> facts, byte[] metadata)
 
         final int metadata = Math.min(end + 1, value.length);
         return new MemberEntry(
-            facts, Arrays.copyOfRange(value, metadata, Math.min(value.length, metadata + MAX_METADATA_LENGTH)));
+            attributes, Arrays.copyOfRange(value, metadata, Math.min(value.length, metadata + MAX_METADATA_LENGTH)));
     }
 
     private static int lineEnd(final byte[] value, final int from)
@@ -205,13 +205,13 @@ public record MemberEntry(Map<String, String> facts, byte[] metadata)
     @Override
     public boolean equals(final Object other)
     {
-        return other instanceof MemberEntry entry && facts.equals(entry.facts) &&
+        return other instanceof MemberEntry entry && attributes.equals(entry.attributes) &&
             Arrays.equals(metadata, entry.metadata);
     }
 
     @Override
     public int hashCode()
     {
-        return 31 * facts.hashCode() + Arrays.hashCode(metadata);
+        return 31 * attributes.hashCode() + Arrays.hashCode(metadata);
     }
 }

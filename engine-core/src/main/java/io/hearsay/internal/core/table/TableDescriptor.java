@@ -8,7 +8,8 @@ import org.agrona.DirectBuffer;
 /**
  * Describes the layout of table memory: a {@link MessageLog} of entries, a metadata section, and a hash index of the
  * newest entry for each key. Fields use native byte order. There is one writer. Readers use the sequence lock at
- * {@link #CHANGES_OFFSET}: a read is consistent if that counter was even before the read and is unchanged after it.
+ * {@link #SEQUENCE_LOCK_OFFSET}: a read is consistent if that counter was even before the read and is unchanged after
+ * it.
  * <pre>
  *  +------------------+--------------+----------+---------------------------------------------+
  *  | records          | log trailer: | metadata | index: for each hash slot, the offset + 1   |
@@ -33,10 +34,10 @@ final class TableDescriptor
     static final int CHANGE_OFFSET = RecordDescriptor.HOLDERS_OFFSET;
 
     /** Metadata field: the sequence lock, which is odd while the writer modifies the table. */
-    static final int CHANGES_OFFSET = 0;
+    static final int SEQUENCE_LOCK_OFFSET = 0;
 
     /** Metadata field: the number of the latest change. */
-    static final int LATEST_OFFSET = CHANGES_OFFSET + Long.BYTES;
+    static final int LATEST_OFFSET = SEQUENCE_LOCK_OFFSET + Long.BYTES;
 
     /** Metadata field: the total length of all records that have not been replaced. */
     static final int USED_OFFSET = LATEST_OFFSET + Long.BYTES;
@@ -46,7 +47,7 @@ final class TableDescriptor
 
     /** Metadata field: the secret that seeds the hash function of the index. */
     static final int SECRET_OFFSET = COMPLETE_OFFSET + Long.BYTES;
-    static final int COUNTS_LENGTH = 2 * BitUtil.CACHE_LINE_LENGTH;
+    static final int METADATA_LENGTH = 2 * BitUtil.CACHE_LINE_LENGTH;
 
     private static final int BYTES_PER_SLOT = 128;
 
@@ -54,20 +55,20 @@ final class TableDescriptor
     {
     }
 
-    static int counts(final int capacity)
+    static int metadataOffset(final int capacity)
     {
         return capacity + MessageLog.TRAILER_LENGTH;
     }
 
     static int index(final int capacity)
     {
-        return counts(capacity) + COUNTS_LENGTH;
+        return metadataOffset(capacity) + METADATA_LENGTH;
     }
 
     /** Returns the offset of the index slot for an entry's table name and key. */
     static int slot(final DirectBuffer memory, final int capacity, final DirectBuffer buffer, final int entry)
     {
-        final long secret = memory.getLong(counts(capacity) + SECRET_OFFSET);
+        final long secret = memory.getLong(metadataOffset(capacity) + SECRET_OFFSET);
         final long hash = EntryFlyweight.secretHash(buffer, entry, secret);
         return index(capacity) + ((int)hash & capacity / BYTES_PER_SLOT - 1) * Integer.BYTES;
     }

@@ -25,7 +25,7 @@ final class TableIndex
         final int slots = TableDescriptor.index(capacity);
         memory.setMemory(slots, TableDescriptor.length(capacity) - slots, (byte)0);
         memory.putLong(
-            TableDescriptor.counts(capacity) + TableDescriptor.SECRET_OFFSET, SecretHash.mix(capacity));
+            TableDescriptor.metadataOffset(capacity) + TableDescriptor.SECRET_OFFSET, SecretHash.mix(capacity));
     }
 
     /** Returns the link to the record that has the same table name and key as the entry, or {@link #NONE}. */

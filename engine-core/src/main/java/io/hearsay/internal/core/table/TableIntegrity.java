@@ -62,12 +62,12 @@ final class TableIntegrity
         {
             final int entry = TableDescriptor.entry(record);
             final int entryLength = TableDescriptor.entryLength(buffer, record);
-            final boolean isWhole = RecordDescriptor.kind(buffer, record) == RecordDescriptor.ENTRY &&
+            final boolean isIntact = RecordDescriptor.kind(buffer, record) == RecordDescriptor.ENTRY &&
                 !RecordDescriptor.is(buffer, record, TableDescriptor.REPLACED) && entryLength <= capacity - entry &&
                 EntryFlyweight.isValid(buffer, entry, entryLength) &&
                 buffer.getInt(record + TableDescriptor.CHECKSUM_OFFSET) == checksum(entry, entryLength);
-            count += isWhole && consumer.test(record) ? 1 : 0;
-            record += isWhole ? aligned(RecordDescriptor.length(buffer, record)) : RecordDescriptor.ALIGNMENT;
+            count += isIntact && consumer.test(record) ? 1 : 0;
+            record += isIntact ? aligned(RecordDescriptor.length(buffer, record)) : RecordDescriptor.ALIGNMENT;
         }
 
         return count;

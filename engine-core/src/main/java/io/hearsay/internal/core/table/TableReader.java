@@ -20,14 +20,14 @@ public final class TableReader
     public static final int NO_VALUE = -1;
 
     /** Maximum attempts to get a consistent read. If all fail, the engine probably died in the middle of a write. */
-    private static final int MAX_LOOKS = 100_000;
+    private static final int MAX_READ_ATTEMPTS = 100_000;
 
     private static final long NONE = -1;
 
     private final UnsafeBuffer memory;
     private final int capacity;
-    private final int counts;
-    private final ExpandableArrayBuffer found = new ExpandableArrayBuffer(1_024);
+    private final int metadataOffset;
+    private final ExpandableArrayBuffer valueBuffer = new ExpandableArrayBuffer(1_024);
     private final ExpandableArrayBuffer copy = new ExpandableArrayBuffer(1_024);
 
     /** Number of the latest change when this reader was created. Tombstones up to this change are not reported. */
@@ -38,10 +38,10 @@ public final class TableReader
     private long readChange;
 
     /** End position of the current full scan, which reads entries in storage order instead of change order. */
-    private long lapEnd;
+    private long scanEnd;
 
     /** Number of the latest change when the current full scan began. */
-    private long lapChange;
+    private long scanChange;
 
     /** Receives the entries that {@link #poll} reads. */
     @FunctionalInterface
@@ -71,9 +71,9 @@ public final class TableReader
 
         this.memory = memory;
         capacity = length;
-        counts = TableDescriptor.counts(length);
-        beginLap(tail());
-        firstChange = lapChange;
+        metadataOffset = TableDescriptor.metadataOffset(length);
+        beginScan(tail());
+        firstChange = scanChange;
     }
 
     /** Continues at the position of a reader that used another mapping of the same table. */
@@ -82,28 +82,28 @@ public final class TableReader
         firstChange = previous.firstChange;
         position = previous.position;
         readChange = previous.readChange;
-        lapEnd = previous.lapEnd;
-        lapChange = previous.lapChange;
+        scanEnd = previous.scanEnd;
+        scanChange = previous.scanChange;
     }
 
     /** Returns the number of bytes that the current entries occupy. */
     public long usedLength()
     {
-        return memory.getLongVolatile(counts + TableDescriptor.USED_OFFSET);
+        return memory.getLongVolatile(metadataOffset + TableDescriptor.USED_OFFSET);
     }
 
     /**
      * Returns true if a client may write the entry: it is a tombstone, is no longer than the entry that it replaces, or
      * leaves the table at most half full.
      */
-    public boolean hasRoom(final DirectBuffer entry, final int offset, final int length)
+    public boolean hasCapacity(final DirectBuffer entry, final int offset, final int length)
     {
         if (usedLength() + TableDescriptor.entry(length) <= capacity / 2 || EntryFlyweight.isRemoved(entry, offset))
         {
             return true;
         }
 
-        final int known = look(entry, offset);
+        final int known = lookup(entry, offset);
         final int growth = length - EntryFlyweight.keyEnd(entry, offset) - known;
         return known != NO_VALUE && (growth <= 0 || usedLength() + growth <= capacity / 2);
     }
@@ -121,7 +121,7 @@ public final class TableReader
     }
 
     /** Returns true if the length is within the limit for a single entry, regardless of the free space. */
-    public boolean admits(final int entryLength)
+    public boolean isLengthAllowed(final int entryLength)
     {
         return TableDescriptor.entry(entryLength) <= capacity / 32;
     }
@@ -134,26 +134,26 @@ public final class TableReader
      */
     public int get(final DirectBuffer entry, final int offset, final MutableDirectBuffer value, final int valueOffset)
     {
-        final int length = look(entry, offset);
+        final int length = lookup(entry, offset);
         if (length > 0)
         {
-            value.putBytes(valueOffset, found, 0, length);
+            value.putBytes(valueOffset, valueBuffer, 0, length);
         }
         return length;
     }
 
     /** Copies a key's value to a scratch buffer under the sequence lock. Returns its length, or {@link #NO_VALUE}. */
-    private int look(final DirectBuffer entry, final int offset)
+    private int lookup(final DirectBuffer entry, final int offset)
     {
         int length = NO_VALUE;
         boolean isStable = false;
-        for (int i = 0; i < MAX_LOOKS && !isStable; i++)
+        for (int i = 0; i < MAX_READ_ATTEMPTS && !isStable; i++)
         {
-            final long changes = memory.getLongVolatile(counts + TableDescriptor.CHANGES_OFFSET);
+            final long changes = memory.getLongVolatile(metadataOffset + TableDescriptor.SEQUENCE_LOCK_OFFSET);
             length = find(entry, offset);
             VarHandle.loadLoadFence();
             isStable = (changes & 1) == 0 &&
-                changes == memory.getLongVolatile(counts + TableDescriptor.CHANGES_OFFSET);
+                changes == memory.getLongVolatile(metadataOffset + TableDescriptor.SEQUENCE_LOCK_OFFSET);
         }
 
         return length;
@@ -175,7 +175,7 @@ public final class TableReader
                 {
                     return NO_VALUE;
                 }
-                found.putBytes(0, memory, entry + keyEnd, length - keyEnd);
+                valueBuffer.putBytes(0, memory, entry + keyEnd, length - keyEnd);
                 return length - keyEnd;
             }
             record = memory.getInt(record + TableDescriptor.NEXT_OFFSET) - 1;
@@ -199,7 +199,7 @@ public final class TableReader
     /** Returns true if the node has finished its initial table sync. */
     public boolean isComplete()
     {
-        return memory.getLongVolatile(counts + TableDescriptor.COMPLETE_OFFSET) != 0;
+        return memory.getLongVolatile(metadataOffset + TableDescriptor.COMPLETE_OFFSET) != 0;
     }
 
     /**
@@ -220,10 +220,10 @@ public final class TableReader
                 count++;
                 handler.onEntry(copy, 0, length);
             }
-            endLap();
+            endScan();
         }
 
-        endLap();
+        endScan();
         return count;
     }
 
@@ -239,7 +239,7 @@ public final class TableReader
         final long before = tail();
         if (position < before)
         {
-            beginLap(before); // The writer lapped this reader and relocated the current entries, so rescan the table.
+            beginScan(before); // The writer lapped this reader and relocated the current entries, so rescan the table.
         }
 
         final int record = (int)position & capacity - 1;
@@ -270,23 +270,23 @@ public final class TableReader
         {
             return 0;
         }
-        readChange = lapEnd == NONE ? change : readChange;
+        readChange = scanEnd == NONE ? change : readChange;
         return length;
     }
 
-    private void beginLap(final long tail)
+    private void beginScan(final long tail)
     {
         position = tail;
-        lapChange = memory.getLongVolatile(counts + TableDescriptor.LATEST_OFFSET);
-        lapEnd = memory.getLongVolatile(capacity + MessageLog.HEAD_OFFSET);
+        scanChange = memory.getLongVolatile(metadataOffset + TableDescriptor.LATEST_OFFSET);
+        scanEnd = memory.getLongVolatile(capacity + MessageLog.HEAD_OFFSET);
     }
 
-    private void endLap()
+    private void endScan()
     {
-        if (lapEnd != NONE && position >= lapEnd)
+        if (scanEnd != NONE && position >= scanEnd)
         {
-            readChange = lapChange;
-            lapEnd = NONE;
+            readChange = scanChange;
+            scanEnd = NONE;
         }
     }
 

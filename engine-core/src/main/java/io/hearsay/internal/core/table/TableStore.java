@@ -35,10 +35,10 @@ public final class TableStore implements EvictionHandler
     private static final long UNKNOWN_TIME = 0;
 
     /** Maximum number of records that one step of an incremental scan examines. */
-    private static final int MAX_LOOKS = 1_024;
+    private static final int MAX_RECORDS_PER_SCAN = 1_024;
 
     /** Bytes compacted for each byte written. The factor is high enough to free space faster than writes use it. */
-    private static final int CLEANING_FACTOR = 4;
+    private static final int COMPACTION_FACTOR = 4;
 
     private final int capacity;
     private final int maxRecordLength;
@@ -78,7 +78,7 @@ public final class TableStore implements EvictionHandler
         this.errorHandler = errorHandler;
         if (memory != null)
         {
-            begin(memory);
+            initialize(memory);
         }
     }
 
@@ -88,16 +88,17 @@ public final class TableStore implements EvictionHandler
         return TableDescriptor.length(length);
     }
 
-    private void begin(final UnsafeBuffer buffer)
+    private void initialize(final UnsafeBuffer buffer)
     {
         integrity = new TableIntegrity(buffer, capacity);
         final UnsafeBuffer damaged = integrity.areRecordsValid() ? null : new UnsafeBuffer(new byte[capacity]);
         if (damaged != null)
         {
             damaged.putBytes(0, buffer, 0, capacity);
-            buffer.setMemory(0, TableDescriptor.counts(capacity), (byte)0);
+            buffer.setMemory(0, TableDescriptor.metadataOffset(capacity), (byte)0);
         }
-        log = new MessageLog(new UnsafeBuffer(buffer, 0, TableDescriptor.counts(capacity)), maxRecordLength, this);
+        log = new MessageLog(
+            new UnsafeBuffer(buffer, 0, TableDescriptor.metadataOffset(capacity)), maxRecordLength, this);
         digests = new long[BUCKET_COUNT];
         memory = buffer;
         restore();
@@ -114,7 +115,7 @@ public final class TableStore implements EvictionHandler
      */
     private void restore()
     {
-        memory.setMemory(TableDescriptor.counts(capacity), TableDescriptor.COUNTS_LENGTH, (byte)0);
+        memory.setMemory(TableDescriptor.metadataOffset(capacity), TableDescriptor.METADATA_LENGTH, (byte)0);
         index = new TableIndex(memory, capacity);
         beginChange();
         for (long position = log.tail(); position < log.head(); position = log.next(position))
@@ -126,7 +127,7 @@ public final class TableStore implements EvictionHandler
                 latestChange = Math.max(latestChange, TableDescriptor.change(memory, record));
                 final int entry = TableDescriptor.entry(record);
                 final int known = index.find(memory, entry);
-                if (!MemberEntry.isOne(memory, entry) && (known == NONE ||
+                if (!MemberEntry.isMemberEntry(memory, entry) && (known == NONE ||
                     TableDescriptor.change(memory, record) > TableDescriptor.change(memory, index.record(known))))
                 {
                     replace(known);
@@ -156,7 +157,7 @@ public final class TableStore implements EvictionHandler
     {
         members = consumer;
         forEach((buffer, offset, length) ->
-            !MemberEntry.isOne(buffer, offset) || consumer.accept(buffer, offset, length));
+            !MemberEntry.isMemberEntry(buffer, offset) || consumer.accept(buffer, offset, length));
     }
 
     /** Sets the consumer of every valid member entry, called before the entry is stored or rejected. */
@@ -176,7 +177,7 @@ public final class TableStore implements EvictionHandler
     {
         trustList = consumer;
         forEach((buffer, offset, length) ->
-            !TrustEntry.isOne(buffer, offset) || consumer.accept(buffer, offset, length));
+            !TrustEntry.isTrustEntry(buffer, offset) || consumer.accept(buffer, offset, length));
     }
 
     /** Returns the memory for a {@link TableReader}, or null if it has not been allocated yet. */
@@ -265,7 +266,7 @@ public final class TableStore implements EvictionHandler
     public long forEach(final long from, final long to, final long[] buckets, final EntryConsumer consumer)
     {
         long position = from;
-        for (int i = 0; i < MAX_LOOKS && position < to; i++)
+        for (int i = 0; i < MAX_RECORDS_PER_SCAN && position < to; i++)
         {
             final int record = log.offset(position);
             final int bucket = memory.getShort(record + TableDescriptor.BUCKET_OFFSET);
@@ -321,7 +322,7 @@ public final class TableStore implements EvictionHandler
     }
 
     /** Stores an entry without publishing it. Other nodes derive the same entry or receive it through anti-entropy. */
-    public void keep(
+    public void storeUnpublished(
         final MutableDirectBuffer buffer, final int length, final long version, final long writer, final long timeUs)
     {
         final boolean isStale = Versions.isImplausible(version, timeUs);
@@ -344,13 +345,13 @@ public final class TableStore implements EvictionHandler
             counters.increment(CounterDescriptor.TABLE_ENTRIES_REJECTED);
             return MergeResult.REJECTED;
         }
-        if (MemberEntry.isOne(source, offset))
+        if (MemberEntry.isMemberEntry(source, offset))
         {
             receivedMembers.accept(source, offset, length);
         }
         if (memory == null)
         {
-            begin(new UnsafeBuffer(ByteBuffer.allocateDirect(memoryLength(capacity))));
+            initialize(new UnsafeBuffer(ByteBuffer.allocateDirect(memoryLength(capacity))));
         }
 
         final int known = index.find(source, offset);
@@ -368,11 +369,11 @@ public final class TableStore implements EvictionHandler
             onFull();
         }
         isFull &= !isKept || usedLength > capacity / 2;
-        if (isKept && MemberEntry.isOne(source, offset))
+        if (isKept && MemberEntry.isMemberEntry(source, offset))
         {
             members.accept(source, offset, length);
         }
-        else if (isKept && TrustEntry.isOne(source, offset))
+        else if (isKept && TrustEntry.isTrustEntry(source, offset))
         {
             trustList.accept(source, offset, length);
         }
@@ -390,11 +391,11 @@ public final class TableStore implements EvictionHandler
     {
         final int recordLength = TableDescriptor.entry(length);
         final int alignedLength = aligned(recordLength);
-        clean(alignedLength);
+        compact(alignedLength);
         final int known = index.find(source, offset);
         final int freed = known == NONE ? 0 : aligned(RecordDescriptor.length(memory, index.record(known)));
         // The trust list has extra capacity, so that an operator can still remove a member that has filled the table.
-        final int limit = capacity / 8 * (TrustEntry.isOne(source, offset) ? 6 : 5);
+        final int limit = capacity / 8 * (TrustEntry.isTrustEntry(source, offset) ? 6 : 5);
         if (recordLength > maxRecordLength || usedLength - freed + alignedLength > limit)
         {
             return false;
@@ -452,9 +453,9 @@ public final class TableStore implements EvictionHandler
     }
 
     /** Compacts incrementally while free space is low, so that no single write has to compact the whole log. */
-    private void clean(final int length)
+    private void compact(final int length)
     {
-        final long end = log.tail() + (long)CLEANING_FACTOR * length;
+        final long end = log.tail() + (long)COMPACTION_FACTOR * length;
         while (log.freeLength() < capacity / 4 && log.tail() < end && log.evictOldest())
         {
             // Each call discards an obsolete record or relocates a current record to the head.
@@ -475,19 +476,19 @@ public final class TableStore implements EvictionHandler
 
     private void beginChange()
     {
-        final int changes = TableDescriptor.counts(capacity) + TableDescriptor.CHANGES_OFFSET;
+        final int changes = TableDescriptor.metadataOffset(capacity) + TableDescriptor.SEQUENCE_LOCK_OFFSET;
         memory.putLong(changes, memory.getLong(changes) + 1);
         VarHandle.storeStoreFence();
     }
 
     private void endChange()
     {
-        final int counts = TableDescriptor.counts(capacity);
+        final int counts = TableDescriptor.metadataOffset(capacity);
         memory.putLong(counts + TableDescriptor.LATEST_OFFSET, latestChange);
         memory.putLong(counts + TableDescriptor.USED_OFFSET, usedLength);
         memory.putLong(counts + TableDescriptor.COMPLETE_OFFSET, isComplete ? 1 : 0);
         counters.set(CounterDescriptor.TABLE_USED, usedLength);
-        final int changes = counts + TableDescriptor.CHANGES_OFFSET;
+        final int changes = counts + TableDescriptor.SEQUENCE_LOCK_OFFSET;
         memory.putLongRelease(changes, memory.getLong(changes) + 1);
     }
 

@@ -18,7 +18,7 @@ public final class TrustEntry
     {
     }
 
-    static boolean isOne(final DirectBuffer buffer, final int entry)
+    static boolean isTrustEntry(final DirectBuffer buffer, final int entry)
     {
         boolean isKey =
             EntryFlyweight.nameLength(buffer, entry) == 0 && EntryFlyweight.keyLength(buffer, entry) == KEY.capacity();

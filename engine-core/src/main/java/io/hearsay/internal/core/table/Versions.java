@@ -12,7 +12,7 @@ final class Versions
     static final long MAX_AHEAD_US = 3_600_000_000L;
 
     /** Lifetime of a tombstone. A node that was disconnected for longer may bring the key back. */
-    static final long REMOVED_US = 86_400_000_000L;
+    static final long TOMBSTONE_LIFETIME_US = 86_400_000_000L;
 
     /** Lets local writes replace an entry that is exactly at the bound, and absorbs small clock adjustments. */
     private static final long GRACE_US = 1_000_000L;
@@ -35,7 +35,8 @@ final class Versions
 
     static boolean isExpired(final DirectBuffer buffer, final int entry, final long nowUs)
     {
-        return EntryFlyweight.isRemoved(buffer, entry) && nowUs - EntryFlyweight.version(buffer, entry) > REMOVED_US;
+        return EntryFlyweight.isRemoved(buffer, entry) &&
+            nowUs - EntryFlyweight.version(buffer, entry) > TOMBSTONE_LIFETIME_US;
     }
 
     /** Returns the version for a write that replaces an entry. */

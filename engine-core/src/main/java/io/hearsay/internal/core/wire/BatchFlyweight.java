@@ -53,7 +53,7 @@ public final class BatchFlyweight
         PacketFlyweight.MAX_OVERHEAD_LENGTH - HEADER_LENGTH - ENTRY_HEADER_LENGTH;
 
     /** Maximum length of a batch with an authenticator. Such a batch cannot be split, so it must fit every path MTU. */
-    public static final int MAX_PROVEN_LENGTH = HEADER_LENGTH + ENTRY_HEADER_LENGTH + MAX_PAYLOAD_LENGTH;
+    public static final int MAX_AUTHENTICATED_LENGTH = HEADER_LENGTH + ENTRY_HEADER_LENGTH + MAX_PAYLOAD_LENGTH;
 
     public static final int MAX_COUNT = 0xFFFF;
 
@@ -67,9 +67,9 @@ public final class BatchFlyweight
     public static final int TABLE_TOPIC = Integer.MIN_VALUE + 2;
 
     /** Flag: an origin authenticator follows the last message of the batch. */
-    static final byte PROVEN = 0x10;
+    static final byte HAS_AUTHENTICATOR = 0x10;
 
-    private static final int PART = 0x8000;
+    private static final int FRAGMENT = 0x8000;
     private static final long PUBLISHED_MASK = (1L << 48) - 1;
 
     private BatchFlyweight()
@@ -98,7 +98,7 @@ public final class BatchFlyweight
         final MutableDirectBuffer buffer,
         final int offset,
         final DirectBuffer source,
-        final int run,
+        final int batch,
         final long origin,
         final long firstSequence,
         final int count)
@@ -106,8 +106,8 @@ public final class BatchFlyweight
         buffer.putLong(offset + ORIGIN_OFFSET, origin, BIG_ENDIAN);
         buffer.putLong(offset + FIRST_SEQUENCE_OFFSET, firstSequence, BIG_ENDIAN);
         // One 64-bit word contains the hop count, the flags and the publication time.
-        buffer.putLong(offset + HOPS_OFFSET, source.getLong(run + HOPS_OFFSET));
-        buffer.putInt(offset + TOPIC_OFFSET, source.getInt(run + TOPIC_OFFSET));
+        buffer.putLong(offset + HOPS_OFFSET, source.getLong(batch + HOPS_OFFSET));
+        buffer.putInt(offset + TOPIC_OFFSET, source.getInt(batch + TOPIC_OFFSET));
         count(buffer, offset, count);
     }
 
@@ -153,14 +153,14 @@ public final class BatchFlyweight
 
     public static boolean hasAuthenticator(final DirectBuffer buffer, final int offset)
     {
-        return (flags(buffer, offset) & PROVEN) != 0;
+        return (flags(buffer, offset) & HAS_AUTHENTICATOR) != 0;
     }
 
     public static void hasAuthenticator(
         final MutableDirectBuffer buffer, final int offset, final boolean hasAuthenticator)
     {
-        final int others = flags(buffer, offset) & ~PROVEN;
-        buffer.putByte(offset + FLAGS_OFFSET, (byte)(hasAuthenticator ? others | PROVEN : others));
+        final int others = flags(buffer, offset) & ~HAS_AUTHENTICATOR;
+        buffer.putByte(offset + FLAGS_OFFSET, (byte)(hasAuthenticator ? others | HAS_AUTHENTICATOR : others));
     }
 
     /** Returns the 48-bit publication time in epoch milliseconds, according to the origin's clock. */
@@ -187,7 +187,7 @@ public final class BatchFlyweight
 
     public static int entryLength(final DirectBuffer buffer, final int entryOffset)
     {
-        return buffer.getShort(entryOffset, BIG_ENDIAN) & ~PART & 0xFFFF;
+        return buffer.getShort(entryOffset, BIG_ENDIAN) & ~FRAGMENT & 0xFFFF;
     }
 
     public static void entryLength(final MutableDirectBuffer buffer, final int entryOffset, final int length)
@@ -204,7 +204,7 @@ public final class BatchFlyweight
     /** Marks the payload of an entry as a {@link FragmentFlyweight}. */
     public static void markFragment(final MutableDirectBuffer buffer, final int entryOffset)
     {
-        buffer.putShort(entryOffset, (short)(PART | entryLength(buffer, entryOffset)), BIG_ENDIAN);
+        buffer.putShort(entryOffset, (short)(FRAGMENT | entryLength(buffer, entryOffset)), BIG_ENDIAN);
     }
 
     public static int authenticatorLength(final DirectBuffer buffer, final int lengthOffset)

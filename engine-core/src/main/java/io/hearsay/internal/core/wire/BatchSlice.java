@@ -10,21 +10,21 @@ import org.agrona.MutableDirectBuffer;
 public final class BatchSlice
 {
     private DirectBuffer buffer;
-    private int run;
+    private int batch;
     private int skipped;
     private int entries;
     private int entriesLength;
     private int count;
-    private boolean isProven;
+    private boolean hasAuthenticator;
 
     /** Selects all messages except the first {@code skippedCount}. */
-    public void selectRest(final DirectBuffer source, final int runOffset, final int runEnd, final int skippedCount)
+    public void selectRest(final DirectBuffer source, final int batchOffset, final int batchEnd, final int skippedCount)
     {
-        wrap(source, runOffset, skippedCount);
-        count = BatchFlyweight.count(source, runOffset) - skippedCount;
-        isProven = skippedCount == 0 && BatchFlyweight.hasAuthenticator(source, runOffset);
-        entriesLength = isProven || !BatchFlyweight.hasAuthenticator(source, runOffset) ?
-            runEnd - entries : BatchFlyweight.skipEntries(source, entries, count) - entries;
+        wrap(source, batchOffset, skippedCount);
+        count = BatchFlyweight.count(source, batchOffset) - skippedCount;
+        hasAuthenticator = skippedCount == 0 && BatchFlyweight.hasAuthenticator(source, batchOffset);
+        entriesLength = hasAuthenticator || !BatchFlyweight.hasAuthenticator(source, batchOffset) ?
+            batchEnd - entries : BatchFlyweight.skipEntries(source, entries, count) - entries;
     }
 
     /**
@@ -33,14 +33,14 @@ public final class BatchSlice
      */
     public void select(
         final DirectBuffer source,
-        final int runOffset,
+        final int batchOffset,
         final int skippedCount,
         final int maxCount,
         final int maxLength)
     {
-        wrap(source, runOffset, skippedCount);
+        wrap(source, batchOffset, skippedCount);
         int end = BatchFlyweight.skipEntries(source, entries, 1);
-        isProven = false;
+        hasAuthenticator = false;
         count = 1;
         while (count < maxCount)
         {
@@ -59,9 +59,9 @@ public final class BatchSlice
     public void copyTo(final MutableDirectBuffer target, final int offset, final int hops)
     {
         BatchFlyweight.copyHeader(
-            target, offset, buffer, run, BatchFlyweight.origin(buffer, run), firstSequence(), count);
+            target, offset, buffer, batch, BatchFlyweight.origin(buffer, batch), firstSequence(), count);
         BatchFlyweight.hops(target, offset, hops);
-        BatchFlyweight.hasAuthenticator(target, offset, isProven);
+        BatchFlyweight.hasAuthenticator(target, offset, hasAuthenticator);
         target.putBytes(offset + BatchFlyweight.HEADER_LENGTH, buffer, entries, entriesLength);
     }
 
@@ -72,7 +72,7 @@ public final class BatchSlice
 
     public long firstSequence()
     {
-        return BatchFlyweight.firstSequence(buffer, run) + skipped;
+        return BatchFlyweight.firstSequence(buffer, batch) + skipped;
     }
 
     /** Returns the length of the batch that {@link #copyTo} writes. */
@@ -81,11 +81,11 @@ public final class BatchSlice
         return BatchFlyweight.HEADER_LENGTH + entriesLength;
     }
 
-    private void wrap(final DirectBuffer source, final int runOffset, final int skippedCount)
+    private void wrap(final DirectBuffer source, final int batchOffset, final int skippedCount)
     {
         buffer = source;
-        run = runOffset;
+        batch = batchOffset;
         skipped = skippedCount;
-        entries = BatchFlyweight.skipEntries(source, runOffset + BatchFlyweight.HEADER_LENGTH, skippedCount);
+        entries = BatchFlyweight.skipEntries(source, batchOffset + BatchFlyweight.HEADER_LENGTH, skippedCount);
     }
 }

@@ -41,42 +41,42 @@ public final class FragmentFlyweight
 
     public static void putHeader(
         final MutableDirectBuffer buffer,
-        final int part,
+        final int fragment,
         final int distance,
         final int offsetInMessage,
         final int messageLength)
     {
-        buffer.putInt(part + DISTANCE_OFFSET, distance, BIG_ENDIAN);
-        buffer.putInt(part + OFFSET_OFFSET, offsetInMessage, BIG_ENDIAN);
-        buffer.putInt(part + MESSAGE_LENGTH_OFFSET, messageLength, BIG_ENDIAN);
+        buffer.putInt(fragment + DISTANCE_OFFSET, distance, BIG_ENDIAN);
+        buffer.putInt(fragment + OFFSET_OFFSET, offsetInMessage, BIG_ENDIAN);
+        buffer.putInt(fragment + MESSAGE_LENGTH_OFFSET, messageLength, BIG_ENDIAN);
     }
 
-    public static int distance(final DirectBuffer buffer, final int part)
+    public static int distance(final DirectBuffer buffer, final int fragment)
     {
-        return buffer.getInt(part + DISTANCE_OFFSET, BIG_ENDIAN);
+        return buffer.getInt(fragment + DISTANCE_OFFSET, BIG_ENDIAN);
     }
 
-    public static int offsetInMessage(final DirectBuffer buffer, final int part)
+    public static int offsetInMessage(final DirectBuffer buffer, final int fragment)
     {
-        return buffer.getInt(part + OFFSET_OFFSET, BIG_ENDIAN);
+        return buffer.getInt(fragment + OFFSET_OFFSET, BIG_ENDIAN);
     }
 
-    public static int messageLength(final DirectBuffer buffer, final int part)
+    public static int messageLength(final DirectBuffer buffer, final int fragment)
     {
-        return buffer.getInt(part + MESSAGE_LENGTH_OFFSET, BIG_ENDIAN);
+        return buffer.getInt(fragment + MESSAGE_LENGTH_OFFSET, BIG_ENDIAN);
     }
 
     /** Returns true if a fragment is not empty, lies within its message, and has a consistent distance field. */
-    public static boolean isValid(final DirectBuffer buffer, final int part, final int length, final long sequence)
+    public static boolean isValid(final DirectBuffer buffer, final int fragment, final int length, final long sequence)
     {
         if (length <= HEADER_LENGTH)
         {
             return false;
         }
 
-        final int distance = distance(buffer, part);
-        return distance >= 0 && distance < sequence && (distance == 0) == (offsetInMessage(buffer, part) == 0) &&
-            isWithin(offsetInMessage(buffer, part), length - HEADER_LENGTH, messageLength(buffer, part));
+        final int distance = distance(buffer, fragment);
+        return distance >= 0 && distance < sequence && (distance == 0) == (offsetInMessage(buffer, fragment) == 0) &&
+            isWithin(offsetInMessage(buffer, fragment), length - HEADER_LENGTH, messageLength(buffer, fragment));
     }
 
     /** Returns true if a byte range is a proper subrange of a message that does not exceed the maximum length. */

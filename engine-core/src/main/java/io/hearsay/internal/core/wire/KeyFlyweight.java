@@ -40,8 +40,8 @@ public final class KeyFlyweight
     /** Length of the longest handshake message. Shorter messages are padded with zeros. */
     public static final int MESSAGE_LENGTH = 112;
 
-    private static final int HELD_KEY_OFFSET = Integer.BYTES;
-    public static final int KIND_OFFSET = HELD_KEY_OFFSET + Integer.BYTES;
+    private static final int KNOWN_KEY_OFFSET = Integer.BYTES;
+    public static final int KIND_OFFSET = KNOWN_KEY_OFFSET + Integer.BYTES;
     public static final int MESSAGE_OFFSET = KIND_OFFSET + Byte.BYTES;
     public static final int LENGTH = MESSAGE_OFFSET + MESSAGE_LENGTH;
 
@@ -54,12 +54,12 @@ public final class KeyFlyweight
         final MutableDirectBuffer buffer,
         final int offset,
         final int newestKey,
-        final int heldKey,
+        final int knownKey,
         final int kind,
         final byte[] message)
     {
         buffer.putInt(offset, newestKey, BIG_ENDIAN);
-        buffer.putInt(offset + HELD_KEY_OFFSET, heldKey, BIG_ENDIAN);
+        buffer.putInt(offset + KNOWN_KEY_OFFSET, knownKey, BIG_ENDIAN);
         buffer.putByte(offset + KIND_OFFSET, (byte)kind);
         buffer.setMemory(offset + MESSAGE_OFFSET, MESSAGE_LENGTH, (byte)0);
         if (message != null)
@@ -79,9 +79,9 @@ public final class KeyFlyweight
         return buffer.getInt(offset, BIG_ENDIAN);
     }
 
-    public static int heldKey(final DirectBuffer buffer, final int offset)
+    public static int knownKey(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getInt(offset + HELD_KEY_OFFSET, BIG_ENDIAN);
+        return buffer.getInt(offset + KNOWN_KEY_OFFSET, BIG_ENDIAN);
     }
 
     public static int kind(final DirectBuffer buffer, final int offset)

@@ -60,9 +60,9 @@ public final class PacketValidator
     }
 
     /** Returns true if the flags of a batch contain no unknown critical flag. */
-    public static boolean areRunFlagsKnown(final byte flags)
+    public static boolean areBatchFlagsKnown(final byte flags)
     {
-        return (flags & CRITICAL_FLAGS & ~BatchFlyweight.PROVEN) == 0;
+        return (flags & CRITICAL_FLAGS & ~BatchFlyweight.HAS_AUTHENTICATOR) == 0;
     }
 
     /** Validates the plaintext body of an authenticated packet. */
@@ -71,7 +71,7 @@ public final class PacketValidator
         switch (type)
         {
             case PacketFlyweight.PUSH_MESSAGE:
-                return areRunsValid(buffer, offset, length);
+                return areBatchesValid(buffer, offset, length);
 
             case PacketFlyweight.PUSH_ACK:
                 return length >= AckFlyweight.TO_LENGTH && (length - AckFlyweight.TO_LENGTH) % AckFlyweight.LENGTH == 0;
@@ -84,7 +84,7 @@ public final class PacketValidator
                     areRangesValid(buffer, offset + RangeFlyweight.TO_LENGTH, length - RangeFlyweight.TO_LENGTH);
 
             case PacketFlyweight.PULL_RESPONSE:
-                return length > 0 && areRunsValid(buffer, offset, length);
+                return length > 0 && areBatchesValid(buffer, offset, length);
 
             case PacketFlyweight.KEY_EXCHANGE:
                 return length == KeyFlyweight.LENGTH &&
@@ -110,7 +110,7 @@ public final class PacketValidator
         {
             return MALFORMED;
         }
-        if (!areRunFlagsKnown(BatchFlyweight.flags(buffer, offset)))
+        if (!areBatchFlagsKnown(BatchFlyweight.flags(buffer, offset)))
         {
             return UNKNOWN_FLAG;
         }
@@ -139,17 +139,17 @@ public final class PacketValidator
             at = payload + length;
         }
 
-        return BatchFlyweight.hasAuthenticator(buffer, offset) ? endOfProof(buffer, at, end) : at;
+        return BatchFlyweight.hasAuthenticator(buffer, offset) ? endOfAuthenticator(buffer, at, end) : at;
     }
 
-    private static int endOfProof(final DirectBuffer buffer, final int at, final int end)
+    private static int endOfAuthenticator(final DirectBuffer buffer, final int at, final int end)
     {
-        final int proof = at + BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH;
-        return proof <= end && BatchFlyweight.authenticatorLength(buffer, at) <= end - proof ?
-            proof + BatchFlyweight.authenticatorLength(buffer, at) : MALFORMED;
+        final int authenticator = at + BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH;
+        return authenticator <= end && BatchFlyweight.authenticatorLength(buffer, at) <= end - authenticator ?
+            authenticator + BatchFlyweight.authenticatorLength(buffer, at) : MALFORMED;
     }
 
-    private static boolean areRunsValid(final DirectBuffer buffer, final int offset, final int length)
+    private static boolean areBatchesValid(final DirectBuffer buffer, final int offset, final int length)
     {
         final int end = offset + length;
         int at = offset;

@@ -403,7 +403,7 @@ class JournalResponderTest
         }
 
         @Override
-        public boolean ask(final long token, final long origin, final long first, final long last)
+        public boolean requestRead(final long token, final long origin, final long first, final long last)
         {
             if (isRefusing)
             {

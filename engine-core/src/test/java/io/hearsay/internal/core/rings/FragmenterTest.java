@@ -53,7 +53,7 @@ class FragmenterTest
     {
         assertTrue(Fragmenter.write(ring, 7, 0, message, 0, CAPACITY / 2) > 0);
         final long position = ring.producerPosition();
-        assertEquals(Fragmenter.NO_ROOM, Fragmenter.write(ring, 7, 0, message, 0, CAPACITY / 2));
+        assertEquals(Fragmenter.FULL, Fragmenter.write(ring, 7, 0, message, 0, CAPACITY / 2));
         assertEquals(position, ring.producerPosition());
     }
 

@@ -32,7 +32,7 @@ class MemberEntryTest
         final String expected = "0".repeat(32) + "00" + "00" + "0008" + "fedcba9876543210" +
             HexFormat.of().formatHex(value);
         assertEquals(expected, HexFormat.of().formatHex(Arrays.copyOf(buffer.byteArray(), length)));
-        assertTrue(MemberEntry.isOne(buffer, 0));
+        assertTrue(MemberEntry.isMemberEntry(buffer, 0));
         assertEquals(0xfedcba9876543210L, MemberEntry.nodeId(buffer, 0));
         assertEquals(new MemberEntry(facts, new byte[]{1, 2}), read(value));
     }
@@ -40,8 +40,9 @@ class MemberEntryTest
     @Test
     void shouldReadWhateverAnotherNodeWrites()
     {
-        assertEquals(Map.of("a", "", "b", "="), read("x\n=y\na=\nb==\n\n".getBytes(StandardCharsets.UTF_8)).facts());
-        assertEquals(Map.of("a", "b"), read("a=b".getBytes(StandardCharsets.UTF_8)).facts());
+        assertEquals(
+            Map.of("a", "", "b", "="), read("x\n=y\na=\nb==\n\n".getBytes(StandardCharsets.UTF_8)).attributes());
+        assertEquals(Map.of("a", "b"), read("a=b".getBytes(StandardCharsets.UTF_8)).attributes());
         assertArrayEquals(new byte[0], read(new byte[0]).metadata());
         assertEquals(0, read("started=soon\n\n".getBytes(StandardCharsets.UTF_8)).startedMs());
         assertEquals(7, read("started=7\n\n".getBytes(StandardCharsets.UTF_8)).startedMs());

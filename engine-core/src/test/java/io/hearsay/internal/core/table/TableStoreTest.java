@@ -61,11 +61,11 @@ class TableStoreTest
 
         for (int i = 0; i < 3_000; i++)
         {
-            assertTrue(put("b", "x".repeat(100), 10 + i, 1, Versions.REMOVED_US + 7));
+            assertTrue(put("b", "x".repeat(100), 10 + i, 1, Versions.TOMBSTONE_LIFETIME_US + 7));
         }
 
-        assertFalse(remove("a", 6, Versions.REMOVED_US + 7));
-        assertTrue(put("a", "1", 5, 1, Versions.REMOVED_US + 7));
+        assertFalse(remove("a", 6, Versions.TOMBSTONE_LIFETIME_US + 7));
+        assertTrue(put("a", "1", 5, 1, Versions.TOMBSTONE_LIFETIME_US + 7));
     }
 
     @Test
@@ -392,7 +392,7 @@ class TableStoreTest
                 final int at = random.nextInt(i % 2 == 0 ? LENGTH : memory.capacity() - 4);
                 memory.putInt(at, random.nextInt() >>> random.nextInt(32));
             }
-            memory.putLong(TableDescriptor.counts(LENGTH), 0);
+            memory.putLong(TableDescriptor.metadataOffset(LENGTH), 0);
             get("key " + i % 300);
             try
             {

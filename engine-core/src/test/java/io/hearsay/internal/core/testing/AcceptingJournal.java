@@ -59,7 +59,7 @@ public class AcceptingJournal implements MessageJournal
     }
 
     @Override
-    public boolean ask(final long token, final long origin, final long first, final long last)
+    public boolean requestRead(final long token, final long origin, final long first, final long last)
     {
         if (questionCount == MAX_QUESTIONS)
         {

@@ -160,7 +160,7 @@ public final class TestPort implements ClientPort
     }
 
     @Override
-    public boolean deliversOwn()
+    public boolean deliversLocal()
     {
         return deliversOwn;
     }

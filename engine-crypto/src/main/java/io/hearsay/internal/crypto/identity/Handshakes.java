@@ -110,7 +110,7 @@ public final class Handshakes implements SenderKeys
     }
 
     @Override
-    public int ownKeyId()
+    public int localKeyId()
     {
         return nodeKeys.ownKeyId();
     }
@@ -122,7 +122,7 @@ public final class Handshakes implements SenderKeys
     }
 
     @Override
-    public void draw(final long nodeId)
+    public void generateKey(final long nodeId)
     {
         onId(nodeId);
         endDialogs(); // what is left of them could open keys that are older than this
@@ -130,13 +130,13 @@ public final class Handshakes implements SenderKeys
     }
 
     @Override
-    public void use()
+    public void activateKey()
     {
         nodeKeys.use();
     }
 
     @Override
-    public boolean ask(final long peerId, final int address)
+    public boolean initiate(final long peerId, final int address)
     {
         final Dialog dialog = dialog(peerId, address, true);
         final Side side = dialog.asking;
@@ -163,7 +163,7 @@ public final class Handshakes implements SenderKeys
     }
 
     @Override
-    public boolean answer(
+    public boolean respond(
         final int kind,
         final long peerId,
         final int address,
@@ -393,7 +393,7 @@ public final class Handshakes implements SenderKeys
         }
         if (next.isEmpty() || !next.get().isNewerThan(list))
         {
-            return LIST_REFUSED;
+            return LIST_REJECTED;
         }
 
         list = next.get();

@@ -117,7 +117,7 @@ public final class MacVector implements OriginAuthenticator, AutoCloseable
     }
 
     @Override
-    public void prove(final long origin, final MutableDirectBuffer buffer, final int offset, final int runLength)
+    public void authenticate(final long origin, final MutableDirectBuffer buffer, final int offset, final int runLength)
     {
         digest(origin, buffer, offset, runLength);
         for (int i = 0, at = offset + runLength; at < offset + runLength + length; i++, at += Long.BYTES)

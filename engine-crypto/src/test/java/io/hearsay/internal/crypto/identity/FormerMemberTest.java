@@ -140,7 +140,7 @@ class FormerMemberTest
             BatchFlyweight.hasAuthenticator(packet, run, true);
             BatchFlyweight.authenticatorLength(packet, end, proof.length());
             final int proofAt = end + BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH;
-            proof.prove(origin, packet, run, proofAt - run);
+            proof.authenticate(origin, packet, run, proofAt - run);
             return proofAt + proof.length();
         }
     }

@@ -79,7 +79,7 @@ class GoldenExchangeTest
             KeyFlyweight.put(
                 packet,
                 PacketFlyweight.BODY_OFFSET,
-                handshakes.ownKeyId(),
+                handshakes.localKeyId(),
                 handshakes.keyId(receiver.id),
                 kind,
                 message);
@@ -106,7 +106,7 @@ class GoldenExchangeTest
         {
             final byte[] body = value(question + ".body");
             final int kind = KeyFlyweight.kind(new UnsafeBuffer(body), 0);
-            assertTrue(kind == KeyFlyweight.OFFER ? handshakes.ask(sender.id, 0) : handshakes.answer(
+            assertTrue(kind == KeyFlyweight.OFFER ? handshakes.initiate(sender.id, 0) : handshakes.respond(
                 kind, sender.id, 0, clusterKeyId, new UnsafeBuffer(body), KeyFlyweight.MESSAGE_OFFSET));
             assertEquals(
                 1, handshakes.poll((next, peerId, address, message) -> shouldSend(name, sender, next, message)));

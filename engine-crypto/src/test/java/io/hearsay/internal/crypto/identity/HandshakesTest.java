@@ -65,7 +65,7 @@ class HandshakesTest
     {
         final long peerId = node == asking ? ANSWERING : ASKING;
         final boolean isTaken = kind == KeyFlyweight.OFFER ?
-            node.ask(peerId, 0) : node.answer(kind, peerId, 0, clusterKeyId, said, 0);
+            node.initiate(peerId, 0) : node.respond(kind, peerId, 0, clusterKeyId, said, 0);
         node.poll((sent, id, address, message) ->
         {
             assertEquals(nextKind, sent);
@@ -83,8 +83,8 @@ class HandshakesTest
         assertTrue(step(asking, KeyFlyweight.GIVE, KeyFlyweight.RETURN));
         assertTrue(step(answering, KeyFlyweight.RETURN, KeyFlyweight.HAVE));
 
-        assertEquals(answering.ownKeyId(), asking.keyId(ANSWERING));
-        assertEquals(asking.ownKeyId(), answering.keyId(ASKING));
+        assertEquals(answering.localKeyId(), asking.keyId(ANSWERING));
+        assertEquals(asking.localKeyId(), answering.keyId(ASKING));
     }
 
     /** Or what is left of it could open, much later, the keys that were given by it. */
@@ -94,7 +94,7 @@ class HandshakesTest
         step(asking, KeyFlyweight.OFFER, KeyFlyweight.ASK);
         step(answering, KeyFlyweight.ASK, KeyFlyweight.GIVE);
         step(asking, KeyFlyweight.GIVE, KeyFlyweight.RETURN);
-        answering.draw(ANSWERING);
+        answering.generateKey(ANSWERING);
 
         assertFalse(step(answering, KeyFlyweight.RETURN, KeyFlyweight.HAVE));
     }

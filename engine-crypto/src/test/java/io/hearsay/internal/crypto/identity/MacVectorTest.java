@@ -66,7 +66,7 @@ class MacVectorTest
     void shouldConvinceEachMemberOfTheOriginAlone()
     {
         buffer.putBytes(OFFSET, bytes(RUN_LENGTH));
-        first.prove(ORIGIN, buffer, OFFSET, RUN_LENGTH);
+        first.authenticate(ORIGIN, buffer, OFFSET, RUN_LENGTH);
 
         assertEquals(24, first.length());
         assertEquals(VALID, verify(first, ORIGIN), "in a later life");
@@ -82,7 +82,7 @@ class MacVectorTest
     void shouldCoverEverythingButTheHops()
     {
         buffer.putBytes(OFFSET, bytes(RUN_LENGTH));
-        first.prove(ORIGIN, buffer, OFFSET, RUN_LENGTH);
+        first.authenticate(ORIGIN, buffer, OFFSET, RUN_LENGTH);
         for (int i = 0; i < RUN_LENGTH + first.length(); i++)
         {
             final boolean isOpen = i == BatchFlyweight.HOPS_OFFSET ||
@@ -97,7 +97,7 @@ class MacVectorTest
     @Test
     void shouldRefuseWhatAnotherMemberMade()
     {
-        second.prove(ORIGIN, buffer, OFFSET, RUN_LENGTH);
+        second.authenticate(ORIGIN, buffer, OFFSET, RUN_LENGTH);
 
         assertEquals(INVALID, verify(first, ORIGIN));
         assertEquals(INVALID, verify(proof(2, ofThree), ORIGIN));
@@ -108,11 +108,11 @@ class MacVectorTest
     {
         final TrustList ofFour = list(4);
         final MacVector fourth = proof(3, ofFour);
-        first.prove(ORIGIN, buffer, OFFSET, RUN_LENGTH);
+        first.authenticate(ORIGIN, buffer, OFFSET, RUN_LENGTH);
         assertEquals(TOO_OLD, verify(fourth, ORIGIN));
 
         first.update(ofFour);
-        first.prove(ORIGIN, buffer, OFFSET, RUN_LENGTH);
+        first.authenticate(ORIGIN, buffer, OFFSET, RUN_LENGTH);
         assertEquals(32, first.length());
         assertEquals(VALID, verify(fourth, ORIGIN));
         assertEquals(VALID, verify(second, ORIGIN), "before it knows the new list");
@@ -120,7 +120,7 @@ class MacVectorTest
         second.update(ofFour.remove("node-0", operator));
         assertEquals(VALID, verify(second, ORIGIN), "published before the removal");
         first.update(ofFour.remove("node-1", operator));
-        first.prove(ORIGIN, buffer, OFFSET, RUN_LENGTH);
+        first.authenticate(ORIGIN, buffer, OFFSET, RUN_LENGTH);
         assertEquals(INVALID, verify(second, ORIGIN));
         assertEquals(VALID, verify(fourth, ORIGIN));
     }
@@ -128,7 +128,7 @@ class MacVectorTest
     @Test
     void shouldRefuseAnyOtherLength()
     {
-        first.prove(ORIGIN, buffer, OFFSET, RUN_LENGTH);
+        first.authenticate(ORIGIN, buffer, OFFSET, RUN_LENGTH);
         for (int length = 0; length < 300; length++)
         {
             final boolean isProof = length > 0 && length <= 256 && length % 8 == 0;
@@ -149,7 +149,7 @@ class MacVectorTest
             list = list.add("node-" + i, identities[i].publicKey(), operator);
         }
         buffer.putBytes(OFFSET, filled(4, RUN_LENGTH));
-        proof(0, list).prove(ORIGIN, buffer, OFFSET, RUN_LENGTH);
+        proof(0, list).authenticate(ORIGIN, buffer, OFFSET, RUN_LENGTH);
         final byte[] proof = new byte[first.length()];
         buffer.getBytes(OFFSET + RUN_LENGTH, proof);
 
@@ -238,7 +238,7 @@ class MacVectorTest
         for (int i = 0; i < count; i++)
         {
             buffer.putLong(OFFSET, i, BIG_ENDIAN);
-            first.prove(ORIGIN, buffer, OFFSET, RUN_LENGTH);
+            first.authenticate(ORIGIN, buffer, OFFSET, RUN_LENGTH);
             assertEquals(VALID, verify(second, ORIGIN));
             first.hash(buffer, OFFSET, RUN_LENGTH, hash);
             assertEquals(first.mac(1, hash), second.mac(0, hash));

@@ -78,7 +78,7 @@ class SenderKeyScenarioTest
         {
             cluster.nodes.dutyCycle(100 * MS_NS).start(3);
             cluster.nodes.run(3_599 * SECOND_NS);
-            final List<Integer> before = cluster.handshakes.stream().map(Handshakes::ownKeyId).toList();
+            final List<Integer> before = cluster.handshakes.stream().map(Handshakes::localKeyId).toList();
             for (int i = 0; i < 3_000; i++)
             {
                 cluster.nodes.node(i % 3).client().offer("message " + i);
@@ -88,7 +88,7 @@ class SenderKeyScenarioTest
 
             for (int i = 0; i < 3; i++)
             {
-                assertNotEquals(before.get(i), cluster.handshakes.get(i).ownKeyId());
+                assertNotEquals(before.get(i), cluster.handshakes.get(i).localKeyId());
                 assertEquals(0, cluster.nodes.node(i).counter(CounterDescriptor.REJECTED_UNKNOWN_KEY));
                 assertEquals(0, cluster.nodes.node(i).counter(CounterDescriptor.RETRANSMITS));
             }

@@ -90,7 +90,7 @@ class ClientTerminationScenarioTest
         stuck.rate(SimulatedClient.UNLIMITED);
         final int all = offered;
         cluster.runUntil(() -> leaving.isClosed() && stuck.messages().size() == all, 20 * SECOND_NS);
-        assertEquals(isDead ? ClientPort.CLOSED_SILENT : ClientPort.CLOSED_BY_CLIENT, leaving.closedReason());
+        assertEquals(isDead ? ClientPort.CLOSED_TIMED_OUT : ClientPort.CLOSED_BY_CLIENT, leaving.closedReason());
         assertEquals(0, node.counter(CounterDescriptor.PUBLICATIONS_ABANDONED));
         cluster.assertNoErrors();
     }
@@ -116,7 +116,7 @@ class ClientTerminationScenarioTest
         cluster.run(10 * MS_NS);
 
         assertEquals(List.of("before", "behind a claim", "behind a hole"), texts(cluster));
-        assertClosed(node, dead, ClientPort.CLOSED_SILENT);
+        assertClosed(node, dead, ClientPort.CLOSED_TIMED_OUT);
         assertEquals(1, node.counter(CounterDescriptor.CLIENT_TIMEOUTS));
         assertEquals(open, node.counter(CounterDescriptor.PUBLICATIONS_ABANDONED));
         assertFalse(node.agent().abandon(dead.id()));
@@ -162,7 +162,7 @@ class ClientTerminationScenarioTest
             cluster.run(20 * MS_NS);
 
             assertEquals(expected, texts(cluster));
-            assertClosed(node, dead, ClientPort.CLOSED_SILENT);
+            assertClosed(node, dead, ClientPort.CLOSED_TIMED_OUT);
             assertEquals(open, node.counter(CounterDescriptor.PUBLICATIONS_ABANDONED));
         });
     }
@@ -239,7 +239,7 @@ class ClientTerminationScenarioTest
             leaveHole(undead, 64); // each time before the engine sees that the ring is empty
         }
 
-        assertClosed(node, undead, ClientPort.CLOSED_SILENT);
+        assertClosed(node, undead, ClientPort.CLOSED_TIMED_OUT);
         assertTrue(node.counter(CounterDescriptor.PUBLICATIONS_ABANDONED) <= 5 * 64);
     }
 
@@ -257,7 +257,7 @@ class ClientTerminationScenarioTest
 
             cluster.run(10 * MS_NS);
 
-            assertClosed(node, dead, tail < 0 ? ClientPort.CLOSED_SILENT : ClientPort.CLOSED_CORRUPT);
+            assertClosed(node, dead, tail < 0 ? ClientPort.CLOSED_TIMED_OUT : ClientPort.CLOSED_CORRUPT);
             assertEquals(tail < 0 ? 0 : 1, node.counter(CounterDescriptor.CLIENTS_CORRUPT), "tail " + tail);
         }
     }

@@ -51,7 +51,7 @@ public final class FakePeer
     {
         final long nowUs = node.clock().microTime();
         final int length = TestMembers.entry("fake", address).put(packet, 0, nodeId);
-        node.agent().state().table.keep(packet, length, nowUs, nodeId, nowUs);
+        node.agent().state().table.storeUnpublished(packet, length, nowUs, nodeId, nowUs);
     }
 
     /**

@@ -137,7 +137,8 @@ final class ConvergenceCheck
             {
                 final SimulatedNode origin = origins.get(i);
                 final long published = publishedFor(client, origin);
-                final long first = origin == node && !client.deliversOwn() ? published + 1 : firstOwed(client, origin);
+                final long first =
+                    origin == node && !client.deliversLocal() ? published + 1 : firstOwed(client, origin);
                 final long owed = ledger.nextOwed(client, origin.nodeId(), first, published);
                 if (owed <= published)
                 {
@@ -190,7 +191,7 @@ final class ConvergenceCheck
         {
             received += client.receivedCount();
             final boolean getsAll = client.attachedNs() == node.startNs() && client.topics() == null &&
-                !client.deliversOwn() && !client.isClosed() && !client.isDead() &&
+                !client.deliversLocal() && !client.isClosed() && !client.isDead() &&
                 node.counter(CounterDescriptor.GAPS_ORDER) == 0;
             final long reported = client.lostCount(DeliveryDescriptor.GAP_CAUSE_LOST) + missedCount(client);
             if (getsAll && accepted + declared != client.receivedCount() + reported)

@@ -263,7 +263,7 @@ public final class DeliveryLedger
         require(account.received.add(sequence, sequence), client, "got a message twice", origin, sequence);
         require(!account.restored.contains(sequence), client, "got again what it had journaled", origin, sequence);
         require(!account.gaps.contains(sequence), client, "got what it was told to be lost", origin, sequence);
-        require(client.deliversOwn() || origin != client.node().nodeId(), client, "got its own", origin, sequence);
+        require(client.deliversLocal() || origin != client.node().nodeId(), client, "got its own", origin, sequence);
         if (client.isOrdered())
         {
             final Account order = account(client, message.origin());

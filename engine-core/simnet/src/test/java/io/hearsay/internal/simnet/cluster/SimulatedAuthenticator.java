@@ -48,7 +48,7 @@ public final class SimulatedAuthenticator implements OriginAuthenticator
     }
 
     @Override
-    public void prove(final long origin, final MutableDirectBuffer buffer, final int offset, final int length)
+    public void authenticate(final long origin, final MutableDirectBuffer buffer, final int offset, final int length)
     {
         final long hash = hash(origin, buffer, offset, length);
         for (int i = 0; i < members.count; i++)

@@ -467,7 +467,7 @@ public final class SimulatedClient implements PublishingClient
     }
 
     @Override
-    public boolean deliversOwn()
+    public boolean deliversLocal()
     {
         return deliversOwn;
     }

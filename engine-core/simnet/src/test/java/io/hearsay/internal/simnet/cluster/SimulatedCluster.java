@@ -733,7 +733,7 @@ public final class SimulatedCluster
         private long count()
         {
             return !client.node().isRunning() || !origin.isRunning() || client.closedReason() != 0 ||
-                origin == client.node() && !client.deliversOwn() ? 0 :
+                origin == client.node() && !client.deliversLocal() ? 0 :
                 ledger.wantedCount(client, origin.nodeId()) - received();
         }
 

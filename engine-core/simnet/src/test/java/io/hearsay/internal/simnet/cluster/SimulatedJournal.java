@@ -268,7 +268,7 @@ public final class SimulatedJournal implements MessageJournal
     }
 
     @Override
-    public boolean ask(final long token, final long origin, final long first, final long last)
+    public boolean requestRead(final long token, final long origin, final long first, final long last)
     {
         if (isFailed || questions.size() >= maxQuestions)
         {

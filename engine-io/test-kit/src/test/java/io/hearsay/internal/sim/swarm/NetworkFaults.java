@@ -128,7 +128,7 @@ final class NetworkFaults
     void dropMulticast(final int slot, final Duration duration)
     {
         final SimulatedTransport transport = transport(slot);
-        if (transport.hasGroup())
+        if (transport.hasMulticast())
         {
             cluster.fault(cluster.node(slot) + " receives no multicast", duration);
             transport.group(0);
