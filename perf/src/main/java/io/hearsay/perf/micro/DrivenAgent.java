@@ -14,8 +14,8 @@ import io.hearsay.internal.core.testing.TestCounters;
 import io.hearsay.internal.core.testing.TestMembers;
 
 /**
- * A whole agent with the system's clocks, between a {@link RingClient} and a {@link FakeWire}, all on one thread: what
- * the protocol costs without kernel and cipher.
+ * A whole agent with the system's clocks, between a {@link RingClient} and a {@link BenchmarkPeers}, all on one thread:
+ * what the protocol costs without kernel and cipher.
  */
 final class DrivenAgent
 {
@@ -47,15 +47,15 @@ final class DrivenAgent
 
     private final EngineCounters counters = TestCounters.create(STATUS_ROWS);
     private final RingClient client = new RingClient(MESSAGE_LENGTH);
-    private final FakeWire wire;
+    private final BenchmarkPeers wire;
     private final GossipAgent agent;
-    private final FakeWire.Push[] signsOfLife;
+    private final BenchmarkPeers.Push[] signsOfLife;
     private Throwable error;
 
     /** An agent that has met its peers. */
     DrivenAgent(final int peerCount, final Settings settings)
     {
-        wire = new FakeWire(peerCount, NODE_ID, MESSAGE_LENGTH);
+        wire = new BenchmarkPeers(peerCount, NODE_ID, MESSAGE_LENGTH);
         final long startUs = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
         final long startNs = System.nanoTime();
         wire.nowUs(startUs);
@@ -69,7 +69,7 @@ final class DrivenAgent
             settings.conclude(),
             counters,
             (throwable) -> error = throwable), TestMembers.LOCAL);
-        signsOfLife = new FakeWire.Push[peerCount];
+        signsOfLife = new BenchmarkPeers.Push[peerCount];
         final String[] addresses = new String[peerCount];
         for (int i = 0; i < peerCount; i++)
         {
@@ -93,7 +93,7 @@ final class DrivenAgent
         return nowUs;
     }
 
-    FakeWire wire()
+    BenchmarkPeers wire()
     {
         return wire;
     }
@@ -122,7 +122,7 @@ final class DrivenAgent
         for (int i = 0; i < signsOfLife.length; i++)
         {
             wire.queue(signsOfLife[i]);
-            if ((i + 1) % FakeWire.MAX_QUEUED == 0)
+            if ((i + 1) % BenchmarkPeers.MAX_QUEUED == 0)
             {
                 cycle();
             }

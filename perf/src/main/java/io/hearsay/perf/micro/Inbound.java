@@ -13,16 +13,16 @@ final class Inbound
     private static final int PUSHING_PEERS = 7;
 
     private final DrivenAgent agent;
-    private final FakeWire.Push[] single;
-    private final FakeWire.Push[] packed;
+    private final BenchmarkPeers.Push[] single;
+    private final BenchmarkPeers.Push[] packed;
     private int nextPeer;
     private long receivedCount;
 
     Inbound(final int peerCount, final Settings settings)
     {
         agent = new DrivenAgent(peerCount, settings);
-        single = new FakeWire.Push[Math.min(PUSHING_PEERS, peerCount)];
-        packed = new FakeWire.Push[single.length];
+        single = new BenchmarkPeers.Push[Math.min(PUSHING_PEERS, peerCount)];
+        packed = new BenchmarkPeers.Push[single.length];
         Arrays.setAll(single, (peer) -> agent.wire().newPush(peer, 1));
         Arrays.setAll(packed, (peer) -> agent.wire().newPush(peer, DrivenAgent.PACKED));
     }

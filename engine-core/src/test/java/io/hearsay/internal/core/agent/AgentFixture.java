@@ -4,8 +4,8 @@ import java.util.List;
 
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.testing.Datagram;
 import io.hearsay.internal.core.testing.FakeTransport;
+import io.hearsay.internal.core.testing.PacketBuilder;
 import io.hearsay.internal.core.testing.TestMembers;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
@@ -40,7 +40,7 @@ public final class AgentFixture
         agent.doWork();
     }
 
-    public void receive(final int address, final Datagram datagram)
+    public void receive(final int address, final PacketBuilder datagram)
     {
         node.transport.receive(address, datagram.bytes());
         run(MS_NS);

@@ -1,7 +1,7 @@
 package io.hearsay.internal.core.agent;
 
-import io.hearsay.internal.core.testing.Datagram;
 import io.hearsay.internal.core.testing.FuzzBytes;
+import io.hearsay.internal.core.testing.PacketBuilder;
 import io.hearsay.internal.core.wire.AckFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 
@@ -36,7 +36,7 @@ final class FuzzPacketDecoder
 
     byte[] messages(final FuzzBytes bytes, final byte type)
     {
-        final Datagram datagram = datagram(bytes, type);
+        final PacketBuilder datagram = datagram(bytes, type);
         int room = PacketFlyweight.MAX_PACKET_LENGTH - 200;
         for (int i = bytes.below(4); i > 0; i--)
         {
@@ -56,7 +56,7 @@ final class FuzzPacketDecoder
 
     byte[] acks(final FuzzBytes bytes)
     {
-        final Datagram datagram = datagram(bytes, PacketFlyweight.PUSH_ACK).to(to(bytes));
+        final PacketBuilder datagram = datagram(bytes, PacketFlyweight.PUSH_ACK).to(to(bytes));
         for (int i = bytes.below(8); i > 0; i--)
         {
             final int choice = bytes.nextByte();
@@ -68,7 +68,7 @@ final class FuzzPacketDecoder
 
     byte[] ranges(final FuzzBytes bytes, final byte type)
     {
-        final Datagram datagram = datagram(bytes, type);
+        final PacketBuilder datagram = datagram(bytes, type);
         if (type == PacketFlyweight.PULL_REQUEST)
         {
             datagram.to(to(bytes));
@@ -82,14 +82,14 @@ final class FuzzPacketDecoder
         return datagram.bytes();
     }
 
-    private Datagram datagram(final FuzzBytes bytes, final byte type)
+    private PacketBuilder datagram(final FuzzBytes bytes, final byte type)
     {
         final int choice = bytes.nextByte();
         final int peer = choice % PEERS;
         world.nowUs++;
         final long number = choice < 200 ? packetNumbers[peer]++ : bytes.nextLong();
         final long sender = choice < 240 ? 1 + peer : bytes.nextLong();
-        return Datagram.of(type, sender, number, choice < 250 ? world.nowUs : bytes.nextLong());
+        return PacketBuilder.of(type, sender, number, choice < 250 ? world.nowUs : bytes.nextLong());
     }
 
     private static long to(final FuzzBytes bytes)

@@ -10,8 +10,8 @@ import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.spi.PacketTransport;
-import io.hearsay.internal.core.testing.Datagram;
 import io.hearsay.internal.core.testing.FakeTransport;
+import io.hearsay.internal.core.testing.PacketBuilder;
 import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.core.testing.TestMembers;
@@ -203,7 +203,7 @@ class GossipAgentTest
         assertEquals(1, node.count(CounterDescriptor.REFLECTED));
         assertTrue(node.transport.takeSent().isEmpty());
 
-        node.transport.receive(ADDRESS, Datagram.of(PUSH, NodeFixture.NODE_ID, 1_000, node.nowUs).bytes());
+        node.transport.receive(ADDRESS, PacketBuilder.of(PUSH, NodeFixture.NODE_ID, 1_000, node.nowUs).bytes());
         node.transport.receive(ADDRESS, node.from(PEER, PUSH).run(9, 1, 1, payload(1)).bytes());
         agent.doWork();
         assertTrue(node.transport.takeSent().isEmpty(), "a nonce must never repeat");
@@ -327,7 +327,7 @@ class GossipAgentTest
                 .set(EngineOption.RECEIVE_WINDOW, 1_024)
                 .set(EngineOption.GAP_TIMEOUT, 20 * MS_NS);
             final GossipAgent tested = new GossipAgent(other.context(settings), TestMembers.LOCAL);
-            final HostilePeer peer = new HostilePeer(other, random);
+            final RandomPacketsTest peer = new RandomPacketsTest(other, random);
             for (int i = 0; i < 5_000; i++)
             {
                 peer.speak();
@@ -372,7 +372,7 @@ class GossipAgentTest
         agent.doWork();
     }
 
-    private void receive(final Datagram datagram)
+    private void receive(final PacketBuilder datagram)
     {
         receive(ADDRESS, datagram.bytes());
     }

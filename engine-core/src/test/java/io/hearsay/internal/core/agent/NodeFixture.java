@@ -9,8 +9,8 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.GossipContext;
 import io.hearsay.internal.core.spi.MessageJournal;
-import io.hearsay.internal.core.testing.Datagram;
 import io.hearsay.internal.core.testing.FakeTransport;
+import io.hearsay.internal.core.testing.PacketBuilder;
 import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.testing.TestCounters;
 
@@ -56,10 +56,10 @@ public final class NodeFixture
     }
 
     /** A datagram of a peer, with its next packet number. */
-    public Datagram from(final long peer, final byte type)
+    public PacketBuilder from(final long peer, final byte type)
     {
         nowUs++;
-        return Datagram.of(type, peer, packetNumbers[(int)peer & 0xFF]++, nowUs);
+        return PacketBuilder.of(type, peer, packetNumbers[(int)peer & 0xFF]++, nowUs);
     }
 
     public void advance(final long ns)

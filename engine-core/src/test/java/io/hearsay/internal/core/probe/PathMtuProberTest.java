@@ -7,8 +7,8 @@ import io.hearsay.internal.core.agent.NodeFixture;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.node.PacketSender;
-import io.hearsay.internal.core.testing.Datagram;
 import io.hearsay.internal.core.testing.FakeTransport;
+import io.hearsay.internal.core.testing.PacketBuilder;
 import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -62,7 +62,7 @@ class PathMtuProberTest
         }
     }
 
-    private Datagram request(final int peer)
+    private PacketBuilder request(final int peer)
     {
         return fixture.node.from(peer, PacketFlyweight.PULL_REQUEST).to(NodeFixture.NODE_ID).range(peer, 1, 1);
     }

@@ -3,7 +3,7 @@ package io.hearsay.internal.core.receive;
 import io.hearsay.internal.core.agent.AgentFixture;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.spi.PacketProtection;
-import io.hearsay.internal.core.testing.Datagram;
+import io.hearsay.internal.core.testing.PacketBuilder;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.junit.jupiter.api.Test;
 
@@ -66,7 +66,7 @@ class RejectionsTest
     private void receive(final int address, final int result)
     {
         fixture.node.protection.openResult(result);
-        final Datagram packet = fixture.node.from(77, PacketFlyweight.PUSH_MESSAGE);
+        final PacketBuilder packet = fixture.node.from(77, PacketFlyweight.PUSH_MESSAGE);
         fixture.receive(address, packet);
     }
 

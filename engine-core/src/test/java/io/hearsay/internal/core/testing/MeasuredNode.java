@@ -138,7 +138,7 @@ public final class MeasuredNode implements PacketTransport
         run(1);
         for (; peerCount < count; peerCount++)
         {
-            receive(peerCount, Datagram.of(
+            receive(peerCount, PacketBuilder.of(
                 PacketFlyweight.PUSH_MESSAGE, FIRST_PEER + peerCount, packetNumber++, START_US + nowNs / 1_000));
         }
     }
@@ -170,7 +170,7 @@ public final class MeasuredNode implements PacketTransport
     public void push(final long origin, final long first, final int count, final int length)
     {
         final byte[][] payloads = new byte[count][length];
-        receive(0, Datagram.of(PacketFlyweight.PUSH_MESSAGE, FIRST_PEER, packetNumber++, START_US + nowNs / 1_000)
+        receive(0, PacketBuilder.of(PacketFlyweight.PUSH_MESSAGE, FIRST_PEER, packetNumber++, START_US + nowNs / 1_000)
             .run(origin, first, 1, payloads));
     }
 
@@ -207,7 +207,7 @@ public final class MeasuredNode implements PacketTransport
         }
     }
 
-    private void receive(final int address, final Datagram datagram)
+    private void receive(final int address, final PacketBuilder datagram)
     {
         final byte[] bytes = datagram.bytes();
         received.putBytes(0, bytes);

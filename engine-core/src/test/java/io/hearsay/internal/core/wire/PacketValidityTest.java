@@ -1,16 +1,16 @@
 package io.hearsay.internal.core.wire;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 
-import io.hearsay.internal.core.testing.Datagram;
+import io.hearsay.internal.core.testing.PacketBuilder;
 import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.testing.Seeded;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class PacketValidityTest
 {
@@ -73,7 +73,7 @@ class PacketValidityTest
         return isValid;
     }
 
-    private static void truncate(final Datagram datagram)
+    private static void truncate(final PacketBuilder datagram)
     {
         final byte[] bytes = datagram.bytes();
         final int bodyLength = bytes.length - BODY - PassThroughProtection.TAG_LENGTH;
@@ -89,8 +89,8 @@ class PacketValidityTest
         }
     }
 
-    private static Datagram of(final byte type)
+    private static PacketBuilder of(final byte type)
     {
-        return Datagram.of(type, 1, 2, 3);
+        return PacketBuilder.of(type, 1, 2, 3);
     }
 }

@@ -1,20 +1,20 @@
 package io.hearsay.internal.core.wire;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.hearsay.internal.core.testing.Datagram;
 import io.hearsay.internal.core.testing.FuzzBytes;
+import io.hearsay.internal.core.testing.PacketBuilder;
 import io.hearsay.internal.core.testing.PassThroughProtection;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.params.provider.MethodSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * What {@link PacketValidator} lets through is exactly what {@link SpecifiedPacket} does, and the flyweights walk over
@@ -150,35 +150,36 @@ class WireFuzzer
     {
         final List<byte[]> seeds = new ArrayList<>();
         seeds.add(new byte[0]);
-        seeds.add(seed(0, Datagram.of(PacketFlyweight.PUSH_MESSAGE, 1, 2, 3)));
-        seeds.add(seed(0, Datagram.of(PacketFlyweight.PUSH_MESSAGE, 1, 2, 3).run(7, 1, 0, new byte[5], new byte[0])
+        seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PUSH_MESSAGE, 1, 2, 3)));
+        seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PUSH_MESSAGE, 1, 2, 3).run(7, 1, 0, new byte[5], new byte[0])
             .run(8, Long.MAX_VALUE, 255, new byte[3])));
-        seeds.add(seed(0, Datagram.of(PacketFlyweight.PUSH_ACK, 1, 2, 3).to(9).ack(4, 9).ack(5)));
-        seeds.add(seed(0, Datagram.of(PacketFlyweight.PULL_SYNC, 1, 2, 3).range(7, 1, 5).range(8, 2, Long.MAX_VALUE)));
-        seeds.add(seed(0, Datagram.of(PacketFlyweight.PULL_REQUEST, 1, 2, 3).to(9).range(7, 1, 5)));
-        seeds.add(seed(0, Datagram.of(PacketFlyweight.PULL_RESPONSE, 1, 2, 3).run(7, 1, 3, new byte[5])));
+        seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PUSH_ACK, 1, 2, 3).to(9).ack(4, 9).ack(5)));
+        seeds.add(
+            seed(0, PacketBuilder.of(PacketFlyweight.PULL_SYNC, 1, 2, 3).range(7, 1, 5).range(8, 2, Long.MAX_VALUE)));
+        seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PULL_REQUEST, 1, 2, 3).to(9).range(7, 1, 5)));
+        seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PULL_RESPONSE, 1, 2, 3).run(7, 1, 3, new byte[5])));
         // the longest message and one more, the longest datagram and one more
-        seeds.add(seed(1_050, Datagram.of(PacketFlyweight.PUSH_MESSAGE, 1, 2, 3)
+        seeds.add(seed(1_050, PacketBuilder.of(PacketFlyweight.PUSH_MESSAGE, 1, 2, 3)
             .raw(new byte[15]).raw((byte)1).raw(new byte[13]).raw((byte)1, (byte)0x04, (byte)0x1A)));
-        seeds.add(seed(1_051, Datagram.of(PacketFlyweight.PUSH_MESSAGE, 1, 2, 3)
+        seeds.add(seed(1_051, PacketBuilder.of(PacketFlyweight.PUSH_MESSAGE, 1, 2, 3)
             .raw(new byte[15]).raw((byte)1).raw(new byte[13]).raw((byte)1, (byte)0x04, (byte)0x1B)));
         // unknown flags of a run: the last one to ignore, and the first one to refuse
-        seeds.add(seed(0, Datagram.of(PacketFlyweight.PUSH_MESSAGE, 1, 2, 3)
+        seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PUSH_MESSAGE, 1, 2, 3)
             .raw(new byte[15]).raw((byte)1, (byte)1, (byte)0x08).raw(new byte[11]).raw((byte)1, (byte)0, (byte)0)));
-        seeds.add(seed(0, Datagram.of(PacketFlyweight.PUSH_MESSAGE, 1, 2, 3)
+        seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PUSH_MESSAGE, 1, 2, 3)
             .raw(new byte[15]).raw((byte)1, (byte)1, (byte)0x10).raw(new byte[11]).raw((byte)1, (byte)0, (byte)0)));
         // a part of a long message
-        seeds.add(seed(0, Datagram.of(PacketFlyweight.PUSH_MESSAGE, 1, 2, 3)
+        seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PUSH_MESSAGE, 1, 2, 3)
             .raw(new byte[15]).raw((byte)3).raw(new byte[13]).raw((byte)1, (byte)0x80, (byte)0x0D)
             .raw(new byte[]{0, 0, 0, 2, 0, 0, 2, (byte)0x80, 0, 0, 2, (byte)0x81, 'x'})));
         seeds.add(seed(8_192 - PacketFlyweight.BODY_OFFSET - 8,
-            Datagram.of(PacketFlyweight.PUSH_ACK, 1, 2, 3).to(9)));
+            PacketBuilder.of(PacketFlyweight.PUSH_ACK, 1, 2, 3).to(9)));
         seeds.add(seed(8_193 - PacketFlyweight.BODY_OFFSET - 8,
-            Datagram.of(PacketFlyweight.PUSH_ACK, 1, 2, 3).to(9)));
+            PacketBuilder.of(PacketFlyweight.PUSH_ACK, 1, 2, 3).to(9)));
         return seeds;
     }
 
-    private static byte[] seed(final int padding, final Datagram datagram)
+    private static byte[] seed(final int padding, final PacketBuilder datagram)
     {
         final byte[] sealed = datagram.bytes();
         final byte[] whole = Arrays.copyOf(sealed, sealed.length - PassThroughProtection.TAG_LENGTH);

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.testing.Datagram;
+import io.hearsay.internal.core.testing.PacketBuilder;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.crypto.Algorithm;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
@@ -219,7 +219,8 @@ class IdentityScenarioTest
         {
             final SimulatedNode victim = cluster.node(0);
             final long peerId = cluster.node(1).agent().nodeId();
-            final byte[] body = ValidBody.of(Datagram.of(PUSH, 0, 0, 0).run(peerId, 1, 0, "unseen".getBytes(UTF_8)));
+            final byte[] body =
+                ValidBody.of(PacketBuilder.of(PUSH, 0, 0, 0).run(peerId, 1, 0, "unseen".getBytes(UTF_8)));
             for (int i = 0; i < 16; i++)
             {
                 final byte[] forged = Protected.seal(

@@ -2,7 +2,7 @@ package io.hearsay.internal.crypto.hostile;
 
 import java.util.Arrays;
 
-import io.hearsay.internal.core.testing.Datagram;
+import io.hearsay.internal.core.testing.PacketBuilder;
 import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 
@@ -17,7 +17,7 @@ final class ValidBody
 
     static byte[] of(final byte type)
     {
-        final Datagram datagram = Datagram.of(type, 0, 0, 0);
+        final PacketBuilder datagram = PacketBuilder.of(type, 0, 0, 0);
         switch (type)
         {
             case PacketFlyweight.PUSH_ACK:
@@ -39,7 +39,7 @@ final class ValidBody
         return of(datagram);
     }
 
-    static byte[] of(final Datagram datagram)
+    static byte[] of(final PacketBuilder datagram)
     {
         final byte[] bytes = datagram.bytes();
         return Arrays.copyOfRange(bytes, PacketFlyweight.BODY_OFFSET, bytes.length - PassThroughProtection.TAG_LENGTH);

@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.stream.Stream;
 
-import io.hearsay.internal.core.testing.Datagram;
+import io.hearsay.internal.core.testing.PacketBuilder;
 import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.simnet.SimulatedTransport;
@@ -55,13 +55,13 @@ public final class Voice
     }
 
     /** Begin a packet of a type. */
-    public Datagram packet(final byte type)
+    public PacketBuilder packet(final byte type)
     {
-        return Datagram.of(type, nodeId, packetNumber++, cluster.node(0).clock().microTime());
+        return PacketBuilder.of(type, nodeId, packetNumber++, cluster.node(0).clock().microTime());
     }
 
     /** Say it to a node. It arrives after the delay of the link. */
-    public void say(final SimulatedNode to, final Datagram packet)
+    public void say(final SimulatedNode to, final PacketBuilder packet)
     {
         cluster.network().inject(address(), to.address(), seal(packet));
     }
@@ -79,7 +79,7 @@ public final class Voice
     }
 
     /** A run of messages of a node that somebody offered there, each with its sequence as its text. */
-    public Datagram run(final byte type, final long origin, final long first, final int count)
+    public PacketBuilder run(final byte type, final long origin, final long first, final int count)
     {
         final byte[][] payloads = new byte[count][];
         for (int i = 0; i < count; i++)
@@ -99,7 +99,7 @@ public final class Voice
         }
     }
 
-    private byte[] seal(final Datagram packet)
+    private byte[] seal(final PacketBuilder packet)
     {
         final byte[] bytes = packet.bytes();
         final int bodyLength = bytes.length - PacketFlyweight.BODY_OFFSET - PassThroughProtection.TAG_LENGTH;

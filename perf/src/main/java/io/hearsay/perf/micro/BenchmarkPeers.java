@@ -4,7 +4,7 @@ import java.nio.ByteOrder;
 
 import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.spi.PacketTransport;
-import io.hearsay.internal.core.testing.Datagram;
+import io.hearsay.internal.core.testing.PacketBuilder;
 import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.wire.AckFlyweight;
 import io.hearsay.internal.core.wire.BatchFlyweight;
@@ -19,7 +19,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Their work is measured with the rest, so it is little: a few words are written into datagrams that exist already. The
  * cost of a call does not depend on the number of peers. Peer 2 has the address <code>x:3</code>.
  */
-final class FakeWire implements PacketTransport
+final class BenchmarkPeers implements PacketTransport
 {
     /** Most pushes that may be queued at a time. */
     static final int MAX_QUEUED = 1_024;
@@ -40,7 +40,7 @@ final class FakeWire implements PacketTransport
     private long sentRuns;
     private long acknowledgedCount;
 
-    FakeWire(final int peerCount, final long nodeId, final int messageLength)
+    BenchmarkPeers(final int peerCount, final long nodeId, final int messageLength)
     {
         this.nodeId = nodeId;
         entryLength = BatchFlyweight.ENTRY_HEADER_LENGTH + messageLength;
@@ -121,7 +121,7 @@ final class FakeWire implements PacketTransport
     /** A push with messages of one origin; without any it is a sign of life. */
     Push newPush(final int peer, final int count)
     {
-        final Datagram datagram = Datagram.of(PacketFlyweight.PUSH_MESSAGE, peers[peer].id, 0, 0);
+        final PacketBuilder datagram = PacketBuilder.of(PacketFlyweight.PUSH_MESSAGE, peers[peer].id, 0, 0);
         if (count > 0)
         {
             datagram.run(0, 0, 1, new byte[count][entryLength - BatchFlyweight.ENTRY_HEADER_LENGTH]);

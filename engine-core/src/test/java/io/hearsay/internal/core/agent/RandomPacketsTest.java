@@ -1,23 +1,23 @@
 package io.hearsay.internal.core.agent;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.List;
 import java.util.SplittableRandom;
 
-import io.hearsay.internal.core.testing.Datagram;
 import io.hearsay.internal.core.testing.FakeTransport;
+import io.hearsay.internal.core.testing.PacketBuilder;
 import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /**
  * Says what is valid by the format and makes no sense: in the name of several peers, from changing addresses.
  */
-final class HostilePeer
+final class RandomPacketsTest
 {
     private static final int PEERS = 6;
     private static final int ORIGINS = 8;
@@ -27,7 +27,7 @@ final class HostilePeer
     private long nextSequence = 1;
     private long lastPacketNumber;
 
-    HostilePeer(final NodeFixture node, final SplittableRandom random)
+    RandomPacketsTest(final NodeFixture node, final SplittableRandom random)
     {
         this.node = node;
         this.random = random;
@@ -37,7 +37,7 @@ final class HostilePeer
     {
         final int peer = random.nextInt(PEERS);
         final byte type = (byte)(1 + random.nextInt(5));
-        final Datagram datagram = node.from(1 + peer, type);
+        final PacketBuilder datagram = node.from(1 + peer, type);
         switch (type)
         {
             case PacketFlyweight.PUSH_ACK:
@@ -87,7 +87,7 @@ final class HostilePeer
         }
     }
 
-    private void acks(final Datagram datagram)
+    private void acks(final PacketBuilder datagram)
     {
         datagram.to(random.nextInt(5) == 0 ? 1 : NodeFixture.NODE_ID);
         for (int i = random.nextInt(6); i > 0; i--)
@@ -96,7 +96,7 @@ final class HostilePeer
         }
     }
 
-    private void ranges(final Datagram datagram, final int count)
+    private void ranges(final PacketBuilder datagram, final int count)
     {
         for (int i = 0; i < count; i++)
         {
@@ -107,7 +107,7 @@ final class HostilePeer
         }
     }
 
-    private void runs(final Datagram datagram, final int count)
+    private void runs(final PacketBuilder datagram, final int count)
     {
         for (int i = 0; i < count; i++)
         {

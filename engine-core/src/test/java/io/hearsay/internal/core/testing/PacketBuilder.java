@@ -11,12 +11,12 @@ import org.agrona.ExpandableArrayBuffer;
 /**
  * Writes a datagram for {@link PassThroughProtection}, as a peer would. One thread.
  */
-public final class Datagram
+public final class PacketBuilder
 {
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(256);
     private int length = PacketFlyweight.BODY_OFFSET;
 
-    private Datagram(final byte type, final long sender, final long packetNumber, final long sentAtUs)
+    private PacketBuilder(final byte type, final long sender, final long packetNumber, final long sentAtUs)
     {
         PacketFlyweight.putHeader(buffer, 0, type, sender, packetNumber, sentAtUs);
     }
@@ -30,9 +30,9 @@ public final class Datagram
      * @param sentAtUs     the sender's time.
      * @return the datagram.
      */
-    public static Datagram of(final byte type, final long sender, final long packetNumber, final long sentAtUs)
+    public static PacketBuilder of(final byte type, final long sender, final long packetNumber, final long sentAtUs)
     {
-        return new Datagram(type, sender, packetNumber, sentAtUs);
+        return new PacketBuilder(type, sender, packetNumber, sentAtUs);
     }
 
     /**
@@ -40,7 +40,7 @@ public final class Datagram
      *
      * @return this.
      */
-    public Datagram leaving()
+    public PacketBuilder leaving()
     {
         PacketFlyweight.flags(buffer, 0, PacketFlyweight.LEAVING);
         return this;
@@ -52,7 +52,7 @@ public final class Datagram
      * @param id node id.
      * @return this.
      */
-    public Datagram to(final long id)
+    public PacketBuilder to(final long id)
     {
         buffer.putLong(length, id, ByteOrder.BIG_ENDIAN);
         length += Long.BYTES;
@@ -68,7 +68,7 @@ public final class Datagram
      * @param payloads of the messages.
      * @return this.
      */
-    public Datagram run(final long origin, final long first, final int hops, final byte[]... payloads)
+    public PacketBuilder run(final long origin, final long first, final int hops, final byte[]... payloads)
     {
         BatchFlyweight.putHeader(buffer, length, origin, first, 0, hops, payloads.length);
         length += BatchFlyweight.HEADER_LENGTH;
@@ -88,7 +88,7 @@ public final class Datagram
      *
      * @return this.
      */
-    public Datagram ack(final long packetNumber)
+    public PacketBuilder ack(final long packetNumber)
     {
         return ack(packetNumber, AckFlyweight.PROBE);
     }
@@ -98,7 +98,7 @@ public final class Datagram
      *
      * @return this.
      */
-    public Datagram ack(final long packetNumber, final int newCount)
+    public PacketBuilder ack(final long packetNumber, final int newCount)
     {
         buffer.checkLimit(length + AckFlyweight.LENGTH);
         AckFlyweight.put(buffer, length, packetNumber, newCount);
@@ -114,7 +114,7 @@ public final class Datagram
      * @param last   sequence.
      * @return this.
      */
-    public Datagram range(final long origin, final long first, final long last)
+    public PacketBuilder range(final long origin, final long first, final long last)
     {
         RangeFlyweight.put(buffer, length, origin, first, last);
         length += RangeFlyweight.LENGTH;
@@ -127,7 +127,7 @@ public final class Datagram
      * @param bytes to add.
      * @return this.
      */
-    public Datagram raw(final byte... bytes)
+    public PacketBuilder raw(final byte... bytes)
     {
         buffer.putBytes(length, bytes);
         length += bytes.length;
