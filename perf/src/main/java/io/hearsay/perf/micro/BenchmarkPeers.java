@@ -2,8 +2,8 @@ package io.hearsay.perf.micro;
 
 import java.nio.ByteOrder;
 
-import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.testing.InMemoryTransport;
 import io.hearsay.internal.core.testing.PacketBuilder;
 import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.wire.AckFlyweight;
@@ -19,21 +19,19 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Their work is measured with the rest, so it is little: a few words are written into datagrams that exist already. The
  * cost of a call does not depend on the number of peers. Peer 2 has the address <code>x:3</code>.
  */
-final class BenchmarkPeers implements PacketTransport
+final class BenchmarkPeers implements InMemoryTransport.Link
 {
     /** Most pushes that may be queued at a time. */
     static final int MAX_QUEUED = 1_024;
 
     private static final int MAX_ACKS_LENGTH = 4_096;
 
-    private final Push[] queue = new Push[MAX_QUEUED];
+    private final InMemoryTransport transport;
     private final Peer[] peers;
     private final long nodeId;
     private final int entryLength;
-    private int[] waiting;
-    private int[] taken;
+    private final int[] waiting;
     private int waitingCount;
-    private int queued;
     private long nowUs;
     private long sentCopies;
     private long sentPushes;
@@ -45,7 +43,8 @@ final class BenchmarkPeers implements PacketTransport
         this.nodeId = nodeId;
         entryLength = BatchFlyweight.ENTRY_HEADER_LENGTH + messageLength;
         waiting = new int[peerCount];
-        taken = new int[peerCount];
+        transport = new InMemoryTransport(MAX_QUEUED + peerCount, PacketFlyweight.MAX_PACKET_LENGTH, this)
+            .ignorePollLimit();
         peers = new Peer[peerCount];
         for (int i = 0; i < peerCount; i++)
         {
@@ -106,7 +105,7 @@ final class BenchmarkPeers implements PacketTransport
             return isFirst;
         }
 
-        void sendAcks(final int address, final PacketHandler handler)
+        void sendAcks(final int address)
         {
             final UnsafeBuffer buffer = acks[openAcks];
             final int length = acksEnd + PassThroughProtection.TAG_LENGTH;
@@ -114,7 +113,7 @@ final class BenchmarkPeers implements PacketTransport
             PacketFlyweight.putProtection(buffer, 0, (byte)0, length, 0);
             openAcks ^= 1;
             acksEnd = PacketFlyweight.BODY_OFFSET;
-            handler.onPacket(address, buffer, 0, length);
+            transport.enqueue(address, buffer, length);
         }
     }
 
@@ -147,7 +146,7 @@ final class BenchmarkPeers implements PacketTransport
         {
             BatchFlyweight.putHeader(push.buffer, PacketFlyweight.BODY_OFFSET, origin, firstSequence, 0, 1, push.count);
         }
-        queue[queued++] = push;
+        transport.enqueue(push.peer, push.buffer, push.buffer.capacity());
     }
 
     void nowUs(final long epochUs)
@@ -196,32 +195,23 @@ final class BenchmarkPeers implements PacketTransport
         return acknowledgedCount;
     }
 
-    @Override
-    public int poll(final PacketHandler handler, final int limit)
+    PacketTransport transport()
     {
-        final int count = queued;
-        queued = 0;
-        for (int i = 0; i < count; i++)
-        {
-            handler.onPacket(queue[i].peer, queue[i].buffer, 0, queue[i].buffer.capacity());
-        }
-
-        // What the agent sends meanwhile is acknowledged in the next cycle.
-        final int acks = waitingCount;
-        final int[] polled = waiting;
-        waiting = taken;
-        taken = polled;
-        waitingCount = 0;
-        for (int i = 0; i < acks; i++)
-        {
-            peers[polled[i]].sendAcks(polled[i], handler);
-        }
-
-        return count + acks;
+        return transport;
     }
 
     @Override
-    public int send(final int address, final DirectBuffer packet, final int offset, final int length)
+    public void beforePoll()
+    {
+        for (int i = 0; i < waitingCount; i++)
+        {
+            peers[waiting[i]].sendAcks(waiting[i]);
+        }
+        waitingCount = 0;
+    }
+
+    @Override
+    public void onSend(final int address, final DirectBuffer packet, final int offset, final int length)
     {
         if (PacketFlyweight.type(packet, offset) == PacketFlyweight.PUSH_MESSAGE)
         {
@@ -249,40 +239,5 @@ final class BenchmarkPeers implements PacketTransport
                 waiting[waitingCount++] = address;
             }
         }
-
-        return length;
-    }
-
-    @Override
-    public int maxDatagramLength()
-    {
-        return PacketFlyweight.MAX_PACKET_LENGTH;
-    }
-
-    @Override
-    public int resolve(final String rawAddress)
-    {
-        return Integer.parseInt(rawAddress.substring(rawAddress.lastIndexOf(':') + 1)) - 1;
-    }
-
-    @Override
-    public void retain(final int address)
-    {
-    }
-
-    @Override
-    public void release(final int address)
-    {
-    }
-
-    @Override
-    public String describe(final int address)
-    {
-        return "x:" + (address + 1);
-    }
-
-    @Override
-    public void close()
-    {
     }
 }

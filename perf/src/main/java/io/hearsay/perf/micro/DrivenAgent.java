@@ -61,7 +61,7 @@ final class DrivenAgent
         wire.nowUs(startUs);
         agent = new GossipAgent(new GossipContext(
             NODE_ID,
-            wire,
+            wire.transport(),
             new PassThroughProtection(),
             System::nanoTime,
             () -> tick(startUs + (System.nanoTime() - startNs) / 1_000),
@@ -74,7 +74,7 @@ final class DrivenAgent
         for (int i = 0; i < peerCount; i++)
         {
             signsOfLife[i] = wire.newPush(i, 0);
-            addresses[i] = wire.describe(i);
+            addresses[i] = wire.transport().describe(i);
         }
         agent.discovered(addresses);
         if (!agent.attach(client.port()))

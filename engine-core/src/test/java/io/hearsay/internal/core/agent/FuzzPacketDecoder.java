@@ -1,7 +1,10 @@
 package io.hearsay.internal.core.agent;
 
+import java.util.Arrays;
+
 import io.hearsay.internal.core.testing.FuzzBytes;
 import io.hearsay.internal.core.testing.PacketBuilder;
+import io.hearsay.internal.core.testing.ScriptedPeer;
 import io.hearsay.internal.core.wire.AckFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 
@@ -15,11 +18,12 @@ final class FuzzPacketDecoder
     private static final int[] LENGTHS = {0, 1, 4, 8, 40, 200, 1_000, 1_050};
 
     private final FuzzedWorld world;
-    private final long[] packetNumbers = new long[PEERS];
+    private final ScriptedPeer[] peers = new ScriptedPeer[PEERS];
 
     FuzzPacketDecoder(final FuzzedWorld world)
     {
         this.world = world;
+        Arrays.setAll(peers, (i) -> new ScriptedPeer(1 + i, () -> world.nowUs));
     }
 
     /** Bytes as they are. */
@@ -87,7 +91,13 @@ final class FuzzPacketDecoder
         final int choice = bytes.nextByte();
         final int peer = choice % PEERS;
         world.nowUs++;
-        final long number = choice < 200 ? packetNumbers[peer]++ : bytes.nextLong();
+        if (choice < 200)
+        {
+            return peers[peer].packet(type);
+        }
+
+        // The remaining choices take the packet number, and possibly the sender and the timestamp, from the input.
+        final long number = bytes.nextLong();
         final long sender = choice < 240 ? 1 + peer : bytes.nextLong();
         return PacketBuilder.of(type, sender, number, choice < 250 ? world.nowUs : bytes.nextLong());
     }

@@ -4,15 +4,12 @@ import java.util.List;
 
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.testing.FakeTransport;
-import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.wire.PacketFlyweight;
-import io.hearsay.internal.core.wire.PacketValidator;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -140,15 +137,7 @@ final class FuzzedWorld
         for (final FakeTransport.Packet packet : packets)
         {
             final UnsafeBuffer buffer = new UnsafeBuffer(packet.bytes());
-            final int length = buffer.capacity();
-            assertNull(PacketValidator.checkHeader(buffer, 0, length), "sent what is not valid");
-            assertTrue(
-                PacketValidator.isBodyValid(
-                    packet.bytes()[0], buffer, PacketFlyweight.BODY_OFFSET,
-                    length - PacketFlyweight.BODY_OFFSET - PassThroughProtection.TAG_LENGTH -
-                        PacketFlyweight.padding(buffer, 0)),
-                "sent what is not valid");
-            assertEquals(fromId, PacketFlyweight.sender(buffer, 0));
+            packet.assertValid(fromId);
             if (from == victim)
             {
                 lastPacketNumber = PacketFlyweight.packetNumber(buffer, 0);

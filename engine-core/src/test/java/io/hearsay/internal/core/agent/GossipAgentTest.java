@@ -2,18 +2,15 @@ package io.hearsay.internal.core.agent;
 
 import java.nio.ByteOrder;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.spi.PacketProtection;
-import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.testing.PacketBuilder;
 import io.hearsay.internal.core.testing.PassThroughProtection;
-import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.core.testing.TestMembers;
 import io.hearsay.internal.core.wire.AckFlyweight;
 import io.hearsay.internal.core.wire.BatchFlyweight;
@@ -310,45 +307,6 @@ class GossipAgentTest
             assertEquals(1, other.count(CounterDescriptor.ACKS_SENT), "acks at " + startNs);
             assertTrue(other.count(CounterDescriptor.HOT_SYNCS_SENT) > 2, "hot syncs at " + startNs);
             assertTrue(other.count(CounterDescriptor.PERIODIC_SYNCS_SENT) >= 1, "idle syncs at " + startNs);
-        }
-    }
-
-    @Test
-    void shouldSurviveAnythingThatAuthenticPeersSay()
-    {
-        final long[] totals = new long[4];
-        Seeded.run(8, (random) ->
-        {
-            final NodeFixture other = new NodeFixture();
-            final Settings settings = new Settings()
-                .set(EngineOption.LOG_LENGTH, 64 * 1024)
-                .set(EngineOption.MAX_ORIGINS, 4)
-                .set(EngineOption.ORIGIN_LINGER, 10 * MS_NS)
-                .set(EngineOption.RECEIVE_WINDOW, 1_024)
-                .set(EngineOption.GAP_TIMEOUT, 20 * MS_NS);
-            final GossipAgent tested = new GossipAgent(other.context(settings), TestMembers.LOCAL);
-            final RandomPacketsTest peer = new RandomPacketsTest(other, random);
-            for (int i = 0; i < 5_000; i++)
-            {
-                peer.speak();
-                other.advance(random.nextInt((int)MS_NS));
-                other.transport.sendResult(random.nextInt(10) == 0 ? PacketTransport.BACK_PRESSURED : 0);
-                if (random.nextInt(500) == 0)
-                {
-                    tested.discovered(new String[] {"x:" + random.nextInt(6), "x:" + random.nextInt(6), "x"});
-                }
-                tested.doWork();
-                peer.check(other.transport.takeSent());
-            }
-            assertEquals(0, other.count(CounterDescriptor.MALFORMED_BODY));
-            totals[0] += other.count(CounterDescriptor.MESSAGES_BY_PUSH);
-            totals[1] += other.count(CounterDescriptor.RESPONSES_SENT);
-            totals[2] += other.count(CounterDescriptor.REQUESTS_SENT);
-            totals[3] += other.count(CounterDescriptor.GAPS_DECLARED);
-        });
-        for (final long total : totals)
-        {
-            assertTrue(total > 100, "the talk is to reach deep: " + Arrays.toString(totals));
         }
     }
 

@@ -1,7 +1,9 @@
 package io.hearsay.internal.core.agent;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 
 import io.hearsay.internal.core.config.Settings;
@@ -12,6 +14,7 @@ import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.testing.PacketBuilder;
 import io.hearsay.internal.core.testing.PassThroughProtection;
+import io.hearsay.internal.core.testing.ScriptedPeer;
 import io.hearsay.internal.core.testing.TestCounters;
 
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -30,7 +33,7 @@ public final class NodeFixture
     public long nowNs = 50 * SECOND_NS;
     public long nowUs = 1_700_000_000_000_000L;
 
-    private final long[] packetNumbers = new long[256];
+    private final Map<Long, ScriptedPeer> peers = new HashMap<>();
 
     public GossipContext context(final Settings settings)
     {
@@ -58,8 +61,7 @@ public final class NodeFixture
     /** A datagram of a peer, with its next packet number. */
     public PacketBuilder from(final long peer, final byte type)
     {
-        nowUs++;
-        return PacketBuilder.of(type, peer, packetNumbers[(int)peer & 0xFF]++, nowUs);
+        return peers.computeIfAbsent(peer, (id) -> new ScriptedPeer(id, () -> ++nowUs)).packet(type);
     }
 
     public void advance(final long ns)

@@ -1,39 +1,80 @@
 package io.hearsay.internal.core.agent;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.testing.PacketBuilder;
-import io.hearsay.internal.core.testing.PassThroughProtection;
+import io.hearsay.internal.core.testing.Seeded;
+import io.hearsay.internal.core.testing.TestMembers;
 import io.hearsay.internal.core.wire.PacketFlyweight;
-import io.hearsay.internal.core.wire.PacketValidator;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
 
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Says what is valid by the format and makes no sense: in the name of several peers, from changing addresses.
  */
-final class RandomPacketsTest
+class RandomPacketsTest
 {
     private static final int PEERS = 6;
     private static final int ORIGINS = 8;
 
-    private final NodeFixture node;
-    private final SplittableRandom random;
+    private NodeFixture node;
+    private SplittableRandom random;
     private long nextSequence = 1;
     private long lastPacketNumber;
 
-    RandomPacketsTest(final NodeFixture node, final SplittableRandom random)
+    @Test
+    void shouldSurviveAnythingThatAuthenticPeersSay()
     {
-        this.node = node;
-        this.random = random;
+        final long[] totals = new long[4];
+        Seeded.run(8, (seededRandom) ->
+        {
+            random = seededRandom;
+            nextSequence = 1;
+            lastPacketNumber = 0;
+            node = new NodeFixture();
+            final Settings settings = new Settings()
+                .set(EngineOption.LOG_LENGTH, 64 * 1024)
+                .set(EngineOption.MAX_ORIGINS, 4)
+                .set(EngineOption.ORIGIN_LINGER, 10 * MS_NS)
+                .set(EngineOption.RECEIVE_WINDOW, 1_024)
+                .set(EngineOption.GAP_TIMEOUT, 20 * MS_NS);
+            final GossipAgent agent = new GossipAgent(node.context(settings), TestMembers.LOCAL);
+            for (int i = 0; i < 5_000; i++)
+            {
+                receiveRandomPacket();
+                node.advance(random.nextInt((int)MS_NS));
+                node.transport.sendResult(random.nextInt(10) == 0 ? PacketTransport.BACK_PRESSURED : 0);
+                if (random.nextInt(500) == 0)
+                {
+                    agent.discovered(new String[] {"x:" + random.nextInt(6), "x:" + random.nextInt(6), "x"});
+                }
+                agent.doWork();
+                assertValid(node.transport.takeSent());
+            }
+            assertEquals(0, node.count(CounterDescriptor.MALFORMED_BODY));
+            totals[0] += node.count(CounterDescriptor.MESSAGES_BY_PUSH);
+            totals[1] += node.count(CounterDescriptor.RESPONSES_SENT);
+            totals[2] += node.count(CounterDescriptor.REQUESTS_SENT);
+            totals[3] += node.count(CounterDescriptor.GAPS_DECLARED);
+        });
+        for (final long total : totals)
+        {
+            assertTrue(total > 100, "the talk is to reach deep: " + Arrays.toString(totals));
+        }
     }
 
-    void speak()
+    private void receiveRandomPacket()
     {
         final int peer = random.nextInt(PEERS);
         final byte type = (byte)(1 + random.nextInt(5));
@@ -69,19 +110,12 @@ final class RandomPacketsTest
     }
 
     /** Whatever it hears, a node sends only what is valid. */
-    void check(final List<FakeTransport.Packet> packets)
+    private void assertValid(final List<FakeTransport.Packet> packets)
     {
         for (final FakeTransport.Packet packet : packets)
         {
             final UnsafeBuffer buffer = new UnsafeBuffer(packet.bytes());
-            assertNull(PacketValidator.checkHeader(buffer, 0, buffer.capacity()));
-            assertTrue(PacketValidator.isBodyValid(
-                packet.bytes()[0],
-                buffer,
-                PacketFlyweight.BODY_OFFSET,
-                buffer.capacity() - PacketFlyweight.BODY_OFFSET - PassThroughProtection.TAG_LENGTH -
-                    PacketFlyweight.padding(buffer, 0)));
-            assertEquals(NodeFixture.NODE_ID, PacketFlyweight.sender(buffer, 0));
+            packet.assertValid(NodeFixture.NODE_ID);
             assertTrue(node.transport.isRetained(packet.address()) || packet.address() < PEERS);
             lastPacketNumber = PacketFlyweight.packetNumber(buffer, 0);
         }

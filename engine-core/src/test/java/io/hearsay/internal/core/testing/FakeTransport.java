@@ -2,7 +2,6 @@ package io.hearsay.internal.core.testing;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,9 +9,15 @@ import java.util.TreeSet;
 
 import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.core.wire.PacketValidator;
 import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Keeps what is sent and hands over what a test queued. An address is its port: <code>x:7</code> has handle 7. One
@@ -37,6 +42,18 @@ public final class FakeTransport implements PacketTransport
      */
     public record Packet(int address, byte[] bytes)
     {
+        /** Asserts that this datagram is a well-formed, unencrypted packet from the given node. */
+        public void assertValid(final long senderId)
+        {
+            final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
+            assertNull(PacketValidator.checkHeader(buffer, 0, bytes.length), "The node sent an invalid packet header");
+            final int bodyLength = bytes.length - PacketFlyweight.BODY_OFFSET - PassThroughProtection.TAG_LENGTH -
+                PacketFlyweight.padding(buffer, 0);
+            assertTrue(
+                PacketValidator.isBodyValid(bytes[0], buffer, PacketFlyweight.BODY_OFFSET, bodyLength),
+                "The node sent an invalid packet body");
+            assertEquals(senderId, PacketFlyweight.sender(buffer, 0));
+        }
     }
 
     /**
@@ -180,7 +197,7 @@ public final class FakeTransport implements PacketTransport
 
         final byte[] bytes = new byte[length];
         packet.getBytes(offset, bytes);
-        sent.add(new Packet(address, Arrays.copyOf(bytes, length)));
+        sent.add(new Packet(address, bytes));
         return length;
     }
 

@@ -1,10 +1,9 @@
 package io.hearsay.internal.core.testing;
 
-import io.hearsay.internal.core.spi.PacketHandler;
-import io.hearsay.internal.core.spi.PacketTransport;
-
+import java.util.Arrays;
 import java.util.SplittableRandom;
 
+import io.hearsay.internal.core.spi.PacketTransport;
 import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -47,7 +46,7 @@ public final class InMemoryNetwork
 
     public PacketTransport end(final int index)
     {
-        return ends[index];
+        return ends[index].transport;
     }
 
     private void carry(final int from, final End to, final DirectBuffer packet, final int offset, final int length)
@@ -67,89 +66,33 @@ public final class InMemoryNetwork
         }
     }
 
-    private final class End implements PacketTransport
+    private final class End
     {
-        private final UnsafeBuffer slots = new UnsafeBuffer(BufferUtil.allocateDirectAligned(SLOTS * SLOT_LENGTH, 64));
-        private final int[] lengths = new int[SLOTS];
-        private final int[] senders = new int[SLOTS];
-        private final int index;
-        private long head;
-        private long tail;
+        private final UnsafeBuffer[] slots = new UnsafeBuffer[SLOTS];
+        private final InMemoryTransport transport;
+        private int lastSlot;
 
         private End(final int index)
         {
-            this.index = index;
-        }
-
-        @Override
-        public int maxDatagramLength()
-        {
-            return BATCH_LENGTH;
-        }
-
-        @Override
-        public int resolve(final String rawAddress)
-        {
-            return Integer.parseInt(rawAddress.substring(rawAddress.lastIndexOf(':') + 1)) - 1;
-        }
-
-        @Override
-        public void retain(final int address)
-        {
-        }
-
-        @Override
-        public void release(final int address)
-        {
-        }
-
-        @Override
-        public String describe(final int address)
-        {
-            return "x:" + (address + 1);
-        }
-
-        @Override
-        public int poll(final PacketHandler handler, final int limit)
-        {
-            int count = 0;
-            while (count < limit && head < tail)
-            {
-                final int slot = (int)(head++ & (SLOTS - 1));
-                handler.onPacket(senders[slot], slots, slot * SLOT_LENGTH, lengths[slot]);
-                count++;
-            }
-
-            return count;
-        }
-
-        @Override
-        public int send(final int address, final DirectBuffer packet, final int offset, final int length)
-        {
-            carry(index, ends[address], packet, offset, length);
-            return length;
-        }
-
-        @Override
-        public void close()
-        {
+            Arrays.setAll(slots, (i) -> new UnsafeBuffer(BufferUtil.allocateDirectAligned(SLOT_LENGTH, 64)));
+            transport = new InMemoryTransport(
+                SLOTS, BATCH_LENGTH,
+                (address, packet, offset, length) -> carry(index, ends[address], packet, offset, length));
         }
 
         private void receive(final int from, final DirectBuffer packet, final int offset, final int length)
         {
-            if (tail - head < SLOTS)
+            if (!transport.isFull())
             {
-                final int slot = (int)(tail++ & (SLOTS - 1));
-                slots.putBytes(slot * SLOT_LENGTH, packet, offset, length);
-                lengths[slot] = length;
-                senders[slot] = from;
+                lastSlot = (lastSlot + 1) % SLOTS;
+                slots[lastSlot].putBytes(0, packet, offset, length);
+                transport.enqueue(from, slots[lastSlot], length);
             }
         }
 
-        private void spoilLast(final int at)
+        private void spoilLast(final int offset)
         {
-            final int offset = (int)((tail - 1) & (SLOTS - 1)) * SLOT_LENGTH + at;
-            slots.putByte(offset, (byte)~slots.getByte(offset));
+            slots[lastSlot].putByte(offset, (byte)~slots[lastSlot].getByte(offset));
         }
     }
 }

@@ -1,12 +1,15 @@
 package io.hearsay.internal.core.testing;
 
 import java.nio.ByteOrder;
+import java.util.Arrays;
 
+import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.wire.AckFlyweight;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Writes a datagram for {@link PassThroughProtection}, as a peer would. One thread.
@@ -146,5 +149,13 @@ public final class PacketBuilder
         final byte[] result = new byte[total];
         buffer.getBytes(0, result, 0, length);
         return result;
+    }
+
+    /** Returns the datagram, sealed with the given packet protection. */
+    public byte[] seal(final PacketProtection protection)
+    {
+        final byte[] datagram = Arrays.copyOf(buffer.byteArray(), length + protection.overheadLength());
+        final int bodyLength = length - PacketFlyweight.BODY_OFFSET;
+        return Arrays.copyOf(datagram, protection.seal(new UnsafeBuffer(datagram), 0, bodyLength));
     }
 }

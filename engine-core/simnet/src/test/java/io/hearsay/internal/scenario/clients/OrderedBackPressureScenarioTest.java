@@ -47,7 +47,7 @@ class OrderedBackPressureScenarioTest
         cluster.runUntil(
             () -> cluster.nodes().stream().allMatch((node) -> node.clients().get(1).messages().size() == MESSAGES),
             20 * SECOND_NS);
-        QuiescenceCheck.pass(cluster, 2);
+        cluster.rest(2 * SECOND_NS);
 
         assertTrue(cluster.sum(CounterDescriptor.REJECTED_LOG_FULL) > 0, "no log was ever full");
         long skipped = 0;
@@ -84,7 +84,7 @@ class OrderedBackPressureScenarioTest
             .fromAll(4 * MESSAGES);
 
         cluster.runUntil(traffic::isOffered, 2 * SECOND_NS);
-        QuiescenceCheck.pass(cluster, 15);
+        cluster.rest(15 * SECOND_NS);
 
         for (final SimulatedNode node : cluster.nodes())
         {
@@ -133,7 +133,7 @@ class OrderedBackPressureScenarioTest
         cluster.discoverAll();
         cluster.run(50 * MS_NS);
         cluster.nodes().forEach((node) -> assertTrue(node.client().offer("the first")));
-        QuiescenceCheck.pass(cluster, 2);
+        cluster.rest(2 * SECOND_NS);
         assertTrue(cluster.isComplete());
         return cluster;
     }

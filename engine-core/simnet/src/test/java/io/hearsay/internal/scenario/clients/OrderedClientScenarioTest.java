@@ -6,7 +6,8 @@ import java.util.stream.LongStream;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
-import io.hearsay.internal.scenario.support.FakePeer;
+import io.hearsay.internal.core.testing.ScriptedPeer;
+import io.hearsay.internal.scenario.support.ScriptedPeers;
 import io.hearsay.internal.scenario.support.Traffic;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.ReceivedGap;
@@ -61,19 +62,20 @@ class OrderedClientScenarioTest
         final SimulatedCluster cluster = single(2);
         final SimulatedNode node = cluster.node(0);
         final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
-        final FakePeer peer = new FakePeer(cluster, "10.9.0.1:1", 77);
-        peer.introduceTo(node);
-        peer.push(node, 5, 1, 10);
-        peer.push(node, 4, 1, 10);
+        final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
+        ScriptedPeers.storeMemberEntry(peer, node);
+        ScriptedPeers.publish(cluster, peer, node, 5, 1, 10);
+        ScriptedPeers.publish(cluster, peer, node, 4, 1, 10);
 
         cluster.run(10 * MS_NS);
         assertEquals(List.of(), sequences(ordered));
-        peer.sync(node, 4, 5);
+        peer.advertise(node.address(), peer.nodeId(), 4, 5);
+        cluster.run(ScriptedPeers.ARRIVAL_NS);
         cluster.run(2 * MS_NS);
         assertEquals(List.of(4L, 5L), sequences(ordered));
         assertEquals(List.of(), ordered.gaps());
         assertEquals(List.of(5L, 4L), sequences(node.client()));
-        peer.push(node, 3, 1, 10);
+        ScriptedPeers.publish(cluster, peer, node, 3, 1, 10);
         assertEquals(1, node.counter(CounterDescriptor.BELOW_BASE));
     }
 
@@ -84,9 +86,9 @@ class OrderedClientScenarioTest
         final SimulatedNode node = cluster.add();
         final SimulatedClient arrival = node.attach(new SimulatedClient());
         final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
-        final FakePeer peer = new FakePeer(cluster, "10.9.0.1:1", 77);
-        peer.push(node, 1, 2, 10);
-        peer.push(node, 5, 1, 10);
+        final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
+        ScriptedPeers.publish(cluster, peer, node, 1, 2, 10);
+        ScriptedPeers.publish(cluster, peer, node, 5, 1, 10);
         cluster.run(1_500 * MS_NS);
         assertEquals(List.of(1L, 2L), sequences(ordered));
 
@@ -96,7 +98,7 @@ class OrderedClientScenarioTest
         assertEquals(List.of(1L, 2L, 5L), sequences(arrival));
         assertGap(ordered, 3, 4, DeliveryDescriptor.GAP_CAUSE_LOST);
         assertGap(arrival, 3, 4, DeliveryDescriptor.GAP_CAUSE_LOST);
-        peer.push(node, 3, 1, 10);
+        ScriptedPeers.publish(cluster, peer, node, 3, 1, 10);
         assertEquals(3, ordered.messages().size());
         assertEquals(3, arrival.messages().size());
     }
@@ -108,9 +110,10 @@ class OrderedClientScenarioTest
         final SimulatedNode node = cluster.add();
         final SimulatedClient arrival = node.attach(new SimulatedClient());
         final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
-        final FakePeer peer = new FakePeer(cluster, "10.9.0.1:1", 77);
-        peer.sync(node, 1, 2);
-        peer.push(node, 3, 1, 10);
+        final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
+        peer.advertise(node.address(), peer.nodeId(), 1, 2);
+        cluster.run(ScriptedPeers.ARRIVAL_NS);
+        ScriptedPeers.publish(cluster, peer, node, 3, 1, 10);
         cluster.run(600 * MS_NS);
         assertGap(arrival, 1, 2, DeliveryDescriptor.GAP_CAUSE_LOST);
         assertGap(ordered, 1, 2, DeliveryDescriptor.GAP_CAUSE_LOST);
@@ -123,15 +126,15 @@ class OrderedClientScenarioTest
         final SimulatedCluster cluster = single(10);
         final SimulatedNode node = cluster.node(0);
         final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
-        final FakePeer peer = new FakePeer(cluster, "10.9.0.1:1", 77);
+        final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
         for (long next = 3; ordered.messages().isEmpty(); next++)
         {
             assertTrue(next < 200, "order never began");
-            peer.push(node, next, 1, LONG_MESSAGE);
+            ScriptedPeers.publish(cluster, peer, node, next, 1, LONG_MESSAGE);
         }
         assertEquals(List.of(), ordered.gaps());
 
-        peer.push(node, 1, 2, 10);
+        ScriptedPeers.publish(cluster, peer, node, 1, 2, 10);
 
         assertGap(ordered, 1, 2, DeliveryDescriptor.GAP_CAUSE_ORDER);
         assertEquals(2, node.counter(CounterDescriptor.GAPS_ORDER));
@@ -145,18 +148,18 @@ class OrderedClientScenarioTest
         final SimulatedCluster cluster = single(7);
         final SimulatedNode node = cluster.node(0);
         final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
-        final FakePeer peer = new FakePeer(cluster, "10.9.0.1:1", 77);
-        peer.push(node, 1, 1, LONG_MESSAGE);
+        final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
+        ScriptedPeers.publish(cluster, peer, node, 1, 1, LONG_MESSAGE);
         cluster.run(1_100 * MS_NS);
         long next = 4;
         for (; node.counter(CounterDescriptor.REJECTED_LOG_FULL) == 0; next++)
         {
             assertTrue(next < 100, "never refused");
-            peer.push(node, next, 1, LONG_MESSAGE);
+            ScriptedPeers.publish(cluster, peer, node, next, 1, LONG_MESSAGE);
         }
         assertTrue(next > 20, "refused from " + next + " on");
 
-        peer.push(node, 2, 2, LONG_MESSAGE);
+        ScriptedPeers.publish(cluster, peer, node, 2, 2, LONG_MESSAGE);
 
         assertEquals(LongStream.rangeClosed(1, next - 2).boxed().toList(), sequences(ordered));
         assertEquals(List.of(), ordered.gaps());
@@ -169,23 +172,23 @@ class OrderedClientScenarioTest
         final SimulatedCluster cluster = single(8);
         final SimulatedNode node = cluster.node(0);
         final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true).rings(SMALLEST, SMALLEST));
-        final FakePeer peer = new FakePeer(cluster, "10.9.0.1:1", 77);
-        peer.push(node, 1, 1, LONG_MESSAGE);
+        final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
+        ScriptedPeers.publish(cluster, peer, node, 1, 1, LONG_MESSAGE);
         cluster.run(1_100 * MS_NS);
         ordered.rate(0);
         long refused = 1;
         while (node.counter(CounterDescriptor.REJECTED_LOG_FULL) == 0)
         {
             assertTrue(refused < 200, "never refused");
-            peer.push(node, ++refused, 1, LONG_MESSAGE);
+            ScriptedPeers.publish(cluster, peer, node, ++refused, 1, LONG_MESSAGE);
         }
         ordered.rate(SimulatedClient.UNLIMITED);
         cluster.run(10 * MS_NS);
         assertEquals(refused - 1, ordered.messages().size());
 
-        peer.push(node, refused + 1, 1, LONG_MESSAGE);
+        ScriptedPeers.publish(cluster, peer, node, refused + 1, 1, LONG_MESSAGE);
         assertEquals(2, node.counter(CounterDescriptor.REJECTED_LOG_FULL));
-        peer.push(node, refused, 3, LONG_MESSAGE);
+        ScriptedPeers.publish(cluster, peer, node, refused, 3, LONG_MESSAGE);
 
         assertEquals(LongStream.rangeClosed(1, refused + 2).boxed().toList(), sequences(ordered));
         assertEquals(2, node.counter(CounterDescriptor.REJECTED_LOG_FULL));
@@ -197,25 +200,25 @@ class OrderedClientScenarioTest
         final SimulatedCluster cluster = single(4);
         final SimulatedNode node = cluster.node(0);
         final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
-        final FakePeer peer = new FakePeer(cluster, "10.9.0.1:1", 77);
-        peer.push(node, 1, 1, LONG_MESSAGE);
+        final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
+        ScriptedPeers.publish(cluster, peer, node, 1, 1, LONG_MESSAGE);
         cluster.run(1_100 * MS_NS);
-        peer.push(node, 4, 1, LONG_MESSAGE);
+        ScriptedPeers.publish(cluster, peer, node, 4, 1, LONG_MESSAGE);
         long next = 5;
         while (node.counter(CounterDescriptor.REJECTED_LOG_FULL) == 0)
         {
             assertTrue(next < 100, "never refused");
-            peer.push(node, next++, 1, LONG_MESSAGE);
+            ScriptedPeers.publish(cluster, peer, node, next++, 1, LONG_MESSAGE);
         }
         cluster.run(200 * MS_NS);
-        peer.push(node, next - 1, 1, LONG_MESSAGE);
+        ScriptedPeers.publish(cluster, peer, node, next - 1, 1, LONG_MESSAGE);
         assertEquals(List.of(), ordered.gaps());
         cluster.run(400 * MS_NS);
         final long refused = --next;
         for (; ordered.gaps().isEmpty(); next++)
         {
             assertTrue(next < 100, "never skipped");
-            peer.push(node, next, 1, LONG_MESSAGE);
+            ScriptedPeers.publish(cluster, peer, node, next, 1, LONG_MESSAGE);
         }
 
         assertGap(ordered, 2, 3, DeliveryDescriptor.GAP_CAUSE_ORDER);
@@ -223,11 +226,11 @@ class OrderedClientScenarioTest
         assertEquals(0, node.counter(CounterDescriptor.GAPS_DECLARED));
 
         // the late one is still new to the node, but no longer to this client
-        peer.push(node, 2, 1, LONG_MESSAGE);
+        ScriptedPeers.publish(cluster, peer, node, 2, 1, LONG_MESSAGE);
         cluster.run(600 * MS_NS); // it gives hope that the other one comes, too
         for (long again = refused; again <= next; again++)
         {
-            peer.push(node, again, 1, LONG_MESSAGE);
+            ScriptedPeers.publish(cluster, peer, node, again, 1, LONG_MESSAGE);
         }
         assertEquals(LongStream.rangeClosed(1, next).filter((s) -> s < 2 || s > 3).boxed().toList(),
             sequences(ordered));
@@ -241,16 +244,16 @@ class OrderedClientScenarioTest
         final SimulatedCluster cluster = single(5);
         final SimulatedNode node = cluster.node(0);
         final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
-        final FakePeer peer = new FakePeer(cluster, "10.9.0.1:1", 77);
-        peer.push(node, 1, 1, LONG_MESSAGE);
+        final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
+        ScriptedPeers.publish(cluster, peer, node, 1, 1, LONG_MESSAGE);
         cluster.run(1_100 * MS_NS);
-        peer.push(node, 9, 1, LONG_MESSAGE);
-        peer.push(node, 4, 2, LONG_MESSAGE);
+        ScriptedPeers.publish(cluster, peer, node, 9, 1, LONG_MESSAGE);
+        ScriptedPeers.publish(cluster, peer, node, 4, 2, LONG_MESSAGE);
         for (long next = 10; ordered.gaps().size() < 2; next++)
         {
             assertTrue(next < 100, "never skipped");
             cluster.run(20 * MS_NS); // what nobody has is given up some time
-            peer.push(node, next, 1, LONG_MESSAGE);
+            ScriptedPeers.publish(cluster, peer, node, next, 1, LONG_MESSAGE);
         }
 
         assertEquals(List.of(1L, 4L, 5L, 9L, 10L), sequences(ordered).subList(0, 5));
@@ -266,15 +269,15 @@ class OrderedClientScenarioTest
         final SimulatedCluster cluster = single(6);
         final SimulatedNode node = cluster.node(0);
         final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
-        final FakePeer peer = new FakePeer(cluster, "10.9.0.1:1", 77);
+        final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
         for (long next = 5; ordered.messages().isEmpty(); next++)
         {
             assertTrue(next < 100, "never gave way");
-            peer.push(node, next, 1, LONG_MESSAGE);
+            ScriptedPeers.publish(cluster, peer, node, next, 1, LONG_MESSAGE);
         }
         assertTrue(cluster.network().nowNs() < SECOND_NS);
 
-        peer.push(node, 4, 1, LONG_MESSAGE);
+        ScriptedPeers.publish(cluster, peer, node, 4, 1, LONG_MESSAGE);
 
         assertTrue(sequences(node.client()).contains(4L));
         assertEquals(5L, sequences(ordered).get(0));
@@ -308,7 +311,7 @@ class OrderedClientScenarioTest
     private static SimulatedCluster single(final long seed)
     {
         final SimulatedCluster cluster =
-            new SimulatedCluster(seed).key(FakePeer.KEY_ID).set(EngineOption.LOG_LENGTH, SMALLEST);
+            new SimulatedCluster(seed).set(EngineOption.LOG_LENGTH, SMALLEST);
         cluster.add().attach(new SimulatedClient());
         return cluster;
     }

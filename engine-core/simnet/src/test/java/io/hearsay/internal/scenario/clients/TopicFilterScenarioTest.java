@@ -7,7 +7,8 @@ import java.util.stream.IntStream;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.scenario.support.FakePeer;
+import io.hearsay.internal.core.testing.ScriptedPeer;
+import io.hearsay.internal.scenario.support.ScriptedPeers;
 import io.hearsay.internal.scenario.support.Traffic;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
@@ -71,7 +72,7 @@ class TopicFilterScenarioTest
     @Test
     void shouldTellOfGapsWhateverTheTopics()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(2).key(FakePeer.KEY_ID)
+        final SimulatedCluster cluster = new SimulatedCluster(2)
             .set(EngineOption.LOG_LENGTH, SMALLEST)
             .set(EngineOption.GAP_TIMEOUT, 2 * SECOND_NS);
         final SimulatedNode node = cluster.add();
@@ -80,9 +81,9 @@ class TopicFilterScenarioTest
         final SimulatedClient wanting = node.attach(new SimulatedClient().onlyTopics(5, 0).ordered(true));
         final SimulatedClient publisher = node.attach(new SimulatedClient().onlyTopics());
         final SimulatedClient orderedPublisher = node.attach(new SimulatedClient().onlyTopics().ordered(true));
-        final FakePeer peer = new FakePeer(cluster, "10.9.0.1:1", 77);
-        peer.push(node, 1, 2, 10);
-        peer.push(node, 5, 1, 10);
+        final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
+        ScriptedPeers.publish(cluster, peer, node, 1, 2, 10);
+        ScriptedPeers.publish(cluster, peer, node, 5, 1, 10);
 
         cluster.run(3 * SECOND_NS);
 

@@ -34,7 +34,7 @@ class UnreachableSeedsScenarioTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed);
         final List<String> ghosts = discoverWithGhosts(cluster, ghostCount);
-        QuiescenceCheck.pass(cluster, 5);
+        cluster.rest(5 * SECOND_NS);
         assertEquals(NODES * (NODES - 1), cluster.sum(CounterDescriptor.PEERS_LIVE));
         final WireTap tap = WireTap.on(cluster);
         final long fromNs = cluster.network().nowNs();
@@ -49,7 +49,7 @@ class UnreachableSeedsScenarioTest
         assertEquals(MESSAGES * (NODES - 1), tap.pushes().size());
         assertEquals(0, cluster.sum(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
         assertEquals(MESSAGES, cluster.messages(CounterDescriptor.MESSAGES_CONFIRMED));
-        QuiescenceCheck.pass(cluster, 10);
+        cluster.rest(10 * SECOND_NS);
         final long seconds = (cluster.network().nowNs() - fromNs) / SECOND_NS + 1;
         for (final String ghost : ghosts)
         {
@@ -77,7 +77,7 @@ class UnreachableSeedsScenarioTest
         final long tookNs = cluster.runUntil(cluster::isComplete, 4 * SECOND_NS);
 
         assertTrue(tookNs < ROUND_TRIP_NS, "took " + tookNs);
-        QuiescenceCheck.pass(cluster, 5);
+        cluster.rest(5 * SECOND_NS);
 
         assertEquals(0, cluster.sum(CounterDescriptor.DELIVERY_TIMEOUTS));
         assertEquals(NODES, cluster.messages(CounterDescriptor.MESSAGES_CONFIRMED));

@@ -116,7 +116,7 @@ class FirstContactScenarioTest
         stream(cluster, 900);
         final long offered = cluster.node(0).counter(CounterDescriptor.MESSAGES_PUBLISHED);
         cluster.runUntil(() -> last(late.clients().get(1)) == offered, 5 * SECOND_NS);
-        QuiescenceCheck.pass(cluster, 12);
+        cluster.rest(12 * SECOND_NS);
 
         for (final SimulatedClient client : late.clients())
         {

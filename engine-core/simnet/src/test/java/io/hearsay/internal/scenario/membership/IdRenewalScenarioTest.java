@@ -3,13 +3,12 @@ package io.hearsay.internal.scenario.membership;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.scenario.support.ScriptedPeers;
 import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.SimulatedLink;
-import io.hearsay.internal.simnet.cluster.ClearProtection;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -131,17 +130,7 @@ class IdRenewalScenarioTest
 
     private static void forge(final SimulatedCluster cluster, final SimulatedNode victim, final long packetNumber)
     {
-        final byte[] packet = new byte[PacketFlyweight.BODY_OFFSET + ClearProtection.CHECKSUM_LENGTH];
-        final UnsafeBuffer buffer = new UnsafeBuffer(packet);
-        PacketFlyweight.putHeader(
-            buffer,
-            0,
-            PacketFlyweight.PUSH_MESSAGE,
-            victim.agent().nodeId(),
-            packetNumber,
-            victim.clock().microTime());
-        victim.protection().seal(buffer, 0, 0);
-        cluster.network().inject(STRANGER, victim.address(), packet);
+        ScriptedPeers.spoof(cluster, STRANGER, victim.agent().nodeId(), packetNumber).probe(victim.address());
     }
 
     private static void assertGoesOn(final SimulatedCluster cluster, final SimulatedNode victim)

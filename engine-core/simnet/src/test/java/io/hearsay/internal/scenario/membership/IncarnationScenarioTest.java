@@ -61,7 +61,7 @@ class IncarnationScenarioTest
             assertEquals(MESSAGES, last(node.client(), cluster.node(1 - i).nodeId(), MESSAGES));
             assertPrefix(old[i], before[1 - i]);
         }
-        QuiescenceCheck.pass(cluster, 12);
+        cluster.rest(12 * SECOND_NS);
         assertEquals(0, cluster.sum(CounterDescriptor.DELIVERY_TIMEOUTS));
         final long repeated = cluster.sum(CounterDescriptor.RETRANSMITS);
         assertTrue(repeated < MESSAGES / 4, "only what was answered to the old lives: " + repeated);

@@ -1,10 +1,13 @@
 package io.hearsay.internal.scenario.membership;
 
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.testing.ScriptedPeer;
 import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.scenario.support.ScriptedPeers;
 import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.NetworkEvent;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
@@ -184,8 +187,9 @@ class PeerChurnScenarioTest
         final SimulatedCluster cluster = new SimulatedCluster(7).start(3);
         cluster.run(SECOND_NS);
         final SimulatedNode old = cluster.node(1);
-        final byte[] late =
-            WireTap.push(cluster, old.nodeId(), 1_000_000, old.nodeId(), 1, "late");
+        final ScriptedPeer oldIncarnation = ScriptedPeers.impersonate(cluster, old);
+        final byte[] late = oldIncarnation.seal(oldIncarnation.packet(PacketFlyweight.PUSH_MESSAGE)
+            .run(old.nodeId(), 1, 1, "late".getBytes(StandardCharsets.UTF_8)));
         cluster.ledger().onOfferedElsewhere(old.nodeId(), "late");
         cluster.crash(1);
         final SimulatedNode reborn = cluster.restart(1);
@@ -292,8 +296,8 @@ class PeerChurnScenarioTest
         for (int i = 0; i < 20; i++)
         {
             // captured on the way and sent from elsewhere before the true copy arrives
-            cluster.network().inject("10.6.6.6:6", cluster.node(0).address(),
-                WireTap.push(cluster, victim.nodeId(), 100_000 + i, 0x6057L, i + 1, "x"));
+            ScriptedPeers.spoof(cluster, "10.6.6.6:6", victim.nodeId(), 100_000 + i)
+                .push(cluster.node(0).address(), 0x6057L, i + 1, "x");
             cluster.ledger().onOfferedElsewhere(0x6057L, "x");
             cluster.run(100 * MS_NS);
         }

@@ -42,7 +42,7 @@ class BridgedPartitionsScenarioTest
         final SimulatedNode dead = cluster.node(CONNECTOR);
         cluster.crash(CONNECTOR);
         offerAll(cluster, "alone");
-        QuiescenceCheck.pass(cluster, absenceSeconds);
+        cluster.rest(absenceSeconds * SECOND_NS);
         for (int i = 0; i < CONNECTOR; i++)
         {
             final SimulatedClient client = cluster.node(i).client();
@@ -58,7 +58,7 @@ class BridgedPartitionsScenarioTest
         offerAll(cluster, "after");
         cluster.runUntil(cluster::isComplete, 20 * SECOND_NS);
 
-        QuiescenceCheck.pass(cluster, 12);
+        cluster.rest(12 * SECOND_NS);
         for (final SimulatedNode node : cluster.nodes().subList(0, CONNECTOR))
         {
             assertEquals(List.of(), node.client().gaps());

@@ -6,7 +6,9 @@ import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.testing.ScriptedPeer;
 import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.scenario.support.ScriptedPeers;
 import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.ReceivedGap;
@@ -252,8 +254,8 @@ class GapDeclarationScenarioTest
         cluster.runUntil(cluster::isComplete, SECOND_NS);
         for (int i = 0; i < 20; i++)
         {
-            cluster.network().inject(cluster.node(2).address(), cluster.node(1).address(), WireTap.sync(
-                cluster, cluster.node(2).nodeId(), 1_000_000 + i, cluster.node(0).nodeId(), 1, 1_000_000));
+            ScriptedPeers.spoof(cluster, cluster.node(2).address(), cluster.node(2).nodeId(), 1_000_000 + i)
+                .advertise(cluster.node(1).address(), cluster.node(0).nodeId(), 1, 1_000_000);
             cluster.run(100 * MS_NS);
         }
         cluster.node(0).client().offer("true as well");
@@ -271,7 +273,7 @@ class GapDeclarationScenarioTest
         final SimulatedCluster cluster = new SimulatedCluster(6).start(2);
         cluster.run(300 * MS_NS);
         final SimulatedNode victim = cluster.node(1);
-        final SimulatedNode peer = cluster.node(0);
+        final ScriptedPeer peer = ScriptedPeers.impersonate(cluster, cluster.node(0));
         cluster.network().filter((from, to, packet) ->
             from.startsWith("10.8") || WireTap.type(packet) == PacketFlyweight.PUSH_ACK || WireTap.isProbe(packet));
         for (final String text : new String[] {"a", "b", "c"})
@@ -279,11 +281,11 @@ class GapDeclarationScenarioTest
             cluster.ledger().onOfferedElsewhere(GHOST, text);
         }
         // sequence 2 of the ghost is missing; the only peer denies it, then claims it, but its answers are lost
-        inject(cluster, peer, victim, WireTap.push(cluster, peer.nodeId(), 1_000_000, GHOST, 1, "a"));
-        inject(cluster, peer, victim, WireTap.push(cluster, peer.nodeId(), 1_000_001, GHOST, 3, "c"));
-        inject(cluster, peer, victim, WireTap.sync(cluster, peer.nodeId(), 1_000_002, GHOST, 3, 3));
+        sendUnfiltered(cluster, () -> peer.push(victim.address(), GHOST, 1, "a"));
+        sendUnfiltered(cluster, () -> peer.push(victim.address(), GHOST, 3, "c"));
+        sendUnfiltered(cluster, () -> peer.advertise(victim.address(), GHOST, 3, 3));
         cluster.run(10 * MS_NS);
-        inject(cluster, peer, victim, WireTap.sync(cluster, peer.nodeId(), 1_000_003, GHOST, 1, 3));
+        sendUnfiltered(cluster, () -> peer.advertise(victim.address(), GHOST, 1, 3));
         cluster.rest(5 * SECOND_NS);
 
         assertEquals(1, victim.counter(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
@@ -296,14 +298,10 @@ class GapDeclarationScenarioTest
         cluster.run(20_000);
     }
 
-    private static void inject(
-        final SimulatedCluster cluster,
-        final SimulatedNode from,
-        final SimulatedNode to,
-        final byte[] packet)
+    private static void sendUnfiltered(final SimulatedCluster cluster, final Runnable send)
     {
         cluster.network().filter(null);
-        cluster.network().inject(from.address(), to.address(), packet);
+        send.run();
         cluster.network().filter((source, target, bytes) ->
             WireTap.type(bytes) == PacketFlyweight.PUSH_ACK || WireTap.isProbe(bytes));
         cluster.run(MS_NS);
@@ -313,15 +311,15 @@ class GapDeclarationScenarioTest
         final SimulatedCluster cluster, final int target, final long sequence, final long number)
     {
         cluster.ledger().onOfferedElsewhere(GHOST, "ghost");
-        cluster.network().inject("10.8.0.1:1", cluster.node(target).address(),
-            WireTap.push(cluster, GHOST, number, GHOST, sequence, "ghost"));
+        ScriptedPeers.spoof(cluster, "10.8.0.1:1", GHOST, number)
+            .push(cluster.node(target).address(), GHOST, sequence, "ghost");
     }
 
     private static void ghostSync(
         final SimulatedCluster cluster, final int target, final long number, final long first, final long last)
     {
-        cluster.network().inject("10.8.0.1:1", cluster.node(target).address(),
-            WireTap.sync(cluster, GHOST, number, GHOST, first, last));
+        ScriptedPeers.spoof(cluster, "10.8.0.1:1", GHOST, number)
+            .advertise(cluster.node(target).address(), GHOST, first, last);
     }
 
     private static void assertGap(final ReceivedGap gap, final long origin, final long first, final long last)

@@ -5,7 +5,7 @@ import java.util.List;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
-import io.hearsay.internal.scenario.support.WireTap;
+import io.hearsay.internal.scenario.support.ScriptedPeers;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.ReceivedGap;
 import io.hearsay.internal.simnet.cluster.ReceivedMessage;
@@ -146,13 +146,15 @@ class LateJoinerScenarioTest
         assertEquals(3, before);
 
         ghostPush(cluster, ghost, 2, 12);
-        cluster.network().inject("10.8.0.1:1", victim.address(), WireTap.sync(cluster, ghost, 13, ghost, 1, 3));
+        ScriptedPeers.spoof(cluster, "10.8.0.1:1", ghost, 13)
+            .advertise(victim.address(), ghost, 1, 3);
         cluster.run(SECOND_NS);
         assertEquals(1, victim.counter(CounterDescriptor.BELOW_BASE));
         assertEquals(3, ghostMessages(victim, ghost));
 
         ghostPush(cluster, ghost, 4, 14);
-        cluster.network().inject("10.8.0.1:1", victim.address(), WireTap.sync(cluster, ghost, 15, ghost, 1, 4));
+        ScriptedPeers.spoof(cluster, "10.8.0.1:1", ghost, 15)
+            .advertise(victim.address(), ghost, 1, 4);
         cluster.run(SECOND_NS);
         assertEquals(4, ghostMessages(victim, ghost), "what is new is taken, and the base stays");
         assertEquals(0, victim.client().gaps().size());
@@ -192,8 +194,8 @@ class LateJoinerScenarioTest
         final SimulatedCluster cluster, final long ghost, final long sequence, final long number)
     {
         cluster.ledger().onOfferedElsewhere(ghost, "ghost");
-        cluster.network().inject("10.8.0.1:1", cluster.node(1).address(),
-            WireTap.push(cluster, ghost, number, ghost, sequence, "ghost"));
+        ScriptedPeers.spoof(cluster, "10.8.0.1:1", ghost, number)
+            .push(cluster.node(1).address(), ghost, sequence, "ghost");
     }
 
     private static long ghostMessages(final SimulatedNode node, final long ghost)

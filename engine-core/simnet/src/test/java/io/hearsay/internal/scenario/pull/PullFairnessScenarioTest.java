@@ -8,9 +8,10 @@ import java.util.stream.IntStream;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.testing.ScriptedPeer;
 import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.scenario.support.ScriptedPeers;
 import io.hearsay.internal.scenario.support.Traffic;
-import io.hearsay.internal.scenario.support.Voice;
 import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.NetworkEvent;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
@@ -60,14 +61,14 @@ class PullFairnessScenarioTest
     private long joinBeside(final int greedyCount)
     {
         final SimulatedCluster cluster =
-            new SimulatedCluster(1).key(Voice.KEY_ID).set(EngineOption.SYNC_INTERVAL, MS_NS);
+            new SimulatedCluster(1).set(EngineOption.SYNC_INTERVAL, MS_NS);
         publish(cluster, MESSAGE_COUNT, 100);
-        final List<Voice> greedy = IntStream.range(0, greedyCount)
-            .mapToObj((i) -> new Voice(cluster, "10.9.9." + i + ":1", 0xBAD00 + i)).toList();
+        final List<ScriptedPeer> greedy = IntStream.range(0, greedyCount)
+            .mapToObj((i) -> ScriptedPeers.add(cluster, "10.9.9." + i + ":1", 0xBAD00 + i)).toList();
         meet(cluster, greedy);
         bytesToStrangers = 0;
         final long startNs = cluster.network().nowNs();
-        final Set<String> strangers = greedy.stream().map(Voice::address).collect(Collectors.toSet());
+        final Set<String> strangers = greedy.stream().map(ScriptedPeer::address).collect(Collectors.toSet());
         cluster.network().observer((nowNs, event, from, to, packet) ->
             bytesToStrangers += event == NetworkEvent.SENT && strangers.contains(to) ? packet.length : 0);
         askForEver(cluster, greedy);
@@ -84,29 +85,29 @@ class PullFairnessScenarioTest
     }
 
     /** They answer the probes that are to verify where they stand, so nothing is withheld from them. */
-    private static void meet(final SimulatedCluster cluster, final List<Voice> voices)
+    private static void meet(final SimulatedCluster cluster, final List<ScriptedPeer> peers)
     {
         final SimulatedNode node = cluster.node(0);
         final WireTap tap = WireTap.on(cluster);
-        voices.forEach((voice) -> voice.greet(node));
+        peers.forEach((peer) -> peer.probe(node.address()));
         cluster.run(MS_NS);
-        for (final Voice voice : voices)
+        for (final ScriptedPeer peer : peers)
         {
             final long probe = tap.probes().stream()
-                .filter((packet) -> packet.to().equals(voice.address())).findFirst().orElseThrow().number();
-            voice.say(node, voice.packet(PacketFlyweight.PUSH_ACK).to(node.nodeId()).ack(probe));
+                .filter((packet) -> packet.to().equals(peer.address())).findFirst().orElseThrow().number();
+            peer.send(node.address(), peer.packet(PacketFlyweight.PUSH_ACK).to(node.nodeId()).ack(probe));
         }
         cluster.run(MS_NS);
     }
 
-    private static void askForEver(final SimulatedCluster cluster, final List<Voice> voices)
+    private static void askForEver(final SimulatedCluster cluster, final List<ScriptedPeer> peers)
     {
         final SimulatedNode node = cluster.node(0);
-        voices.forEach((voice) -> voice.say(node, voice.packet(PacketFlyweight.PULL_REQUEST).to(node.nodeId())
+        peers.forEach((peer) -> peer.send(node.address(), peer.packet(PacketFlyweight.PULL_REQUEST).to(node.nodeId())
             .range(node.nodeId(), 1, Long.MAX_VALUE)));
-        if (!voices.isEmpty())
+        if (!peers.isEmpty())
         {
-            cluster.network().schedule(ASK_INTERVAL_NS, () -> askForEver(cluster, voices));
+            cluster.network().schedule(ASK_INTERVAL_NS, () -> askForEver(cluster, peers));
         }
     }
 

@@ -1,10 +1,10 @@
 package io.hearsay.internal.scenario.pull;
 
-import java.util.concurrent.atomic.AtomicInteger;
-
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.testing.ScriptedPeer;
 import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.scenario.support.ScriptedPeers;
 import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
@@ -100,16 +100,16 @@ class PullRepairScenarioTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(14).start(2);
         cluster.awaitMembers().mark();
-        final SimulatedNode liar = cluster.node(0);
+        final ScriptedPeer liar = ScriptedPeers.impersonate(cluster, cluster.node(0));
         final SimulatedNode victim = cluster.node(1);
         final long ghost = 0x6057L;
 
-        inject(cluster, liar, victim, 1_000_000, ghost, 1, 5);
+        liar.advertise(victim.address(), ghost, 1, 5);
         cluster.run(3 * SECOND_NS);
         assertEquals(3, victim.since(CounterDescriptor.REQUESTS_SENT));
         assertEquals(1, victim.counter(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
 
-        inject(cluster, liar, victim, 1_000_001, ghost, 1, 5);
+        liar.advertise(victim.address(), ghost, 1, 5);
         cluster.run(3 * SECOND_NS);
         assertEquals(6, victim.since(CounterDescriptor.REQUESTS_SENT));
         assertEquals(0, victim.client().gaps().size(), "what nobody ever saw is not missing");
@@ -120,17 +120,15 @@ class PullRepairScenarioTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(15).link(SimulatedLink.LAN.withLoss(0.2)).start(5);
         cluster.run(500 * MS_NS);
-        final SimulatedNode liar = cluster.node(4);
+        final ScriptedPeer liar = ScriptedPeers.impersonate(cluster, cluster.node(4));
         cluster.ledger().expectForgeries(liar.nodeId());
-        final AtomicInteger number = new AtomicInteger(1_000_000);
         for (int i = 0; i < 300; i++)
         {
             for (int target = 0; target < 4; target++)
             {
                 for (int origin = 0; origin < 4; origin++)
                 {
-                    inject(cluster, liar, cluster.node(target), number.incrementAndGet(),
-                        cluster.node(origin).nodeId(), 1, Long.MAX_VALUE);
+                    liar.advertise(cluster.node(target).address(), cluster.node(origin).nodeId(), 1, Long.MAX_VALUE);
                 }
             }
             cluster.node(i % 4).client().offer("message " + i);
@@ -142,19 +140,6 @@ class PullRepairScenarioTest
 
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         cluster.assertNoErrors();
-    }
-
-    private static void inject(
-        final SimulatedCluster cluster,
-        final SimulatedNode from,
-        final SimulatedNode to,
-        final long number,
-        final long origin,
-        final long first,
-        final long last)
-    {
-        cluster.network().inject(
-            from.address(), to.address(), WireTap.sync(cluster, from.nodeId(), number, origin, first, last));
     }
 
     private static void offer(final SimulatedCluster cluster, final int count)

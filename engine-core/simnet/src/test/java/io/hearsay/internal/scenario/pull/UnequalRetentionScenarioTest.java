@@ -6,9 +6,10 @@ import java.util.SplittableRandom;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.testing.ScriptedPeer;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.QuiescenceCheck;
-import io.hearsay.internal.scenario.support.Voice;
+import io.hearsay.internal.scenario.support.ScriptedPeers;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
@@ -68,11 +69,12 @@ class UnequalRetentionScenarioTest
         cluster.run(300 * MS_NS);
         final SimulatedNode forgetful = cluster.node(0);
         final SimulatedNode holder = cluster.node(1);
-        final Voice origin = new Voice(cluster, "10.9.9.9:9", 0x0419L);
-        Voice.offered(cluster, origin.nodeId(), count + 1);
+        final ScriptedPeer origin = ScriptedPeers.add(cluster, "10.9.9.9:9", 0x0419L);
+        ScriptedPeers.expectMessages(cluster, origin.nodeId(), count + 1);
         for (int i = 1; i <= count; i++)
         {
-            origin.say(cluster.node(i % 2), origin.run(PacketFlyweight.PUSH_MESSAGE, origin.nodeId(), i, 1));
+            origin.send(
+                cluster.node(i % 2).address(), origin.messages(PacketFlyweight.PUSH_MESSAGE, origin.nodeId(), i, 1));
             cluster.run(10 * MS_NS);
         }
         cluster.runUntil(() -> forgetful.client().messages().size() == count &&
@@ -84,7 +86,7 @@ class UnequalRetentionScenarioTest
         }
         // the origin is named by the holder all the time, so it is not silent while it is being named
         cluster.network().block(holder.address(), forgetful.address());
-        QuiescenceCheck.pass(cluster, 3);
+        cluster.rest(3 * SECOND_NS);
         assertNull(forgetful.agent().state().store.origins().find(origin.nodeId()));
         assertEquals(0, holder.counter(CounterDescriptor.ORIGINS_EVICTED));
         final long requests = forgetful.counter(CounterDescriptor.REQUESTS_SENT);
@@ -94,10 +96,10 @@ class UnequalRetentionScenarioTest
 
         assertEquals(count, ofOrigin(forgetful, origin));
         assertEquals(requests, forgetful.counter(CounterDescriptor.REQUESTS_SENT));
-        origin.say(forgetful, origin.run(PacketFlyweight.PULL_RESPONSE, origin.nodeId(), 1, count));
+        origin.send(forgetful.address(), origin.messages(PacketFlyweight.PULL_RESPONSE, origin.nodeId(), 1, count));
         cluster.run(MS_NS);
         assertEquals(count, forgetful.counter(CounterDescriptor.BELOW_BASE), "old news are known to be old");
-        origin.say(holder, origin.run(PacketFlyweight.PUSH_MESSAGE, origin.nodeId(), count + 1, 1));
+        origin.send(holder.address(), origin.messages(PacketFlyweight.PUSH_MESSAGE, origin.nodeId(), count + 1, 1));
         cluster.runUntil(() -> ofOrigin(forgetful, origin) == count + 1, 2 * SECOND_NS);
         assertEquals(List.of(), forgetful.client().gaps());
         QuiescenceCheck.assertAtRest(cluster, 5);
@@ -106,7 +108,7 @@ class UnequalRetentionScenarioTest
 
     private static SimulatedCluster twoNodes(final long seed)
     {
-        final SimulatedCluster cluster = new SimulatedCluster(seed).key(Voice.KEY_ID)
+        final SimulatedCluster cluster = new SimulatedCluster(seed)
             .set(EngineOption.ORIGIN_LINGER, SECOND_NS).set(EngineOption.LOG_LENGTH, SMALL);
         cluster.add().attach(new SimulatedClient());
         cluster.set(EngineOption.LOG_LENGTH, LARGE);
@@ -126,7 +128,7 @@ class UnequalRetentionScenarioTest
         return cluster.nodes().stream().mapToLong((node) -> node.counter(CounterDescriptor.LOG_USED)).toArray();
     }
 
-    private static long ofOrigin(final SimulatedNode node, final Voice origin)
+    private static long ofOrigin(final SimulatedNode node, final ScriptedPeer origin)
     {
         return node.client().messages().stream().filter((message) -> message.origin() == origin.nodeId()).count();
     }

@@ -3,9 +3,10 @@ package io.hearsay.internal.scenario.push;
 import java.util.List;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.testing.ScriptedPeer;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.QuiescenceCheck;
-import io.hearsay.internal.scenario.support.Voice;
+import io.hearsay.internal.scenario.support.ScriptedPeers;
 import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.cluster.ReceivedMessage;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
@@ -32,12 +33,12 @@ class EchoSuppressionScenarioTest
     @ValueSource(longs = {1, 2, 3, 4})
     void shouldNeverReceiveItsOwnMessagesWhoeverSendsThem(final long seed)
     {
-        final SimulatedCluster cluster = new SimulatedCluster(seed).key(Voice.KEY_ID).start(3);
+        final SimulatedCluster cluster = new SimulatedCluster(seed).start(3);
         final SimulatedNode node = cluster.node(0);
         final SimulatedClient curious = node.attach(new SimulatedClient().own(true));
         cluster.run(300 * MS_NS);
-        final Voice echo = new Voice(cluster, "10.9.9.9:9", 0xEC40L);
-        echo.greet(node);
+        final ScriptedPeer echo = ScriptedPeers.add(cluster, "10.9.9.9:9", 0xEC40L);
+        echo.probe(node.address());
         cluster.run(MS_NS);
         final WireTap tap = WireTap.on(cluster);
         for (int i = 1; i <= MESSAGES; i++)
@@ -45,9 +46,9 @@ class EchoSuppressionScenarioTest
             assertTrue(node.client().offer("own " + i));
             cluster.run(MS_NS / 4);
             // what it said already, and what it has not said yet
-            echo.say(node, echo.run(PacketFlyweight.PUSH_MESSAGE, node.nodeId(), i, 1));
-            echo.say(node, echo.run(PacketFlyweight.PULL_RESPONSE, node.nodeId(), 100L * i + seed, 3));
-            echo.claim(node, node.nodeId(), 1, 1_000_000);
+            echo.send(node.address(), echo.messages(PacketFlyweight.PUSH_MESSAGE, node.nodeId(), i, 1));
+            echo.send(node.address(), echo.messages(PacketFlyweight.PULL_RESPONSE, node.nodeId(), 100L * i + seed, 3));
+            echo.advertise(node.address(), node.nodeId(), 1, 1_000_000);
             cluster.run(MS_NS);
         }
         cluster.runUntil(cluster::isComplete, SECOND_NS);

@@ -151,7 +151,7 @@ class MutualBackPressureScenarioTest
         }
 
         cluster.nodes().forEach((node) -> node.client().rate(SimulatedClient.UNLIMITED));
-        QuiescenceCheck.pass(cluster, 12);
+        cluster.rest(12 * SECOND_NS);
         assertAccountedFor(cluster.node(0), cluster.node(1));
         assertAccountedFor(cluster.node(1), cluster.node(0));
         cluster.assertNoErrors();
@@ -173,7 +173,7 @@ class MutualBackPressureScenarioTest
         }
 
         cluster.runUntil(() -> patient.isOffered() && hasty.isOffered(), 10 * SECOND_NS);
-        QuiescenceCheck.pass(cluster, 15);
+        cluster.rest(15 * SECOND_NS);
 
         for (final SimulatedNode node : cluster.nodes())
         {
@@ -208,7 +208,7 @@ class MutualBackPressureScenarioTest
         }
 
         cluster.runUntil(traffic::isComplete, 10 * SECOND_NS);
-        QuiescenceCheck.pass(cluster, 15); // what the dead one alone had is declared lost
+        cluster.rest(15 * SECOND_NS); // what the dead one alone had is declared lost
 
         final SimulatedClient a = cluster.node(0).client();
         final SimulatedClient b = cluster.node(1).client();

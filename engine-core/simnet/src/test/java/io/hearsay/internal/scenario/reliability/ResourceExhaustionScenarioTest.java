@@ -8,6 +8,7 @@ import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.testing.TestPort;
 import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.scenario.support.ScriptedPeers;
 import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
@@ -66,7 +67,8 @@ class ResourceExhaustionScenarioTest
         final long forgotten = node.counter(CounterDescriptor.ORIGINS_EVICTED);
 
         cluster.ledger().onOfferedElsewhere(99, "one origin more");
-        cluster.network().inject("10.8.0.1:1", node.address(), WireTap.push(cluster, 99, 1, 99, 1, "one origin more"));
+        ScriptedPeers.spoof(cluster, "10.8.0.1:1", 99, 1)
+            .push(node.address(), 99, 1, "one origin more");
         cluster.run(2 * SECOND_NS);
 
         assertEquals(4, node.client().messages().size());

@@ -3,8 +3,9 @@ package io.hearsay.internal.scenario.reliability;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.testing.ScriptedPeer;
 import io.hearsay.internal.core.wire.PacketFlyweight;
-import io.hearsay.internal.scenario.support.FakePeer;
+import io.hearsay.internal.scenario.support.ScriptedPeers;
 import io.hearsay.internal.scenario.support.Traffic;
 import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
@@ -106,7 +107,7 @@ class RetransmissionScenarioTest
     void shouldHoldAtMostHalfOfTheLogAndAdmitOthersMeanwhile()
     {
         final SimulatedCluster cluster =
-            new SimulatedCluster(3).key(FakePeer.KEY_ID).set(EngineOption.LOG_LENGTH, SMALLEST).start(2);
+            new SimulatedCluster(3).set(EngineOption.LOG_LENGTH, SMALLEST).start(2);
         cluster.run(50 * MS_NS);
         final SimulatedNode publisher = cluster.node(0);
         cluster.network().block(publisher.address(), cluster.node(1).address());
@@ -115,10 +116,10 @@ class RetransmissionScenarioTest
         final long appended = publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED);
         assertTrue(appended > 40 && appended * 500 <= SMALLEST / 2, appended + " messages");
 
-        final FakePeer peer = new FakePeer(cluster, "10.9.0.1:1", 77);
+        final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
         for (int i = 1; i <= 300; i += 2)
         {
-            peer.push(publisher, i, 2, 500);
+            ScriptedPeers.publish(cluster, peer, publisher, i, 2, 500);
         }
 
         assertEquals(300, publisher.client().messages().size());

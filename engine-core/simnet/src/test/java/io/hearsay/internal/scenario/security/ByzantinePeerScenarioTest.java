@@ -6,9 +6,10 @@ import java.util.List;
 import java.util.Random;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.testing.ScriptedPeer;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.QuiescenceCheck;
-import io.hearsay.internal.scenario.support.Voice;
+import io.hearsay.internal.scenario.support.ScriptedPeers;
 import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
@@ -35,27 +36,27 @@ class ByzantinePeerScenarioTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void shouldCountEachAcknowledgementOnceAndOnlyOfThoseWhoWereAsked(final long seed)
     {
-        final SimulatedCluster cluster = new SimulatedCluster(seed).key(Voice.KEY_ID);
+        final SimulatedCluster cluster = new SimulatedCluster(seed);
         final SimulatedNode node = cluster.add().attach(new SimulatedClient()).node();
-        final List<Voice> asked = new ArrayList<>();
+        final List<ScriptedPeer> asked = new ArrayList<>();
         for (int i = 0; i < 3; i++)
         {
-            asked.add(new Voice(cluster, "10.9.9." + i + ":1", 0xA000 + i));
+            asked.add(ScriptedPeers.add(cluster, "10.9.9." + i + ":1", 0xA000 + i));
         }
-        Voice.discover(cluster, asked);
-        asked.forEach((voice) -> voice.greet(node));
+        ScriptedPeers.discover(cluster, asked);
+        asked.forEach((peer) -> peer.probe(node.address()));
         cluster.run(MS_NS);
         final WireTap tap = WireTap.on(cluster);
         assertTrue(node.client().offer("who has this?"));
         cluster.run(10_000);
         final long number = tap.pushes().get(0).number();
         assertEquals(3, tap.pushes().size());
-        final Voice stranger = new Voice(cluster, "10.9.9.9:1", 0xB000);
-        stranger.greet(node);
+        final ScriptedPeer stranger = ScriptedPeers.add(cluster, "10.9.9.9:1", 0xB000);
+        stranger.probe(node.address());
 
         // one good answer, and around it, in any order, all that is none
-        final Voice first = asked.get(0);
-        final Voice second = asked.get(1);
+        final ScriptedPeer first = asked.get(0);
+        final ScriptedPeer second = asked.get(1);
         final List<Runnable> answers = new ArrayList<>();
         answers.add(() -> ack(node, first, node.nodeId(), number, 1));
         answers.add(() -> ack(node, first, node.nodeId(), number, 1));
@@ -95,11 +96,11 @@ class ByzantinePeerScenarioTest
     @ValueSource(longs = {11, 12, 13, 14})
     void shouldNotBeMovedBySyncsOfAbsurdRanges(final long seed)
     {
-        final SimulatedCluster cluster = new SimulatedCluster(seed).key(Voice.KEY_ID).start(4);
+        final SimulatedCluster cluster = new SimulatedCluster(seed).start(4);
         cluster.run(300 * MS_NS);
         final Random random = new Random(seed);
-        final Voice liar = new Voice(cluster, "10.9.9.9:9", 0x11A4L);
-        Voice.discover(cluster, List.of(liar));
+        final ScriptedPeer liar = ScriptedPeers.add(cluster, "10.9.9.9:9", 0x11A4L);
+        ScriptedPeers.discover(cluster, List.of(liar));
         long ignored = 0; // records that are beyond all sequences, or not in ascending order
         for (int i = 0; i < 200; i++)
         {
@@ -109,34 +110,36 @@ class ByzantinePeerScenarioTest
             switch (random.nextInt(6))
             {
                 case 0:
-                    liar.claim(victim, origin, 1, Long.MAX_VALUE);
+                    liar.advertise(victim.address(), origin, 1, Long.MAX_VALUE);
                     ignored += origin == victim.nodeId() ? 0 : 1;
                     break;
 
                 case 1:
-                    liar.claim(victim, origin, Long.MAX_VALUE, Long.MAX_VALUE); // of the victim's id: for it alone
+                    // of the victim's id: for it alone
+                    liar.advertise(victim.address(), origin, Long.MAX_VALUE, Long.MAX_VALUE);
                     ignored++;
                     break;
 
                 case 2:
-                    liar.say(victim, liar.packet(PacketFlyweight.PULL_SYNC)
+                    liar.send(victim.address(), liar.packet(PacketFlyweight.PULL_SYNC)
                         .range(origin, 1, known + 100).range(origin, 50, known + 50));
                     ignored += 2;
                     break;
 
                 case 3:
-                    liar.say(victim, liar.packet(PacketFlyweight.PULL_SYNC)
+                    liar.send(victim.address(), liar.packet(PacketFlyweight.PULL_SYNC)
                         .range(origin, known + 1_000_000, known + 2_000_000).range(origin, 1, 2));
                     ignored += 2;
                     break;
 
                 case 4:
-                    liar.claim(victim, GHOST + random.nextInt(5), 1L << random.nextInt(62), (1L << 62) + 1 + i);
+                    liar.advertise(
+                        victim.address(), GHOST + random.nextInt(5), 1L << random.nextInt(62), (1L << 62) + 1 + i);
                     ignored++;
                     break;
 
                 default:
-                    liar.say(victim, liar.packet(PacketFlyweight.PULL_SYNC)
+                    liar.send(victim.address(), liar.packet(PacketFlyweight.PULL_SYNC)
                         .range(origin, known + 2, known + 2).range(origin, known + 4, known + 4)
                         .range(origin, known + 6, 1L << 61).range(victim.nodeId(), 1, 1L << 40));
                     ignored += origin == victim.nodeId() ? 4 : 0;
@@ -147,7 +150,7 @@ class ByzantinePeerScenarioTest
         }
 
         cluster.runUntil(cluster::isComplete, 100 * MS_NS);
-        QuiescenceCheck.pass(cluster, 15); // every gap would be declared by now
+        cluster.rest(15 * SECOND_NS); // every gap would be declared by now
 
         for (final SimulatedNode node : cluster.nodes())
         {
@@ -164,12 +167,12 @@ class ByzantinePeerScenarioTest
     @ValueSource(longs = {21, 22, 23, 24})
     void shouldGetFromTheHonestWhatALiarClaimsAndNeverSends(final long seed)
     {
-        final SimulatedCluster cluster = new SimulatedCluster(seed).key(Voice.KEY_ID).start(3);
+        final SimulatedCluster cluster = new SimulatedCluster(seed).start(3);
         cluster.run(300 * MS_NS);
         final SimulatedNode victim = cluster.node(0);
-        final Voice liar = new Voice(cluster, "10.9.9.9:9", 0x11A4L);
-        Voice.discover(cluster, List.of(liar));
-        liar.greet(victim);
+        final ScriptedPeer liar = ScriptedPeers.add(cluster, "10.9.9.9:9", 0x11A4L);
+        ScriptedPeers.discover(cluster, List.of(liar));
+        liar.probe(victim.address());
         cluster.run(MS_NS);
         // it misses all pushes, and the liar is always the first to claim what it misses
         cluster.network().filter((from, to, packet) -> !to.equals(victim.address()) ||
@@ -182,7 +185,7 @@ class ByzantinePeerScenarioTest
             assertTrue(origin.client().offer("message " + i));
             if (i % 10 < 2)
             {
-                liar.claim(victim, origin.nodeId(), 1, i);
+                liar.advertise(victim.address(), origin.nodeId(), 1, i);
                 claims++;
             }
             cluster.run(MS_NS);
@@ -191,7 +194,7 @@ class ByzantinePeerScenarioTest
         // three times unanswered, 2, 10 and 10 ms on this network, and the others are asked
         cluster.runUntil(() -> victim.client().messages().size() == 60, 600 * MS_NS);
         cluster.network().filter(null);
-        QuiescenceCheck.pass(cluster, 12);
+        cluster.rest(12 * SECOND_NS);
 
         assertEquals(60, victim.messages(CounterDescriptor.MESSAGES_BY_PULL));
         // not by the copies: what the victim had not confirmed by then is pushed to it once more
@@ -210,15 +213,15 @@ class ByzantinePeerScenarioTest
     @ValueSource(longs = {31, 32, 33})
     void shouldForgetAClaimThatNobodyEverHonours(final long seed)
     {
-        final SimulatedCluster cluster = new SimulatedCluster(seed).key(Voice.KEY_ID).start(2);
+        final SimulatedCluster cluster = new SimulatedCluster(seed).start(2);
         cluster.awaitMembers().mark();
         final SimulatedNode victim = cluster.node(0);
-        final Voice liar = new Voice(cluster, "10.9.9.9:9", 0x11A4L);
-        Voice.discover(cluster, List.of(liar));
+        final ScriptedPeer liar = ScriptedPeers.add(cluster, "10.9.9.9:9", 0x11A4L);
+        ScriptedPeers.discover(cluster, List.of(liar));
         final int claims = 5;
         for (int i = 0; i < claims; i++)
         {
-            liar.claim(victim, GHOST, 1, 1_000 + seed);
+            liar.advertise(victim.address(), GHOST, 1, 1_000 + seed);
             cluster.rest(8 * SECOND_NS); // three times after the longest back-off
             assertEquals(3 * (i + 1), victim.since(CounterDescriptor.REQUESTS_SENT));
             assertEquals(i + 1, victim.counter(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
@@ -226,7 +229,7 @@ class ByzantinePeerScenarioTest
 
         assertTrue(cluster.node(0).client().offer("all is well"));
         cluster.runUntil(cluster::isComplete, MS_NS);
-        QuiescenceCheck.pass(cluster, 12);
+        cluster.rest(12 * SECOND_NS);
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED), "what was only claimed is not missing");
         assertEquals(0, cluster.node(1).since(CounterDescriptor.REQUESTS_SENT), "a rumour is not passed on");
         QuiescenceCheck.assertAtRest(cluster, 2);
@@ -236,18 +239,18 @@ class ByzantinePeerScenarioTest
     @ValueSource(longs = {41, 42, 43})
     void shouldTakeAnUnsolicitedResponseLikeAnyOther(final long seed)
     {
-        final SimulatedCluster cluster = new SimulatedCluster(seed).key(Voice.KEY_ID).start(3);
+        final SimulatedCluster cluster = new SimulatedCluster(seed).start(3);
         cluster.awaitMembers().mark();
         final SimulatedNode node = cluster.node((int)(seed % 3));
-        Voice.offered(cluster, GHOST, 20);
-        final Voice voice = new Voice(cluster, "10.9.9.9:9", 0x11A4L);
-        voice.greet(node);
+        ScriptedPeers.expectMessages(cluster, GHOST, 20);
+        final ScriptedPeer peer = ScriptedPeers.add(cluster, "10.9.9.9:9", 0x11A4L);
+        peer.probe(node.address());
         cluster.run(MS_NS);
         final long acks = node.counter(CounterDescriptor.ACKS_SENT);
 
-        voice.say(node, voice.run(PacketFlyweight.PULL_RESPONSE, GHOST, 1, 10));
-        voice.say(node, voice.run(PacketFlyweight.PULL_RESPONSE, GHOST, 1, 10));
-        voice.say(node, voice.run(PacketFlyweight.PULL_RESPONSE, GHOST, 6, 10));
+        peer.send(node.address(), peer.messages(PacketFlyweight.PULL_RESPONSE, GHOST, 1, 10));
+        peer.send(node.address(), peer.messages(PacketFlyweight.PULL_RESPONSE, GHOST, 1, 10));
+        peer.send(node.address(), peer.messages(PacketFlyweight.PULL_RESPONSE, GHOST, 6, 10));
         cluster.run(40_000);
         assertEquals(List.of(), node.client().messages());
         cluster.run(100_000);
@@ -260,7 +263,7 @@ class ByzantinePeerScenarioTest
         assertEquals(acks, node.counter(CounterDescriptor.ACKS_SENT), "a response is not acknowledged");
         cluster.runUntil(
             () -> cluster.nodes().stream().allMatch((other) -> other.client().messages().size() == 15), SECOND_NS);
-        voice.say(node, voice.run(PacketFlyweight.PULL_RESPONSE, GHOST, 11, 10));
+        peer.send(node.address(), peer.messages(PacketFlyweight.PULL_RESPONSE, GHOST, 11, 10));
         cluster.runUntil(
             () -> cluster.nodes().stream().allMatch((other) -> other.client().messages().size() == 20), SECOND_NS);
         assertEquals(20, node.counter(CounterDescriptor.DUPLICATES_DROPPED));
@@ -269,8 +272,8 @@ class ByzantinePeerScenarioTest
     }
 
     private static void ack(
-        final SimulatedNode node, final Voice from, final long to, final long number, final int newCount)
+        final SimulatedNode node, final ScriptedPeer from, final long to, final long number, final int newCount)
     {
-        from.say(node, from.packet(PacketFlyweight.PUSH_ACK).to(to).ack(number, newCount));
+        from.send(node.address(), from.packet(PacketFlyweight.PUSH_ACK).to(to).ack(number, newCount));
     }
 }

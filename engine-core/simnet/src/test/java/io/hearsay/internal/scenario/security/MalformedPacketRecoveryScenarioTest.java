@@ -5,10 +5,11 @@ import java.util.SplittableRandom;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.testing.ScriptedPeer;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.QuiescenceCheck;
+import io.hearsay.internal.scenario.support.ScriptedPeers;
 import io.hearsay.internal.scenario.support.Traffic;
-import io.hearsay.internal.scenario.support.Voice;
 import io.hearsay.internal.simnet.NetworkEvent;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
@@ -33,7 +34,7 @@ class MalformedPacketRecoveryScenarioTest
 
     private SplittableRandom random;
     private SimulatedCluster cluster;
-    private Voice insider;
+    private ScriptedPeer insider;
     private boolean isInjecting;
     private long spoiltCount;
     private long answeredCount;
@@ -43,12 +44,12 @@ class MalformedPacketRecoveryScenarioTest
     void shouldReadTheGoodPacketsBehindABadOne(final long seed)
     {
         random = new SplittableRandom(seed);
-        cluster = new SimulatedCluster(seed).key(Voice.KEY_ID)
+        cluster = new SimulatedCluster(seed)
             .link(SimulatedLink.LAN.withDelay(50_000, 50_000)).start(2);
         cluster.awaitMembers().mark();
         final SimulatedNode victim = cluster.node(0);
         final SimulatedNode speaker = cluster.node(1);
-        insider = new Voice(cluster, "10.9.9.9:9", 0xBADL);
+        insider = ScriptedPeers.add(cluster, "10.9.9.9:9", 0xBADL);
         cluster.network().observer((nowNs, event, from, to, packet) ->
             answeredCount += event == NetworkEvent.SENT && to.equals(insider.address()) ? 1 : 0);
         cluster.network().filter((from, to, packet) -> spoilBefore(victim, speaker, from, to, packet));
@@ -118,7 +119,7 @@ class MalformedPacketRecoveryScenarioTest
 
             default:
                 // authentic but invalid: a response without messages
-                insider.say(victim, insider.packet(PacketFlyweight.PULL_RESPONSE));
+                insider.send(victim.address(), insider.packet(PacketFlyweight.PULL_RESPONSE));
                 break;
         }
     }

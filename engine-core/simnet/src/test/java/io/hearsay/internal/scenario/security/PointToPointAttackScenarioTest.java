@@ -5,8 +5,9 @@ import java.util.List;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.testing.ScriptedPeer;
 import io.hearsay.internal.core.wire.PacketFlyweight;
-import io.hearsay.internal.scenario.support.Voice;
+import io.hearsay.internal.scenario.support.ScriptedPeers;
 import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
@@ -25,26 +26,28 @@ class PointToPointAttackScenarioTest
 {
     private static final long FIRST = Origin.MAX_SEQUENCE + 1;
 
-    private final SimulatedCluster cluster = new SimulatedCluster(1).key(Voice.KEY_ID).start(3);
-    private final Voice third = new Voice(cluster, "10.9.9.9:9", 0x11A4L);
+    private final SimulatedCluster cluster = new SimulatedCluster(1).start(3);
+    private final ScriptedPeer third = ScriptedPeers.add(cluster, "10.9.9.9:9", 0x11A4L);
     private final SimulatedNode alice = cluster.node(0);
     private final SimulatedNode bob = cluster.node(1);
 
     @BeforeEach
     void meet()
     {
-        Voice.discover(cluster, List.of(third));
+        ScriptedPeers.discover(cluster, List.of(third));
         cluster.run(300 * MS_NS);
-        third.greet(alice);
-        third.greet(bob);
+        third.probe(alice.address());
+        third.probe(bob.address());
         cluster.run(MS_NS);
     }
 
     @Test
     void shouldRefuseMessagesThatAreForAnotherNode()
     {
-        third.say(bob, third.packet(PacketFlyweight.PUSH_MESSAGE).run(alice.nodeId(), FIRST, 1, bytes("stray")));
-        third.say(bob, third.packet(PacketFlyweight.PULL_RESPONSE).run(alice.nodeId(), FIRST, 1, bytes("stray")));
+        third.send(
+            bob.address(), third.packet(PacketFlyweight.PUSH_MESSAGE).run(alice.nodeId(), FIRST, 1, bytes("stray")));
+        third.send(
+            bob.address(), third.packet(PacketFlyweight.PULL_RESPONSE).run(alice.nodeId(), FIRST, 1, bytes("stray")));
         cluster.run(SECOND_NS);
 
         assertEquals(2, bob.counter(CounterDescriptor.REJECTED_BEYOND_WINDOW));
@@ -60,7 +63,8 @@ class PointToPointAttackScenarioTest
         final WireTap tap = WireTap.on(cluster);
         for (final long id : new long[] {bob.nodeId(), alice.nodeId(), third.nodeId()})
         {
-            third.say(alice, third.packet(PacketFlyweight.PULL_REQUEST).to(alice.nodeId()).range(id, FIRST, FIRST));
+            third.send(
+                alice.address(), third.packet(PacketFlyweight.PULL_REQUEST).to(alice.nodeId()).range(id, FIRST, FIRST));
         }
         cluster.run(SECOND_NS);
 
@@ -74,9 +78,9 @@ class PointToPointAttackScenarioTest
         cluster.network().filter((from, to, packet) -> !to.equals(bob.address()));
         alice.client().offerTo(bob, "for Bob");
         cluster.run(MS_NS);
-        third.claim(alice, bob.nodeId(), FIRST, FIRST); // as if it were Bob
-        third.claim(alice, third.nodeId(), FIRST, FIRST);
-        third.claim(alice, alice.nodeId(), FIRST + 10, Long.MAX_VALUE);
+        third.advertise(alice.address(), bob.nodeId(), FIRST, FIRST); // as if it were Bob
+        third.advertise(alice.address(), third.nodeId(), FIRST, FIRST);
+        third.advertise(alice.address(), alice.nodeId(), FIRST + 10, Long.MAX_VALUE);
         cluster.run(MS_NS);
         cluster.network().filter(null);
 
@@ -87,7 +91,8 @@ class PointToPointAttackScenarioTest
     @Test
     void shouldKeepItsMessagesApartFromThoseOfAlice()
     {
-        third.say(bob, third.packet(PacketFlyweight.PUSH_MESSAGE).run(bob.nodeId(), FIRST + 1, 1, bytes("second")));
+        third.send(
+            bob.address(), third.packet(PacketFlyweight.PUSH_MESSAGE).run(bob.nodeId(), FIRST + 1, 1, bytes("second")));
         cluster.directedLedger().onOffered(third.nodeId(), bob.nodeId(), 0, bytes("second"));
         alice.client().offerTo(bob, "first of Alice");
         cluster.runUntil(() -> bob.client().receivedCount() == 2, SECOND_NS);

@@ -23,25 +23,20 @@ public final class QuiescenceCheck
     {
     }
 
-    public static void pass(final SimulatedCluster cluster, final int seconds)
-    {
-        cluster.rest(seconds * SECOND_NS);
-    }
-
     /**
      * Give a cluster a second to come to rest, then look at it for a while, and fail if it is not at rest all the time.
      * Takes the place of the observer.
      */
     public static void assertAtRest(final SimulatedCluster cluster, final int seconds)
     {
-        pass(cluster, 1);
+        cluster.rest(SECOND_NS);
         final long hot = cluster.sum(CounterDescriptor.HOT_SYNCS_SENT);
         final long all = cluster.sum(CounterDescriptor.SYNCS_SENT);
         final long withheldBefore = cluster.sum(CounterDescriptor.SEND_WITHHELD);
         final long[] idle = idleSyncs(cluster);
         final WireTap tap = WireTap.on(cluster);
 
-        pass(cluster, seconds);
+        cluster.rest(seconds * SECOND_NS);
 
         // a sync to an address outside discovery may be withheld: then it is neither on the wire nor counted as sent
         final long withheld = cluster.sum(CounterDescriptor.SEND_WITHHELD) - withheldBefore;

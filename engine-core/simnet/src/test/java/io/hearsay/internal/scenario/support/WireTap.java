@@ -1,6 +1,5 @@
 package io.hearsay.internal.scenario.support;
 
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -148,73 +147,4 @@ public final class WireTap implements NetworkObserver
             PacketFlyweight.packetNumber(buffer, 0),
             parts);
     }
-
-    /**
-     * A sync in the name of a node, sealed as that node would.
-     */
-    public static byte[] sync(
-        final SimulatedCluster cluster, final long sender, final long number, final long... ranges)
-    {
-        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[PacketFlyweight.MAX_PACKET_LENGTH]);
-        int at = PacketFlyweight.BODY_OFFSET;
-        for (int i = 0; i < ranges.length; i += 3)
-        {
-            RangeFlyweight.put(buffer, at, ranges[i], ranges[i + 1], ranges[i + 2]);
-            at += RangeFlyweight.LENGTH;
-        }
-
-        return seal(cluster, buffer, PacketFlyweight.PULL_SYNC, sender, number, at - PacketFlyweight.BODY_OFFSET);
-    }
-
-    /**
-     * A push of one message in the name of a node.
-     */
-    public static byte[] push(
-        final SimulatedCluster cluster,
-        final long sender,
-        final long number,
-        final long origin,
-        final long sequence,
-        final String text)
-    {
-        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[PacketFlyweight.MAX_PACKET_LENGTH]);
-        final int run = PacketFlyweight.BODY_OFFSET;
-        BatchFlyweight.putHeader(buffer, run, origin, sequence, 0, 1, 1);
-        final int entry = run + BatchFlyweight.HEADER_LENGTH;
-        BatchFlyweight.entryLength(buffer, entry, text.length());
-        buffer.putStringWithoutLengthAscii(entry + BatchFlyweight.ENTRY_HEADER_LENGTH, text);
-        final int length = BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH + text.length();
-        return seal(cluster, buffer, PacketFlyweight.PUSH_MESSAGE, sender, number, length);
-    }
-
-    /**
-     * The answer to a probe in the name of a node.
-     */
-    public static byte[] probeAck(
-        final SimulatedCluster cluster, final long sender, final long number, final long to, final long probe)
-    {
-        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[PacketFlyweight.MAX_PACKET_LENGTH]);
-        buffer.putLong(PacketFlyweight.BODY_OFFSET, to, ByteOrder.BIG_ENDIAN);
-        buffer.putLong(PacketFlyweight.BODY_OFFSET + Long.BYTES, probe, ByteOrder.BIG_ENDIAN);
-        buffer.putShort(PacketFlyweight.BODY_OFFSET + 2 * Long.BYTES, (short)0);
-        return seal(cluster, buffer, PacketFlyweight.PUSH_ACK, sender, number, 2 * Long.BYTES + Short.BYTES);
-    }
-
-    private static byte[] seal(
-        final SimulatedCluster cluster,
-        final UnsafeBuffer buffer,
-        final byte type,
-        final long sender,
-        final long number,
-        final int bodyLength)
-    {
-        final long nowUs = cluster.node(0).clock().microTime();
-        PacketFlyweight.putHeader(buffer, 0, type, sender, number, nowUs);
-        final int length = new ClearProtection(KEY_ID, 1).seal(buffer, 0, bodyLength);
-        final byte[] packet = new byte[length];
-        buffer.getBytes(0, packet);
-        return packet;
-    }
-
-    private static final int KEY_ID = 0x48454152;
 }
