@@ -340,7 +340,8 @@ final class OrderedDelivery implements Delivery
     private int passEvicted(final Origin origin, final long sequence)
     {
         final long following = retainedIndex.next(origin.index(), sequence, origin.window.contiguous());
-        final long retained = missed.isAny() && origin.gapCount > 0 ? nextGap(origin, sequence, following) : following;
+        final long retained =
+            missed.isAny() && origin.gapCount() > 0 ? nextGap(origin, sequence, following) : following;
         final long skipped = Math.max(sequence, origin.restoredEnd() + 1);
         if (skipped < retained && !missed.isAny() && !reportSkipped(origin.publisher(), skipped, retained - 1))
         {

@@ -109,7 +109,7 @@ public final class AddressBook
         boolean isConclusive = answer != null;
         final int count = rawAddresses.length;
         final int start = count <= PROBED_AT_ONCE ? 0 : (int)Long.remainderUnsigned(localNode.id(), count);
-        peers.beginDiscovery(count);
+        peers.discovery().beginDiscovery(count);
         areAllApplied = true;
         for (int i = 0; i < count; i++)
         {
@@ -124,14 +124,14 @@ public final class AddressBook
             }
 
             changes += peers.isDiscovered(address) ? 0 : 1;
-            if (!peers.discover(address))
+            if (!peers.discovery().discover(address))
             {
                 areAllApplied = false;
                 transport.release(address);
             }
         }
 
-        return changes + peers.endDiscovery(isConclusive);
+        return changes + peers.discovery().endDiscovery(isConclusive);
     }
 
     private void reportIfAlone()

@@ -158,7 +158,7 @@ public final class Departure
         {
             return false;
         }
-        if (roundCount == MAX_PROBE_ROUNDS || peers.candidateCount() == 0 && peers.isDiscoveryAnswered())
+        if (roundCount == MAX_PROBE_ROUNDS || peers.candidateCount() == 0 && peers.discovery().isDiscoveryAnswered())
         {
             return true;
         }

@@ -105,7 +105,7 @@ public final class TrustSpread
     private void onAdopted()
     {
         // whoever seems to have left may be there: a former member could say so in any name
-        peers.forget(id -> keys.isAdmitted(id) ? topology.isGone(id) : keyExchange.onRemoved(id));
+        peers.removeIf(id -> keys.isAdmitted(id) ? topology.isGone(id) : keyExchange.onRemoved(id));
         members.onTrustChanged();
         keyExchange.draw();
         if (!keys.isAdmitted(localNode.id()))

@@ -166,13 +166,13 @@ public final class MessageStore implements EvictionHandler
     /** Whether nothing is lost with an origin except stored messages, which are then no longer given to peers. */
     public boolean isForgettable(final Origin origin)
     {
-        return origin != localNode.origin() && origin.retainedCount() == 0 && origin.gapCount == 0 &&
-            origin.window.firstHole() == null && origin.advertisedRanges.next == null && origin.session < 0;
+        return origin != localNode.origin() && origin.retainedCount() == 0 && origin.gapCount() == 0 &&
+            origin.window.firstHole() == null && origin.advertisedRanges.next() == null && origin.session() < 0;
     }
 
     public void forget(final Origin origin)
     {
-        origin.isHot = false;
+        origin.sync.clearHot();
         counters.add(CounterDescriptor.TOMBSTONES_EVICTED, origins.forget(origin));
         counters.increment(CounterDescriptor.ORIGINS_EVICTED);
     }
@@ -242,7 +242,7 @@ public final class MessageStore implements EvictionHandler
         if (RecordDescriptor.kind(buffer, offset) == RecordDescriptor.GAP)
         {
             index.remove(originIndex, buffer.getLong(body + DeliveryDescriptor.GAP_FIRST_OFFSET), 1);
-            origin.gapCount--;
+            origin.onGapEvicted();
         }
         else
         {

@@ -158,7 +158,7 @@ public final class PacketSender
     /** Longest datagram that reaches a peer in one piece, as far as is known. */
     public int pathLength(final Peer peer)
     {
-        return peer == null || peer.path == null ? interfaceLength : peer.path.length();
+        return peer == null || peer.path() == null ? interfaceLength : peer.path().length();
     }
 
     /** Whether this node already used a packet number. */

@@ -7,17 +7,78 @@ public final class AdvertisedRange
     public static final int MAX_UNANSWERED = 3;
 
     /** Address of the peer. */
-    public int address;
-    public long first;
-    public long last;
+    private int address;
+    private long first;
+    private long last;
     /** Requests for this range that the peer left unanswered. */
-    public int unanswered;
+    private int unanswered;
     /** Next claim on the same origin, or null. */
-    public AdvertisedRange next;
+    private AdvertisedRange next;
 
     /** Whether the peer is still asked for this range. */
     public boolean isAsked()
     {
         return unanswered < MAX_UNANSWERED;
+    }
+
+    public int address()
+    {
+        return address;
+    }
+
+    public long first()
+    {
+        return first;
+    }
+
+    public long last()
+    {
+        return last;
+    }
+
+    public int unanswered()
+    {
+        return unanswered;
+    }
+
+    public AdvertisedRange next()
+    {
+        return next;
+    }
+
+    public void init(final int peerAddress, final long newFirst, final long newLast, final int timeouts)
+    {
+        address = peerAddress;
+        resize(newFirst, newLast);
+        unanswered = timeouts;
+    }
+
+    public void resize(final long newFirst, final long newLast)
+    {
+        first = newFirst;
+        last = newLast;
+    }
+
+    /** Extends this range with a newly advertised range, and allows requests again if they had been stopped. */
+    public void merge(final long newFirst, final long newLast)
+    {
+        unanswered = isAsked() ? unanswered : 0;
+        resize(Math.min(first, newFirst), Math.max(last, newLast));
+    }
+
+    /** Counts a request timeout. Returns true if this timeout stops further requests for the range. */
+    public boolean onTimeout()
+    {
+        return isAsked() && ++unanswered == MAX_UNANSWERED;
+    }
+
+    public void onResponse()
+    {
+        unanswered = 0;
+    }
+
+    public void linkTo(final AdvertisedRange successor)
+    {
+        next = successor;
     }
 }

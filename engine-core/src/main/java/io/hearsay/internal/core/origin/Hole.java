@@ -3,16 +3,16 @@ package io.hearsay.internal.core.origin;
 /** A range of missing sequences, and the peers that denied holding it. Changed only by its {@link ReceiveWindow}. */
 public final class Hole
 {
-    public long first;
-    public long last;
+    private long first;
+    private long last;
     /** When it became missing, or was last filled in part. */
-    public long sinceNs;
+    private long sinceNs;
     /** One bit per live peer that holds none of it, see {@link Holes}. */
-    public long deniedBy;
+    private long deniedBy;
     /** Whether the origin itself holds none of it. */
-    public boolean isDeniedByOrigin;
+    private boolean isDeniedByOrigin;
     /** Next hole of the same origin, or null. */
-    public Hole next;
+    private Hole next;
 
     void deny(final int peerBit, final boolean isOrigin)
     {
@@ -24,5 +24,70 @@ public final class Hole
     {
         deniedBy &= ~(1L << peerBit);
         isDeniedByOrigin &= !isOrigin;
+    }
+
+    public long first()
+    {
+        return first;
+    }
+
+    public long last()
+    {
+        return last;
+    }
+
+    public long sinceNs()
+    {
+        return sinceNs;
+    }
+
+    public long deniedBy()
+    {
+        return deniedBy;
+    }
+
+    public boolean isDeniedByOrigin()
+    {
+        return isDeniedByOrigin;
+    }
+
+    public Hole next()
+    {
+        return next;
+    }
+
+    void init(final long newFirst, final long newLast, final long nowNs)
+    {
+        first = newFirst;
+        last = newLast;
+        sinceNs = nowNs;
+        deniedBy = 0;
+        isDeniedByOrigin = false;
+    }
+
+    void startAt(final long sequence)
+    {
+        first = sequence;
+    }
+
+    void endAt(final long sequence)
+    {
+        last = sequence;
+    }
+
+    void restartTimer(final long nowNs)
+    {
+        sinceNs = nowNs;
+    }
+
+    void copyUnavailability(final Hole other)
+    {
+        deniedBy = other.deniedBy;
+        isDeniedByOrigin = other.isDeniedByOrigin;
+    }
+
+    void linkTo(final Hole successor)
+    {
+        next = successor;
     }
 }

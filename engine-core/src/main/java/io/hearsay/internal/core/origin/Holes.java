@@ -46,22 +46,18 @@ public final class Holes
         }
 
         final Hole hole = free;
-        free = hole.next;
+        free = hole.next();
         freeCount--;
-        hole.first = first;
-        hole.last = last;
-        hole.sinceNs = nowNs;
-        hole.deniedBy = 0;
-        hole.isDeniedByOrigin = false;
-        hole.next = before.next;
-        before.next = hole;
+        hole.init(first, last, nowNs);
+        hole.linkTo(before.next());
+        before.linkTo(hole);
     }
 
     void removeAfter(final Hole before)
     {
-        final Hole hole = before.next;
-        before.next = hole.next;
-        hole.next = free;
+        final Hole hole = before.next();
+        before.linkTo(hole.next());
+        hole.linkTo(free);
         free = hole;
         freeCount++;
     }
@@ -69,35 +65,34 @@ public final class Holes
     /** Remove a range from the next hole. The clock of the rest starts again. */
     void cutAfter(final Hole before, final long first, final long last, final long nowNs)
     {
-        final Hole hole = before.next;
-        if (hole.first == first && hole.last == last)
+        final Hole hole = before.next();
+        if (hole.first() == first && hole.last() == last)
         {
             removeAfter(before);
             return;
         }
 
-        hole.sinceNs = nowNs;
-        if (hole.first == first)
+        hole.restartTimer(nowNs);
+        if (hole.first() == first)
         {
-            hole.first = last + 1;
+            hole.startAt(last + 1);
         }
         else
         {
-            if (hole.last != last)
+            if (hole.last() != last)
             {
                 split(hole, last + 1);
             }
-            hole.last = first - 1;
+            hole.endAt(first - 1);
         }
     }
 
     /** Split a hole in two. The second part begins at <code>first</code>. */
     void split(final Hole hole, final long first)
     {
-        insertAfter(hole, first, hole.last, hole.sinceNs);
-        hole.next.deniedBy = hole.deniedBy;
-        hole.next.isDeniedByOrigin = hole.isDeniedByOrigin;
-        hole.last = first - 1;
+        insertAfter(hole, first, hole.last(), hole.sinceNs());
+        hole.next().copyUnavailability(hole);
+        hole.endAt(first - 1);
     }
 
     /** Forget all denials of a peer that fell silent or was forgotten. */

@@ -27,33 +27,22 @@ public final class Origin
     public static final long MAX_POINT_TO_POINT_SEQUENCE = MAX_SEQUENCE + MAX_SEQUENCE / 2;
 
     public final ReceiveWindow window;
+    public final SyncState sync = new SyncState();
 
-    /** Sync rounds left while this origin is hot. */
-    public byte hotRounds;
-    /** Whether news of this origin wait for their first sync. */
-    public boolean isFresh;
-    /** Whether this origin is in the rotation of hot ones. */
-    public boolean isHot;
-    /** Whether this origin changed since an idle sync last named it. */
-    public boolean isChanged;
-    /** Where the stretch of ranges in the next idle sync begins. */
-    public long syncFrom;
-    /** Address of the peer that sent the latest news. */
-    public int newsSource;
     /** Sentinel of the list of claims on lacking messages, latest first. */
     public final AdvertisedRange advertisedRanges = new AdvertisedRange();
     /** Whether this origin is in the queue of those to be pulled. */
-    public boolean isPulled;
+    private boolean isPulled;
     /** Pull session that asks for this origin. */
-    public byte session;
+    private byte session;
     /** When a message of this origin was last accepted or named by a peer. */
-    public long lastSeenNs;
+    private long lastSeenNs;
     /** Gap records in the log. */
-    public int gapCount;
+    private int gapCount;
     /** Messages that arrived again. */
-    public long duplicateCount;
+    private long duplicateCount;
     /** First part of the last long message that was reported as undeliverable. */
-    public long reportedMessage;
+    private long reportedMessage;
 
     /** Null without a journal. */
     private final JournalState journal;
@@ -97,13 +86,8 @@ public final class Origin
         gapCount = 0;
         duplicateCount = 0;
         reportedMessage = 0;
-        hotRounds = 0;
-        isFresh = false;
-        isHot = false;
-        isChanged = false;
-        syncFrom = 0;
-        newsSource = NONE;
-        advertisedRanges.next = null;
+        sync.reset();
+        advertisedRanges.linkTo(null);
         isPulled = false;
         session = NONE;
     }
@@ -186,7 +170,7 @@ public final class Origin
         table.set(row, CounterDescriptor.ORIGIN_RETAINED, retainedCount);
         table.set(row, CounterDescriptor.ORIGIN_LOST, window.lostCount());
         table.set(row, CounterDescriptor.ORIGIN_DUPLICATES, duplicateCount);
-        table.set(row, CounterDescriptor.ORIGIN_HOT, isHot);
+        table.set(row, CounterDescriptor.ORIGIN_HOT, sync.isHot());
         table.set(row, CounterDescriptor.ORIGIN_LAST_SEEN, nowMs - (nowNs - lastSeenNs) / 1_000_000);
     }
 
@@ -304,7 +288,7 @@ public final class Origin
     public void onRestored()
     {
         retainedFloor = window.highest();
-        isChanged = true;
+        sync.markChanged();
         window.allowJump();
     }
 
@@ -341,9 +325,79 @@ public final class Origin
     /** Declare a hole lost. */
     public void close(final Hole hole)
     {
-        retainedFloor = Math.max(retainedFloor, hole.last);
-        lost(hole.first, hole.last);
+        retainedFloor = Math.max(retainedFloor, hole.last());
+        lost(hole.first(), hole.last());
         window.close(hole);
+    }
+
+    public boolean isPulled()
+    {
+        return isPulled;
+    }
+
+    public void markPullQueued()
+    {
+        isPulled = true;
+    }
+
+    public void clearPullQueued()
+    {
+        isPulled = false;
+    }
+
+    public int session()
+    {
+        return session;
+    }
+
+    public void assignSession(final int slot)
+    {
+        session = (byte)slot;
+    }
+
+    public void releaseSession()
+    {
+        session = NONE;
+    }
+
+    public long lastSeenNs()
+    {
+        return lastSeenNs;
+    }
+
+    public void onAdvertised(final long nowNs)
+    {
+        lastSeenNs = nowNs;
+    }
+
+    public int gapCount()
+    {
+        return gapCount;
+    }
+
+    public void onGapAppended()
+    {
+        gapCount++;
+    }
+
+    public void onGapEvicted()
+    {
+        gapCount--;
+    }
+
+    public void onDuplicates(final int count)
+    {
+        duplicateCount += count;
+    }
+
+    public long reportedMessage()
+    {
+        return reportedMessage;
+    }
+
+    public void markReported(final long firstFragment)
+    {
+        reportedMessage = firstFragment;
     }
 
     /** State that only a node with a journal needs. */

@@ -16,13 +16,7 @@ public final class ReceiveWindow
     private static final long MAX_JUMP = 1L << 40;
 
     private final Holes holes;
-    /** Sentinel of the list of holes. */
-    private final Hole head = new Hole();
-    /**
-     * Last hole before the sequence that was looked up last. Lookups mostly ascend and continue from here. A hole is
-     * looked up before it is removed, so this one is always in the list.
-     */
-    private Hole lookedBefore = head;
+    private final HoleList holeList;
     private long base;
     /** The width is measured from here until everything below was received. */
     private long measuredFrom;
@@ -43,6 +37,7 @@ public final class ReceiveWindow
     ReceiveWindow(final Holes holes)
     {
         this.holes = holes;
+        holeList = new HoleList(holes);
     }
 
     void init(final long firstBase, final long nowNs)
@@ -57,8 +52,7 @@ public final class ReceiveWindow
         acceptedCount = 0;
         lostCount = 0;
         filledNs = nowNs;
-        head.next = null;
-        lookedBefore = head;
+        holeList.reset();
         isWaiting = false;
         mayJump = false;
         isNamed = false;
@@ -91,13 +85,13 @@ public final class ReceiveWindow
     /** Highest sequence up to which nothing is missing. */
     public long contiguous()
     {
-        return head.next == null ? highest : head.next.first - 1;
+        return firstHole() == null ? highest : firstHole().first() - 1;
     }
 
     /** Lowest hole, or null. */
     public Hole firstHole()
     {
-        return head.next;
+        return holeList.first();
     }
 
     /** Number of missing messages. */
@@ -127,13 +121,13 @@ public final class ReceiveWindow
     /** Whether history may still arrive, so that order has not begun. */
     public boolean isHistoryOpen()
     {
-        return base + 1 < owedFrom && head.next != null && head.next.first == base + 1;
+        return base + 1 < owedFrom && firstHole() != null && firstHole().first() == base + 1;
     }
 
     /** First sequence behind open history: order begins here, as far as is known. */
     public long begin()
     {
-        return isHistoryOpen() ? Math.min(head.next.last + 1, owedFrom) : base + 1;
+        return isHistoryOpen() ? Math.min(firstHole().last() + 1, owedFrom) : base + 1;
     }
 
     /** Messages from this sequence on exist or were published since this node started: their loss is a gap. */
@@ -149,7 +143,7 @@ public final class ReceiveWindow
     /** Lower the base. The messages in between are missing, and history. */
     public void addHistory(final long newBase, final long nowNs)
     {
-        holes.insertAfter(head, newBase + 1, base, nowNs);
+        holeList.addFirst(newBase + 1, base, nowNs);
         base = newBase;
         onContiguous();
     }
@@ -195,16 +189,15 @@ public final class ReceiveWindow
     private long raiseBase(final long last)
     {
         final long before = base;
-        final Hole history = head.next;
-        base = Math.min(last, history.last);
-        if (base == history.last)
+        final Hole history = firstHole();
+        base = Math.min(last, history.last());
+        if (base == history.last())
         {
-            holes.removeAfter(head);
-            lookedBefore = head;
+            holeList.removeFirst();
         }
         else
         {
-            history.first = base + 1;
+            history.startAt(base + 1);
         }
         onContiguous();
         return base - before;
@@ -222,25 +215,25 @@ public final class ReceiveWindow
             return last - sequence + 1;
         }
 
-        final Hole hole = holeFrom(sequence);
-        if (hole != null && hole.first <= sequence)
+        final Hole hole = holeList.holeFrom(sequence);
+        if (hole != null && hole.first() <= sequence)
         {
             return Math.min(last, endOfHoles(hole)) - sequence + 1;
         }
 
-        return sequence - 1 - Math.min(last, hole == null ? highest : hole.first - 1);
+        return sequence - 1 - Math.min(last, hole == null ? highest : hole.first() - 1);
     }
 
     /** Last lacking sequence from a hole on: others may be next to it, and all that was not seen yet. */
     private long endOfHoles(final Hole first)
     {
         Hole hole = first;
-        while (hole.next != null && hole.next.first == hole.last + 1)
+        while (hole.next() != null && hole.next().first() == hole.last() + 1)
         {
-            hole = hole.next;
+            hole = hole.next();
         }
 
-        return hole.last == highest ? Long.MAX_VALUE : hole.last;
+        return hole.last() == highest ? Long.MAX_VALUE : hole.last();
     }
 
     /**
@@ -254,8 +247,8 @@ public final class ReceiveWindow
             return true;
         }
 
-        final Hole hole = holeFrom(first);
-        return hole != null && (hole.first == first || hole.first < first && hole.last <= last);
+        final Hole hole = holeList.holeFrom(first);
+        return hole != null && (hole.first() == first || hole.first() < first && hole.last() <= last);
     }
 
     /** See {@link Origin#accept}. */
@@ -264,19 +257,12 @@ public final class ReceiveWindow
         acceptedCount += last - first + 1;
         highestAccepted = Math.max(highestAccepted, last);
         filledNs = first <= highest ? nowNs : filledNs;
-        long from = first;
-        while (from <= Math.min(last, highest))
-        {
-            final Hole before = holeBefore(from);
-            final long to = Math.min(last, before.next.last);
-            holes.cutAfter(before, from, to, nowNs);
-            from = to + 1;
-        }
+        final long from = holeList.fill(first, Math.min(last, highest), nowNs);
         if (last > highest)
         {
             if (from > highest + 1)
             {
-                appendHole(from - 1, nowNs);
+                holeList.addLast(highest + 1, from - 1, nowNs);
             }
             highest = last;
         }
@@ -290,9 +276,9 @@ public final class ReceiveWindow
     public void refused(final long first, final long last, final long nowNs)
     {
         refusedUpTo = Math.max(refusedUpTo, last);
-        if (head.next != null && first == head.next.first)
+        if (firstHole() != null && first == firstHole().first())
         {
-            head.next.sinceNs = nowNs;
+            firstHole().restartTimer(nowNs);
         }
     }
 
@@ -364,10 +350,7 @@ public final class ReceiveWindow
     /** Start the clocks of all holes again: until now there was no peer to ask. */
     public void restartHoles(final long nowNs)
     {
-        for (Hole hole = head.next; hole != null; hole = hole.next)
-        {
-            hole.sinceNs = nowNs;
-        }
+        holeList.restartHoles(nowNs);
     }
 
     /**
@@ -382,16 +365,13 @@ public final class ReceiveWindow
             return;
         }
 
-        final Hole before = holeBefore(highest + 1);
-        if (before != head && before.last == highest && before.deniedBy == 0 && !before.isDeniedByOrigin &&
-            nowNs - before.sinceNs < sharedNs)
+        if (holeList.tryExtendLast(highest + 1, last, nowNs, sharedNs))
         {
-            before.last = last;
             highest = last;
         }
         else if (holes.freeCount() > 0)
         {
-            appendHole(last, nowNs);
+            holeList.addLast(highest + 1, last, nowNs);
             highest = last;
         }
     }
@@ -399,26 +379,22 @@ public final class ReceiveWindow
     /** Whether nothing above a hole ever arrived, so that its messages exist by claims alone. */
     public boolean isClaimedOnly(final Hole hole)
     {
-        return hole.first > highestAccepted;
+        return hole.first() > highestAccepted;
     }
 
     /** A hole and all above it were claimed without need: they are as if they had never been named. */
     public void retract(final Hole hole)
     {
-        final Hole before = holeBefore(hole.first);
-        highest = hole.first - 1;
-        while (before.next != null)
-        {
-            holes.removeAfter(before);
-        }
+        highest = hole.first() - 1;
+        holeList.removeFrom(hole);
         onContiguous();
     }
 
     /** A hole is declared lost: it is no longer missing. */
     void close(final Hole hole)
     {
-        lostCount += hole.last - hole.first + 1;
-        holes.removeAfter(holeBefore(hole.first));
+        lostCount += hole.last() - hole.first() + 1;
+        holeList.remove(hole);
         onContiguous();
     }
 
@@ -429,78 +405,32 @@ public final class ReceiveWindow
      */
     public void deny(final long first, final long last, final int peerBit, final boolean isOrigin)
     {
-        for (Hole hole = holeFrom(first); hole != null && hole.first <= last; hole = hole.next)
-        {
-            final boolean isInside = hole.first >= first && hole.last <= last;
-            if (!isInside && holes.freeCount() == 0)
-            {
-                continue;
-            }
-
-            if (hole.first < first)
-            {
-                holes.split(hole, first); // the second part is next
-            }
-            else
-            {
-                if (!isInside)
-                {
-                    holes.split(hole, last + 1);
-                }
-                hole.deny(peerBit, isOrigin);
-            }
-        }
+        holeList.deny(first, last, peerBit, isOrigin);
     }
 
     /** A peer claims a range, so its earlier denials of holes in it no longer count. */
     public void claimed(final long first, final long last, final int peerBit, final boolean isOrigin)
     {
-        for (Hole hole = holeFrom(first); hole != null && hole.first <= last; hole = hole.next)
-        {
-            hole.clearDenial(peerBit, isOrigin);
-        }
+        holeList.claimed(first, last, peerBit, isOrigin);
     }
 
     /** Lowest sequence from this one on, above the base, that was neither accepted nor declared lost. */
     public long nextMissing(final long from)
     {
-        final Hole hole = holeFrom(from);
-        return Math.max(from, hole == null ? highest + 1 : hole.first);
+        final Hole hole = holeList.holeFrom(from);
+        return Math.max(from, hole == null ? highest + 1 : hole.first());
     }
 
     /** Last sequence of a lacking range; {@link Long#MAX_VALUE} above the highest. */
     public long endOfLacking(final long lacking)
     {
-        final Hole hole = holeFrom(lacking);
-        return hole == null ? Long.MAX_VALUE : hole.last;
-    }
-
-    /** First hole that does not end before a sequence, or null. */
-    private Hole holeFrom(final long sequence)
-    {
-        return holeBefore(sequence).next;
-    }
-
-    /** Last hole that ends before a sequence, or the sentinel. */
-    private Hole holeBefore(final long sequence)
-    {
-        Hole before = lookedBefore.last < sequence ? lookedBefore : head;
-        while (before.next != null && before.next.last < sequence)
-        {
-            before = before.next;
-        }
-
-        lookedBefore = before;
-        return before;
+        final Hole hole = holeList.holeFrom(lacking);
+        return hole == null ? Long.MAX_VALUE : hole.last();
     }
 
     void freeHoles()
     {
-        while (head.next != null)
-        {
-            holes.removeAfter(head);
-        }
-        lookedBefore = head;
+        holeList.clear();
         onContiguous();
     }
 
@@ -512,10 +442,5 @@ public final class ReceiveWindow
             isWaiting = waits;
             holes.onWaiting(waits ? 1 : -1);
         }
-    }
-
-    private void appendHole(final long last, final long nowNs)
-    {
-        holes.insertAfter(holeBefore(highest + 1), highest + 1, last, nowNs);
     }
 }

@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.peer;
 
+import io.hearsay.internal.core.failuredetection.FailureDetector;
+
 /**
  * Finds peers that discovery does not name, that are no longer live, and that were silent for <code>peerTimeout</code>.
  * Checks a few each millisecond, in rotation, so that a lap is short compared to the timeout.
@@ -11,16 +13,16 @@ final class IdlePeerReaper
     private static final long INTERVAL_NS = 1_000_000L;
 
     private final KnownAddresses addresses;
-    private final ProbeSchedule probes;
+    private final FailureDetector<Peer> detector;
     private final long peerTimeoutNs;
     private long checkedNs;
     private int leftCount;
     private int next;
 
-    IdlePeerReaper(final KnownAddresses addresses, final ProbeSchedule probes, final long peerTimeoutNs)
+    IdlePeerReaper(final KnownAddresses addresses, final FailureDetector<Peer> detector, final long peerTimeoutNs)
     {
         this.addresses = addresses;
-        this.probes = probes;
+        this.detector = detector;
         this.peerTimeoutNs = peerTimeoutNs;
     }
 
@@ -41,8 +43,8 @@ final class IdlePeerReaper
             // downwards, as the last peer takes the place of one that is removed
             next = (next > 0 ? Math.min(next, addresses.peerCount()) : addresses.peerCount()) - 1;
             final Peer peer = addresses.peerAtIndex(next);
-            if (!addresses.isDiscovered(peer.address) &&
-                !probes.isLive(peer) && nowNs - peer.lastSeenNs >= peerTimeoutNs)
+            if (!addresses.isDiscovered(peer.address()) &&
+                !detector.isLive(peer.liveness()) && nowNs - peer.lastSeenNs() >= peerTimeoutNs)
             {
                 return peer;
             }

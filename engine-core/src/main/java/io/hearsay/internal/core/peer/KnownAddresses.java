@@ -23,7 +23,7 @@ final class KnownAddresses
     final BitSet discovered = new BitSet();
 
     /** Probes that an address without a peer left unanswered. */
-    byte[] unansweredProbes = new byte[MIN_LENGTH];
+    private byte[] unansweredProbes = new byte[MIN_LENGTH];
 
     /** Discovered addresses that lead to a peer at another address. They are still probed, in case that changes. */
     final Int2ObjectHashMap<Peer> aliases = new Int2ObjectHashMap<>();
@@ -57,6 +57,16 @@ final class KnownAddresses
         }
     }
 
+    int unansweredProbes(final int address)
+    {
+        return unansweredProbes[address];
+    }
+
+    void unansweredProbes(final int address, final int count)
+    {
+        unansweredProbes[address] = (byte)count;
+    }
+
     boolean isDiscovered(final int address)
     {
         return address >= 0 && discovered.get(address);
@@ -86,26 +96,26 @@ final class KnownAddresses
         {
             peers = Arrays.copyOf(peers, peerCount * 2);
         }
-        aliases.remove(peer.address);
-        peer.index = peerCount;
+        aliases.remove(peer.address());
+        peer.index(peerCount);
         peers[peerCount++] = peer;
-        peerByAddress[peer.address] = peer;
-        if (candidates.get(peer.address))
+        peerByAddress[peer.address()] = peer;
+        if (candidates.get(peer.address()))
         {
-            swap(peer.index, candidatePeerCount++);
+            swap(peer.index(), candidatePeerCount++);
         }
     }
 
     /** Remove a peer. Its address stays a candidate if it is one. */
     void remove(final Peer peer)
     {
-        if (peer.index < candidatePeerCount)
+        if (peer.index() < candidatePeerCount)
         {
-            swap(peer.index, --candidatePeerCount);
+            swap(peer.index(), --candidatePeerCount);
         }
-        swap(peer.index, --peerCount);
+        swap(peer.index(), --peerCount);
         peers[peerCount] = null;
-        peerByAddress[peer.address] = null;
+        peerByAddress[peer.address()] = null;
     }
 
     int candidateCount()
@@ -132,7 +142,7 @@ final class KnownAddresses
             candidateCount++;
             if (peerByAddress[address] != null)
             {
-                swap(peerByAddress[address].index, candidatePeerCount++);
+                swap(peerByAddress[address].index(), candidatePeerCount++);
             }
         }
     }
@@ -145,7 +155,7 @@ final class KnownAddresses
             candidateCount--;
             if (peerByAddress[address] != null)
             {
-                swap(peerByAddress[address].index, --candidatePeerCount);
+                swap(peerByAddress[address].index(), --candidatePeerCount);
             }
         }
     }
@@ -158,7 +168,7 @@ final class KnownAddresses
         for (int i = 0; i < candidatePeerCount && result < count; i++)
         {
             swap(i, i + random.nextInt(candidatePeerCount - i));
-            final int address = peers[i].address;
+            final int address = peers[i].address();
             if (address != excluded && address != excluded2)
             {
                 selected[result++] = address;
@@ -173,8 +183,8 @@ final class KnownAddresses
         final Peer peer = peers[index];
         final Peer other = peers[otherIndex];
         peers[index] = other;
-        other.index = index;
+        other.index(index);
         peers[otherIndex] = peer;
-        peer.index = otherIndex;
+        peer.index(otherIndex);
     }
 }

@@ -7,6 +7,9 @@ import io.hearsay.internal.core.spi.PacketTransport;
 /** The last 256 probes, which may still be acknowledged: at least what a node sends in two and a half seconds. */
 final class OpenProbes
 {
+    static final long NO_PROBE = Long.MIN_VALUE;
+    static final long LATE = Long.MIN_VALUE + 1;
+
     private static final int CAPACITY = 256;
 
     private final long[] packetNumbers = new long[CAPACITY];
@@ -46,8 +49,8 @@ final class OpenProbes
     /**
      * Close the probe with a number that was sent to an address.
      *
-     * @return when it was sent, {@link PeerTable#LATE} if a later one to that address is still open, or
-     * {@link PeerTable#NO_PROBE}.
+     * @return when it was sent, {@link #LATE} if a later one to that address is still open, or
+     * {@link #NO_PROBE}.
      */
     long remove(final int address, final long packetNumber)
     {
@@ -56,11 +59,11 @@ final class OpenProbes
             if (addresses[i] == address && packetNumbers[i] == packetNumber)
             {
                 addresses[i] = PacketTransport.NULL_ADDRESS;
-                return isOpenSince(address, sentNs[i]) ? PeerTable.LATE : sentNs[i];
+                return isOpenSince(address, sentNs[i]) ? LATE : sentNs[i];
             }
         }
 
-        return PeerTable.NO_PROBE;
+        return NO_PROBE;
     }
 
     private boolean isOpenSince(final int address, final long timeNs)

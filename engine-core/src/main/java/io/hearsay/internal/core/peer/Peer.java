@@ -2,6 +2,7 @@ package io.hearsay.internal.core.peer;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterTable;
+import io.hearsay.internal.core.failuredetection.Liveness;
 
 /**
  * A node that was heard from: its id, its address, how it answers, and the marks of the activities that deal with it.
@@ -18,22 +19,16 @@ public final class Peer
 
     private final long id;
     private final byte bit;
-    int address;
+    private final Liveness<Peer> liveness = new Liveness<>(this);
+    private final RequestTimer requestTimer = new RequestTimer();
+    private int address;
     /** In {@link KnownAddresses}. */
-    int index;
-    long lastSeenNs;
-    byte unansweredProbes;
-    /** How long this node waited for answers to these probes. */
-    int unansweredUs;
-    long probedNs;
-    long verificationNs;
-    boolean isVerified;
-    boolean hasDeparted;
+    private int index;
+    private long verificationNs;
+    private boolean isVerified;
+    private boolean hasDeparted;
     /** Bytes that may be sent to its address while that is not verified. */
-    long credit;
-    PeerList list;
-    Peer previous;
-    Peer next;
+    private long credit;
 
     // pushes left unanswered in a row; packed, as there may be many peers
     private byte unansweredPushes;
@@ -45,38 +40,30 @@ public final class Peer
     private long roundTripPeriodNs;
 
     /** When a sync was last sent to this peer. */
-    public long lastSyncSentNs = Long.MIN_VALUE / 2;
+    private long lastSyncSentNs = Long.MIN_VALUE / 2;
     /** When an acknowledgement was last sent to this peer. */
-    public long lastAckSentNs = Long.MIN_VALUE / 2;
+    private long lastAckSentNs = Long.MIN_VALUE / 2;
     /** Number of answers to this peer's pushes that are not to be delayed. */
-    public byte promptAcks;
+    private byte promptAcks;
     /** Batch that collects acknowledgements for this peer. */
-    public byte ackBatch = NONE;
+    private byte ackBatch = NONE;
     /** Pull session that waits for this peer. */
-    public byte session = NONE;
-    /** When this peer got the first request that it has not answered since; 0 if there is none. */
-    public long askedNs;
-    /** Requests left unanswered in a row. */
-    public byte unansweredRequests;
-    /** When this peer may be asked again for messages that it did not send. */
-    public long askAgainNs;
-    /** Least time that this peer gets for a response, since it once took that long. */
-    public long patienceNs;
+    private byte session = NONE;
     /** Place of the answer that is being sent to this peer. */
-    public byte answer = NONE;
+    private byte answer = NONE;
     /** Whether this peer's table may lack values. */
-    public boolean isNew;
+    private boolean isNew;
     /** Whether this peer receives what goes to the multicast group. */
-    public boolean isMulticastReachable;
+    private boolean isMulticastReachable;
     /** Length that the path to this peer carries; null until a long datagram seems to be lost. */
-    public PathMtu path;
+    private PathMtu path;
 
     /** Messages in packets from this peer. */
-    public long messagesReceived;
+    private long messagesReceived;
     /** Messages accepted from this peer. */
-    public long messagesNew;
+    private long messagesNew;
     /** Acknowledgements that said <i>no room</i>. */
-    public long noRoomCount;
+    private long noRoomCount;
     private long packetsReceived;
     private long bytesReceived;
     private long packetsSent;
@@ -135,7 +122,7 @@ public final class Peer
 
     public long lastSeenNs()
     {
-        return lastSeenNs;
+        return liveness.lastSeenNs();
     }
 
     /**
@@ -180,15 +167,13 @@ public final class Peer
         packetsReceived++;
         bytesReceived += length;
         credit += length;
-        lastSeenNs = nowNs;
-        if (unansweredProbes > 0)
+        if (liveness.unackedProbes() > 0)
         {
             // it was gone and starts afresh; whether it still hears the group has to be seen
             isMulticastReachable &= unansweredPushes == 0;
             unansweredPushes = 0;
-            unansweredProbes = 0;
-            unansweredUs = 0;
         }
+        liveness.onPacket(nowNs);
     }
 
     boolean takeCredit(final int length)
@@ -209,7 +194,7 @@ public final class Peer
     {
         table.set(row, CounterDescriptor.PEER_ACK_EXPECTED, askedLength() == Integer.MAX_VALUE);
         table.set(row, CounterDescriptor.PEER_MULTICAST_REACHABLE, isMulticastReachable);
-        table.set(row, CounterDescriptor.PEER_LAST_SEEN, nowMs - (nowNs - lastSeenNs) / 1_000_000);
+        table.set(row, CounterDescriptor.PEER_LAST_SEEN, nowMs - (nowNs - lastSeenNs()) / 1_000_000);
         table.set(row, CounterDescriptor.PEER_RTT, roundTripNs());
         table.set(row, CounterDescriptor.PEER_PACKETS_RECEIVED, packetsReceived);
         table.set(row, CounterDescriptor.PEER_BYTES_RECEIVED, bytesReceived);
@@ -219,7 +204,7 @@ public final class Peer
         table.set(row, CounterDescriptor.PEER_MESSAGES_NEW, messagesNew);
         table.set(row, CounterDescriptor.PEER_ACK_TIMEOUTS, pushesUnanswered);
         table.set(row, CounterDescriptor.PEER_BACK_PRESSURE, noRoomCount);
-        table.set(row, CounterDescriptor.PEER_PROBES_UNACKED, unansweredProbes);
+        table.set(row, CounterDescriptor.PEER_PROBES_UNACKED, liveness.unackedProbes());
     }
 
     /** Whether discovery names this peer's address, or a probe was acknowledged from there. */
@@ -247,5 +232,170 @@ public final class Peer
         {
             roundTripNs = Math.min(roundTripNs, sample);
         }
+    }
+
+    public long lastSyncSentNs()
+    {
+        return lastSyncSentNs;
+    }
+
+    public void onSyncSent(final long nowNs)
+    {
+        lastSyncSentNs = nowNs;
+    }
+
+    /** Returns the time at which a push that arrives from this peer now should be acknowledged. */
+    public long ackDueNs(final long nowNs, final long ackDelayNs)
+    {
+        return promptAcks > 0 ? nowNs : Math.max(nowNs, lastAckSentNs + ackDelayNs);
+    }
+
+    public void onAckSent(final long nowNs)
+    {
+        promptAcks = (byte)Math.max(0, promptAcks - 1);
+        lastAckSentNs = nowNs;
+    }
+
+    /** Disables the ACK delay for the given number of ACKs to this peer. */
+    public void enterQuickAckMode(final int ackCount)
+    {
+        promptAcks = (byte)ackCount;
+    }
+
+    public int ackBatch()
+    {
+        return ackBatch;
+    }
+
+    public void assignAckBatch(final int slot)
+    {
+        ackBatch = (byte)slot;
+    }
+
+    public void releaseAckBatch()
+    {
+        ackBatch = NONE;
+    }
+
+    public int session()
+    {
+        return session;
+    }
+
+    public void assignSession(final int slot)
+    {
+        session = (byte)slot;
+    }
+
+    public void releaseSession()
+    {
+        session = NONE;
+    }
+
+    public int answer()
+    {
+        return answer;
+    }
+
+    public void assignResponseSlot(final int slot)
+    {
+        answer = (byte)slot;
+    }
+
+    public void releaseResponseSlot()
+    {
+        answer = NONE;
+    }
+
+    public RequestTimer requestTimer()
+    {
+        return requestTimer;
+    }
+
+    public boolean isNew()
+    {
+        return isNew;
+    }
+
+    /** Records whether the latest packet from this peer had the NEW flag, which marks an incomplete table. */
+    public void onNewFlag(final boolean isSet)
+    {
+        isNew = isSet;
+    }
+
+    public boolean isMulticastReachable()
+    {
+        return isMulticastReachable;
+    }
+
+    public void onMulticastProbeAck()
+    {
+        isMulticastReachable = true;
+    }
+
+    public PathMtu path()
+    {
+        return path;
+    }
+
+    public void startPathMtuDiscovery(final int interfaceLength, final long nowNs)
+    {
+        path = new PathMtu(interfaceLength, nowNs);
+    }
+
+    public void onMessages(final int receivedCount, final int newCount)
+    {
+        messagesReceived += receivedCount;
+        messagesNew += newCount;
+    }
+
+    public void onBackPressure()
+    {
+        noRoomCount++;
+    }
+
+    Liveness<Peer> liveness()
+    {
+        return liveness;
+    }
+
+    int index()
+    {
+        return index;
+    }
+
+    void index(final int newIndex)
+    {
+        index = newIndex;
+    }
+
+    void moveTo(final int newAddress)
+    {
+        address = newAddress;
+    }
+
+    void addCredit(final int length)
+    {
+        credit += length;
+    }
+
+    long verificationNs()
+    {
+        return verificationNs;
+    }
+
+    void onVerificationProbe(final long nowNs)
+    {
+        verificationNs = nowNs;
+    }
+
+    void markVerified()
+    {
+        isVerified = true;
+    }
+
+    void markDeparted()
+    {
+        hasDeparted = true;
     }
 }

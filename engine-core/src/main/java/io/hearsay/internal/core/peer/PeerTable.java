@@ -1,21 +1,17 @@
 package io.hearsay.internal.core.peer;
 
-import java.util.BitSet;
 import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
 
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.core.ids.SecretHash;
+import io.hearsay.internal.core.failuredetection.FailureDetector;
 import io.hearsay.internal.core.spi.PacketTransport;
-import org.agrona.collections.Int2IntCounterMap;
-import org.agrona.collections.IntArrayQueue;
-import org.agrona.collections.Long2ObjectHashMap;
 
 import static io.hearsay.internal.core.config.EngineOption.MAX_PEERS;
 import static io.hearsay.internal.core.config.EngineOption.PEER_TIMEOUT;
+import static io.hearsay.internal.core.config.EngineOption.PROBE_INTERVAL;
 
 /**
  * Addresses that this node may send to, and the peers behind them. Keeps what discovery names and every peer, created
@@ -24,38 +20,29 @@ import static io.hearsay.internal.core.config.EngineOption.PEER_TIMEOUT;
 public final class PeerTable
 {
     /** No such probe is open. */
-    public static final long NO_PROBE = Long.MIN_VALUE;
+    public static final long NO_PROBE = OpenProbes.NO_PROBE;
 
     /**
      * A later probe to the same address is open, so the answer is no round-trip sample. After a pause all probes are
      * answered at once.
      */
-    public static final long LATE = Long.MIN_VALUE + 1;
+    public static final long LATE = OpenProbes.LATE;
 
     /** Does not include probes that verify an address. */
-    public static final int MAX_PROBES_PER_SECOND = 100;
+    public static final int MAX_PROBES_PER_SECOND = ProbeSchedule.MAX_PROBES_PER_SECOND;
 
-    private static final int MAX_NEWCOMERS = 64;
-
-    private final PacketTransport transport;
     private final RandomGenerator random;
     private final EngineCounters counters;
     private final PeerHandler handler;
     private final KnownAddresses addresses = new KnownAddresses();
     private final OwnAddresses own = new OwnAddresses();
+    private final FailureDetector<Peer> detector;
     private final ProbeSchedule probes;
+    private final PeerRegistry registry;
+    private final DiscoveredAddresses discovery;
     private final OpenProbes openProbes = new OpenProbes();
     private final IdlePeerReaper strangers;
-    private final PeerBits bits = new PeerBits();
-    private final Long2ObjectHashMap<Peer> peerById = new Long2ObjectHashMap<>();
-    /** Addresses in the answer that discovery is giving. */
-    private final BitSet named = new BitSet();
     private final int maxPeers;
-    /** Addresses of verified peers that were not polled yet; the rest of many waits for an idle sync. */
-    private final IntArrayQueue newcomers = new IntArrayQueue(2 * MAX_NEWCOMERS, PacketTransport.NULL_ADDRESS);
-    /** Addresses that something waits for, and how often. */
-    private final Int2IntCounterMap held = new Int2IntCounterMap(0);
-    private boolean isDiscoveryAnswered;
 
     public PeerTable(
         final PacketTransport transport,
@@ -64,13 +51,20 @@ public final class PeerTable
         final EngineCounters counters,
         final PeerHandler handler)
     {
-        this.transport = transport;
         this.random = random;
         this.counters = counters;
         this.handler = handler;
         maxPeers = settings.getInt(MAX_PEERS);
-        probes = new ProbeSchedule(addresses, own, handler, settings);
-        strangers = new IdlePeerReaper(addresses, probes, settings.get(PEER_TIMEOUT));
+        detector = new FailureDetector<>(settings.get(PEER_TIMEOUT), settings.get(PROBE_INTERVAL), this::onFailed);
+        probes = new ProbeSchedule(addresses, own, detector, settings);
+        registry = new PeerRegistry(transport, addresses, own, detector, probes, openProbes, counters, handler);
+        discovery = new DiscoveredAddresses(addresses, own, registry, probes, counters, maxPeers);
+        strangers = new IdlePeerReaper(addresses, detector, settings.get(PEER_TIMEOUT));
+    }
+
+    public DiscoveredAddresses discovery()
+    {
+        return discovery;
     }
 
     /** Number of nodes, this one included: the candidates + 1. */
@@ -93,25 +87,19 @@ public final class PeerTable
 
     public int livePeerCount()
     {
-        return probes.liveCount();
+        return detector.liveCount();
     }
 
     /** Whether a peer answers its probes. */
     public boolean isLive(final Peer peer)
     {
-        return probes.isLive(peer);
+        return detector.isLive(peer.liveness());
     }
 
     /** Number of peers that were heard from and not forgotten. */
     public int provenCount()
     {
         return addresses.peerCount();
-    }
-
-    /** Whether discovery has returned a conclusive result. */
-    public boolean isDiscoveryAnswered()
-    {
-        return isDiscoveryAnswered;
     }
 
     /** Whether another node should be there: a peer that did not leave, or a seed if none has responded. */
@@ -125,14 +113,14 @@ public final class PeerTable
             {
                 return true;
             }
-            hasSeedLeft |= isDiscovered(peer.address);
+            hasSeedLeft |= isDiscovered(peer.address());
         }
         for (final Peer peer : addresses.aliases.values())
         {
             hasSeedLeft |= peer.hasDeparted();
         }
 
-        return !isDiscoveryAnswered || !hasSeedLeft && addresses.discovered.cardinality() > own.count();
+        return !discovery.isDiscoveryAnswered() || !hasSeedLeft && addresses.discovered.cardinality() > own.count();
     }
 
     /** Whether discovery names other nodes, or may do so, and none was heard from yet. */
@@ -160,7 +148,7 @@ public final class PeerTable
     /** The peer with a node id, or null. */
     public Peer find(final long id)
     {
-        return peerById.get(SecretHash.mix(id));
+        return registry.find(id);
     }
 
     /** Address of the peer with a node id, or {@link PacketTransport#NULL_ADDRESS}. */
@@ -183,22 +171,18 @@ public final class PeerTable
     /** Whether this table keeps an address, so that its handle stays valid. */
     public boolean isKept(final int address)
     {
-        return isDiscovered(address) || at(address) != null;
+        return registry.isKept(address);
     }
 
     /** Keeps the handle of an address until {@link #letGo}, whoever is there. May be called several times. */
     public void hold(final int address)
     {
-        transport.retain(address);
-        held.incrementAndGet(address);
+        registry.hold(address);
     }
 
     public void letGo(final int address)
     {
-        if (held.decrementAndGet(address) == 0 && !isKept(address))
-        {
-            transport.release(address);
-        }
+        registry.letGo(address);
     }
 
     /** Bytes came from an address. So many may go there, even if it is not verified. */
@@ -207,7 +191,7 @@ public final class PeerTable
         final Peer peer = at(address);
         if (peer != null)
         {
-            peer.credit += length;
+            peer.addCredit(length);
         }
     }
 
@@ -235,93 +219,6 @@ public final class PeerTable
         return addresses.sizeInBytes();
     }
 
-    /** Discovery gives an answer: {@link #discover} follows for each address, then {@link #endDiscovery}. */
-    public void beginDiscovery(final int maxCount)
-    {
-        named.clear();
-        addresses.ensureLimit(Math.min(maxCount, maxPeers));
-    }
-
-    /**
-     * Discovery names an address, whose handle the transport retains.
-     *
-     * @return false if there is no room for it.
-     */
-    public boolean discover(final int address)
-    {
-        if (address >= maxPeers)
-        {
-            counters.increment(CounterDescriptor.REJECTED_PEERS_FULL);
-            return false;
-        }
-
-        addresses.ensureLimit(address + 1);
-        named.set(address);
-        if (!addresses.isDiscovered(address))
-        {
-            addresses.discovered.set(address);
-            final Peer peer = at(address);
-            if (peer != null)
-            {
-                verify(peer, address);
-            }
-            else if (!isOwn(address))
-            {
-                addresses.addCandidate(address);
-                probes.add(address, true);
-            }
-        }
-
-        return true;
-    }
-
-    /**
-     * Discovery named every address that it knows.
-     *
-     * @param isConclusive false if discovery has returned no result yet, or one with unusable addresses.
-     * @return the number of addresses that it no longer names.
-     */
-    public int endDiscovery(final boolean isConclusive)
-    {
-        isDiscoveryAnswered = isConclusive;
-        int removedCount = 0;
-        for (int address = addresses.discovered.nextSetBit(0);
-            address >= 0;
-            address = addresses.discovered.nextSetBit(address + 1))
-        {
-            if (!named.get(address))
-            {
-                undiscover(address);
-                removedCount++;
-            }
-        }
-
-        return removedCount;
-    }
-
-    /** Forget an address that was never heard from at once, and a peer when it falls silent. */
-    void undiscover(final int address)
-    {
-        addresses.discovered.clear(address);
-        addresses.aliases.remove(address);
-        if (at(address) == null)
-        {
-            own.remove(address);
-            release(address);
-            counters.increment(CounterDescriptor.PEERS_EVICTED);
-        }
-    }
-
-    private void release(final int address)
-    {
-        addresses.removeCandidate(address);
-        if (held.get(address) == 0)
-        {
-            transport.release(address);
-        }
-        counters.table(CounterScope.PEER).free(address);
-    }
-
     /**
      * An authentic packet arrived.
      *
@@ -332,7 +229,7 @@ public final class PeerTable
     {
         final Peer known = find(sender);
         final Peer peer = known != null ? known : meet(address, sender, length);
-        if (peer != null && peer.address == address)
+        if (peer != null && peer.address() == address)
         {
             onHeard(peer, length, nowNs);
         }
@@ -345,7 +242,7 @@ public final class PeerTable
         final Peer before = at(address);
         if (before != null && isCandidate(address))
         {
-            before.credit += length; // for the probe that finds out which of the two is there
+            before.addCredit(length); // for the probe that finds out which of the two is there
             counters.increment(CounterDescriptor.PEERS_CONTESTED);
             return null;
         }
@@ -355,16 +252,16 @@ public final class PeerTable
             return null;
         }
 
-        return place(address, sender);
+        return registry.place(address, sender);
     }
 
     private void onHeard(final Peer peer, final int length, final long nowNs)
     {
         peer.onHeard(length, nowNs);
-        if (!peer.hasDeparted) // else the packet was late, or only an answer
+        if (!peer.hasDeparted()) // else the packet was late, or only an answer
         {
-            probes.onHeard(peer);
-            addresses.addCandidate(peer.address);
+            detector.markHealthy(peer.liveness());
+            addresses.addCandidate(peer.address());
         }
     }
 
@@ -372,13 +269,13 @@ public final class PeerTable
     public boolean onParted(final long id, final long nowNs)
     {
         final Peer peer = find(id);
-        if (peer == null || peer.hasDeparted)
+        if (peer == null || peer.hasDeparted())
         {
             return false;
         }
 
-        peer.hasDeparted = true;
-        probes.onParted(peer, nowNs);
+        peer.markDeparted();
+        detector.onDeparted(peer.liveness(), nowNs);
         return true;
     }
 
@@ -393,7 +290,7 @@ public final class PeerTable
         final Peer known = find(sender);
         final Peer peer = known != null ? known : at(address);
         final boolean isVerified =
-            peer == null || peer.id() == sender && peer.address == address && peer.isVerified;
+            peer == null || peer.id() == sender && peer.address() == address && peer.isVerified();
         return isVerified || !probes.isVerificationDue(peer, nowNs) ? null : peer;
     }
 
@@ -403,7 +300,7 @@ public final class PeerTable
         openProbes.add(address, packetNumber, nowNs);
         if (peer != null)
         {
-            peer.verificationNs = nowNs;
+            peer.onVerificationProbe(nowNs);
         }
     }
 
@@ -421,30 +318,21 @@ public final class PeerTable
             Peer peer = find(sender);
             if (peer == null)
             {
-                peer = place(address, sender);
+                peer = registry.place(address, sender);
                 onHeard(peer, 0, nowNs);
             }
-            if (peer.hasDeparted)
+            if (peer.hasDeparted())
             {
                 return LATE;
             }
-            onVerified(peer, address);
+            registry.onVerified(peer, address);
         }
         else
         {
-            addAlias(openProbes.addressOf(packetNumber), find(sender));
+            registry.addAlias(openProbes.addressOf(packetNumber), find(sender));
         }
 
         return sentNs;
-    }
-
-    private void addAlias(final int address, final Peer peer)
-    {
-        if (peer != null && isDiscovered(address) && at(address) == null)
-        {
-            addresses.aliases.put(address, peer);
-            addresses.removeCandidate(address);
-        }
     }
 
     /** Returns true if an address is a second address of a known peer, rather than another node. */
@@ -461,45 +349,15 @@ public final class PeerTable
     public boolean isProbeAnsweredAt(final Peer sender, final int address)
     {
         final Peer peer = at(address);
-        final boolean isVerified = peer == null ? isDiscovered(address) : peer.isVerified;
-        return isVerified && (sender == null || sender.address != address && probes.isMissed(sender));
-    }
-
-    private void verify(final Peer peer, final int address)
-    {
-        if (!peer.isVerified)
-        {
-            peer.isVerified = true;
-            if (newcomers.size() < MAX_NEWCOMERS)
-            {
-                newcomers.addInt(address);
-            }
-        }
+        final boolean isVerified = peer == null ? isDiscovered(address) : peer.isVerified();
+        return isVerified &&
+            (sender == null || sender.address() != address && detector.isUnresponsive(sender.liveness()));
     }
 
     /** Address of the next peer that was met and not polled yet, or {@link PacketTransport#NULL_ADDRESS}. */
     public int pollNewcomer()
     {
-        return newcomers.pollInt();
-    }
-
-    private void onVerified(final Peer peer, final int address)
-    {
-        verify(peer, address);
-        if (peer.address == address)
-        {
-            return;
-        }
-
-        takeOver(address);
-        final int oldAddress = peer.address;
-        addresses.remove(peer);
-        addAlias(oldAddress, peer);
-        onVacated(oldAddress);
-        peer.address = address;
-        addresses.add(peer);
-        addresses.addCandidate(address);
-        counters.increment(CounterDescriptor.PEERS_MOVED);
+        return registry.pollNewcomer();
     }
 
     /** A packet of this node came back, so the address is its own. */
@@ -523,8 +381,8 @@ public final class PeerTable
     {
         for (Peer peer = strangers.next(nowNs); peer != null; peer = strangers.next(nowNs))
         {
-            forget(peer);
-            release(peer.address);
+            registry.forget(peer);
+            registry.release(peer.address());
             counters.increment(CounterDescriptor.PEERS_EVICTED);
         }
 
@@ -547,72 +405,15 @@ public final class PeerTable
         return peer == null || peer.takeCredit(length);
     }
 
-    /** Add a peer at an address, and replace the one that is there. */
-    private Peer place(final int address, final long sender)
-    {
-        final boolean wasVerified = takeOver(address);
-        final Peer peer = new Peer(sender, address, bits.take());
-        if (isDiscovered(address) || wasVerified)
-        {
-            verify(peer, address);
-        }
-        addresses.add(peer);
-        peerById.put(SecretHash.mix(sender), peer);
-        return peer;
-    }
-
-    /** Retain an address for a peer, and forget the one that is there. Returns whether that was verified. */
-    private boolean takeOver(final int address)
-    {
-        addresses.ensureLimit(address + 1);
-        transport.retain(address);
-        own.remove(address);
-        final Peer before = at(address);
-        if (before != null)
-        {
-            openProbes.removeAll(address); // a late answer must not bring it back
-            forget(before);
-        }
-
-        return before != null && before.isVerified;
-    }
-
-    private void forget(final Peer peer)
-    {
-        handler.onForgotten(peer);
-        bits.giveBack(peer.bit());
-        PeerList.remove(peer);
-        peerById.remove(SecretHash.mix(peer.id()));
-        addresses.remove(peer);
-    }
-
     /** Forgets all peers whose node id is such a one. */
-    public void forget(final LongPredicate isForgotten)
+    public void removeIf(final LongPredicate isForgotten)
     {
-        for (int i = addresses.peerCount() - 1; i >= 0; i--)
-        {
-            final Peer peer = addresses.peerAtIndex(i);
-            if (isForgotten.test(peer.id()))
-            {
-                openProbes.removeAll(peer.address);
-                addresses.removeCandidate(peer.address);
-                forget(peer);
-                onVacated(peer.address);
-            }
-        }
+        registry.removeIf(isForgotten);
     }
 
-    /** The peer behind an address is gone. The address is probed on if discovery names it. */
-    private void onVacated(final int address)
+    private void onFailed(final Peer peer)
     {
-        if (isDiscovered(address))
-        {
-            addresses.addCandidate(address);
-            probes.add(address, false); // not at once: the node may still be there, and have two addresses
-        }
-        else
-        {
-            release(address);
-        }
+        addresses.removeCandidate(peer.address());
+        handler.onNotLive(peer);
     }
 }

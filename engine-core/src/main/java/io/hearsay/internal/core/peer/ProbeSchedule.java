@@ -1,12 +1,12 @@
 package io.hearsay.internal.core.peer;
 
-import static io.hearsay.internal.core.config.EngineOption.PEER_TIMEOUT;
-import static io.hearsay.internal.core.config.EngineOption.PROBE_INTERVAL;
-
 import java.util.BitSet;
 
 import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.failuredetection.FailureDetector;
 import io.hearsay.internal.core.spi.PacketTransport;
+
+import static io.hearsay.internal.core.config.EngineOption.PROBE_INTERVAL;
 
 /**
  * Decides which address is probed next, and which peers are live. Four lines take turns, so that none waits for a
@@ -20,19 +20,12 @@ import io.hearsay.internal.core.spi.PacketTransport;
  */
 final class ProbeSchedule
 {
+    static final int MAX_PROBES_PER_SECOND = 100;
+
     private static final long SECOND_NS = 1_000_000_000L;
-    private static final long US_NS = 1_000L;
 
     /** Probes that an address never heard from leaves unanswered before it is no longer a candidate. */
     private static final int MAX_UNANSWERED = 2;
-
-    private static final int PROBES_PER_TIMEOUT = 100;
-
-    /**
-     * The wait for an answer counts for at most this part of <code>peerTimeout</code>. If it takes longer, this node
-     * may have paused itself, or has too many peers to probe.
-     */
-    private static final int WAITS_PER_TIMEOUT = 10;
 
     /** The probes of a second are spread over so many parts of it, unless addresses are due at once. */
     private static final int PARTS_PER_SECOND = 10;
@@ -44,19 +37,13 @@ final class ProbeSchedule
 
     private final KnownAddresses addresses;
     private final OwnAddresses own;
-    private final PeerHandler handler;
-    private final PeerList quiet = new PeerList();
-    private final PeerList probed = new PeerList();
-    private final PeerList dead = new PeerList();
+    private final FailureDetector<Peer> detector;
     /** Addresses without a peer that were probed before, or are to be probed with those. */
     private final BitSet unheard = new BitSet();
     /** Addresses without a peer that are due at once. */
     private final BitSet fresh = new BitSet();
     /** Addresses that are left in the current round of the unheard ones. */
     private final BitSet round = new BitSet();
-    private final long quietNs;
-    private final long repeatNs;
-    private final long maxWaitNs;
     private final long probeIntervalNs;
     private int turn;
     /** Where the next address without a peer is looked for. */
@@ -66,22 +53,19 @@ final class ProbeSchedule
     private int probesInSecond;
 
     ProbeSchedule(
-        final KnownAddresses addresses, final OwnAddresses own, final PeerHandler handler, final Settings settings)
+        final KnownAddresses addresses, final OwnAddresses own, final FailureDetector<Peer> detector,
+        final Settings settings)
     {
         this.addresses = addresses;
         this.own = own;
-        this.handler = handler;
-        final long peerTimeoutNs = settings.get(PEER_TIMEOUT);
-        quietNs = peerTimeoutNs / 2;
-        repeatNs = peerTimeoutNs / PROBES_PER_TIMEOUT;
-        maxWaitNs = peerTimeoutNs / WAITS_PER_TIMEOUT;
+        this.detector = detector;
         probeIntervalNs = settings.get(PROBE_INTERVAL);
     }
 
     /** Add an address without a peer. It is due at once, or with the others in their next round. */
     void add(final int address, final boolean isDueAtOnce)
     {
-        addresses.unansweredProbes[address] = 0;
+        addresses.unansweredProbes(address, 0);
         if (isDueAtOnce && !unheard.get(address))
         {
             // nodes begin to probe at different places of the same list
@@ -94,38 +78,10 @@ final class ProbeSchedule
         }
     }
 
-    void onHeard(final Peer peer)
-    {
-        quiet.addLast(peer);
-    }
-
-    int liveCount()
-    {
-        return quiet.size() + probed.size();
-    }
-
-    boolean isLive(final Peer peer)
-    {
-        return peer.list != dead;
-    }
-
-    /** A peer left. Its address is still probed, in case another node starts there. */
-    void onParted(final Peer peer, final long nowNs)
-    {
-        peer.probedNs = nowNs;
-        giveUp(peer);
-    }
-
     /** Addresses to verify have a clock of their own: the known address of a peer that moved is probed as well. */
     boolean isVerificationDue(final Peer peer, final long nowNs)
     {
-        return nowNs - peer.verificationNs >= probeIntervalNs || peer.verificationNs == 0;
-    }
-
-    /** Whether a peer does not answer where it is believed to be. */
-    boolean isMissed(final Peer peer)
-    {
-        return peer.unansweredUs >= maxWaitNs / US_NS;
+        return nowNs - peer.verificationNs() >= probeIntervalNs || peer.verificationNs() == 0;
     }
 
     /** Next address to probe, or {@link PacketTransport#NULL_ADDRESS} if none is due. */
@@ -146,7 +102,7 @@ final class ProbeSchedule
         }
         final int parts =
             fresh.isEmpty() ? 1 + (int)((nowNs - secondStartNs) * PARTS_PER_SECOND / SECOND_NS) : PARTS_PER_SECOND;
-        if (probesInSecond >= PeerTable.MAX_PROBES_PER_SECOND / PARTS_PER_SECOND * parts)
+        if (probesInSecond >= MAX_PROBES_PER_SECOND / PARTS_PER_SECOND * parts)
         {
             return PacketTransport.NULL_ADDRESS;
         }
@@ -154,9 +110,13 @@ final class ProbeSchedule
         for (int i = 0; i < LINE_COUNT; i++)
         {
             final int line = (turn + i) % LINE_COUNT;
-            final int address = line == QUIET_LINE ? nextQuiet(nowNs) :
-                line == PROBED_LINE ? nextProbed(nowNs) :
-                line == DEAD_LINE ? nextDead(nowNs) : nextUnheard(nowNs);
+            final int address = switch (line)
+            {
+                case QUIET_LINE -> addressOf(detector.pollHealthy(nowNs));
+                case PROBED_LINE -> addressOf(detector.pollSuspect(nowNs));
+                case DEAD_LINE -> addressOf(detector.pollFailed(nowNs));
+                default -> nextUnheard(nowNs);
+            };
             if (address != PacketTransport.NULL_ADDRESS)
             {
                 turn = line + 1;
@@ -168,57 +128,6 @@ final class ProbeSchedule
         return PacketTransport.NULL_ADDRESS;
     }
 
-    private int nextQuiet(final long nowNs)
-    {
-        final Peer peer = quiet.first();
-        return peer == null || nowNs - peer.lastSeenNs < quietNs ?
-            PacketTransport.NULL_ADDRESS : probeLive(peer, nowNs - peer.lastSeenNs - quietNs, nowNs);
-    }
-
-    private int nextProbed(final long nowNs)
-    {
-        final Peer peer = probed.first();
-        return peer == null || nowNs - peer.probedNs < repeatNs ?
-            PacketTransport.NULL_ADDRESS : probeLive(peer, nowNs - peer.probedNs, nowNs);
-    }
-
-    private int probeLive(final Peer peer, final long waitedNs, final long nowNs)
-    {
-        peer.probedNs = nowNs;
-        peer.unansweredUs += (int)(Math.min(waitedNs, maxWaitNs) / US_NS);
-        if (peer.unansweredUs >= (quietNs - repeatNs) / US_NS) // the next probe would be due after the timeout
-        {
-            giveUp(peer);
-        }
-        else
-        {
-            peer.unansweredProbes++;
-            probed.addLast(peer);
-        }
-
-        return peer.address;
-    }
-
-    private void giveUp(final Peer peer)
-    {
-        dead.addLast(peer);
-        addresses.removeCandidate(peer.address);
-        handler.onNotLive(peer);
-    }
-
-    private int nextDead(final long nowNs)
-    {
-        final Peer peer = dead.first();
-        if (peer == null || nowNs - peer.probedNs < probeIntervalNs)
-        {
-            return PacketTransport.NULL_ADDRESS;
-        }
-
-        peer.probedNs = nowNs;
-        dead.addLast(peer);
-        return peer.address;
-    }
-
     private int nextUnheard(final long nowNs)
     {
         int address = pollUnheard(fresh);
@@ -226,7 +135,7 @@ final class ProbeSchedule
         {
             // the next round may begin soon, so this probe only counts for an address that is alone
             final boolean isAlone = unheard.isEmpty();
-            addresses.unansweredProbes[address] = (byte)(isAlone ? 1 : 0);
+            addresses.unansweredProbes(address, isAlone ? 1 : 0);
             roundStartNs = isAlone ? nowNs : roundStartNs;
             unheard.set(address);
             return address;
@@ -240,13 +149,13 @@ final class ProbeSchedule
         address = pollUnheard(round);
         if (address != PacketTransport.NULL_ADDRESS)
         {
-            if (addresses.unansweredProbes[address] == MAX_UNANSWERED)
+            if (addresses.unansweredProbes(address) == MAX_UNANSWERED)
             {
                 addresses.removeCandidate(address);
             }
             else
             {
-                addresses.unansweredProbes[address]++;
+                addresses.unansweredProbes(address, addresses.unansweredProbes(address) + 1);
             }
         }
 
@@ -270,5 +179,10 @@ final class ProbeSchedule
         }
 
         return PacketTransport.NULL_ADDRESS;
+    }
+
+    private static int addressOf(final Peer peer)
+    {
+        return peer == null ? PacketTransport.NULL_ADDRESS : peer.address();
     }
 }

@@ -86,7 +86,7 @@ public final class MulticastProber
             return false;
         }
 
-        peer.isMulticastReachable = true;
+        peer.onMulticastProbeAck();
         peer.onPushAck(Integer.MAX_VALUE); // from now on it is asked again, so that a silent group shows
         intervalNs = minIntervalNs;
         return true;
@@ -97,7 +97,7 @@ public final class MulticastProber
         for (int i = 0; i < peers.candidateCount(); i++)
         {
             final Peer peer = peers.candidatePeer(i);
-            if (peer != null && !peer.isMulticastReachable)
+            if (peer != null && !peer.isMulticastReachable())
             {
                 return true;
             }

@@ -68,21 +68,21 @@ public final class PathMtuProber
     /** A peer left a datagram unanswered or asks for its content again: it may have been too long. */
     public void onUnanswered(final Peer peer)
     {
-        if (peer.path == null)
+        if (peer.path() == null)
         {
             if (sender.interfaceLength() > PathMtu.MIN_LENGTH)
             {
-                peer.path = new PathMtu(sender.interfaceLength(), clock.nowNs());
+                peer.startPathMtuDiscovery(sender.interfaceLength(), clock.nowNs());
                 watched.add(peer);
             }
         }
-        else if (!peer.path.isSearching() && peer.path.ageNs(clock.nowNs()) >= SUSPICION_INTERVAL_NS)
+        else if (!peer.path().isSearching() && peer.path().ageNs(clock.nowNs()) >= SUSPICION_INTERVAL_NS)
         {
-            if (!peer.path.isThin())
+            if (!peer.path().isThin())
             {
                 watched.add(peer);
             }
-            peer.path.begin(clock.nowNs());
+            peer.path().begin(clock.nowNs());
         }
     }
 
@@ -133,7 +133,7 @@ public final class PathMtuProber
 
     private int check(final Peer peer)
     {
-        final PathMtu path = peer.path;
+        final PathMtu path = peer.path();
         if (peers.find(peer.id()) != peer || !path.isSearching() && !path.isThin())
         {
             final int last = watched.size() - 1;
@@ -160,7 +160,7 @@ public final class PathMtuProber
 
     private int search(final Peer peer)
     {
-        final PathMtu path = peer.path;
+        final PathMtu path = peer.path();
         if (!path.isReady() && path.ageNs(clock.nowNs()) < ackTimeoutNs)
         {
             if (path.isControlDue())

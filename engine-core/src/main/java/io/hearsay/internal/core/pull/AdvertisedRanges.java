@@ -41,13 +41,11 @@ public final class AdvertisedRanges
     public void add(final Origin origin, final int address, final long first, final long last)
     {
         int count = 0;
-        for (AdvertisedRange claim = origin.advertisedRanges.next; claim != null; claim = claim.next)
+        for (AdvertisedRange claim = origin.advertisedRanges.next(); claim != null; claim = claim.next())
         {
-            if (claim.address == address && first <= claim.last + 1 && last >= claim.first - 1)
+            if (claim.address() == address && first <= claim.last() + 1 && last >= claim.first() - 1)
             {
-                claim.unanswered = claim.isAsked() ? claim.unanswered : 0;
-                claim.first = Math.min(claim.first, first);
-                claim.last = Math.max(claim.last, last);
+                claim.merge(first, last);
                 return;
             }
             count++;
@@ -58,23 +56,23 @@ public final class AdvertisedRanges
             counters.increment(CounterDescriptor.ADVERTISED_RANGES_DROPPED);
             return;
         }
-        insertAfter(origin.advertisedRanges, address, first, last);
+        insertAfter(origin.advertisedRanges, address, first, last, 0);
     }
 
     /** A peer does not hold a range. */
     public void retract(final Origin origin, final int address, final long first, final long last)
     {
         AdvertisedRange before = origin.advertisedRanges;
-        while (before.next != null)
+        while (before.next() != null)
         {
-            final AdvertisedRange claim = before.next;
-            if (claim.address == address && claim.first >= first && claim.last <= last)
+            final AdvertisedRange claim = before.next();
+            if (claim.address() == address && claim.first() >= first && claim.last() <= last)
             {
                 removeAfter(before);
             }
             else
             {
-                if (claim.address == address && claim.first <= last && claim.last >= first)
+                if (claim.address() == address && claim.first() <= last && claim.last() >= first)
                 {
                     cut(claim, first, last);
                 }
@@ -86,27 +84,26 @@ public final class AdvertisedRanges
     /** Without room for a second part only the first one stays. */
     private void cut(final AdvertisedRange claim, final long first, final long last)
     {
-        if (claim.first >= first)
+        if (claim.first() >= first)
         {
-            claim.first = last + 1;
+            claim.resize(last + 1, claim.last());
             return;
         }
 
-        if (claim.last > last && hasRoom())
+        if (claim.last() > last && hasRoom())
         {
-            insertAfter(claim, claim.address, last + 1, claim.last);
-            claim.next.unanswered = claim.unanswered;
+            insertAfter(claim, claim.address(), last + 1, claim.last(), claim.unanswered());
         }
-        claim.last = first - 1;
+        claim.resize(claim.first(), first - 1);
     }
 
     /** Whether a live peer that is still asked claims a message. */
     boolean isAvailable(final Origin origin, final long sequence)
     {
-        for (AdvertisedRange claim = origin.advertisedRanges.next; claim != null; claim = claim.next)
+        for (AdvertisedRange claim = origin.advertisedRanges.next(); claim != null; claim = claim.next())
         {
-            if (claim.first <= sequence && sequence <= claim.last && claim.isAsked() &&
-                peers.isCandidate(claim.address))
+            if (claim.first() <= sequence && sequence <= claim.last() && claim.isAsked() &&
+                peers.isCandidate(claim.address()))
             {
                 return true;
             }
@@ -118,10 +115,10 @@ public final class AdvertisedRanges
     /** Whether any peer is still asked for its claim. */
     boolean isAnyAsked(final Origin origin)
     {
-        AdvertisedRange claim = origin.advertisedRanges.next;
+        AdvertisedRange claim = origin.advertisedRanges.next();
         while (claim != null && !claim.isAsked())
         {
-            claim = claim.next;
+            claim = claim.next();
         }
 
         return claim != null;
@@ -130,12 +127,12 @@ public final class AdvertisedRanges
     private boolean removeUnasked(final Origin origin)
     {
         AdvertisedRange before = origin.advertisedRanges;
-        while (before.next != null && before.next.isAsked())
+        while (before.next() != null && before.next().isAsked())
         {
-            before = before.next;
+            before = before.next();
         }
 
-        final boolean isFound = before.next != null;
+        final boolean isFound = before.next() != null;
         if (isFound)
         {
             removeAfter(before);
@@ -150,11 +147,11 @@ public final class AdvertisedRanges
     void purge(final Origin origin)
     {
         AdvertisedRange before = origin.advertisedRanges;
-        while (before.next != null)
+        while (before.next() != null)
         {
-            final AdvertisedRange claim = before.next;
-            final Peer peer = peers.at(claim.address);
-            if (origin.window.nextMissing(claim.first) > claim.last || peer == null || peer.hasDeparted() ||
+            final AdvertisedRange claim = before.next();
+            final Peer peer = peers.at(claim.address());
+            if (origin.window.nextMissing(claim.first()) > claim.last() || peer == null || peer.hasDeparted() ||
                 !claim.isAsked() && origin.window.firstHole() == null)
             {
                 removeAfter(before);
@@ -169,9 +166,9 @@ public final class AdvertisedRanges
     /** A peer left a request for messages of an origin unanswered. */
     void onUnanswered(final Origin origin, final int address)
     {
-        for (AdvertisedRange claim = origin.advertisedRanges.next; claim != null; claim = claim.next)
+        for (AdvertisedRange claim = origin.advertisedRanges.next(); claim != null; claim = claim.next())
         {
-            if (claim.address == address && claim.isAsked() && ++claim.unanswered == AdvertisedRange.MAX_UNANSWERED)
+            if (claim.address() == address && claim.onTimeout())
             {
                 counters.increment(CounterDescriptor.ADVERTISED_RANGES_DROPPED);
             }
@@ -180,11 +177,11 @@ public final class AdvertisedRanges
 
     void onAnswered(final Origin origin, final int address)
     {
-        for (AdvertisedRange claim = origin.advertisedRanges.next; claim != null; claim = claim.next)
+        for (AdvertisedRange claim = origin.advertisedRanges.next(); claim != null; claim = claim.next())
         {
-            if (claim.address == address)
+            if (claim.address() == address)
             {
-                claim.unanswered = 0;
+                claim.onResponse();
             }
         }
     }
@@ -192,10 +189,10 @@ public final class AdvertisedRanges
     /** Whether a peer left a request unanswered for something that it still claims. */
     boolean isAnyUnanswered(final Origin origin, final int address)
     {
-        AdvertisedRange claim = origin.advertisedRanges.next;
-        while (claim != null && (claim.address != address || claim.unanswered == 0))
+        AdvertisedRange claim = origin.advertisedRanges.next();
+        while (claim != null && (claim.address() != address || claim.unanswered() == 0))
         {
-            claim = claim.next;
+            claim = claim.next();
         }
 
         return claim != null;
@@ -204,9 +201,9 @@ public final class AdvertisedRanges
     /** Whether a live peer claims any of a range. */
     boolean isClaimed(final Origin origin, final long first, final long last)
     {
-        for (AdvertisedRange claim = origin.advertisedRanges.next; claim != null; claim = claim.next)
+        for (AdvertisedRange claim = origin.advertisedRanges.next(); claim != null; claim = claim.next())
         {
-            if (claim.first <= last && claim.last >= first && peers.isCandidate(claim.address))
+            if (claim.first() <= last && claim.last() >= first && peers.isCandidate(claim.address()))
             {
                 return true;
             }
@@ -218,10 +215,10 @@ public final class AdvertisedRanges
     /** Whether a peer claims anything of a range that is lacking. */
     boolean isLackingClaimed(final Origin origin, final int address, final long first, final long last)
     {
-        for (AdvertisedRange claim = origin.advertisedRanges.next; claim != null; claim = claim.next)
+        for (AdvertisedRange claim = origin.advertisedRanges.next(); claim != null; claim = claim.next())
         {
-            if (claim.address == address &&
-                origin.window.nextMissing(Math.max(claim.first, first)) <= Math.min(claim.last, last))
+            if (claim.address() == address &&
+                origin.window.nextMissing(Math.max(claim.first(), first)) <= Math.min(claim.last(), last))
             {
                 return true;
             }
@@ -235,7 +232,8 @@ public final class AdvertisedRanges
         return free != null || uncreatedCount > 0;
     }
 
-    private void insertAfter(final AdvertisedRange before, final int address, final long first, final long last)
+    private void insertAfter(
+        final AdvertisedRange before, final int address, final long first, final long last, final int timeouts)
     {
         if (free == null)
         {
@@ -244,20 +242,17 @@ public final class AdvertisedRanges
         }
 
         final AdvertisedRange claim = free;
-        free = claim.next;
-        claim.address = address;
-        claim.first = first;
-        claim.last = last;
-        claim.unanswered = 0;
-        claim.next = before.next;
-        before.next = claim;
+        free = claim.next();
+        claim.init(address, first, last, timeouts);
+        claim.linkTo(before.next());
+        before.linkTo(claim);
     }
 
     private void removeAfter(final AdvertisedRange before)
     {
-        final AdvertisedRange claim = before.next;
-        before.next = claim.next;
-        claim.next = free;
+        final AdvertisedRange claim = before.next();
+        before.linkTo(claim.next());
+        claim.linkTo(free);
         free = claim;
     }
 }

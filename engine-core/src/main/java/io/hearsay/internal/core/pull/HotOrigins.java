@@ -88,18 +88,15 @@ public final class HotOrigins
 
         hasNews = true;
         news++;
-        origin.hotRounds = (byte)topology.rounds();
-        origin.newsSource = source;
-        if (!origin.isFresh)
+        if (!origin.sync.isFresh())
         {
-            origin.isFresh = true;
             fresh.addInt(originIndex);
         }
-        if (!origin.isHot)
+        if (!origin.sync.isHot())
         {
-            origin.isHot = true;
             rotation.addInt(originIndex);
         }
+        origin.sync.markHot(topology.rounds(), source);
     }
 
     /**
@@ -117,7 +114,7 @@ public final class HotOrigins
         for (int i = 0; i < count; i++)
         {
             final Peer peer = peers.at(addresses[i]);
-            if (peer != null && clock.nowNs() - peer.lastSyncSentNs >= rtt.syncIntervalNs() &&
+            if (peer != null && clock.nowNs() - peer.lastSyncSentNs() >= rtt.syncIntervalNs() &&
                 writer.sendTo(addresses[i]))
             {
                 sent++;
@@ -176,13 +173,14 @@ public final class HotOrigins
         while (!fresh.isEmpty() && writer.hasRoom())
         {
             final Origin origin = origins.at(fresh.removeAt(fresh.size() - 1));
-            if (origin != null && origin.isFresh)
+            if (origin != null && origin.sync.isFresh())
             {
-                origin.isFresh = false;
+                origin.sync.clearFresh();
                 if (writer.add(origin, true, fresh.isEmpty() && rotation.size() <= 1))
                 {
                     final int address = peers.addressOf(origin.publisher());
-                    commonSource = named == 0 || commonSource == origin.newsSource ? origin.newsSource : MIXED;
+                    commonSource =
+                        named == 0 || commonSource == origin.sync.latestSource() ? origin.sync.latestSource() : MIXED;
                     commonOrigin = named == 0 || commonOrigin == address ? address : MIXED;
                     named++;
                 }
@@ -204,13 +202,13 @@ public final class HotOrigins
         for (int left = rotation.size(); left > 0 && writer.hasRoom(); left--)
         {
             final Origin origin = origins.at(rotation.pollInt());
-            if (origin == null || !origin.isHot)
+            if (origin == null || !origin.sync.isHot())
             {
                 continue;
             }
-            if (isRoundDue && --origin.hotRounds < 0)
+            if (isRoundDue && !origin.sync.takeRound())
             {
-                origin.isHot = false;
+                origin.sync.clearHot();
                 continue;
             }
 

@@ -148,7 +148,7 @@ public final class OrderReserve
     {
         final Hole hole = origin.window.firstHole();
         final boolean isHeardOf = hole == null ? claims.isAnyAsked(origin) :
-            clock.nowNs() - hole.sinceNs >=
+            clock.nowNs() - hole.sinceNs() >=
                 Formulas.hearsayNs(topology.rounds(), rtt.syncIntervalNs(), ackTimeoutNs);
         return isHeardOf && !claims.isAvailable(origin, origin.window.contiguous() + 1);
     }

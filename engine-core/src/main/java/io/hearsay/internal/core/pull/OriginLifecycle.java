@@ -242,7 +242,7 @@ public final class OriginLifecycle
 
         window.missingUpTo(last, clock.nowNs(), gapStepNs);
         final Hole hole = window.firstHole();
-        if (hole != null && hole.first == window.base() + 1 && hole.last >= first && hole.first <= last)
+        if (hole != null && hole.first() == window.base() + 1 && hole.last() >= first && hole.first() <= last)
         {
             counters.add(CounterDescriptor.HISTORY_SKIPPED, origin.skipHistory(last));
             if (isFromOrigin)
@@ -323,7 +323,7 @@ public final class OriginLifecycle
                 claims.purge(origin);
                 askOrigin(origin);
                 work += declareGaps(origin);
-                if (clock.nowNs() - origin.lastSeenNs > originLingerNs && store.isForgettable(origin) &&
+                if (clock.nowNs() - origin.lastSeenNs() > originLingerNs && store.isForgettable(origin) &&
                     !retainedRanges.isStored(origin))
                 {
                     store.forget(origin);
@@ -342,11 +342,11 @@ public final class OriginLifecycle
     private void askOrigin(final Origin origin)
     {
         final Hole hole = origin.window.firstHole();
-        if (hole != null && (hole.first == origin.window.base() + 1 || origin.isPointToPoint()) &&
-            !hole.isDeniedByOrigin &&
-            origin.advertisedRanges.next == null && clock.nowNs() - hole.sinceNs >= LOOK_INTERVAL_NS)
+        if (hole != null && (hole.first() == origin.window.base() + 1 || origin.isPointToPoint()) &&
+            !hole.isDeniedByOrigin() &&
+            origin.advertisedRanges.next() == null && clock.nowNs() - hole.sinceNs() >= LOOK_INTERVAL_NS)
         {
-            askOrigin(origin, hole.first, origin.isPointToPoint() ? origin.window.highest() : hole.last);
+            askOrigin(origin, hole.first(), origin.isPointToPoint() ? origin.window.highest() : hole.last());
         }
     }
 
@@ -375,7 +375,7 @@ public final class OriginLifecycle
         Hole hole = origin.window.firstHole();
         while (hole != null)
         {
-            final Hole following = hole.next;
+            final Hole following = hole.next();
             if (isLost(origin, hole))
             {
                 if (authenticator != null && origin.window.isClaimedOnly(hole))
@@ -398,7 +398,7 @@ public final class OriginLifecycle
 
     private boolean isLost(final Origin origin, final Hole hole)
     {
-        final long missingNs = clock.nowNs() - hole.sinceNs;
+        final long missingNs = clock.nowNs() - hole.sinceNs();
         if (missingNs >= gapTimeoutNs)
         {
             return !isComing(origin, hole);
@@ -407,13 +407,13 @@ public final class OriginLifecycle
         if (origin.isPointToPoint())
         {
             final Peer publisher = peers.find(origin.publisher());
-            final boolean isNowhere = hole.isDeniedByOrigin || publisher == null || publisher.hasDeparted();
-            return isNowhere && !claims.isClaimed(origin, hole.first, hole.last);
+            final boolean isNowhere = hole.isDeniedByOrigin() || publisher == null || publisher.hasDeparted();
+            return isNowhere && !claims.isClaimed(origin, hole.first(), hole.last());
         }
 
         final int needed = Math.max(1, Math.min(peers.candidateCount(), topology.rounds()));
-        final int denied = Long.bitCount(hole.deniedBy);
-        if (denied < needed || claims.isClaimed(origin, hole.first, hole.last))
+        final int denied = Long.bitCount(hole.deniedBy());
+        if (denied < needed || claims.isClaimed(origin, hole.first(), hole.last()))
         {
             return false;
         }
@@ -423,7 +423,7 @@ public final class OriginLifecycle
         final boolean isOriginLive = peers.isCandidate(peers.addressOf(origin.publisher()));
         if (isOriginLive && topology.isFullMesh())
         {
-            return hole.isDeniedByOrigin;
+            return hole.isDeniedByOrigin();
         }
 
         return missingNs >=
@@ -434,7 +434,7 @@ public final class OriginLifecycle
     private boolean isComing(final Origin origin, final Hole hole)
     {
         return clock.nowNs() - origin.window.filledNs() < gapTimeoutNs &&
-            claims.isAvailable(origin, hole.first);
+            claims.isAvailable(origin, hole.first());
     }
 
     /** The clocks of restored holes start when there is a peer to ask. */
@@ -462,7 +462,7 @@ public final class OriginLifecycle
     private boolean declare(final Origin origin, final Hole hole)
     {
         if (hole == origin.window.firstHole() && origin.window.isHistoryOpen() &&
-            (hole.deniedBy != 0 || hole.isDeniedByOrigin))
+            (hole.deniedBy() != 0 || hole.isDeniedByOrigin()))
         {
             counters.add(CounterDescriptor.HISTORY_SKIPPED, origin.dropHistory());
             originHandler.onBeginningMoved(origin);
@@ -482,15 +482,15 @@ public final class OriginLifecycle
                 log.buffer(),
                 offset + RecordDescriptor.BODY_OFFSET,
                 origin.publisher(),
-                hole.first,
-                hole.last,
+                hole.first(),
+                hole.last(),
                 DeliveryDescriptor.GAP_CAUSE_LOST);
             lastGapPosition = log.append(offset, length, RecordDescriptor.GAP, 0, origin.index(), Origin.NONE);
-            retainedIndex.putGap(origin.index(), hole.first, offset);
-            origin.gapCount++;
+            retainedIndex.putGap(origin.index(), hole.first(), offset);
+            origin.onGapAppended();
         }
 
-        counters.add(CounterDescriptor.GAPS_DECLARED, hole.last - hole.first + 1);
+        counters.add(CounterDescriptor.GAPS_DECLARED, hole.last() - hole.first() + 1);
         origin.close(hole);
         return true;
     }
@@ -507,12 +507,12 @@ public final class OriginLifecycle
         final int offset = log.offset(lastGapPosition);
         final int at = offset + RecordDescriptor.BODY_OFFSET + DeliveryDescriptor.GAP_LAST_OFFSET;
         if (RecordDescriptor.originIndex(logBuffer, offset) != origin.index() ||
-            logBuffer.getLong(at) + 1 != hole.first)
+            logBuffer.getLong(at) + 1 != hole.first())
         {
             return false;
         }
 
-        logBuffer.putLong(at, hole.last);
+        logBuffer.putLong(at, hole.last());
         return true;
     }
 }

@@ -100,7 +100,7 @@ public final class PeriodicSync
         }
         final int tableLength = writer.length();
         urgent = add(urgent, (origin) -> origin.window.firstHole() != null);
-        urgent = add(urgent, (origin) -> origin.isChanged);
+        urgent = add(urgent, (origin) -> origin.sync.isChanged());
         other = add(other, (origin) -> true);
         final boolean isTableDue = !table.isComplete() || clock.nowNs() - tableNs >= TABLE_INTERVAL_NS;
         if (writer.length() == tableLength && (tableLength == 0 || !isTableDue) ||
@@ -144,7 +144,7 @@ public final class PeriodicSync
             final Origin origin = origins.at(index);
             if (origin != null && !origin.isPointToPoint() && condition.test(origin) && !writer.contains(origin))
             {
-                origin.isChanged = false;
+                origin.sync.clearChanged();
                 writer.add(origin, false, origins.count() == 1);
             }
         }

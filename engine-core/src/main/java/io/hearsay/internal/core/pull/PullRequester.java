@@ -18,6 +18,7 @@ import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.peer.RequestTimer;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.collections.IntArrayQueue;
@@ -36,12 +37,6 @@ public final class PullRequester
     private static final int MAX_RANGES = 64;
     private static final int MAX_ORIGINS_PER_CYCLE = 64;
     private static final int INITIAL_ENTRY_LENGTH = 256;
-
-    /** An answer in time shortens the patience with a peer by this share. */
-    private static final int PATIENCE_SHARE = 16;
-
-    /** A response later than so many <code>ackTimeout</code>s does not belong to the request. */
-    private static final int MAX_LATE = 10;
 
     private final CycleClock clock;
     private final RttStats rtt;
@@ -92,9 +87,9 @@ public final class PullRequester
     /** A peer claims messages that are lacking. */
     public void onClaim(final Origin origin)
     {
-        if (!origin.isPulled)
+        if (!origin.isPulled())
         {
-            origin.isPulled = true;
+            origin.markPullQueued();
             pulled.addInt(origin.index());
         }
     }
@@ -112,20 +107,15 @@ public final class PullRequester
         {
             return;
         }
-        peer.unansweredRequests = 0;
-        peer.askAgainNs = clock.nowNs();
-        if (peer.session == Peer.NONE)
+        peer.requestTimer().resetBackOff(clock.nowNs());
+        if (peer.session() == Peer.NONE)
         {
             onLateResponse(peer, originId);
             return;
         }
 
-        if (peer.askedNs != 0)
-        {
-            peer.askedNs = 0;
-            peer.patienceNs -= peer.patienceNs / PATIENCE_SHARE;
-        }
-        final Session session = sessions[peer.session];
+        peer.requestTimer().onTimelyResponse();
+        final Session session = sessions[peer.session()];
         session.deadlineNs = clock.nowNs() + (isEndHere(session) ? rtt.roundTripNs(peer) / 2 : deadlineNs(peer, false));
         session.isAnswered = true;
         if (isAllHere(session))
@@ -137,16 +127,14 @@ public final class PullRequester
     /** The request was given up. The response counts all the same, and the peer gets as much time from now on. */
     private void onLateResponse(final Peer peer, final long originId)
     {
-        if (peer.askedNs == 0)
+        if (!peer.requestTimer().isPending())
         {
             return;
         }
 
-        final long tookNs = clock.nowNs() - peer.askedNs;
-        peer.patienceNs = Math.max(peer.patienceNs, Math.min(ackTimeoutNs, tookNs + tookNs / 2));
-        peer.askedNs = 0;
+        peer.requestTimer().onLateResponse(clock.nowNs(), ackTimeoutNs);
         final Origin origin = origins.find(originId);
-        if (origin != null && origin.advertisedRanges.next != null)
+        if (origin != null && origin.advertisedRanges.next() != null)
         {
             claims.onAnswered(origin, peer.address());
             onClaim(origin);
@@ -155,18 +143,19 @@ public final class PullRequester
 
     private long deadlineNs(final Peer peer, final boolean isShort)
     {
-        return Math.max(peer.patienceNs, Formulas.pullDeadlineNs(rtt.roundTripNs(peer), isShort, ackTimeoutNs));
+        return Math.max(
+            peer.requestTimer().minTimeoutNs(), Formulas.pullDeadlineNs(rtt.roundTripNs(peer), isShort, ackTimeoutNs));
     }
 
     /** A sync of a peer was read. It may have denied what the peer was asked for. */
     public void onSyncRead(final Peer peer)
     {
-        if (peer.session == Peer.NONE)
+        if (peer.session() == Peer.NONE)
         {
             return;
         }
 
-        final Session session = sessions[peer.session];
+        final Session session = sessions[peer.session()];
         for (int i = 0; i < session.count; i++)
         {
             final Origin origin = origins.at(session.origins[i]);
@@ -207,12 +196,12 @@ public final class PullRequester
 
     private int request(final Origin origin)
     {
-        if (origin == null || !origin.isPulled)
+        if (origin == null || !origin.isPulled())
         {
             return 0;
         }
 
-        if (origin.session != Origin.NONE)
+        if (origin.session() != Origin.NONE)
         {
             pulled.addInt(origin.index());
             return 0;
@@ -221,7 +210,7 @@ public final class PullRequester
         claims.purge(origin);
         if (!claims.isAnyAsked(origin))
         {
-            origin.isPulled = false;
+            origin.clearPullQueued();
             return 0;
         }
 
@@ -245,7 +234,7 @@ public final class PullRequester
             final int index = pulled.pollInt();
             pulled.addInt(index);
             final Origin other = origins.at(index);
-            if (other != null && other != origin && other.isPulled && other.session == Origin.NONE)
+            if (other != null && other != origin && other.isPulled() && other.session() == Origin.NONE)
             {
                 addRanges(session, other, peer);
             }
@@ -287,15 +276,15 @@ public final class PullRequester
         final long next = origin.window.contiguous() + 1;
         Peer best = null;
         int bestUnanswered = Integer.MAX_VALUE;
-        for (AdvertisedRange claim = origin.advertisedRanges.next; claim != null; claim = claim.next)
+        for (AdvertisedRange claim = origin.advertisedRanges.next(); claim != null; claim = claim.next())
         {
-            final Peer peer = peers.at(claim.address);
-            final boolean isUseful = !isOnlyNext || claim.first <= next && next <= claim.last;
-            if (isUseful && peer != null && peer.session == Peer.NONE && isAskedNow(claim, peer) &&
-                claim.unanswered < bestUnanswered)
+            final Peer peer = peers.at(claim.address());
+            final boolean isUseful = !isOnlyNext || claim.first() <= next && next <= claim.last();
+            if (isUseful && peer != null && peer.session() == Peer.NONE && isAskedNow(claim, peer) &&
+                claim.unanswered() < bestUnanswered)
             {
                 best = peer;
-                bestUnanswered = claim.unanswered;
+                bestUnanswered = claim.unanswered();
             }
         }
 
@@ -305,7 +294,7 @@ public final class PullRequester
     /** While a peer is backed off, it is only asked for claims of which it left nothing unanswered. */
     private boolean isAskedNow(final AdvertisedRange claim, final Peer peer)
     {
-        return claim.isAsked() && (claim.unanswered == 0 || peer.askAgainNs - clock.nowNs() <= 0);
+        return claim.isAsked() && (claim.unanswered() == 0 || !peer.requestTimer().isBackingOff(clock.nowNs()));
     }
 
     private void addRanges(final Session session, final Origin origin, final Peer peer)
@@ -314,22 +303,22 @@ public final class PullRequester
         final boolean isOnlyNext = reserve.isOnlyNextTaken(origin);
         final long windowEnd = isOnlyNext ? Math.min(origin.window.endOfLacking(next), next + receiveWindow - 1) :
             origin.window.start() + receiveWindow;
-        for (AdvertisedRange claim = origin.advertisedRanges.next; claim != null; claim = claim.next)
+        for (AdvertisedRange claim = origin.advertisedRanges.next(); claim != null; claim = claim.next())
         {
-            if (claim.address != peer.address() || !isAskedNow(claim, peer))
+            if (claim.address() != peer.address() || !isAskedNow(claim, peer))
             {
                 continue;
             }
 
-            long lacking = origin.window.nextMissing(Math.max(claim.first, origin.window.base() + 1));
+            long lacking = origin.window.nextMissing(Math.max(claim.first(), origin.window.base() + 1));
             if (isOnlyNext && lacking != next)
             {
                 continue;
             }
             // one message beyond the window is asked for: it is refused, but shows that everything before it is missing
             final boolean isBeyond = lacking > windowEnd && origin.window.highest() < windowEnd;
-            final long end = isBeyond && lacking <= claim.last ?
-                lacking : Math.min(claim.last, windowEnd);
+            final long end = isBeyond && lacking <= claim.last() ?
+                lacking : Math.min(claim.last(), windowEnd);
             while (lacking <= end && session.count < MAX_RANGES)
             {
                 final long room =
@@ -357,7 +346,7 @@ public final class PullRequester
         {
             final Origin origin = origins.at(session.origins[i]);
             RangeFlyweight.put(sender.packet(), at, origin.wireId(), session.firsts[i], session.lasts[i]);
-            origin.session = (byte)session.index;
+            origin.assignSession(session.index);
             at += RangeFlyweight.LENGTH;
         }
 
@@ -366,9 +355,8 @@ public final class PullRequester
         final boolean isShort = session.length <= sender.batchCapacity() &&
             !claims.isAnyUnanswered(origins.at(session.origins[0]), peer.address());
         session.deadlineNs = clock.nowNs() + deadlineNs(peer, isShort);
-        final boolean isFirst = peer.askedNs == 0 || clock.nowNs() - peer.askedNs > MAX_LATE * ackTimeoutNs;
-        peer.askedNs = isFirst ? clock.nowNs() : peer.askedNs;
-        peer.session = (byte)session.index;
+        peer.requestTimer().onRequest(clock.nowNs(), ackTimeoutNs);
+        peer.assignSession(session.index);
         outstanding += session.length;
         openSessions++;
         sender.seal(PacketFlyweight.PULL_REQUEST, at - body, clock.nowUs());
@@ -418,26 +406,32 @@ public final class PullRequester
                 claims.onUnanswered(origin, session.peer.address());
             }
         }
-        final Peer peer = session.peer;
-        final long askedNs = session.isAnswered ? 0 : peer.askedNs;
-        if (!session.isAnswered)
+        if (session.isAnswered)
         {
-            counters.increment(CounterDescriptor.REQUESTS_EXPIRED);
-            peer.unansweredRequests += (byte)(peer.unansweredRequests < Byte.MAX_VALUE ? 1 : 0);
-            peer.askAgainNs = clock.nowNs() + Formulas.backOffNs(peer.unansweredRequests);
+            end(session);
+            return;
         }
-        end(session);
-        peer.askedNs = askedNs;
+
+        // The request timer keeps running, so that the delay of a late response can be measured.
+        final RequestTimer timer = session.peer.requestTimer();
+        counters.increment(CounterDescriptor.REQUESTS_EXPIRED);
+        timer.backOffUntil(clock.nowNs() + Formulas.backOffNs(timer.onTimeout()));
+        release(session);
     }
 
     private void end(final Session session)
     {
+        session.peer.requestTimer().onCompleted();
+        release(session);
+    }
+
+    private void release(final Session session)
+    {
         for (int i = 0; i < session.count; i++)
         {
-            origins.at(session.origins[i]).session = Origin.NONE;
+            origins.at(session.origins[i]).releaseSession();
         }
-        session.peer.session = Peer.NONE;
-        session.peer.askedNs = 0;
+        session.peer.releaseSession();
         session.peer = null;
         session.count = 0;
         outstanding -= session.length;

@@ -85,7 +85,7 @@ public final class PullResponder
     /** A peer asks for the ranges in a buffer. */
     public void onRequest(final Peer peer, final DirectBuffer buffer, final int offset, final int length)
     {
-        final PendingResponse answer = peer.answer != Peer.NONE ? answers[peer.answer] : open(peer);
+        final PendingResponse answer = peer.answer() != Peer.NONE ? answers[peer.answer()] : open(peer);
         if (answer == null)
         {
             counters.increment(CounterDescriptor.REQUESTS_REJECTED);
@@ -275,7 +275,7 @@ public final class PullResponder
         answer.isRefused = false;
         answer.sentLength = 0;
         answer.turnLength = 0;
-        peer.answer = (byte)openCount++;
+        peer.assignResponseSlot(openCount++);
         return answer;
     }
 
@@ -307,14 +307,14 @@ public final class PullResponder
     private void close(final PendingResponse answer)
     {
         stored.abandon(answer);
-        final int place = answer.peer.answer;
-        answer.peer.answer = Peer.NONE;
+        final int place = answer.peer.answer();
+        answer.peer.releaseResponseSlot();
         answer.peer = null;
         answers[place] = answers[--openCount];
         answers[openCount] = answer;
         if (place < openCount)
         {
-            answers[place].peer.answer = (byte)place;
+            answers[place].peer.assignResponseSlot(place);
         }
     }
 }

@@ -167,7 +167,7 @@ public final class SyncWriter
         final Peer peer = peers.at(address);
         if (peer != null)
         {
-            peer.lastSyncSentNs = clock.nowNs();
+            peer.onSyncSent(clock.nowNs());
         }
 
         return true;
@@ -176,7 +176,7 @@ public final class SyncWriter
     private int collectNext(final Origin origin, final long lowestEnd, final int max)
     {
         final long highest = origin.window.highest();
-        long first = retainedRanges.next(origin, Math.max(origin.syncFrom, lowestEnd + 1), highest);
+        long first = retainedRanges.next(origin, Math.max(origin.sync.syncFrom(), lowestEnd + 1), highest);
         if (first > highest)
         {
             first = retainedRanges.next(origin, lowestEnd + 1, highest);
@@ -187,8 +187,8 @@ public final class SyncWriter
         {
             firsts[count] = first;
             lasts[count] = retainedRanges.endOfRange(origin, first);
-            origin.syncFrom = lasts[count] + 1;
-            first = retainedRanges.next(origin, origin.syncFrom, highest);
+            origin.sync.onAdvertisedUpTo(lasts[count]);
+            first = retainedRanges.next(origin, origin.sync.syncFrom(), highest);
             count++;
         }
 

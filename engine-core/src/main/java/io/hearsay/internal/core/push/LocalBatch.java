@@ -193,7 +193,7 @@ final class LocalBatch
         retainedIndex.put(stream.index(), first, added, offset);
         stream.accept(first, first + added - 1, clock.nowNs());
         stream.retained(first, added);
-        stream.isChanged = true;
+        stream.sync.markChanged();
         publishedCount = count;
         publishedLength = length;
     }

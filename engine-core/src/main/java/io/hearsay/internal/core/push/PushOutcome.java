@@ -62,7 +62,7 @@ public final class PushOutcome implements AckWindowHandler
         final Peer peer = peers.at(address);
         if (peer != null)
         {
-            if (!peer.isMulticastReachable)
+            if (!peer.isMulticastReachable())
             {
                 pathProber.onUnanswered(peer);
             }

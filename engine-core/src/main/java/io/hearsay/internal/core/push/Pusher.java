@@ -346,7 +346,7 @@ public final class Pusher
         for (int i = 0; i < count; i++)
         {
             final Peer peer = peers.at(targets[i]);
-            final boolean needsCopy = !isToGroup || peer == null || !peer.isMulticastReachable;
+            final boolean needsCopy = !isToGroup || peer == null || !peer.isMulticastReachable();
             if (needsCopy && !sender.sendTo(targets[i], clock.nowNs()))
             {
                 continue;
@@ -373,7 +373,7 @@ public final class Pusher
         for (int i = 0; i < count && topology.isFullMesh(); i++)
         {
             final Peer peer = peers.at(targets[i]);
-            hearing += peer != null && peer.isMulticastReachable ? 1 : 0;
+            hearing += peer != null && peer.isMulticastReachable() ? 1 : 0;
         }
 
         return hearing;

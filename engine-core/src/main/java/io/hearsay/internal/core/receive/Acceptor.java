@@ -99,8 +99,7 @@ public final class Acceptor
             isPull ? CounterDescriptor.MESSAGES_BY_PULL : CounterDescriptor.MESSAGES_BY_PUSH, acceptedCount);
         if (packet.peer != null)
         {
-            packet.peer.messagesReceived += packet.messageCount;
-            packet.peer.messagesNew += acceptedCount;
+            packet.peer.onMessages(packet.messageCount, acceptedCount);
         }
         return hasRefused ? AckFlyweight.BACK_PRESSURE : acceptedCount;
     }
@@ -179,7 +178,7 @@ public final class Acceptor
             {
                 counters.add(sequence <= origin.window.base() ?
                     CounterDescriptor.BELOW_BASE : CounterDescriptor.DUPLICATES_DROPPED, part);
-                origin.duplicateCount += part;
+                origin.onDuplicates(part);
             }
             sequence += part;
             entry = partEnd;
@@ -266,7 +265,7 @@ public final class Acceptor
         origin.window.jump(first, last, receiveWindow);
         origin.accept(first, last, clock.nowNs());
         origin.retained(first, count);
-        origin.isChanged = true;
+        origin.sync.markChanged();
         if (BatchFlyweight.topic(logBuffer, body) == BatchFlyweight.TABLE_TOPIC)
         {
             entryReceiver.onMessages(

@@ -69,7 +69,7 @@ public final class AckCollector
      */
     void add(final Peer peer, final long packetNumber, final int newCount)
     {
-        Batch batch = peer.ackBatch == Peer.NONE ? null : batches[peer.ackBatch];
+        Batch batch = peer.ackBatch() == Peer.NONE ? null : batches[peer.ackBatch()];
         if (batch != null && (batch.recordCount == MAX_RECORDS || batch.peer != peer))
         {
             flush(batch, true);
@@ -145,9 +145,11 @@ public final class AckCollector
                 0,
                 batch.recordCount * AckFlyweight.LENGTH);
             send(peer.id(), peer.address(), batch.recordCount);
-            final boolean isInVain = clock.nowNs() - batch.lastNs >= ackDelayNs / 2;
-            peer.promptAcks = isInVain ? PROMPT_COUNT : (byte)Math.max(0, peer.promptAcks - 1);
-            peer.lastAckSentNs = clock.nowNs();
+            peer.onAckSent(clock.nowNs());
+            if (clock.nowNs() - batch.lastNs >= ackDelayNs / 2)
+            {
+                peer.enterQuickAckMode(PROMPT_COUNT);
+            }
             close(batch);
             return true;
         }
@@ -183,17 +185,17 @@ public final class AckCollector
 
         final Batch batch = batches[index];
         batch.peer = peer;
-        batch.dueNs = peer.promptAcks > 0 ? clock.nowNs() : Math.max(clock.nowNs(), peer.lastAckSentNs + ackDelayNs);
+        batch.dueNs = peer.ackDueNs(clock.nowNs(), ackDelayNs);
         batch.recordCount = 0;
         batch.seenCount = 0;
-        peer.ackBatch = (byte)index;
+        peer.assignAckBatch(index);
         openCount++;
         return batch;
     }
 
     private void close(final Batch batch)
     {
-        batch.peer.ackBatch = Peer.NONE;
+        batch.peer.releaseAckBatch();
         batch.peer = null;
         free[freeCount++] = batch.index;
         openCount--;

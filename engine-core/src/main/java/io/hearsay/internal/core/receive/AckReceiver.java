@@ -76,7 +76,7 @@ public final class AckReceiver
             }
             if (newCount == AckFlyweight.BACK_PRESSURE && isKnown)
             {
-                peers.at(address).noRoomCount++;
+                peers.at(address).onBackPressure();
             }
         }
     }
@@ -95,7 +95,7 @@ public final class AckReceiver
         {
             final Peer peer = isPeerAt(senderId, address) ? peers.at(address) : null;
             return peer != null && (groupProber.onAnswer(peer, packetNumber) ||
-                peer.path != null && peer.path.onAnswer(packetNumber));
+                peer.path() != null && peer.path().onAnswer(packetNumber));
         }
 
         if (sender.isFarewell(packetNumber))

@@ -138,7 +138,7 @@ public final class PacketReceiver implements PacketHandler
             packet.peer = peers.onPacket(address, packet.sender, length, clock.nowNs());
             if (packet.peer != null)
             {
-                packet.peer.isNew = PacketFlyweight.isNew(buffer, offset);
+                packet.peer.onNewFlag(PacketFlyweight.isNew(buffer, offset));
             }
             counters.histogram(LatencyDescriptor.HOP).record(clock.nowUs() - packet.sentAtUs);
             bodies.onPacket(packet);

@@ -173,7 +173,7 @@ public final class SyncReceiver
             return;
         }
 
-        origin.lastSeenNs = clock.nowNs();
+        origin.onAdvertised(clock.nowNs());
 
         final long lowest = RangeFlyweight.first(buffer, from);
         final long highest = RangeFlyweight.last(buffer, to - RangeFlyweight.LENGTH);
@@ -252,8 +252,8 @@ public final class SyncReceiver
     private void answer(final Peer peer)
     {
         // a new node with the same table learns so at once, and one that was not greeted need not wait for an idle sync
-        final boolean isTableNamed = peer.isNew && table.isComplete() && !table.isEmpty();
-        if (answered.isEmpty() && !isTableNamed || clock.nowNs() - peer.lastSyncSentNs < rtt.syncIntervalNs() ||
+        final boolean isTableNamed = peer.isNew() && table.isComplete() && !table.isEmpty();
+        if (answered.isEmpty() && !isTableNamed || clock.nowNs() - peer.lastSyncSentNs() < rtt.syncIntervalNs() ||
             !sender.isReady(clock.nowNs()))
         {
             return;

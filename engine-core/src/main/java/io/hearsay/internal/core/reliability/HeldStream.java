@@ -127,8 +127,8 @@ final class HeldStream
             else
             {
                 final int distance = FragmentFlyweight.distance(logBuffer, entry + BatchFlyweight.ENTRY_HEADER_LENGTH);
-                count += firstSequence + i - distance == stream.reportedMessage ? 0 : 1;
-                stream.reportedMessage = firstSequence + i - distance;
+                count += firstSequence + i - distance == stream.reportedMessage() ? 0 : 1;
+                stream.markReported(firstSequence + i - distance);
             }
             entry = BatchFlyweight.skipEntries(logBuffer, entry, 1);
         }

@@ -366,11 +366,11 @@ public final class RetransmitBuffer
         if (held != everyone)
         {
             final long client = log.buffer().getLong(record + RecordDescriptor.CLIENT_OFFSET);
-            final long reported = held.stream.reportedMessage;
+            final long reported = held.stream.reportedMessage();
             final int count = held.countUnreported(record);
             if (count > 0 && !report(client, held.stream.wireId(), count))
             {
-                held.stream.reportedMessage = reported;
+                held.stream.markReported(reported);
                 return false;
             }
             held.release(retainedIndex.get(held.stream.index(), last)); // the report may have moved it

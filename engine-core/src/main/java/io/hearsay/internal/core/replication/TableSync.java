@@ -90,7 +90,7 @@ public final class TableSync
         {
             onCompared(peer, first, last, COMPARED);
         }
-        else if (wantedLength < wanted.capacity() && !(peer.isNew && table.isComplete()) &&
+        else if (wantedLength < wanted.capacity() && !(peer.isNew() && table.isComplete()) &&
             mayAsk(peer, first, last))
         {
             if ((first == last || table.digest(first, last) == 0) && !table.isFull())
@@ -111,7 +111,7 @@ public final class TableSync
     /** Notes what a peer has, until each bucket was compared: not all at the same time, since others may write. */
     private void onCompared(final Peer peer, final int first, final int last, final int weight)
     {
-        if (table.isComplete() || peer.isNew && isAnybodyElse())
+        if (table.isComplete() || peer.isNew() && isAnybodyElse())
         {
             return;
         }
@@ -136,7 +136,7 @@ public final class TableSync
         for (int i = 0; i < peers.candidateCount(); i++)
         {
             final Peer peer = peers.candidatePeer(i);
-            if (peer == null || !peer.isNew)
+            if (peer == null || !peer.isNew())
             {
                 return true;
             }

@@ -40,7 +40,7 @@ class JournalRestoreTest
         assertEquals(40, origin.window.highest());
         assertEquals(10 + 10, origin.window.missingCount());
         assertEquals(-10, origin.window.classify(11, 99));
-        assertTrue(origin.isChanged, "others are to hear of it");
+        assertTrue(origin.sync.isChanged(), "others are to hear of it");
         assertEquals(20, fixture.count(CounterDescriptor.JOURNAL_RESTORED));
         assertEquals(11, node.store.ranges().lowest(origin));
         assertEquals(20, node.store.ranges().endOfRange(origin, 11));
@@ -104,7 +104,7 @@ class JournalRestoreTest
         assertTrue(origin.window.base() > 0);
         assertEquals(9_999, origin.window.highest());
         int holeCount = 0;
-        for (Hole hole = origin.window.firstHole(); hole != null; hole = hole.next)
+        for (Hole hole = origin.window.firstHole(); hole != null; hole = hole.next())
         {
             holeCount++;
         }

@@ -89,22 +89,22 @@ final class OriginModel
         final boolean isHistoryOpen = missing.contains(base + 1) && base + 1 < owedFrom;
         assertEquals(isHistoryOpen, origin.window.isHistoryOpen());
         assertEquals(
-            isHistoryOpen ? Math.min(origin.window.firstHole().last + 1, owedFrom) : base + 1,
+            isHistoryOpen ? Math.min(origin.window.firstHole().last() + 1, owedFrom) : base + 1,
             origin.window.begin());
         int count = 0;
         int sequences = 0;
         long before = base;
-        for (Hole hole = origin.window.firstHole(); hole != null; hole = hole.next)
+        for (Hole hole = origin.window.firstHole(); hole != null; hole = hole.next())
         {
             count++;
-            assertTrue(hole.first > before && hole.last >= hole.first, "holes in order");
-            for (long sequence = hole.first; sequence <= hole.last; sequence++)
+            assertTrue(hole.first() > before && hole.last() >= hole.first(), "holes in order");
+            for (long sequence = hole.first(); sequence <= hole.last(); sequence++)
             {
                 sequences++;
                 assertTrue(missing.contains(sequence), sequence + " is not missing");
                 checkDenied(hole, sequence, isExact);
             }
-            before = hole.last;
+            before = hole.last();
         }
         assertEquals(missing.size(), sequences);
         assertEquals(missing.size(), origin.window.missingCount());
@@ -123,7 +123,7 @@ final class OriginModel
     private void checkDenied(final Hole hole, final long sequence, final boolean isExact)
     {
         final int expected = Long.bitCount(denied.getOrDefault(sequence, 0L));
-        final int actual = Long.bitCount(hole.deniedBy);
+        final int actual = Long.bitCount(hole.deniedBy());
         assertTrue(isExact ? actual == expected : actual <= expected,
             "denials of " + sequence + ": " + actual + " instead of " + expected);
     }
@@ -170,9 +170,9 @@ final class OriginModel
     private boolean isLastHoleGrowable()
     {
         boolean isGrowable = false;
-        for (Hole hole = origin.window.firstHole(); hole != null; hole = hole.next)
+        for (Hole hole = origin.window.firstHole(); hole != null; hole = hole.next())
         {
-            isGrowable = hole.last == highest && hole.deniedBy == 0;
+            isGrowable = hole.last() == highest && hole.deniedBy() == 0;
         }
 
         return isGrowable;
@@ -182,7 +182,7 @@ final class OriginModel
     {
         if (origin.window.isHistoryOpen())
         {
-            final long end = Math.min(owedFrom - 1, origin.window.firstHole().last);
+            final long end = Math.min(owedFrom - 1, origin.window.firstHole().last());
             missing.headSet(end + 1).clear();
             denied.headMap(end + 1).clear();
             assertEquals(end - base, origin.dropHistory());
@@ -195,8 +195,8 @@ final class OriginModel
         final Hole hole = origin.window.firstHole();
         if (hole != null)
         {
-            missing.subSet(hole.first, hole.last + 1).clear();
-            denied.subMap(hole.first, hole.last + 1).clear();
+            missing.subSet(hole.first(), hole.last() + 1).clear();
+            denied.subMap(hole.first(), hole.last() + 1).clear();
             origin.close(hole);
         }
     }

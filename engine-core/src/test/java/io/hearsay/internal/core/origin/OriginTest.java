@@ -73,9 +73,9 @@ class OriginTest
         origin.window.missingUpTo(108, 1, 1);
         assertTrue(origin.window.isRefused());
         origin.window.refused(107, 107, 5);
-        assertEquals(1, origin.window.firstHole().sinceNs, "it says nothing about what comes next");
+        assertEquals(1, origin.window.firstHole().sinceNs(), "it says nothing about what comes next");
         origin.window.refused(106, 106, 6);
-        assertEquals(6, origin.window.firstHole().sinceNs);
+        assertEquals(6, origin.window.firstHole().sinceNs());
         origin.accept(106, 107, 7);
         assertTrue(origin.window.isRefused());
         origin.accept(108, 108, 7);
@@ -138,22 +138,22 @@ class OriginTest
         origin.accept(111, 120, 0);
         origin.window.deny(1, 1_000, 5, false);
         origin.window.deny(101, 110, 5, false);
-        assertEquals(1, Long.bitCount(origin.window.firstHole().deniedBy));
+        assertEquals(1, Long.bitCount(origin.window.firstHole().deniedBy()));
         origin.window.deny(101, 110, 63, true);
-        assertEquals(2, Long.bitCount(origin.window.firstHole().deniedBy));
-        assertTrue(origin.window.firstHole().isDeniedByOrigin);
-        assertNull(origin.window.firstHole().next);
+        assertEquals(2, Long.bitCount(origin.window.firstHole().deniedBy()));
+        assertTrue(origin.window.firstHole().isDeniedByOrigin());
+        assertNull(origin.window.firstHole().next());
     }
 
     @Test
     void shouldDateAHoleFromItsLastProgress()
     {
         origin.accept(111, 120, 10);
-        assertEquals(10, origin.window.firstHole().sinceNs);
+        assertEquals(10, origin.window.firstHole().sinceNs());
         origin.accept(105, 105, 20);
-        assertEquals(20, origin.window.firstHole().sinceNs);
-        assertEquals(20, origin.window.firstHole().next.sinceNs);
-        assertEquals(20, origin.lastSeenNs);
+        assertEquals(20, origin.window.firstHole().sinceNs());
+        assertEquals(20, origin.window.firstHole().next().sinceNs());
+        assertEquals(20, origin.lastSeenNs());
     }
 
     @Test

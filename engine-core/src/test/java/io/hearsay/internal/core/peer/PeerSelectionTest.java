@@ -87,7 +87,7 @@ class PeerSelectionTest
         final int[] selected = new int[3];
         for (int address = 0; address < 120; address++)
         {
-            table.discover(address);
+            table.discovery().discover(address);
         }
         assertEquals(0, table.select(selected, 3, NONE, NONE));
         assertEquals(121, table.clusterSize());
@@ -107,7 +107,7 @@ class PeerSelectionTest
     {
         for (int address = 1; address < 5; address++)
         {
-            table.discover(address);
+            table.discovery().discover(address);
             transport.retain(address);
             hear(address, address);
         }

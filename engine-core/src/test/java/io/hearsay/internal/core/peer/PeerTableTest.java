@@ -52,8 +52,8 @@ class PeerTableTest
     void shouldCountWhatDiscoveryNamesAsCandidateAndWhoSpeaksAsLive()
     {
         assertEquals(1, table.clusterSize());
-        table.discover(3);
-        table.discover(3);
+        table.discovery().discover(3);
+        table.discovery().discover(3);
         assertEquals(2, table.clusterSize());
         assertTrue(table.isCandidate(3));
         assertEquals(0, table.provenCount());
@@ -70,7 +70,7 @@ class PeerTableTest
     @Test
     void shouldProbeASilentPeerMoreAndMoreOftenUntilThePeerTimeoutIsOver()
     {
-        table.discover(3);
+        table.discovery().discover(3);
         hear(3, 77);
         assertTrue(probesUntil(nowNs + 2_500 * MS_NS - 1).isEmpty());
         assertEquals(List.of(3), probesUntil(nowNs + 1));
@@ -87,7 +87,7 @@ class PeerTableTest
     @Test
     void shouldNotCountItsOwnPauseAsSilenceOfOthers()
     {
-        table.discover(3);
+        table.discovery().discover(3);
         hear(3, 77);
         hear(9, 78); // discovery does not name this one
         nowNs += 3_600 * SECOND_NS;
@@ -104,7 +104,7 @@ class PeerTableTest
     @Test
     void shouldProbeAnAddressNeverHeardFromAndTakeItOffAfterTwoProbes()
     {
-        table.discover(3);
+        table.discovery().discover(3);
         assertEquals(List.of(3), probesUntil(nowNs));
         assertTrue(probesUntil(nowNs + SECOND_NS - 1).isEmpty());
         assertEquals(List.of(3), probesUntil(nowNs + 1));
@@ -120,7 +120,7 @@ class PeerTableTest
     {
         for (int address = 0; address < 500; address++)
         {
-            table.discover(address);
+            table.discovery().discover(address);
         }
         for (int second = 0; second < 10; second++)
         {
@@ -134,7 +134,7 @@ class PeerTableTest
     {
         for (int address = 0; address < 300; address++)
         {
-            table.discover(address);
+            table.discovery().discover(address);
         }
         final int[] probes = new int[300];
         for (int second = 0; second < 30; second++)
@@ -150,7 +150,7 @@ class PeerTableTest
     {
         for (int address = 0; address < 5; address++)
         {
-            table.discover(address);
+            table.discovery().discover(address);
         }
         for (final int address : new int[] {2, 0, 4, 1, 3})
         {
@@ -166,12 +166,12 @@ class PeerTableTest
     {
         for (int i = 0; i < 20; i++)
         {
-            table.discover(3);
+            table.discovery().discover(3);
             transport.retain(3);
             probesUntil(nowNs);
-            table.undiscover(3);
+            table.discovery().undiscover(3);
         }
-        table.discover(3);
+        table.discovery().discover(3);
         transport.retain(3);
         probesUntil(nowNs);
         assertEquals(10, probesUntil(nowNs + 10 * SECOND_NS).size());
@@ -180,8 +180,8 @@ class PeerTableTest
     @Test
     void shouldNotChaseANodeThatDiscoveryNamesTwice()
     {
-        table.discover(3);
-        table.discover(4);
+        table.discovery().discover(3);
+        table.discovery().discover(4);
         transport.retain(3);
         transport.retain(4);
         int probes = 0;
@@ -207,7 +207,7 @@ class PeerTableTest
         probesUntil(nowNs + 4_960 * MS_NS);
         assertFalse(table.isCandidate(3));
         assertEquals(List.of("silent 77"), ended);
-        table.discover(3);
+        table.discovery().discover(3);
         transport.retain(3);
         assertFalse(table.isCandidate(3));
         assertEquals(2, probesUntil(nowNs + 2_000 * MS_NS).size());
@@ -221,7 +221,7 @@ class PeerTableTest
     @Test
     void shouldVerifyWhereAPeerWentThoughItsOldAddressIsProbedAsOftenAsMayBe()
     {
-        table.discover(3);
+        table.discovery().discover(3);
         final Peer peer = hear(3, 77);
         for (int i = 0; i < 10; i++)
         {
@@ -240,7 +240,7 @@ class PeerTableTest
     @Test
     void shouldReplaceAnIncarnationAtTheSameAddressOnceTheNextOneAcknowledgedAProbe()
     {
-        table.discover(3);
+        table.discovery().discover(3);
         final Peer old = hear(3, 77);
         assertNull(hear(3, 78), "anybody could have sent it from there");
         assertEquals(1, counters.get(CounterDescriptor.PEERS_CONTESTED));
@@ -271,7 +271,7 @@ class PeerTableTest
     @Test
     void shouldNotTakeALateAnswerOfAnIncarnationThatWasReplaced()
     {
-        table.discover(3);
+        table.discovery().discover(3);
         final Peer old = hear(3, 77);
         table.onProbeSent(3, old, 40, nowNs); // the old life answers this one, and its answer is late
         hear(3, 78);
@@ -304,7 +304,7 @@ class PeerTableTest
     @Test
     void shouldReplaceAnIncarnationThatIsSilentAtOnce()
     {
-        table.discover(3);
+        table.discovery().discover(3);
         final Peer old = hear(3, 77);
         probesUntil(nowNs + 5 * SECOND_NS);
         assertFalse(table.isCandidate(3));
@@ -318,7 +318,7 @@ class PeerTableTest
     @Test
     void shouldMoveAnIdOnlyAfterAProbeWasAcknowledgedFromThere()
     {
-        table.discover(3);
+        table.discovery().discover(3);
         transport.retain(3);
         final Peer peer = hear(3, 77);
         assertSame(peer, hear(5, 77));
@@ -376,22 +376,22 @@ class PeerTableTest
     @Test
     void shouldForgetWhoLeavesDiscoveryAndMeetItAgain()
     {
-        table.discover(3);
+        table.discovery().discover(3);
         transport.retain(3);
-        table.undiscover(3);
+        table.discovery().undiscover(3);
         assertFalse(table.isCandidate(3), "never heard from: at once");
         assertFalse(transport.isRetained(3));
 
-        table.discover(3);
+        table.discovery().discover(3);
         transport.retain(3);
         hear(3, 77);
-        table.undiscover(3);
+        table.discovery().undiscover(3);
         assertTrue(table.isCandidate(3), "it still speaks");
         probesUntil(nowNs + 5 * SECOND_NS + 10 * MS_NS);
         assertNull(table.at(3));
         assertFalse(transport.isRetained(3));
         transport.retain(3);
-        assertTrue(table.discover(3));
+        assertTrue(table.discovery().discover(3));
         assertTrue(table.isCandidate(3));
         assertTrue(hear(3, 77).isVerified());
     }
@@ -399,7 +399,7 @@ class PeerTableTest
     @Test
     void shouldKeepAwayFromItsOwnAddressForTenSeconds()
     {
-        table.discover(3);
+        table.discovery().discover(3);
         table.onReflected(3, nowNs);
         assertFalse(table.isCandidate(3));
         assertEquals(1, table.clusterSize());
@@ -419,10 +419,10 @@ class PeerTableTest
     @Test
     void shouldRefuseMoreAddressesThanAllowed()
     {
-        assertFalse(table.discover(1_000));
+        assertFalse(table.discovery().discover(1_000));
         assertNull(table.onPacket(1_000, 5, 100, nowNs));
         assertEquals(2, counters.get(CounterDescriptor.REJECTED_PEERS_FULL));
-        assertTrue(table.discover(999));
+        assertTrue(table.discovery().discover(999));
         assertFalse(table.isCandidate(1_000));
         assertFalse(table.isDiscovered(5_000));
     }
@@ -447,7 +447,7 @@ class PeerTableTest
     @Test
     void shouldNotAskWhoLeftThreePushesUnanswered()
     {
-        table.discover(3);
+        table.discovery().discover(3);
         final Peer peer = hear(3, 77);
         for (int i = 0; i < 10; i++)
         {
@@ -471,7 +471,7 @@ class PeerTableTest
         assertEquals(100, peer.askedLength());
         peer.onPushAck(100);
         assertEquals(Integer.MAX_VALUE, peer.askedLength());
-        assertNotEquals(0, peer.lastSeenNs);
+        assertNotEquals(0, peer.lastSeenNs());
     }
 
     private PeerTable newTable(final Settings settings, final long seed)

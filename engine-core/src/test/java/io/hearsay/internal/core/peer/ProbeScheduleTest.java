@@ -49,7 +49,7 @@ class ProbeScheduleTest implements PeerHandler
     void shouldProbeANewAddressAtOnceThoughManyAreDead()
     {
         addTombstone(0, DEAD_COUNT);
-        table.discover(1_000);
+        table.discovery().discover(1_000);
         runUntilNs(nowNs + SECOND_NS);
         assertEquals(1, probes[1_000]);
         runUntilNs(nowNs + 3 * SECOND_NS);
@@ -63,7 +63,7 @@ class ProbeScheduleTest implements PeerHandler
         addTombstone(0, 10);
         for (int address = 1_000; address < 1_500; address++)
         {
-            table.discover(address);
+            table.discovery().discover(address);
         }
         runUntilNs(nowNs + 5 * SECOND_NS);
         for (int address = 0; address < 10; address++)
@@ -78,7 +78,7 @@ class ProbeScheduleTest implements PeerHandler
         addTombstone(0, DEAD_COUNT);
         for (int address = 1_000; address < 1_400; address++)
         {
-            table.discover(address);
+            table.discovery().discover(address);
         }
         runUntilNs(nowNs + 30 * SECOND_NS);
         assertEquals(3_000, sum(0, 2_000), 100);
@@ -129,7 +129,7 @@ class ProbeScheduleTest implements PeerHandler
     {
         for (int address = from; address < to; address++)
         {
-            table.discover(address);
+            table.discovery().discover(address);
             table.onPacket(address, 10_000 + address, 100, nowNs);
         }
     }

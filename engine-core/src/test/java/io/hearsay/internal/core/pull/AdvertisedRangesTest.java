@@ -43,8 +43,8 @@ class AdvertisedRangesTest
         claims.onUnanswered(origin, 3);
         claims.retract(origin, 3, 14, 15);
         assertEquals(List.of("4: 10-20", "3: 10-13", "3: 16-20"), list());
-        final AdvertisedRange rest = origin.advertisedRanges.next.next.next;
-        assertEquals(1, rest.unanswered, "the rest of a claim knows it too");
+        final AdvertisedRange rest = origin.advertisedRanges.next().next().next();
+        assertEquals(1, rest.unanswered(), "the rest of a claim knows it too");
         claims.retract(origin, 3, 1, 11);
         claims.retract(origin, 3, 18, 100);
         assertEquals(List.of("4: 10-20", "3: 12-13", "3: 16-17"), list());
@@ -163,7 +163,7 @@ class AdvertisedRangesTest
             claims.add(other, 3, i * 10 + 1, i * 10 + 5);
         }
         claims.add(third, 3, 1, 2);
-        assertNull(third.advertisedRanges.next);
+        assertNull(third.advertisedRanges.next());
         assertEquals(9, fixture.count(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
         claims.retract(other, 3, 3, 3); // no room to split: the rest is let go
         assertFalse(claims.isLackingClaimed(other, 3, 3, 5));
@@ -208,9 +208,9 @@ class AdvertisedRangesTest
     private List<String> list()
     {
         final List<String> result = new ArrayList<>();
-        for (AdvertisedRange claim = origin.advertisedRanges.next; claim != null; claim = claim.next)
+        for (AdvertisedRange claim = origin.advertisedRanges.next(); claim != null; claim = claim.next())
         {
-            result.add(claim.address + ": " + claim.first + "-" + claim.last);
+            result.add(claim.address() + ": " + claim.first() + "-" + claim.last());
         }
 
         return result;

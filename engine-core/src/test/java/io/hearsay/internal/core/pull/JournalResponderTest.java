@@ -167,7 +167,7 @@ class JournalResponderTest
         cycles(2);
         assertEquals(1, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
         assertEquals(1, syncs(), "it is told again what is stored");
-        assertEquals(Peer.NONE, peer.answer);
+        assertEquals(Peer.NONE, peer.answer());
 
         request(peer, 1, 5);
         answerer.onCycle();
@@ -180,7 +180,7 @@ class JournalResponderTest
         cycles(2);
         assertEquals(List.of(1L, 2L, 3L, 4L, 5L), responses());
         assertEquals(1, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
-        assertEquals(Peer.NONE, peer.answer);
+        assertEquals(Peer.NONE, peer.answer());
     }
 
     @Test
@@ -258,7 +258,7 @@ class JournalResponderTest
         assertEquals(1, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
         cycles(2);
         assertEquals(List.of(11L, 12L), responses());
-        assertEquals(Peer.NONE, passedOver.answer);
+        assertEquals(Peer.NONE, passedOver.answer());
     }
 
     @Test
@@ -275,7 +275,7 @@ class JournalResponderTest
         advance(1);
         cycles(3);
         assertEquals(1, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
-        assertEquals(Peer.NONE, peer.answer);
+        assertEquals(Peer.NONE, peer.answer());
     }
 
     @Test
@@ -339,7 +339,7 @@ class JournalResponderTest
 
     private Peer meet(final int address, final long id)
     {
-        node.peers.discover(address);
+        node.peers.discovery().discover(address);
         return node.peers.onPacket(address, id, 100, 0);
     }
 

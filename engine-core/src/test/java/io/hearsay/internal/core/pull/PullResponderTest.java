@@ -69,7 +69,7 @@ class PullResponderTest
 
     private Peer meet(final int address, final long id)
     {
-        node.peers.discover(address);
+        node.peers.discovery().discover(address);
         return node.peers.onPacket(address, id, 100, 0);
     }
 

@@ -32,7 +32,7 @@ class AckCollectorTest
     AckCollectorTest()
     {
         node.onCycle(fixture.nowNs, fixture.nowUs);
-        node.peers.discover(3);
+        node.peers.discovery().discover(3);
         peer = node.peers.onPacket(3, 77, 100, fixture.nowNs);
     }
 

@@ -46,7 +46,7 @@ class RetransmitBufferTest
     {
         init(new Settings()
             .set(EngineOption.FULL_MESH_MAX_PEERS, 0).set(EngineOption.FANOUT, 4));
-        IntStream.range(20, 25).forEach(node.peers::discover); // more candidates than the fanout
+        IntStream.range(20, 25).forEach(node.peers.discovery()::discover); // more candidates than the fanout
     }
 
     @Test
@@ -74,8 +74,8 @@ class RetransmitBufferTest
     void shouldGrowARunInALogThatIsFullOfSingleMessages()
     {
         init(new Settings().set(EngineOption.LOG_LENGTH, 64 * 1024));
-        node.peers.beginDiscovery(0); // nobody is named, so nothing is held
-        node.peers.endDiscovery(true);
+        node.peers.discovery().beginDiscovery(0); // nobody is named, so nothing is held
+        node.peers.discovery().endDiscovery(true);
         final Origin other = node.store.origins().add(9, 0, 0);
         // up to a place from which on the run fits before the end of the buffer
         for (int i = 1; node.store.log().tail() < node.store.log().capacity() ||
@@ -191,7 +191,7 @@ class RetransmitBufferTest
         assertHolders(0, 3, 4, 5);
         assertHeldBy(1, 6);
         assertHolders(0, 3, 3, 4, 4, 5, 5);
-        node.peers.discover(7);
+        node.peers.discovery().discover(7);
         node.peers.onPacket(7, 107, 100, node.clock.nowNs());
         assertHeldBy(1, 7);
         assertHeldBy(2, 6); // whoever came later is not waited for
@@ -363,7 +363,7 @@ class RetransmitBufferTest
         other = node.store.origins().add(9, 0, 0);
         for (int address = 3; address < 7; address++)
         {
-            node.peers.discover(address);
+            node.peers.discovery().discover(address);
             node.peers.onPacket(address, 100 + address, 100, node.clock.nowNs());
         }
     }

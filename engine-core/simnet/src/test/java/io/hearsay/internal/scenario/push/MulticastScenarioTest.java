@@ -103,7 +103,7 @@ class MulticastScenarioTest
 
     private boolean hears(final SimulatedNode node)
     {
-        return cluster.node(0).agent().state().peers.find(node.nodeId()).isMulticastReachable;
+        return cluster.node(0).agent().state().peers.find(node.nodeId()).isMulticastReachable();
     }
 
     private void offer(final int number)

@@ -1,0 +1,130 @@
+package io.hearsay.internal.core.failuredetection;
+
+import java.util.function.Consumer;
+
+/**
+ * Decides whether each peer is live, based on timeouts and direct probes. A peer is in one of three states:
+ * <ul>
+ * <li><em>Healthy</em>: the peer sent a packet within the last half of <code>peerTimeout</code>.</li>
+ * <li><em>Suspect</em>: the peer has been silent for longer. It is still live, and is probed every hundredth of
+ * <code>peerTimeout</code>.</li>
+ * <li><em>Failed</em>: the peer has been silent for <code>peerTimeout</code> or has left. It is not live, and is probed
+ * every <code>probeInterval</code>.</li>
+ * </ul>
+ * Each state has a queue in deadline order, so only the head of each queue has to be checked. The caller polls the
+ * queues and sends the probes.
+ *
+ * @param <P> the type that represents a peer.
+ */
+public final class FailureDetector<P>
+{
+    private static final long US_NS = 1_000L;
+    private static final int PROBES_PER_TIMEOUT = 100;
+    /**
+     * Each wait for an ACK counts for at most a tenth of <code>peerTimeout</code>. A longer wait means that this node
+     * paused or has too many peers to probe, which must not make a peer appear to have failed.
+     */
+    private static final int WAITS_PER_TIMEOUT = 10;
+
+    private final Liveness.Queue<P> healthy = new Liveness.Queue<>();
+    private final Liveness.Queue<P> suspect = new Liveness.Queue<>();
+    private final Liveness.Queue<P> failed = new Liveness.Queue<>();
+    private final Consumer<P> failureHandler;
+    private final long suspectAfterNs;
+    private final long retryIntervalNs;
+    private final long maxWaitNs;
+    private final long probeIntervalNs;
+
+    public FailureDetector(final long peerTimeoutNs, final long probeIntervalNs, final Consumer<P> failureHandler)
+    {
+        this.probeIntervalNs = probeIntervalNs;
+        this.failureHandler = failureHandler;
+        suspectAfterNs = peerTimeoutNs / 2;
+        retryIntervalNs = peerTimeoutNs / PROBES_PER_TIMEOUT;
+        maxWaitNs = peerTimeoutNs / WAITS_PER_TIMEOUT;
+    }
+
+    public int liveCount()
+    {
+        return healthy.size() + suspect.size();
+    }
+
+    public boolean isLive(final Liveness<P> liveness)
+    {
+        return !failed.contains(liveness);
+    }
+
+    /** Returns true if probes to a peer have gone unacknowledged for a tenth of <code>peerTimeout</code>. */
+    public boolean isUnresponsive(final Liveness<P> liveness)
+    {
+        return liveness.waitedUs() >= maxWaitNs / US_NS;
+    }
+
+    public void markHealthy(final Liveness<P> liveness)
+    {
+        healthy.addLast(liveness);
+    }
+
+    /** Marks a peer that has left as not live. Its address is still probed, in case another node starts there. */
+    public void onDeparted(final Liveness<P> liveness, final long nowNs)
+    {
+        liveness.restartProbeTimer(nowNs);
+        markFailed(liveness);
+    }
+
+    public void remove(final Liveness<P> liveness)
+    {
+        Liveness.Queue.remove(liveness);
+    }
+
+    /** Returns a peer that has just become suspect and is due for its first probe, or null if there is none. */
+    public P pollHealthy(final long nowNs)
+    {
+        final Liveness<P> liveness = healthy.first();
+        return liveness == null || nowNs - liveness.lastSeenNs() < suspectAfterNs ?
+            null : onProbeDue(liveness, nowNs - liveness.lastSeenNs() - suspectAfterNs, nowNs);
+    }
+
+    /** Returns a suspect peer that is due for another probe, or null. Marks the peer as failed if it has timed out. */
+    public P pollSuspect(final long nowNs)
+    {
+        final Liveness<P> liveness = suspect.first();
+        return liveness == null || nowNs - liveness.probedNs() < retryIntervalNs ?
+            null : onProbeDue(liveness, nowNs - liveness.probedNs(), nowNs);
+    }
+
+    /** Returns a failed peer that is due for a probe, or null if there is none. */
+    public P pollFailed(final long nowNs)
+    {
+        final Liveness<P> liveness = failed.first();
+        if (liveness == null || nowNs - liveness.probedNs() < probeIntervalNs)
+        {
+            return null;
+        }
+        liveness.restartProbeTimer(nowNs);
+        failed.addLast(liveness);
+        return liveness.peer();
+    }
+
+    private P onProbeDue(final Liveness<P> liveness, final long waitedNs, final long nowNs)
+    {
+        liveness.restartProbeTimer(nowNs);
+        liveness.addWait((int)(Math.min(waitedNs, maxWaitNs) / US_NS));
+        if (liveness.waitedUs() >= (suspectAfterNs - retryIntervalNs) / US_NS)
+        {
+            markFailed(liveness); // The next probe would be due only after the peer timeout.
+        }
+        else
+        {
+            liveness.countProbe();
+            suspect.addLast(liveness);
+        }
+        return liveness.peer();
+    }
+
+    private void markFailed(final Liveness<P> liveness)
+    {
+        failed.addLast(liveness);
+        failureHandler.accept(liveness.peer());
+    }
+}

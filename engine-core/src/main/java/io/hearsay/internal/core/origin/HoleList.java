@@ -1,0 +1,159 @@
+package io.hearsay.internal.core.origin;
+
+/**
+ * The ranges of missing messages of one origin, as a linked list in ascending order. The elements come from a pool that
+ * all origins share.
+ */
+final class HoleList
+{
+    private final Holes holes;
+    /** Sentinel of the list of holes. */
+    private final Hole head = new Hole();
+    /**
+     * Last hole before the sequence that was looked up last. Lookups mostly ascend and continue from here. A hole is
+     * looked up before it is removed, so this one is always in the list.
+     */
+    private Hole lookedBefore = head;
+
+    HoleList(final Holes holes)
+    {
+        this.holes = holes;
+    }
+
+    void reset()
+    {
+        head.linkTo(null);
+        lookedBefore = head;
+    }
+
+    Hole first()
+    {
+        return head.next();
+    }
+
+    void addFirst(final long first, final long last, final long nowNs)
+    {
+        holes.insertAfter(head, first, last, nowNs);
+    }
+
+    void addLast(final long first, final long last, final long nowNs)
+    {
+        holes.insertAfter(holeBefore(first), first, last, nowNs);
+    }
+
+    /** Appends a range to the last hole if that hole is adjacent, recent, and not yet reported as unavailable. */
+    boolean tryExtendLast(final long first, final long last, final long nowNs, final long maxAgeNs)
+    {
+        final Hole hole = holeBefore(first);
+        if (hole != head && hole.last() == first - 1 && hole.deniedBy() == 0 && !hole.isDeniedByOrigin() &&
+            nowNs - hole.sinceNs() < maxAgeNs)
+        {
+            hole.endAt(last);
+            return true;
+        }
+        return false;
+    }
+
+    /** Removes a range of received messages from the holes. Returns the first sequence that was not removed. */
+    long fill(final long first, final long last, final long nowNs)
+    {
+        long from = first;
+        while (from <= last)
+        {
+            final Hole before = holeBefore(from);
+            final long to = Math.min(last, before.next().last());
+            holes.cutAfter(before, from, to, nowNs);
+            from = to + 1;
+        }
+        return from;
+    }
+
+    void removeFirst()
+    {
+        holes.removeAfter(head);
+        lookedBefore = head;
+    }
+
+    void remove(final Hole hole)
+    {
+        holes.removeAfter(holeBefore(hole.first()));
+    }
+
+    /** Removes the given hole and all later holes. */
+    void removeFrom(final Hole hole)
+    {
+        final Hole before = holeBefore(hole.first());
+        while (before.next() != null)
+        {
+            holes.removeAfter(before);
+        }
+    }
+
+    void clear()
+    {
+        while (head.next() != null)
+        {
+            removeFirst();
+        }
+    }
+
+    void restartHoles(final long nowNs)
+    {
+        for (Hole hole = head.next(); hole != null; hole = hole.next())
+        {
+            hole.restartTimer(nowNs);
+        }
+    }
+
+    void deny(final long first, final long last, final int peerBit, final boolean isOrigin)
+    {
+        for (Hole hole = holeFrom(first); hole != null && hole.first() <= last; hole = hole.next())
+        {
+            final boolean isInside = hole.first() >= first && hole.last() <= last;
+            if (!isInside && holes.freeCount() == 0)
+            {
+                continue;
+            }
+
+            if (hole.first() < first)
+            {
+                holes.split(hole, first); // the second part is next
+            }
+            else
+            {
+                if (!isInside)
+                {
+                    holes.split(hole, last + 1);
+                }
+                hole.deny(peerBit, isOrigin);
+            }
+        }
+    }
+
+    void claimed(final long first, final long last, final int peerBit, final boolean isOrigin)
+    {
+        for (Hole hole = holeFrom(first); hole != null && hole.first() <= last; hole = hole.next())
+        {
+            hole.clearDenial(peerBit, isOrigin);
+        }
+    }
+
+    /** First hole that does not end before a sequence, or null. */
+    Hole holeFrom(final long sequence)
+    {
+        return holeBefore(sequence).next();
+    }
+
+    /** Last hole that ends before a sequence, or the sentinel. */
+    private Hole holeBefore(final long sequence)
+    {
+        Hole before = lookedBefore.last() < sequence ? lookedBefore : head;
+        while (before.next() != null && before.next().last() < sequence)
+        {
+            before = before.next();
+        }
+
+        lookedBefore = before;
+        return before;
+    }
+}

@@ -1,0 +1,204 @@
+package io.hearsay.internal.core.peer;
+
+import java.util.function.LongPredicate;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.failuredetection.FailureDetector;
+import io.hearsay.internal.core.ids.SecretHash;
+import io.hearsay.internal.core.spi.PacketTransport;
+import org.agrona.collections.Int2IntCounterMap;
+import org.agrona.collections.IntArrayQueue;
+import org.agrona.collections.Long2ObjectHashMap;
+
+/**
+ * Binds node IDs to addresses. It creates, moves and removes peers, and retains the transport handle of an address for
+ * as long as the address is in use.
+ */
+final class PeerRegistry
+{
+    private static final int MAX_NEWCOMERS = 64;
+
+    private final PacketTransport transport;
+    private final KnownAddresses addresses;
+    private final OwnAddresses own;
+    private final FailureDetector<Peer> detector;
+    private final ProbeSchedule probes;
+    private final OpenProbes openProbes;
+    private final EngineCounters counters;
+    private final PeerHandler handler;
+    private final PeerBits bits = new PeerBits();
+    private final Long2ObjectHashMap<Peer> peerById = new Long2ObjectHashMap<>();
+    /** Addresses of verified peers that were not polled yet; the rest of many waits for an idle sync. */
+    private final IntArrayQueue newcomers = new IntArrayQueue(2 * MAX_NEWCOMERS, PacketTransport.NULL_ADDRESS);
+    /** Addresses that something waits for, and how often. */
+    private final Int2IntCounterMap held = new Int2IntCounterMap(0);
+
+    PeerRegistry(
+        final PacketTransport transport,
+        final KnownAddresses addresses,
+        final OwnAddresses own,
+        final FailureDetector<Peer> detector,
+        final ProbeSchedule probes,
+        final OpenProbes openProbes,
+        final EngineCounters counters,
+        final PeerHandler handler)
+    {
+        this.transport = transport;
+        this.addresses = addresses;
+        this.own = own;
+        this.detector = detector;
+        this.probes = probes;
+        this.openProbes = openProbes;
+        this.counters = counters;
+        this.handler = handler;
+    }
+
+    Peer find(final long id)
+    {
+        return peerById.get(SecretHash.mix(id));
+    }
+
+    boolean isKept(final int address)
+    {
+        return addresses.isDiscovered(address) || addresses.peer(address) != null;
+    }
+
+    void hold(final int address)
+    {
+        transport.retain(address);
+        held.incrementAndGet(address);
+    }
+
+    void letGo(final int address)
+    {
+        if (held.decrementAndGet(address) == 0 && !isKept(address))
+        {
+            transport.release(address);
+        }
+    }
+
+    int pollNewcomer()
+    {
+        return newcomers.pollInt();
+    }
+
+    void removeIf(final LongPredicate isForgotten)
+    {
+        for (int i = addresses.peerCount() - 1; i >= 0; i--)
+        {
+            final Peer peer = addresses.peerAtIndex(i);
+            if (isForgotten.test(peer.id()))
+            {
+                openProbes.removeAll(peer.address());
+                addresses.removeCandidate(peer.address());
+                forget(peer);
+                onVacated(peer.address());
+            }
+        }
+    }
+
+    /** Add a peer at an address, and replace the one that is there. */
+    Peer place(final int address, final long sender)
+    {
+        final boolean wasVerified = takeOver(address);
+        final Peer peer = new Peer(sender, address, bits.take());
+        if (addresses.isDiscovered(address) || wasVerified)
+        {
+            verify(peer, address);
+        }
+        addresses.add(peer);
+        peerById.put(SecretHash.mix(sender), peer);
+        return peer;
+    }
+
+    void onVerified(final Peer peer, final int address)
+    {
+        verify(peer, address);
+        if (peer.address() == address)
+        {
+            return;
+        }
+
+        takeOver(address);
+        final int oldAddress = peer.address();
+        addresses.remove(peer);
+        addAlias(oldAddress, peer);
+        onVacated(oldAddress);
+        peer.moveTo(address);
+        addresses.add(peer);
+        addresses.addCandidate(address);
+        counters.increment(CounterDescriptor.PEERS_MOVED);
+    }
+
+    void verify(final Peer peer, final int address)
+    {
+        if (!peer.isVerified())
+        {
+            peer.markVerified();
+            if (newcomers.size() < MAX_NEWCOMERS)
+            {
+                newcomers.addInt(address);
+            }
+        }
+    }
+
+    void addAlias(final int address, final Peer peer)
+    {
+        if (peer != null && addresses.isDiscovered(address) && addresses.peer(address) == null)
+        {
+            addresses.aliases.put(address, peer);
+            addresses.removeCandidate(address);
+        }
+    }
+
+    void forget(final Peer peer)
+    {
+        handler.onForgotten(peer);
+        bits.giveBack(peer.bit());
+        detector.remove(peer.liveness());
+        peerById.remove(SecretHash.mix(peer.id()));
+        addresses.remove(peer);
+    }
+
+    void release(final int address)
+    {
+        addresses.removeCandidate(address);
+        if (held.get(address) == 0)
+        {
+            transport.release(address);
+        }
+        counters.table(CounterScope.PEER).free(address);
+    }
+
+    /** Retain an address for a peer, and forget the one that is there. Returns whether that was verified. */
+    private boolean takeOver(final int address)
+    {
+        addresses.ensureLimit(address + 1);
+        transport.retain(address);
+        own.remove(address);
+        final Peer before = addresses.peer(address);
+        if (before != null)
+        {
+            openProbes.removeAll(address); // a late answer must not bring it back
+            forget(before);
+        }
+
+        return before != null && before.isVerified();
+    }
+
+    /** The peer behind an address is gone. The address is probed on if discovery names it. */
+    private void onVacated(final int address)
+    {
+        if (addresses.isDiscovered(address))
+        {
+            addresses.addCandidate(address);
+            probes.add(address, false); // not at once: the node may still be there, and have two addresses
+        }
+        else
+        {
+            release(address);
+        }
+    }
+}
