@@ -281,7 +281,6 @@ final class EngineLauncher
             undoable(new LogMemory(inputs.settings.getInt(EngineOption.LOG_LENGTH))),
             table,
             journal,
-            inputs.settings.get(EngineOption.DUTY_CYCLE_THRESHOLD),
             inputs.settings.get(EngineOption.CLOSE_TIMEOUT));
     }
 

@@ -91,12 +91,12 @@ class EngineContextTest
             IllegalArgumentException.class,
             () -> EngineProperty.requireKnown(List.of("java.home", "hearsay.sim.seed", "hearsay.keyfile")));
         assertEquals(
-            "hearsay.keyfile is no option: write hearsay.keyFile", typo.getMessage());
-        assertEquals("hearsay.discvoery is no option: write hearsay.discovery", assertThrows(
+            "hearsay.keyfile is not a known option. Did you mean hearsay.keyFile?", typo.getMessage());
+        assertEquals("hearsay.discvoery is not a known option. Did you mean hearsay.discovery?", assertThrows(
             IllegalArgumentException.class, () -> EngineProperty.requireKnown("hearsay.discvoery")).getMessage());
         final IllegalArgumentException unknown = assertThrows(
             IllegalArgumentException.class, () -> EngineProperty.requireKnown(List.of("hearsay.colour")));
-        assertTrue(unknown.getMessage().contains("hearsay.colour is no option: 'hearsay node --help'"));
+        assertTrue(unknown.getMessage().contains("hearsay.colour is not a known option. Run 'hearsay node --help'"));
     }
 
     @Test
@@ -109,7 +109,7 @@ class EngineContextTest
         assertEquals(5, inputs.settings.get(EngineOption.FANOUT));
         assertEquals(20_000_000, inputs.settings.get(EngineOption.ACK_TIMEOUT));
         assertEquals("blue", inputs.get(EngineProperty.CLUSTER));
-        assertEquals("fanout is no option: write hearsay.fanout", assertThrows(
+        assertEquals("fanout is not a known option. Did you mean hearsay.fanout?", assertThrows(
             IllegalArgumentException.class, () -> context(Map.of()).option("fanout", 5)).getMessage());
         assertThrows(IllegalArgumentException.class, () -> context(Map.of()).option("hearsay.fanout", "many"));
         assertThrows(IllegalArgumentException.class, () -> context(Map.of()).option("hearsay.cluster", 5));
@@ -180,7 +180,7 @@ class EngineContextTest
     {
         final IllegalArgumentException fluent =
             assertThrows(IllegalArgumentException.class, () -> context(Map.of()).fanout(65));
-        assertTrue(fluent.getMessage().contains("hearsay.fanout=65 is not in 1 … 64"), fluent.getMessage());
+        assertTrue(fluent.getMessage().contains("hearsay.fanout=65 is invalid: expected 1 to 64"), fluent.getMessage());
         final IllegalArgumentException property = assertThrows(
             IllegalArgumentException.class, () -> context(Map.of("hearsay.ackTimeout", "soon")));
         assertTrue(property.getMessage().contains("hearsay.ackTimeout=soon"), property.getMessage());

@@ -1,110 +1,147 @@
 package io.hearsay.examples;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.counters.LatencyDescriptor;
+import io.hearsay.internal.metrics.MetricName;
 import org.junit.jupiter.api.Test;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /**
- * The tables of REFERENCE.md are those of the declarations. With <code>-Ddocs.write=true</code> they are written there.
+ * Checks REFERENCE.md against the option and counter declarations, and limits the size of the supported sets.
+ * Run with <code>-Ddocs.write=true</code> to regenerate the tables.
  */
 class ReferenceTest
 {
-    private static final Path REFERENCE = Documents.ROOT.resolve("engine-io/docs/REFERENCE.md");
+    private static final Path DOCS = Documents.ROOT.resolve("engine-io/docs");
+    private static final Path REFERENCE = DOCS.resolve("REFERENCE.md");
+    private static final String OPTION_HEADER = header("Option", "Default", "Range", "Description");
 
     @Test
-    void shouldShowWhatIsDeclared() throws IOException
+    void shouldMatchDeclarations() throws IOException
     {
-        final String shown = Documents.read(REFERENCE);
-        String declared = withTable(shown, "## Options", options());
+        final String actual = Documents.read(REFERENCE);
+        String expected = withTable(actual, "## Options", OPTION_HEADER, options(true));
+        expected = withTable(
+            expected, "## Metrics", header("Prometheus name", "Counter", "Description"), supportedMetrics());
+        expected = withTable(expected, "## Diagnostic options", OPTION_HEADER, options(false));
         for (final CounterScope scope : CounterScope.values())
         {
-            declared = withTable(declared, heading(scope), counters(scope));
+            final String heading = "### Per-" + scope.name().toLowerCase(Locale.ROOT) + " counters";
+            final List<String> rows = CounterDescriptor.of(scope).stream().filter(counter -> !counter.isSupported())
+                .map(counter -> row(code(counter.label()), counter.unit(), counter.explanation())).toList();
+            expected = withTable(expected, heading, header("Counter", "Unit", "Description"), rows);
         }
 
         if (Boolean.getBoolean("docs.write"))
         {
-            Files.writeString(REFERENCE, declared, StandardCharsets.UTF_8);
+            Files.writeString(REFERENCE, expected);
             return;
         }
-
-        assertEquals(declared, shown, "write it anew: run this test with -Ddocs.write=true");
+        assertEquals(expected, actual, "REFERENCE.md is out of date. Run this test with -Ddocs.write=true.");
     }
 
-    private static String options()
+    @Test
+    void shouldLimitSupportedOptionsAndMetrics()
     {
-        final StringBuilder table = new StringBuilder("| option | default | range | what it does |\n")
-            .append("| --- | --- | --- | --- |\n");
-        for (final EngineProperty property : EngineProperty.values())
+        assertTrue(options(true).size() <= 25, "More than 25 options are supported");
+        assertTrue(supportedMetrics().size() <= 40, "More than 40 metrics are supported");
+    }
+
+    @Test
+    void shouldUseOnlySupportedMetricsInDashboardAndGuides() throws IOException
+    {
+        final String supported = String.join("", supportedMetrics());
+        final Pattern metric = Pattern.compile("\\bhearsay(_[a-z]+)+\\b");
+        try (Stream<Path> files = Files.list(DOCS))
         {
-            append(table, property.key(), property.defaultValue(), "", property.explanation());
+            final List<String> names = files.filter(file -> file.toString().matches(".*(\\.md|grafana\\.json)"))
+                .filter(file -> !file.equals(REFERENCE))
+                .flatMap(file -> metric.matcher(Documents.read(file)).results()).map(MatchResult::group)
+                .map(name -> name.replaceAll("_(seconds_bucket|histogram_total)$", "_seconds")).toList();
+
+            assertFalse(names.isEmpty());
+            assertEquals(List.of(), names.stream().filter(name -> !supported.contains(code(name))).toList());
         }
-        for (final EngineOption option : EngineOption.values())
-        {
-            final String defaultValue = option.unit().format(option.defaultValue());
-            append(table, option.key(), defaultValue, option.range(), option.explanation());
-        }
-
-        return table.toString();
     }
 
-    private static void append(
-        final StringBuilder table,
-        final String key,
-        final String defaultValue,
-        final String range,
-        final String explanation)
+    private static List<String> options(final boolean isSupported)
     {
-        table.append("| `").append(key).append("` | ")
-            .append(defaultValue.isEmpty() ? "" : "`" + defaultValue + "`").append(" | ")
-            .append(range).append(" | ")
-            .append(explanation).append(" |\n");
+        return Stream.concat(
+            Arrays.stream(EngineProperty.values()).filter(option -> option.isSupported() == isSupported)
+                .map(option -> row(code(option.key()), code(option.defaultValue()), "", option.explanation())),
+            Arrays.stream(EngineOption.values()).filter(option -> option.isSupported() == isSupported)
+                .map(ReferenceTest::optionRow)).toList();
     }
 
-    private static String heading(final CounterScope scope)
+    private static String optionRow(final EngineOption option)
     {
-        return switch (scope)
-        {
-            case ENGINE -> "### Of the engine";
-            case PEER -> "### Of each peer";
-            case ORIGIN -> "### Of each origin";
-            case MEMBER -> "### Of each member";
-            case CLIENT -> "### Of each client";
-        };
+        final String defaultValue = option.unit().format(option.defaultValue());
+        return row(code(option.key()), code(defaultValue), option.range(), option.explanation());
     }
 
-    private static String counters(final CounterScope scope)
+    private static List<String> supportedMetrics()
     {
-        final StringBuilder table = new StringBuilder("| counter | unit | what it counts |\n| --- | --- | --- |\n");
+        final List<String> rows = new ArrayList<>(List.of(
+            row("`hearsay_up`", "", "1 if the engine is running. If 0, the other metrics keep their last values."),
+            row("`hearsay_info`", "", "Current node ID and bind address, in the labels `node` and `address`."),
+            row("`hearsay_start_timestamp_seconds`", "", "Unix time at which the engine started.")));
         for (final CounterDescriptor counter : CounterDescriptor.values())
         {
-            if (counter.scope() == scope)
+            if (counter.isSupported())
             {
-                table.append("| `").append(counter.label())
-                    .append("` | ").append(counter.unit())
-                    .append(" | ").append(counter.explanation()).append(" |\n");
+                final String label = counter.scope() == CounterScope.ENGINE ? counter.label() : "";
+                rows.add(row(code(MetricName.prometheusName(counter)), code(label), counter.explanation()));
             }
         }
-
-        return table.toString();
+        for (final LatencyDescriptor latency : LatencyDescriptor.values())
+        {
+            final String name = "hearsay_" + latency.label().replace('-', '_') + "_latency_seconds";
+            rows.add(row(code(name) + " (histogram)", "", latency.explanation()));
+        }
+        return rows;
     }
 
-    /** The document with another table in place of the first one below a heading. */
-    private static String withTable(final String document, final String heading, final String table)
+    private static String code(final String text)
+    {
+        return text.isEmpty() ? "" : "`" + text + "`";
+    }
+
+    private static String row(final String... cells)
+    {
+        return "| " + String.join(" | ", cells) + " |\n";
+    }
+
+    private static String header(final String... titles)
+    {
+        return row(titles) + "| --- ".repeat(titles.length) + "|\n";
+    }
+
+    /** Replaces the first table below a heading. */
+    private static String withTable(
+        final String document, final String heading, final String header, final List<String> rows)
     {
         final int section = document.indexOf("\n" + heading + "\n");
-        assertTrue(section >= 0, "no heading " + heading);
+        assertTrue(section >= 0, "Missing heading: " + heading);
         final int start = document.indexOf("\n| ", section) + 1;
         final int end = document.indexOf("|\n\n", start);
-        return document.substring(0, start) + table + (end < 0 ? "" : document.substring(end + 2));
+        final String remainder = end < 0 ? "" : document.substring(end + 2);
+        return document.substring(0, start) + header + String.join("", rows) + remainder;
     }
 }

@@ -77,7 +77,7 @@ public final class HearsayMetrics implements MeterBinder
                 "hearsay." + latency.label().replace('-', '.') + ".latency.histogram",
                 engine,
                 source -> count(latency, toUs))
-            .tag("le", le).description("up to so many seconds " + latency.explanation()).register(registry);
+            .tag("le", le).description(latency.explanation()).register(registry);
     }
 
     private synchronized double count(final LatencyDescriptor latency, final long toUs)

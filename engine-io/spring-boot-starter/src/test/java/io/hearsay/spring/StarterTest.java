@@ -195,7 +195,7 @@ class StarterTest
         {
             cause = cause.getCause();
         }
-        assertEquals("hearsay.fannout is no option: write hearsay.fanout", cause.getMessage());
+        assertEquals("hearsay.fannout is not a known option. Did you mean hearsay.fanout?", cause.getMessage());
     }
 
     @Test

@@ -25,6 +25,7 @@ import org.agrona.concurrent.MessageHandler;
  */
 public final class EngineAgent implements Agent
 {
+    private static final long SLOW_CYCLE_THRESHOLD_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int COMMAND_LIMIT = 16;
     private static final long HEARTBEAT_INTERVAL_NS = 100_000_000L;
     /** Extra time for the protocol's agent to end by its own timeout. */
@@ -73,7 +74,7 @@ public final class EngineAgent implements Agent
         this.roleName = roleName;
         clients = new ClientRegistry(resources, gossip);
         commands = new CommandRing(file.commands(), errors);
-        dutyCycle = new DutyCycle(counters, resources.dutyCycleThresholdNs());
+        dutyCycle = new DutyCycle(counters, SLOW_CYCLE_THRESHOLD_NS);
     }
 
     @Override

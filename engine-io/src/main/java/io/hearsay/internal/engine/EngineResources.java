@@ -17,7 +17,6 @@ public record EngineResources(
     LogMemory log,
     TableFile table,
     Journal journal,
-    long dutyCycleThresholdNs,
     long closeTimeoutNs)
 {
 }

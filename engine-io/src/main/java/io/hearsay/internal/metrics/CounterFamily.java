@@ -15,7 +15,9 @@ import io.prometheus.metrics.model.snapshots.MetricMetadata;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.Unit;
 
-/** Prometheus metric of a counter. */
+/**
+ * Converts the values of one counter to a Prometheus metric family.
+ */
 final class CounterFamily
 {
     final CounterDescriptor descriptor;
@@ -40,7 +42,7 @@ final class CounterFamily
             return new GaugeSnapshot(metadata, points);
         }
 
-        // The library refuses negative totals, which a corrupt file may hold.
+        // The Prometheus client rejects negative totals, which a corrupt file may contain.
         final List<CounterDataPointSnapshot> points = new ArrayList<>();
         values.forEach((labels, value) ->
             points.add(new CounterDataPointSnapshot(Math.max(0, value) / divisor, labels, null, 0)));

@@ -12,7 +12,10 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.EpochClock;
 
-/** Reads the engine in a directory for each scrape, so that a new one is seen at once. Any number of threads. */
+/**
+ * Collects the metrics of the engine in a directory. The engine file is reopened for each scrape, so a restarted engine
+ * is detected immediately. This class is thread-safe.
+ */
 final class EngineCollector implements MultiCollector
 {
     private final Path directory;
@@ -20,7 +23,10 @@ final class EngineCollector implements MultiCollector
     private final ErrorHandler errorHandler;
     private final AtomicReference<String> lastFailure = new AtomicReference<>();
 
-    /** The directory may still be empty. The error handler gets each new reason why the file cannot be read. */
+    /**
+     * Creates a collector for a directory that may not contain an engine yet. Consecutive identical read failures are
+     * reported only once.
+     */
     EngineCollector(final Path directory, final EpochClock clock, final ErrorHandler errorHandler)
     {
         this.directory = directory;

@@ -24,18 +24,20 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.prometheus.metrics.model.snapshots.Unit;
 
-/** Metrics of an engine. */
+/**
+ * Converts the status of an engine to Prometheus metric snapshots.
+ */
 final class EngineMetrics
 {
     private static final double MS_PER_S = 1e3;
     private static final HexFormat HEX = HexFormat.of();
 
     private static final MetricMetadata UP =
-        new MetricMetadata(PREFIX + "up", "1 if the engine works, else 0: the others are its last values");
+        new MetricMetadata(PREFIX + "up", "1 if the engine is running, otherwise 0.");
     private static final MetricMetadata INFO =
-        new MetricMetadata("hearsay", "id of this incarnation of the node and the address where it receives");
+        new MetricMetadata("hearsay", "Current node ID and bind address.");
     private static final MetricMetadata START = new MetricMetadata(
-        PREFIX + "start_timestamp_seconds", "seconds since the epoch when the engine started", Unit.SECONDS);
+        PREFIX + "start_timestamp_seconds", "Unix time at which the engine started.", Unit.SECONDS);
 
     private static final List<CounterFamily> COUNTERS =
         Arrays.stream(CounterDescriptor.values()).map(CounterFamily::new).toList();
@@ -46,7 +48,7 @@ final class EngineMetrics
     {
     }
 
-    /** Metrics of a directory without an engine. */
+    /** Returns only <code>hearsay_up 0</code>, for a directory that contains no engine. */
     static MetricSnapshots none()
     {
         return new MetricSnapshots(gauge(UP, 0));
@@ -93,7 +95,7 @@ final class EngineMetrics
 
     private static Map<Labels, StatusRow> rows(final EngineStatus status, final CounterScope scope)
     {
-        // A row that moves while the table is read may be seen twice, and Prometheus would refuse the scrape.
+        // Deduplicate by labels. A row that moves during the read can appear twice, which would fail the scrape.
         final Map<Labels, StatusRow> rows = new LinkedHashMap<>();
         status.rows(scope).forEach(row -> rows.put(labels(scope, row), row));
         return rows;

@@ -14,7 +14,10 @@ import io.prometheus.metrics.model.snapshots.MetricMetadata;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.Unit;
 
-/** Prometheus histogram of latencies, at the powers of two from 16 µs to 8.4 s. Negative ones are a counter. */
+/**
+ * Converts a latency histogram to a Prometheus histogram with power-of-two buckets from 16 µs to 8.4 s. Negative
+ * samples are exported as a separate counter.
+ */
 final class LatencyFamily
 {
     private static final int FIRST_POWER = 4;
@@ -29,9 +32,9 @@ final class LatencyFamily
     {
         final String name = MetricName.PREFIX + descriptor.label().replace('-', '_') + "_latency";
         this.descriptor = descriptor;
-        histogram = new MetricMetadata(name + "_seconds", "seconds " + descriptor.explanation(), Unit.SECONDS);
+        histogram = new MetricMetadata(name + "_seconds", descriptor.explanation(), Unit.SECONDS);
         negatives = new MetricMetadata(
-            name + "_negative", "latencies below -1 ms, not in the histogram: clocks differ, or a cycle was slow");
+            name + "_negative", "Samples below -1 ms, caused by clock skew or a slow duty cycle.");
     }
 
     List<MetricSnapshot> snapshots(final LatencySnapshot latency)
@@ -55,7 +58,7 @@ final class LatencyFamily
 
     private static long count(final LatencySnapshot latency, final long fromUs, final long toUs)
     {
-        // Sums of corrupt counts may overflow, and the library refuses negative ones.
+        // Sums from a corrupt file may overflow, and the Prometheus client rejects negative counts.
         return Math.max(0, latency.countBetween(fromUs, toUs));
     }
 }

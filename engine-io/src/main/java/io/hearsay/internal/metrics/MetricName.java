@@ -3,16 +3,18 @@ package io.hearsay.internal.metrics;
 import java.util.Locale;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterKind;
 import io.hearsay.internal.core.counters.CounterScope;
 
 /**
- * Name of a counter as a metric: <code>hearsay_</code>, the scope unless it is the engine, and the label. Libraries for
- * metrics add the base unit, and <code>_total</code> if it only grows. None of them is needed here.
+ * Maps a counter to a metric name, independently of any metrics library. The name consists of <code>hearsay_</code>,
+ * the scope (omitted for engine counters) and the label. The library appends the unit and the <code>_total</code>
+ * suffix.
  *
- * @param text    without the unit.
- * @param unit    <code>seconds</code>, <code>bytes</code>, or null.
- * @param divisor of the counter's value, for that unit.
- * @param help    explanation in a line.
+ * @param text the name without suffixes.
+ * @param unit <code>seconds</code>, <code>bytes</code> or null.
+ * @param divisor the divisor that converts a counter value to the unit.
+ * @param help the description of the metric.
  */
 public record MetricName(String text, String unit, double divisor, String help)
 {
@@ -29,20 +31,21 @@ public record MetricName(String text, String unit, double divisor, String help)
             counter.scope() == CounterScope.ENGINE ? "" : counter.scope().name().toLowerCase(Locale.ROOT) + "_";
         final String words = counter.label().replace('-', '_');
         final String name = PREFIX + scope + words;
+        final String help = counter.explanation();
         return switch (counter.unit())
         {
-            case "ns" -> new MetricName(name, SECONDS, NS_PER_S, help(SECONDS, counter));
-            case "ms" -> new MetricName(name + "_timestamp", SECONDS, MS_PER_S, help(SECONDS, counter));
-            case BYTES -> new MetricName(
-                PREFIX + scope + (words.startsWith(BYTES + "_") ? words.substring(BYTES.length() + 1) : words),
-                BYTES, 1, help(BYTES, counter));
-            case "yes or no" -> new MetricName(name, null, 1, help("1 if it is, else 0:", counter));
-            default -> new MetricName(name, null, 1, help(counter.unit(), counter));
+            case "ns" -> new MetricName(name, SECONDS, NS_PER_S, help);
+            case "ms" -> new MetricName(name + "_timestamp", SECONDS, MS_PER_S, help);
+            case BYTES -> new MetricName(name.replace("_" + BYTES, ""), BYTES, 1, help);
+            default -> new MetricName(name, null, 1, help);
         };
     }
 
-    private static String help(final String unit, final CounterDescriptor counter)
+    /** Returns the complete name under which Prometheus stores a counter. */
+    public static String prometheusName(final CounterDescriptor counter)
     {
-        return unit + " " + counter.explanation();
+        final MetricName name = of(counter);
+        return name.text + (name.unit == null ? "" : "_" + name.unit) +
+            (counter.kind() == CounterKind.TOTAL ? "_total" : "");
     }
 }

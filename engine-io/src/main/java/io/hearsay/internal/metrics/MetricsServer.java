@@ -19,8 +19,8 @@ import org.agrona.ErrorHandler;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * HTTP server for the metrics of one engine, and for a page that shows them. Beyond {@value #MAX_REQUESTS} requests the
- * oldest is cut off.
+ * Serves the metrics, health probes and status page of one engine over HTTP. If more than {@value #MAX_REQUESTS}
+ * requests are in progress, the oldest request is aborted.
  */
 public final class MetricsServer implements AutoCloseable
 {
@@ -45,7 +45,7 @@ public final class MetricsServer implements AutoCloseable
         final HttpServer server = listen(bind);
         final PrometheusRegistry registry = new PrometheusRegistry();
         registry.register(new EngineCollector(directory, clock, errorHandler));
-        // No properties from the environment: they are for other metrics of the process.
+        // Ignore Prometheus settings from the environment, which are intended for other exporters in the process.
         final PrometheusScrapeHandler scrapes =
             new PrometheusScrapeHandler(PrometheusProperties.builder().build(), registry);
         final ExecutorService executor = Executors.newCachedThreadPool(MetricsServer::newThread);
@@ -57,7 +57,10 @@ public final class MetricsServer implements AutoCloseable
         return new MetricsServer(executor, server);
     }
 
-    /** Run a task. An error, when there is no memory for another thread, would end the JDK's listening thread. */
+    /**
+     * Submits a task and reports any {@link Error}, such as a failure to create a thread. An uncaught error would
+     * terminate the HTTP server's dispatcher thread.
+     */
     static void execute(final Executor executor, final Runnable task, final ErrorHandler errorHandler)
     {
         try
@@ -66,7 +69,7 @@ public final class MetricsServer implements AutoCloseable
         }
         catch (final Error ex)
         {
-            errorHandler.onError(new IllegalStateException("a scrape was not answered: " + ex, ex));
+            errorHandler.onError(new IllegalStateException("Cannot start a thread for a metrics request: " + ex, ex));
         }
     }
 
@@ -76,7 +79,7 @@ public final class MetricsServer implements AutoCloseable
         {
             if (answering.size() == MAX_REQUESTS)
             {
-                answering.removeFirst().interrupt(); // which closes its connection
+                answering.removeFirst().interrupt(); // The interrupt closes the request's connection.
             }
             answering.addLast(Thread.currentThread());
         }
@@ -117,7 +120,7 @@ public final class MetricsServer implements AutoCloseable
         return server.getAddress().getPort();
     }
 
-    /** Stop listening and wait briefly for open requests. Idempotent. */
+    /** Stops listening and waits briefly for requests in progress. This method is idempotent. */
     @Override
     public void close()
     {

@@ -22,9 +22,9 @@ import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * A page for people at <code>/</code>, and its text at <code>/status</code>: whether all is well, which node it is, and
- * a line for each error. All else the page reads from the metrics. Probes get the same text, and a code that says
- * whether the engine works at <code>/live</code>, and whether it also hears another node at <code>/ready</code>.
+ * Serves the HTML status page at <code>/</code> and a text summary at <code>/status</code>. The summary contains the
+ * health line, the node's identity and one line per error. The probes <code>/live</code> and <code>/ready</code> return
+ * the same summary with HTTP status 200 or 503.
  */
 public final class StatusPage implements HttpHandler
 {
@@ -48,12 +48,18 @@ public final class StatusPage implements HttpHandler
                 case "/status" -> answer(exchange, status(), status -> true);
                 case "/live" -> answer(exchange, status(), Status::isLive);
                 case "/ready" -> answer(exchange, status(), Status::isReady);
-                default -> answer(exchange, HttpURLConnection.HTTP_NOT_FOUND, "text/plain", "see / and /metrics\n");
+                default ->
+                    answer(exchange, HttpURLConnection.HTTP_NOT_FOUND, "text/plain", "Not found. Try / or /metrics.\n");
             }
         }
     }
 
-    /** @param isReady whether it also reaches another node and has no delivery or storage problem. */
+    /**
+     * The status summary and the results of the health probes.
+     *
+     * @param isLive whether the engine is running.
+     * @param isReady whether the engine is running, reaches another node and has no delivery or storage problem.
+     */
     public record Status(String text, boolean isLive, boolean isReady)
     {
     }
@@ -75,7 +81,7 @@ public final class StatusPage implements HttpHandler
         exchange.getResponseBody().write(body);
     }
 
-    /** The page. It reads <code>status</code> and <code>metrics</code> below its own address. */
+    /** Returns the HTML page, which polls the relative paths <code>status</code> and <code>metrics</code>. */
     public static String html() throws IOException
     {
         try (InputStream page = StatusPage.class.getResourceAsStream("page.html"))
@@ -84,7 +90,7 @@ public final class StatusPage implements HttpHandler
         }
     }
 
-    /** The text at <code>/metrics</code>, while there is an engine. */
+    /** Returns the metrics in the Prometheus text format. Fails if the directory contains no engine. */
     public String metrics() throws IOException
     {
         try (EngineStatus status = EngineStatus.open(directory))
@@ -116,7 +122,7 @@ public final class StatusPage implements HttpHandler
         }
         catch (final IOException ignore)
         {
-            lines.add("no engine runs in " + directory);
+            lines.add("No engine is running in " + directory);
         }
         return new Status(String.join("\n", lines) + "\n", isLive, isReady);
     }

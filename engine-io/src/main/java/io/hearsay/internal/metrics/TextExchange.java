@@ -8,7 +8,10 @@ import java.util.stream.Collectors;
 import com.sun.net.httpserver.HttpExchange;
 import io.prometheus.metrics.exporter.httpserver.HttpExchangeAdapter;
 
-/** Removes Protobuf from the Accept header. The library would otherwise promise it even if its classes are missing. */
+/**
+ * Removes Protobuf from the Accept header. The Prometheus client would otherwise select that format although its
+ * Protobuf classes are not on the class path.
+ */
 final class TextExchange extends HttpExchangeAdapter
 {
     private static final String ACCEPT = "Accept";

@@ -1,4 +1,5 @@
 /**
- * Metrics of an engine for Prometheus. The only package that needs Prometheus' client library, an optional dependency.
+ * Exports engine metrics to Prometheus and serves the status page and health probes. The CLI and the Spring Boot
+ * starter use this package. No other package needs the optional Prometheus client dependency.
  */
 package io.hearsay.internal.metrics;

@@ -3,7 +3,9 @@ package io.hearsay.internal.status;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-/** Numbers for people, in plain ASCII. */
+/**
+ * Formats numbers and durations as human-readable ASCII text.
+ */
 public final class Amounts
 {
     private static final String[] PREFIXES = {"", "k", "M", "G", "T", "P", "E"};
@@ -14,13 +16,13 @@ public final class Amounts
     {
     }
 
-    /** All digits: <code>1,234,567</code>. */
+    /** Formats a number with all digits, for example <code>1,234,567</code>. */
     public static String full(final long value)
     {
         return String.format(Locale.ROOT, "%,d", value);
     }
 
-    /** At most six characters: <code>9999</code> or <code>12.3M</code>. */
+    /** Formats a number in at most six characters, for example <code>9999</code> or <code>12.3M</code>. */
     public static String brief(final long value)
     {
         if (value < SHORT_BELOW)
@@ -39,7 +41,7 @@ public final class Amounts
         return String.format(Locale.ROOT, "%.1f%s", Math.floor(scaled * 10) / 10, PREFIXES[prefix]);
     }
 
-    /** A latency: <code>412 us</code>, <code>1.2 ms</code> or <code>3.4 s</code>. */
+    /** Formats a latency, for example <code>412 us</code>, <code>1.2 ms</code> or <code>3.4 s</code>. */
     public static String time(final long timeUs)
     {
         if (timeUs < TimeUnit.MILLISECONDS.toMicros(1))
@@ -52,7 +54,7 @@ public final class Amounts
         return String.format(Locale.ROOT, "%.1f %s", value, isSeconds ? "s" : "ms");
     }
 
-    /** A duration: <code>0.4 s</code>, <code>12 min</code> or <code>3 days</code>. */
+    /** Formats a duration, for example <code>0.4 s</code>, <code>12 min</code> or <code>3 days</code>. */
     public static String duration(final long durationMs)
     {
         final long seconds = TimeUnit.MILLISECONDS.toSeconds(Math.max(0, durationMs));
@@ -78,7 +80,7 @@ public final class Amounts
         return whole <= 0 ? "-" : Math.round(100.0 * part / whole) + "%";
     }
 
-    /** A node id: 16 hexadecimal digits. */
+    /** Formats a node ID as 16 hexadecimal digits. */
     public static String nodeId(final long nodeId)
     {
         return String.format("%016x", nodeId);

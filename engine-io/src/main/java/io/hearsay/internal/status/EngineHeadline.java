@@ -5,7 +5,9 @@ import java.time.temporal.ChronoUnit;
 
 import io.hearsay.internal.shm.EngineInfo;
 
-/** First line of every report about an engine: which one it is, and whether it lives. */
+/**
+ * The heading of a status report, which identifies the engine and shows whether it is running.
+ */
 public record EngineHeadline(EngineInfo facts, String address, EngineState state, long activityMs, long nowMs)
 {
     public static EngineHeadline of(final EngineStatus status, final long nowMs)
@@ -18,7 +20,7 @@ public record EngineHeadline(EngineInfo facts, String address, EngineState state
         return state == EngineState.RUNNING;
     }
 
-    /** One line, or two if something is wrong, which comes first. */
+    /** Returns a line that identifies the node, preceded by a warning line if the engine is not running. */
     public String text()
     {
         final String node = "node " + Amounts.nodeId(facts.nodeId()) + " at " + address;
@@ -27,7 +29,7 @@ public record EngineHeadline(EngineInfo facts, String address, EngineState state
         {
             case RUNNING -> node + ", " + pid + ", up " + Amounts.duration(nowMs - facts.startMs());
             case STALLED -> pid + " has not responded for " + Amounts.duration(nowMs - activityMs) + "\n" + node;
-            case DEAD -> pid + " died, last sign of life " +
+            case DEAD -> pid + " died, last heartbeat " +
                 Instant.ofEpochMilli(activityMs).truncatedTo(ChronoUnit.SECONDS) + "\n" + node;
             case CLOSED -> pid + " closed its engine\n" + node;
         };

@@ -1,16 +1,18 @@
 package io.hearsay.internal.status;
 
-/** Condition of an engine as seen from outside. */
+/**
+ * The state of an engine, as another process infers it from the engine's heartbeat.
+ */
 public enum EngineState
 {
     RUNNING,
 
-    /** Its process lives, but its duty cycle has not run lately. */
+    /** The engine's process is alive, but the heartbeat is overdue. */
     STALLED,
 
-    /** Its process is gone, or has been silent for longer than its clients' timeout. */
+    /** The engine's process has exited, or the heartbeat is older than the client liveness timeout. */
     DEAD,
 
-    /** It closed in good order. */
+    /** The engine shut down gracefully. */
     CLOSED
 }

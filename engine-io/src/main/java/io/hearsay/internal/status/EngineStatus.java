@@ -25,10 +25,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.errors.ErrorLogReader;
 import org.agrona.concurrent.status.CountersReader;
 
-/** Read-only view of what an engine writes to its file. Costs the engine nothing. One thread. */
+/**
+ * Provides a read-only view of <code>engine.dat</code> without involving the engine. This class is not thread-safe.
+ */
 public final class EngineStatus implements AutoCloseable
 {
-    /** A working engine updates its time of activity ten times a second. */
+    /** Maximum heartbeat age of a running engine. The engine updates its heartbeat every 100 ms. */
     private static final long WORKING_MS = 1_000;
 
     private final EngineFile file;
@@ -57,13 +59,13 @@ public final class EngineStatus implements AutoCloseable
         histogramsOffset = offset;
     }
 
-    /** Open the file of an engine, running or dead. */
+    /** Maps the status file in an engine directory. The engine does not have to be running. */
     public static EngineStatus open(final Path directory) throws IOException
     {
         return new EngineStatus(EngineFile.openReadOnly(directory), directory);
     }
 
-    /** Read a file that the caller has mapped and will close. */
+    /** Creates a view of a mapped engine file. The caller remains responsible for closing the file. */
     public static EngineStatus of(final EngineFile file)
     {
         return new EngineStatus(file, null);
@@ -96,13 +98,13 @@ public final class EngineStatus implements AutoCloseable
         return info;
     }
 
-    /** Address where the node receives, printable characters only. */
+    /** Returns the node's bind address, with unprintable characters replaced. */
     public String address()
     {
         return file.address().replaceAll("[^ -~]", "?");
     }
 
-    /** Time of the last activity in milliseconds since the epoch, or {@link EngineFileDescriptor#ACTIVITY_CLOSED}. */
+    /** Returns the last heartbeat in epoch milliseconds, or {@link EngineFileDescriptor#ACTIVITY_CLOSED}. */
     public long activityMs()
     {
         return file.activityMs();
@@ -122,13 +124,13 @@ public final class EngineStatus implements AutoCloseable
             return EngineState.RUNNING;
         }
 
-        // A process of another container cannot be seen from here: then only its silence counts.
+        // A process in another PID namespace is invisible, so its engine is reported as dead instead of stalled.
         final boolean isThere = ProcessHandle.of(info.pid()).map(ProcessHandle::isAlive).orElse(false);
         return isThere && silentMs <= TimeUnit.NANOSECONDS.toMillis(info.livenessTimeoutNs()) ?
             EngineState.STALLED : EngineState.DEAD;
     }
 
-    /** Value of an engine counter, 0 if this engine does not have it. */
+    /** Returns the value of an engine counter, or 0 if the file does not contain the counter. */
     public long get(final CounterDescriptor descriptor)
     {
         final Integer id = counterIds.get(descriptor);
@@ -140,7 +142,7 @@ public final class EngineStatus implements AutoCloseable
         return tables.get(scope).read();
     }
 
-    /** Members that the engine in an opened directory knows. */
+    /** Returns the engine's member list. This view must have been created by {@link #open}. */
     public List<MemberStatus> members() throws IOException
     {
         try (TableFile table = TableFile.ofEngine(directory))
@@ -150,10 +152,10 @@ public final class EngineStatus implements AutoCloseable
     }
 
     /**
-     * Members that the engine knows.
+     * Returns the engine's member list or a single member.
      *
-     * @param table of the engine, where they say who they are.
-     * @param nodeId of the one that is wanted; 0 = all.
+     * @param table the engine's table store, which contains the member entries.
+     * @param nodeId the ID of the member to return, or 0 for all members.
      */
     public List<MemberStatus> members(final TableReader table, final long nodeId)
     {
@@ -181,10 +183,10 @@ public final class EngineStatus implements AutoCloseable
         final boolean isThere = offset + LatencyHistogramDescriptor.LENGTH <= file.status().capacity();
         return LatencySnapshot.read(isThere ?
             new UnsafeBuffer(file.status(), offset, LatencyHistogramDescriptor.LENGTH) :
-            new UnsafeBuffer(new byte[LatencyHistogramDescriptor.LENGTH])); // an older engine
+            new UnsafeBuffer(new byte[LatencyHistogramDescriptor.LENGTH])); // The status area is truncated.
     }
 
-    /** Distinct errors in the order of their first occurrence, up to the first corrupt entry. */
+    /** Returns the distinct errors in order of first occurrence, stopping at the first corrupt entry. */
     public List<ErrorEntry> errors()
     {
         final List<ErrorEntry> errors = new ArrayList<>();
@@ -196,7 +198,7 @@ public final class EngineStatus implements AutoCloseable
         }
         catch (final IndexOutOfBoundsException | IllegalArgumentException | NegativeArraySizeException ignore)
         {
-            // The rest of the log is corrupt.
+            // Return the errors that precede the corrupt entry.
         }
 
         return errors;

@@ -1,9 +1,11 @@
 package io.hearsay.internal.status;
 
-/** Distinct error of an engine: its count, first and last time in ms since the epoch, message and stack trace. */
+/**
+ * An entry in the engine's distinct error log. Times are in epoch milliseconds, and the text includes the stack trace.
+ */
 public record ErrorEntry(int count, long firstMs, long lastMs, String text)
 {
-    /** Its first line: type and message. */
+    /** Returns the first line of the error, which contains the exception type and message. */
     public String summary()
     {
         return text.lines().findFirst().orElse("");

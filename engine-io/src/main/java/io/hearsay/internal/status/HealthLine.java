@@ -11,7 +11,9 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.table.MemberEntry;
 
-/** One line that says whether all is well with a cluster, as a running engine sees it. */
+/**
+ * Builds a one-line summary of cluster health from the status of a running engine.
+ */
 public final class HealthLine
 {
     private static final int MAX_NAMED = 3;
@@ -62,7 +64,7 @@ public final class HealthLine
         return problems;
     }
 
-    /** For example <code>3 of 4 members; pricing-2 silent for 12 s; nothing lost</code>. */
+    /** Returns a summary such as <code>3 of 4 members alive; pricing-2 last seen 12 s ago; no messages lost</code>. */
     static String text(final List<StatusRow> members, final long lostCount, final int errorCount, final long nowMs)
     {
         final List<StatusRow> expected = members.stream()
@@ -70,15 +72,14 @@ public final class HealthLine
         final List<StatusRow> missed = expected.stream().filter(row -> state(row) != MemberEntry.STATE_ALIVE).toList();
         final int present = expected.size() - missed.size();
         final List<String> parts = new ArrayList<>();
-        parts.add((missed.isEmpty() ? "all " : present + " of ") + expected.size() +
-            (expected.size() == 1 ? " member" : " members"));
+        parts.add(present + " of " + expected.size() + " members alive");
         if (!missed.isEmpty())
         {
             final int more = missed.size() - MAX_NAMED;
             parts.add(missed.stream().limit(MAX_NAMED).map(row -> silence(row, nowMs))
                 .collect(Collectors.joining(", ")) + (more > 0 ? " and " + more + " more" : ""));
         }
-        parts.add(lostCount == 0 ? "nothing lost" : lostCount == UNKNOWN_COUNT ? "delivery gaps reported" :
+        parts.add(lostCount == 0 ? "no messages lost" : lostCount == UNKNOWN_COUNT ? "delivery gaps reported" :
             lostCount == 1 ? "1 message lost" : Amounts.full(lostCount) + " messages lost");
         if (errorCount > 0)
         {
@@ -94,7 +95,8 @@ public final class HealthLine
 
     private static String silence(final StatusRow row, final long nowMs)
     {
-        return row.label() + (row.is(CounterDescriptor.MEMBER_LAST_SEEN) ? " silent for " +
-            Amounts.duration(Math.max(0, nowMs - row.get(CounterDescriptor.MEMBER_LAST_SEEN))) : " never heard");
+        return row.label() + (row.is(CounterDescriptor.MEMBER_LAST_SEEN) ? " last seen " +
+            Amounts.duration(Math.max(0, nowMs - row.get(CounterDescriptor.MEMBER_LAST_SEEN))) + " ago" :
+            " never seen");
     }
 }

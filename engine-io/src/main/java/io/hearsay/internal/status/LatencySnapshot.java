@@ -8,10 +8,12 @@ import static io.hearsay.internal.core.counters.LatencyHistogramDescriptor.NEGAT
 import io.hearsay.internal.core.counters.LatencyHistogramDescriptor;
 import org.agrona.concurrent.AtomicBuffer;
 
-/** Copy of a latency histogram, in microseconds between the clocks of two machines. */
+/**
+ * An immutable copy of a latency histogram. Values are in microseconds.
+ */
 public final class LatencySnapshot
 {
-    /** Limit for counts in a corrupt file, so that their sum cannot overflow. */
+    /** Bucket counts are clamped to this value so that their sum cannot overflow if the file is corrupt. */
     private static final long MAX_COUNT = Long.MAX_VALUE / BUCKET_COUNT;
 
     private final long[] counts;
@@ -47,7 +49,10 @@ public final class LatencySnapshot
             Math.max(0, buffer.getLongVolatile(MAX_OFFSET)));
     }
 
-    /** Difference to an earlier snapshot of the same engine. Its maximum is the end of the last bucket. */
+    /**
+     * Returns the samples recorded since an earlier snapshot of the same engine. The maximum of the result is the upper
+     * bound of its highest nonempty bucket.
+     */
     public LatencySnapshot since(final LatencySnapshot earlier)
     {
         final long[] differences = new long[BUCKET_COUNT];
@@ -61,13 +66,13 @@ public final class LatencySnapshot
         return new LatencySnapshot(differences, Math.max(0, negativeCount - earlier.negativeCount), largestUs);
     }
 
-    /** Number of values, without negative ones. */
+    /** Returns the number of samples, excluding negative samples. */
     public long count()
     {
         return count;
     }
 
-    /** Number of negative values: the sender's clock is ahead by more than the latency. */
+    /** Returns the number of negative samples, which occur if the sender's clock is ahead of the local clock. */
     public long negativeCount()
     {
         return negativeCount;
@@ -78,7 +83,10 @@ public final class LatencySnapshot
         return maxUs;
     }
 
-    /** Upper end of the bucket that holds a percentile (0 … 100): at most 1/16 too large, and at most the maximum. */
+    /**
+     * Returns the latency at a percentile from 0 to 100. The result overestimates by at most 1/16 and never exceeds the
+     * recorded maximum.
+     */
     public long percentileUs(final double percentile)
     {
         final long wanted = Math.max(1, (long)Math.ceil(count * percentile / 100.0));
@@ -95,7 +103,9 @@ public final class LatencySnapshot
         return 0;
     }
 
-    /** Number of values in a range whose ends are the lowest values of buckets, for example powers of two. */
+    /**
+     * Returns the number of samples in a half-open range. Both ends must be bucket boundaries, such as powers of two.
+     */
     public long countBetween(final long fromUs, final long toUs)
     {
         long sum = 0;

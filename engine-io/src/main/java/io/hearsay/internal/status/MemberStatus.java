@@ -3,7 +3,9 @@ package io.hearsay.internal.status;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.table.MemberEntry;
 
-/** What an engine thinks of a member, and what that says of itself. */
+/**
+ * Combines the locally observed state of a member with the entry that the member published.
+ */
 public record MemberStatus(StatusRow row, MemberEntry entry)
 {
     public long nodeId()
@@ -11,7 +13,7 @@ public record MemberStatus(StatusRow row, MemberEntry entry)
         return row.key();
     }
 
-    /** One of the states of {@link MemberEntry}. */
+    /** Returns one of the state constants in {@link MemberEntry}. */
     public int state()
     {
         return (int)row.get(CounterDescriptor.MEMBER_STATE);

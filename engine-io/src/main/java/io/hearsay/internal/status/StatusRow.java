@@ -5,10 +5,10 @@ import java.util.Map;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 
 /**
- * Counters of one peer, origin or client.
+ * The counters of one peer, origin, member or client.
  *
- * @param key node id of the peer (0 = not heard from yet) or of the origin, or number of the client.
- * @param label address of the peer; <code>own</code> for the engine's own origin; process of the client.
+ * @param key the node ID or client ID. A peer's key is 0 before first contact.
+ * @param label the peer's address, the member's name, the client's process, or <code>local</code> for the local origin.
  */
 public record StatusRow(long key, String label, Map<CounterDescriptor, Long> values)
 {

@@ -22,7 +22,10 @@ import io.hearsay.internal.core.counters.CounterTableDescriptor;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Reads consistent rows from a table that the engine keeps writing, and trusts only the ids of its columns. */
+/**
+ * Reads consistent rows from a counter table while the engine updates it. Columns are matched by counter ID, and all
+ * lengths are bounds-checked because the file may be corrupt.
+ */
 final class StatusTableReader
 {
     /** Limits the wait for a row whose writer was preempted or has died. */
@@ -35,10 +38,10 @@ final class StatusTableReader
     private final int rowLength;
     private final CounterDescriptor[] columns;
     private final UnsafeBuffer copy;
-    /** The last consistent version of each row, or null. It replaces a half-written row, which must not vanish. */
+    /** The last consistent copy of each row, or null. The copy is returned while the row is being updated. */
     private final StatusRow[] lastRows;
 
-    /** Reads a table at the start of a buffer, which may hold more. An engine of another release has other columns. */
+    /** Creates a reader for the table at the start of the buffer. Columns with unknown IDs are ignored. */
     StatusTableReader(final AtomicBuffer buffer, final CounterScope scope, final int rowCount)
     {
         final List<CounterDescriptor> known = CounterDescriptor.of(scope);
@@ -57,7 +60,7 @@ final class StatusTableReader
         }
     }
 
-    /** Length of the table, at most that of the buffer. */
+    /** Returns the length of the table in bytes, limited to the buffer's capacity. */
     int length()
     {
         return Math.min(buffer.capacity(), ROWS_OFFSET + rowCount * rowLength);

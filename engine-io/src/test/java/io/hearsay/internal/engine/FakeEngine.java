@@ -104,7 +104,6 @@ public final class FakeEngine implements Agent
             null,
             null,
             null,
-            EngineOption.DUTY_CYCLE_THRESHOLD.defaultValue(),
             EngineOption.CLOSE_TIMEOUT.defaultValue());
         gossip = new ProtocolAgent(
             this, () -> this.nodeId, this::attach, this::detach, this::abandon, () -> {}, () -> hasLeft);

@@ -83,7 +83,7 @@ final class FuzzedEngine
                 new KeyOrigin("", Map.of()), file.responses(), log);
             agent = new EngineAgent(
                 new EngineResources(
-                    claimed, file, counters, counterReader, log, clock, null, null, null, Long.MAX_VALUE, 0),
+                    claimed, file, counters, counterReader, log, clock, null, null, null, 0),
                 gossip, keys, "fuzzed");
             honest = ClientFile.create(directory, facts(HONEST_ID, ClientFileDescriptor.FLAG_OWN, null));
         }

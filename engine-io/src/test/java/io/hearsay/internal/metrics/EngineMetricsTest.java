@@ -68,7 +68,7 @@ class EngineMetricsTest
         return out.toString(StandardCharsets.UTF_8);
     }
 
-    /** All lines of some families, in the order of the text. */
+    /** Returns the lines of the exposition text that belong to the given metric families. */
     private static String family(final String text, final String... names)
     {
         final String any = String.join("|", names);
@@ -86,28 +86,28 @@ class EngineMetricsTest
         engine.counters.set(CounterDescriptor.RTT, 250_000);
 
         assertEquals("""
-            # HELP hearsay_info id of this incarnation of the node and the address where it receives
+            # HELP hearsay_info Current node ID and bind address.
             # TYPE hearsay_info gauge
             hearsay_info{address="10.0.0.1:7400",node="00abcdef01234567"} 1
-            # HELP hearsay_log_length_bytes bytes that the log holds when it is full
+            # HELP hearsay_log_length_bytes Capacity of the message log.
             # TYPE hearsay_log_length_bytes gauge
             hearsay_log_length_bytes 65536.0
-            # HELP hearsay_packets_received_total datagrams received, good or bad
+            # HELP hearsay_packets_received_total Datagrams received, including invalid datagrams.
             # TYPE hearsay_packets_received_total counter
             hearsay_packets_received_total 12.0
-            # HELP hearsay_peers_live peers heard from, and not silent since
+            # HELP hearsay_peers_live Peers that the failure detector considers live.
             # TYPE hearsay_peers_live gauge
             hearsay_peers_live 2.0
-            # HELP hearsay_received_bytes_total bytes in datagrams received
+            # HELP hearsay_received_bytes_total UDP payload bytes received.
             # TYPE hearsay_received_bytes_total counter
             hearsay_received_bytes_total 3456.0
-            # HELP hearsay_rtt_seconds seconds smoothed over the peers' smallest recent ones
+            # HELP hearsay_rtt_seconds Smoothed average of the peers' recent minimum RTTs.
             # TYPE hearsay_rtt_seconds gauge
             hearsay_rtt_seconds 2.5E-4
-            # HELP hearsay_start_timestamp_seconds seconds since the epoch when the engine started
+            # HELP hearsay_start_timestamp_seconds Unix time at which the engine started.
             # TYPE hearsay_start_timestamp_seconds gauge
             hearsay_start_timestamp_seconds 1.7E9
-            # HELP hearsay_up 1 if the engine works, else 0: the others are its last values
+            # HELP hearsay_up 1 if the engine is running, otherwise 0.
             # TYPE hearsay_up gauge
             hearsay_up 1.0
             """,
@@ -126,27 +126,26 @@ class EngineMetricsTest
             CounterDescriptor.PEER_LAST_SEEN, ShownEngine.START_MS + 1_500,
             CounterDescriptor.PEER_BYTES_SENT, 99L));
         engine.row(CounterScope.PEER, 2, 0, "[fe80::1%eth0]:7400", Map.of());
-        engine.row(CounterScope.ORIGIN, 1, -1, "own", Map.of(CounterDescriptor.ORIGIN_LOST, 3L));
+        engine.row(CounterScope.ORIGIN, 1, -1, "local", Map.of(CounterDescriptor.ORIGIN_LOST, 3L));
         engine.row(
             CounterScope.CLIENT, 0, 7, "4711 \"a\\b\"", Map.of(CounterDescriptor.CLIENT_STALLED, 1_500_000_000L));
 
         assertEquals("""
-            # HELP hearsay_client_stalled_seconds seconds that the log has been waiting for it; 0 = not waiting
+            # HELP hearsay_client_stalled_seconds Time for which the client has been blocking the message log.
             # TYPE hearsay_client_stalled_seconds gauge
             hearsay_client_stalled_seconds{client="7",process="4711 \\"a\\\\b\\""} 1.5
-            # HELP hearsay_origin_lost_total messages declared lost
+            # HELP hearsay_origin_lost_total Messages from the origin that were declared lost.
             # TYPE hearsay_origin_lost_total counter
             hearsay_origin_lost_total{origin="ffffffffffffffff"} 3.0
-            # HELP hearsay_peer_last_seen_timestamp_seconds seconds since the epoch when its last packet came; \
-            0 = never
+            # HELP hearsay_peer_last_seen_timestamp_seconds Unix time of the peer's last packet, or 0 if none.
             # TYPE hearsay_peer_last_seen_timestamp_seconds gauge
             hearsay_peer_last_seen_timestamp_seconds{id="0000000000000000",peer="[fe80::1%eth0]:7400"} 0.0
             hearsay_peer_last_seen_timestamp_seconds{id="0000000000000011",peer="10.0.0.2:7400"} 1.7000000015E9
-            # HELP hearsay_peer_live 1 if it is, else 0: heard from, and not silent since
+            # HELP hearsay_peer_live 1 if the peer is considered live, otherwise 0.
             # TYPE hearsay_peer_live gauge
             hearsay_peer_live{id="0000000000000000",peer="[fe80::1%eth0]:7400"} 0.0
             hearsay_peer_live{id="0000000000000011",peer="10.0.0.2:7400"} 1.0
-            # HELP hearsay_peer_sent_bytes_total bytes in these datagrams
+            # HELP hearsay_peer_sent_bytes_total Bytes sent to the peer since first contact.
             # TYPE hearsay_peer_sent_bytes_total counter
             hearsay_peer_sent_bytes_total{id="0000000000000000",peer="[fe80::1%eth0]:7400"} 0.0
             hearsay_peer_sent_bytes_total{id="0000000000000011",peer="10.0.0.2:7400"} 99.0
@@ -166,12 +165,10 @@ class EngineMetricsTest
         }
 
         assertEquals("""
-            # HELP hearsay_hop_latency_negative_total latencies below -1 ms, not in the histogram: clocks differ, \
-            or a cycle was slow
+            # HELP hearsay_hop_latency_negative_total Samples below -1 ms, caused by clock skew or a slow duty cycle.
             # TYPE hearsay_hop_latency_negative_total counter
             hearsay_hop_latency_negative_total 2.0
-            # HELP hearsay_hop_latency_seconds seconds from a packet's sentAt to its arrival: one hop, all kinds of \
-            packets
+            # HELP hearsay_hop_latency_seconds One-way network latency of all received packets.
             # TYPE hearsay_hop_latency_seconds histogram
             hearsay_hop_latency_seconds_bucket{le="1.6E-5"} 2
             hearsay_hop_latency_seconds_bucket{le="3.2E-5"} 3
@@ -212,22 +209,36 @@ class EngineMetricsTest
         final String text = text(snapshots(ShownEngine.START_MS));
         TYPE.matcher(text).results().forEach(each ->
         {
-            assertEquals(null, types.put(each.group(1), each.group(2)), each.group(1) + " is there twice");
+            assertEquals(null, types.put(each.group(1), each.group(2)), each.group(1) + " is duplicated");
             assertTrue(each.group(1).matches("hearsay_[a-z]+(_[a-z]+)*"), each.group(1));
             assertEquals("counter".equals(each.group(2)), each.group(1).endsWith("_total"), each.group(1));
         });
 
         final int others = 3 + 2 * LatencyDescriptor.values().length;
-        assertEquals(CounterDescriptor.values().length + others, types.size(), "one of each");
+        assertEquals(CounterDescriptor.values().length + others, types.size(), "Number of metric families");
         final Set<String> samples = new HashSet<>();
         text.lines().filter(line -> !line.startsWith("#")).forEach(
-            line -> assertTrue(samples.add(line.substring(0, line.lastIndexOf(' '))), line + " is there twice"));
+            line -> assertTrue(samples.add(line.substring(0, line.lastIndexOf(' '))), line + " is duplicated"));
         for (final CounterDescriptor descriptor : CounterDescriptor.values())
         {
             final String suffix = descriptor.kind() == CounterKind.TOTAL ? "_total" : "";
             final String name = new CounterFamily(descriptor).snapshot(Map.of()).getMetadata().getName() + suffix;
             assertEquals(suffix.isEmpty() ? "gauge" : "counter", types.get(name), name);
+            assertEquals(MetricName.prometheusName(descriptor), name);
+            assertFalse(name.contains("bytes_bytes"), name);
         }
+    }
+
+    @Test
+    void shouldExportEveryMetricThatStatusPageReads() throws IOException
+    {
+        StatusDescriptor.TABLES.forEach(scope -> engine.row(scope, 0, 1, "x", Map.of()));
+        final String text = text(snapshots(ShownEngine.START_MS));
+        final List<String> names = Pattern.compile("(?<=\\ball\\.|')[a-z]+(_[a-z]+)+").matcher(StatusPage.html())
+            .results().map(match -> match.group()).toList();
+
+        assertFalse(names.isEmpty());
+        names.forEach(name -> assertTrue(text.contains("\nhearsay_" + name), name));
     }
 
     @Test
@@ -249,12 +260,12 @@ class EngineMetricsTest
         engine.counters.increment(CounterDescriptor.PACKETS_SENT);
         final String dead = text(snapshots(ShownEngine.START_MS + 1_001));
         assertTrue(dead.contains("\nhearsay_up 0.0\n"), dead);
-        assertTrue(dead.contains("\nhearsay_packets_sent_total 1.0\n"), "its last values");
+        assertTrue(dead.contains("\nhearsay_packets_sent_total 1.0\n"), "The last values remain available");
 
         engine.file.activityMs(EngineFileDescriptor.ACTIVITY_CLOSED);
         assertTrue(text(snapshots(ShownEngine.START_MS)).contains("\nhearsay_up 0.0\n"));
         assertEquals(
-            "# HELP hearsay_up 1 if the engine works, else 0: the others are its last values\n" +
+            "# HELP hearsay_up 1 if the engine is running, otherwise 0.\n" +
                 "# TYPE hearsay_up gauge\nhearsay_up 0.0\n",
             text(EngineMetrics.none()));
     }

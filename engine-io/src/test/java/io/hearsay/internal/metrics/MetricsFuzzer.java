@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * An <code>engine.dat</code> in which anything may stand is refused, or served to Prometheus in both of its formats. An
- * input is a sequence of changes to the file, see {@link FuzzedFile#spoil}.
+ * Checks that a corrupt <code>engine.dat</code> is either rejected or exported in both Prometheus text formats. The
+ * input is a sequence of mutations that {@link FuzzedFile} applies.
  */
 class MetricsFuzzer
 {
@@ -57,7 +57,8 @@ class MetricsFuzzer
     private static void check(final String text)
     {
         text.lines().forEach(line -> assertTrue(
-            line.startsWith("#") || line.startsWith("hearsay") && line.indexOf(' ') > 0, () -> "no sample: " + line));
+            line.startsWith("#") || line.startsWith("hearsay") && line.indexOf(' ') > 0,
+            () -> "Invalid sample: " + line));
     }
 
     static List<byte[]> seeds()

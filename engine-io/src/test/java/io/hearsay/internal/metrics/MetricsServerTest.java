@@ -71,8 +71,8 @@ class MetricsServerTest
             final HttpResponse<String> page = get(server, "/");
             assertEquals("text/html; charset=utf-8", page.headers().firstValue("Content-Type").orElse(""));
             assertTrue(page.body().contains("content=\"default-src 'none';"));
-            assertFalse(page.body().matches("(?s).*(src|href)=.*"), "one file");
-            assertEquals("no engine runs in " + directory + "\n", get(server, "/status").body());
+            assertFalse(page.body().matches("(?s).*(src|href)=.*"), "The page must be self-contained");
+            assertEquals("No engine is running in " + directory + "\n", get(server, "/status").body());
             assertEquals(404, get(server, "/favicon.ico").statusCode());
         }
     }
@@ -90,14 +90,14 @@ class MetricsServerTest
             try (GossipEngine a = GossipEngine.launch(TestEngines.context(directory.resolve("a"))))
             {
                 assertEquals(200, get(server, "/live").statusCode());
-                assertEquals(503, get(server, "/ready").statusCode(), "it is alone");
+                assertEquals(503, get(server, "/ready").statusCode(), "A node without peers is not ready");
                 try (GossipEngine b = GossipEngine.launch(
                     TestEngines.context(directory.resolve("b")).discovery(a.localAddress())))
                 {
                     assertTrue(a.awaitMembers(2, TimeUnit.SECONDS.toNanos(30)));
-                    Await.until(() -> isReady(server), "it hears " + b.localAddress());
+                    Await.until(() -> isReady(server), "readiness after contact with " + b.localAddress());
                 }
-                Await.until(() -> !isReady(server), "it is alone again");
+                Await.until(() -> !isReady(server), "loss of readiness after the peer has left");
             }
             assertEquals(503, get(server, "/live").statusCode());
         }
@@ -120,7 +120,7 @@ class MetricsServerTest
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/metrics" + query)).build();
     }
 
-    /** Without it the JDK's thread that listens would end, and no later scrape got an answer. */
+    /** An uncaught error would terminate the HTTP dispatcher thread, and all later scrapes would hang. */
     @Test
     void shouldSurviveWantOfMemoryForAThread()
     {
@@ -214,7 +214,7 @@ class MetricsServerTest
             scrape(server);
             Files.write(file, new byte[100_000]);
             scrape(server);
-            assertEquals(3, errors.size(), "it is another one");
+            assertEquals(3, errors.size(), "A failure of a new file is reported again");
         }
     }
 
@@ -271,7 +271,7 @@ class MetricsServerTest
                 .header("Accept", PROTOBUF + ",text/plain;version=0.0.4;q=0.5").build();
             final HttpResponse<String> text = client.send(request, HttpResponse.BodyHandlers.ofString());
             assertEquals(200, text.statusCode());
-            assertTrue(text.body().contains("\nhearsay_peers_live 3.0\n"), "there is no Protobuf");
+            assertTrue(text.body().contains("\nhearsay_peers_live 3.0\n"), "The server falls back to the text format");
             assertTrue(text.headers().firstValue("Content-Type").orElse("").startsWith("text/plain"));
         }
     }

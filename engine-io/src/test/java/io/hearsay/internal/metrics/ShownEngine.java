@@ -14,7 +14,7 @@ import io.hearsay.internal.shm.EngineInfo;
 import org.agrona.concurrent.status.CountersManager;
 
 /**
- * What an engine leaves in its file, without the engine.
+ * Writes an <code>engine.dat</code> file for tests without running an engine.
  */
 final class ShownEngine implements AutoCloseable
 {
@@ -27,7 +27,7 @@ final class ShownEngine implements AutoCloseable
 
     ShownEngine(final Path directory, final long nodeId) throws IOException
     {
-        // A process that is not there: the engine is dead as soon as it is silent.
+        // The PID does not exist, so the engine is reported as dead as soon as its heartbeat is overdue.
         file = EngineFile.create(directory, new EngineInfo(
             Integer.MAX_VALUE,
             START_MS,

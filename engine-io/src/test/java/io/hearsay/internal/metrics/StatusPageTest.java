@@ -23,7 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The page in a real browser: Debian's package chromium, or whatever has that name on the path. */
+/**
+ * Renders the status page in a headless browser. The test is skipped unless <code>chromium</code> is on the path.
+ */
 @Timeout(180)
 class StatusPageTest
 {
@@ -37,7 +39,7 @@ class StatusPageTest
     {
         final Path browser = Stream.of(System.getenv("PATH").split(":")).map((folder) -> Path.of(folder, "chromium"))
             .filter(Files::isExecutable).findFirst().orElse(null);
-        assumeTrue(browser != null, "no chromium on the path: the page was not looked at");
+        assumeTrue(browser != null, "chromium is not on the path");
 
         try (GossipEngine a = launch("a");
             GossipEngine b = launch("b", a.localAddress());
@@ -51,7 +53,7 @@ class StatusPageTest
 
             final String page = look(browser, "http://127.0.0.1:" + server.port() + "/");
 
-            assertTrue(page.contains("class=\"good\">all 2 members; nothing lost</h1>"), page);
+            assertTrue(page.contains("class=\"good\">2 of 2 members alive; no messages lost</h1>"), page);
             assertEquals(2, Pattern.compile("class=\"good\">alive</td>").matcher(page).results().count());
         }
     }
@@ -62,7 +64,7 @@ class StatusPageTest
             TestEngines.context(directory.resolve(name)).nodeName(name).discovery(seeds));
     }
 
-    /** What the browser shows after five seconds of its own time. */
+    /** Returns the DOM after the browser has run the page for five seconds of virtual time. */
     private String look(final Path browser, final String address) throws IOException, InterruptedException
     {
         final List<String> command = new ArrayList<>(List.of(
@@ -71,7 +73,7 @@ class StatusPageTest
             "--user-data-dir=" + directory.resolve("profile"), "--virtual-time-budget=5000", "--dump-dom", address));
         if ("root".equals(System.getProperty("user.name")))
         {
-            command.add(1, "--no-sandbox"); // it does not start for root otherwise
+            command.add(1, "--no-sandbox"); // Chromium requires this flag when it runs as root.
         }
         final Path page = directory.resolve("page");
         final Process process = new ProcessBuilder(command)

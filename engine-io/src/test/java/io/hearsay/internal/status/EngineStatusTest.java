@@ -181,7 +181,7 @@ class EngineStatusTest
                         status.get(CounterDescriptor.DUTY_CYCLES) > 0 &&
                         status.latency(LatencyDescriptor.PUBLISH_TO_DELIVER).count() > 0;
                 },
-                "messages of the first node in the second one's status");
+                "the receiver's status to count the messages");
             final StatusRow peer = status.rows(CounterScope.PEER).get(0);
             assertEquals(first.localAddress(), peer.label());
             assertEquals(first.nodeId(), peer.key());

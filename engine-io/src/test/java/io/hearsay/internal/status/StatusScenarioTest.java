@@ -23,7 +23,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * What the nodes of a simulated cluster show is what happened to them.
+ * Checks that the status tables and histograms of simulated nodes reflect the events in the cluster.
  */
 class StatusScenarioTest
 {
@@ -129,13 +129,13 @@ class StatusScenarioTest
         final SimulatedNode late = cluster.add();
         late.agent().discovered(new String[]{cluster.node(0).address(), cluster.node(2).address(), "10.9.9.9:1"});
         cluster.run(3_000 * MS_NS);
-        assertEquals(0, peer(late, cluster.node(2)).key(), "never heard from");
+        assertEquals(0, peer(late, cluster.node(2)).key(), "The node ID is unknown before first contact");
         assertTrue(rows(late, CounterScope.PEER).stream().anyMatch(row -> row.label().equals("10.9.9.9:1")));
         assertEquals(0, peer(late, cluster.node(2)).get(CounterDescriptor.PEER_LAST_SEEN));
         late.agent().discovered(new String[]{cluster.node(0).address()});
         cluster.run(100 * MS_NS);
         assertTrue(rows(late, CounterScope.PEER).stream()
-            .noneMatch(row -> row.label().equals("10.9.9.9:1")), "forgotten with its address");
+            .noneMatch(row -> row.label().equals("10.9.9.9:1")), "The row is removed with its address");
     }
 
     @Test
@@ -150,7 +150,7 @@ class StatusScenarioTest
         cluster.run(500 * MS_NS);
 
         final StatusRow own = origin(cluster.node(0), cluster.node(0));
-        assertEquals("own", own.label());
+        assertEquals("local", own.label());
         assertEquals(6, own.get(CounterDescriptor.ORIGIN_HIGHEST), "including the member entry");
         final StatusRow origin = origin(cluster.node(1), cluster.node(0));
         assertEquals("", origin.label());
@@ -184,7 +184,8 @@ class StatusScenarioTest
         cluster.node(0).client().offer("one more");
         cluster.run(100 * MS_NS);
         assertEquals(6, late.messages().size());
-        assertEquals(7, latency(cluster.node(1), LatencyDescriptor.PUBLISH_TO_DELIVER).count(), "at both clients");
+        assertEquals(
+            7, latency(cluster.node(1), LatencyDescriptor.PUBLISH_TO_DELIVER).count(), "Both clients record a sample");
     }
 
     @Test
@@ -226,7 +227,8 @@ class StatusScenarioTest
 
         final LatencySnapshot delivery = latency(cluster.node(1), LatencyDescriptor.PUBLISH_TO_DELIVER);
         assertEquals(20, delivery.count() + delivery.negativeCount());
-        assertEquals(0, latency(cluster.node(0), LatencyDescriptor.PUBLISH_TO_DELIVER).count(), "its own do not count");
+        assertEquals(
+            0, latency(cluster.node(0), LatencyDescriptor.PUBLISH_TO_DELIVER).count(), "Local messages are not timed");
     }
 
     @Test

@@ -20,7 +20,7 @@ import org.agrona.concurrent.status.CountersReader;
 import org.junit.jupiter.api.Test;
 
 /**
- * Rows are read whole whatever the engine does, and a table full of nonsense harms nobody.
+ * Checks that counter rows are read consistently during concurrent writes, and that corrupt tables are tolerated.
  */
 class StatusTableReaderTest
 {
@@ -85,7 +85,7 @@ class StatusTableReaderTest
 
         table.take(1, "x".repeat(100));
         assertEquals("x".repeat(CounterTableDescriptor.MAX_LABEL_LENGTH), reader().read().get(0).label());
-        assertEquals(0, reader().read().get(0).get(CounterDescriptor.PEER_RTT), "nothing of who had it before");
+        assertEquals(0, reader().read().get(0).get(CounterDescriptor.PEER_RTT), "A reused row starts at zero");
     }
 
     @Test
@@ -112,7 +112,7 @@ class StatusTableReaderTest
                 reads++;
                 for (final Map.Entry<CounterDescriptor, Long> entry : row.values().entrySet())
                 {
-                    assertEquals(row.key(), entry.getValue(), entry.getKey() + " of another time");
+                    assertEquals(row.key(), entry.getValue(), entry.getKey() + " belongs to a different update");
                 }
             }
         }
@@ -161,7 +161,7 @@ class StatusTableReaderTest
 
         final StatusTableReader reader = new StatusTableReader(newer, CounterScope.PEER, 2);
         final List<StatusRow> rows = reader.read();
-        assertEquals(length, reader.length(), "the next table begins there");
+        assertEquals(length, reader.length(), "Offset of the next table");
         assertEquals(1, rows.size());
         assertEquals(5, rows.get(0).key());
         assertEquals(Map.of(CounterDescriptor.PEER_RTT, 77L), rows.get(0).values());

@@ -9,6 +9,7 @@ import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.hearsay.internal.core.agent.GossipAgent;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -112,7 +113,7 @@ final class TransportMemory
                     throw new IllegalStateException("no channel was connected");
                 }
                 peer.send(ByteBuffer.allocate(1), target);
-                transport.poll(IGNORE, settings.getInt(EngineOption.RECEIVE_LIMIT));
+                transport.poll(IGNORE, GossipAgent.RECEIVE_LIMIT);
                 transport.send(handle, datagram, 0, 1);
                 transport.flush();
             }

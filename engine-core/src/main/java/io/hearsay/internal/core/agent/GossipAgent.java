@@ -59,6 +59,9 @@ import org.agrona.concurrent.NanoClock;
  */
 public final class GossipAgent implements Agent
 {
+    /** Maximum number of datagrams received in one duty cycle. */
+    public static final int RECEIVE_LIMIT = 64;
+
     private final NanoClock nanoClock;
     private final EpochMicroClock epochClock;
     private final PacketTransport transport;
@@ -86,8 +89,6 @@ public final class GossipAgent implements Agent
     private final JournalCursor journalCursor;
     private final Gauges gauges;
     private final DutyStep[] steps;
-    private final int receiveLimit;
-    private final long pullBudget;
 
     private final long originNs;
     private boolean isClosed;
@@ -101,8 +102,6 @@ public final class GossipAgent implements Agent
         protection = context.protection();
         originNs = nanoClock.nanoTime() - CycleClock.START_NS;
         node = new NodeComponents(context);
-        pullBudget = node.settings.get(EngineOption.PULL_BUDGET);
-        receiveLimit = node.settings.getInt(EngineOption.RECEIVE_LIMIT);
 
         keyExchange = node.keys == null ? null :
             new KeyExchange(
@@ -357,7 +356,7 @@ public final class GossipAgent implements Agent
 
     private int receive()
     {
-        return transport.poll(packetReceiver, receiveLimit);
+        return transport.poll(packetReceiver, RECEIVE_LIMIT);
     }
 
     /** Close at once, and count what may be lost. To keep what clients offered, {@link #leave()} first. */
@@ -423,7 +422,8 @@ public final class GossipAgent implements Agent
     {
         int work = ackWindows.onCycle(node.clock.nowNs());
         pushLimit.onCycle(
-            node.clock.nowNs(), node.rtt.roundTripNs(), node.topology.isFullMesh() ? Long.MAX_VALUE : pullBudget);
+            node.clock.nowNs(), node.rtt.roundTripNs(),
+            node.topology.isFullMesh() ? Long.MAX_VALUE : PullRequester.PULL_BUDGET);
         work += heldMessages.onCycle();
         work += lifecycle.onCycle();
         if (keyExchange != null)

@@ -22,7 +22,7 @@ final class StatusTables
 {
     /** Covers a small cluster in one go, so that its rows agree with the gauges. */
     private static final int ROWS_AT_ONCE = 16;
-    private static final String OWN_LABEL = "own";
+    private static final String OWN_LABEL = "local";
     private static final String OUTBOUND_LABEL = "to it alone";
     private static final String INBOUND_LABEL = "for us alone";
 

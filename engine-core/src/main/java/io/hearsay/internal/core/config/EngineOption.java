@@ -1,87 +1,108 @@
 package io.hearsay.internal.core.config;
 
+import java.util.EnumSet;
+import java.util.Set;
+
 import static io.hearsay.internal.core.config.Unit.BYTES;
 import static io.hearsay.internal.core.config.Unit.COUNT;
 import static io.hearsay.internal.core.config.Unit.TIME;
 
 /**
- * Every numeric option of an engine: key, unit, default, range and explanation. Parsing, validation, {@code --help} and
- * the reference in engine-io/docs come from here.
+ * Declares the key, unit, default, range and description of every numeric engine option, and which options are
+ * supported. Parsing, validation, {@code --help} and REFERENCE.md are derived from these declarations.
  */
 public enum EngineOption
 {
-    FANOUT("fanout", COUNT, 3, 1, 64, "random peers that a push goes to"),
-    FULL_MESH_MAX_PEERS(
-        "fullMeshMaxPeers", COUNT, 63, 0, 64, "with at most this many other nodes, a push goes to all of them"),
+    FANOUT("fanout", COUNT, 3, 1, 64,
+        "Number of random peers to which a message is pushed when the cluster is too large for a full mesh."),
+    FULL_MESH_MAX_PEERS("fullMeshMaxPeers", COUNT, 63, 0, 64,
+        "Maximum number of peers for which a publisher pushes each message directly to all of them."),
     EAGER_HOPS("eagerHops", COUNT, -1, -1, 255,
-        "hops made by push before pull takes over; -1 = from the cluster's size, 0 = pull only"),
+        "Number of hops that a message is pushed before the remaining nodes pull it. Use -1 to derive the number " +
+        "from the cluster size, or 0 to disable push."),
     MAX_DATAGRAM_LENGTH("maxDatagramLength", BYTES, 0, 0, 8_192,
-        "longest datagram; 0 = from the interface's MTU, else at least 1152"),
+        "Maximum UDP payload length, at least 1152 bytes. Use 0 to derive the length from the interface MTU."),
     ACK_TIMEOUT("ackTimeout", TIME, 300_000_000L, 1_000_000L, 60_000_000_000L,
-        "longest wait for the acknowledgements of a push"),
-    ACK_DELAY("ackDelay", TIME, 500_000L, 0, 1_000_000L, "how long acknowledgements for one peer may be collected"),
-    ACK_WINDOWS("ackWindows", COUNT, 4_096, 16, 1 << 20, "pushes that may wait for acknowledgements at a time"),
+        "Maximum time to wait for the ACKs of a push."),
+    ACK_DELAY("ackDelay", TIME, 500_000L, 0, 1_000_000L,
+        "Maximum time that ACKs for a peer are delayed so that they can share a datagram."),
+    ACK_WINDOWS("ackWindows", COUNT, 4_096, 16, 1 << 20,
+        "Maximum number of pushes that can await ACKs at the same time."),
     SYNC_INTERVAL("syncInterval", TIME, 200_000_000L, 1_000_000L, 60_000_000_000L,
-        "interval of the idle sync with one random peer"),
-    PULL_BUDGET("pullBudget", BYTES, 64 * 1024, 8 * 1024, 16 * 1024 * 1024, "estimated bytes asked for at a time"),
+        "Interval between anti-entropy syncs, each with one random peer."),
     PEER_TIMEOUT("peerTimeout", TIME, 5_000_000_000L, 10_000_000L, 3_600_000_000_000L,
-        "silence after which a peer counts as gone; after half of it, it is probed until it answers"),
+        "Time without packets after which the failure detector marks a peer as failed. Probing starts after half of " +
+        "this time."),
     PROBE_INTERVAL("probeInterval", TIME, 1_000_000_000L, 10_000_000L, 3_600_000_000_000L,
-        "interval of the probes of an address without a live peer"),
+        "Interval between probes to an address that has no live peer."),
     GAP_TIMEOUT("gapTimeout", TIME, 10_000_000_000L, 10_000_000L, 3_600_000_000_000L,
-        "time after which a missing message is declared lost at the latest"),
+        "Maximum time to wait for a missing message before it is declared lost."),
     DELIVERY_TIMEOUT("deliveryTimeout", TIME, 10_000_000_000L, 10_000_000L, 3_600_000_000_000L,
-        "longest time that an own reliable message is held until enough peers have it"),
+        "Maximum time that a publisher retransmits a reliable message before reporting it as unconfirmed."),
     CLIENT_LIVENESS_TIMEOUT("clientLivenessTimeout", TIME, 10_000_000_000L, 10_000_000L, 3_600_000_000_000L,
-        "time for a client to give a sign of life, and for one that blocks the log to read a quarter of it"),
+        "Time after which a client is disconnected if it sends no heartbeat, or if it blocks the message log and " +
+        "reads less than a quarter of the log."),
     CLOSE_TIMEOUT("closeTimeout", TIME, 5_000_000_000L, 0, 3_600_000_000_000L,
-        "longest time that a closing engine waits until enough peers have what its clients offered"),
-    LOG_LENGTH("logLength", BYTES, 16 * 1024 * 1024, 64 * 1024, 1 << 30, "size of the message log, a power of two"),
+        "Maximum time that a closing engine waits for peers to acknowledge its remaining messages."),
+    LOG_LENGTH("logLength", BYTES, 16 * 1024 * 1024, 64 * 1024, 1 << 30,
+        "Size of the message log in direct memory, which buffers messages for delivery and repair. Must be a power " +
+        "of two."),
     TABLE_LENGTH("tableLength", BYTES, 4 * 1024 * 1024, 64 * 1024, 1 << 30,
-        "size of the table, a power of two: half of it is for current values, and a value has at most a 32nd"),
+        "Size of the store shared by all replicated tables. Must be a power of two. Current entries can use half of " +
+        "the store, and one value can use 1/32."),
     MAX_ORIGINS("maxOrigins", COUNT, 4_096, 4, 1 << 20,
-        "origins known at a time; messages to one node are one of their own at both ends"),
+        "Maximum number of tracked origins (publishing nodes). Each point-to-point stream counts as an additional " +
+        "origin on both nodes."),
     ORIGIN_LINGER("originLinger", TIME, 60_000_000_000L, 10_000_000L, 86_400_000_000_000L,
-        "silence after which an origin of which nothing is retained is forgotten"),
-    ORIGIN_TOMBSTONES("originTombstones", COUNT, 65_536, 16, 1 << 24, "forgotten origins that are still recognised"),
+        "Idle time after which an origin with no messages in the log is evicted."),
+    ORIGIN_TOMBSTONES("originTombstones", COUNT, 65_536, 16, 1 << 24,
+        "Maximum number of evicted origins that are remembered for duplicate detection."),
     RECEIVE_WINDOW("receiveWindow", COUNT, 1 << 20, 1_024, 1 << 30,
-        "how far ahead of the contiguous ones a message of an origin is accepted"),
+        "Maximum distance, in sequence numbers, between an accepted message and the last contiguous message of its " +
+        "origin."),
     JOIN_HISTORY("joinHistory", COUNT, 1 << 18, 0, 1 << 30,
-        "messages of each origin that a new node asks for when it joins; 0 = only later ones"),
-    MAX_PEERS("maxPeers", COUNT, 65_536, 2, 1 << 24, "addresses known at a time, in discovery or not"),
-    RECEIVE_LIMIT("receiveLimit", COUNT, 64, 1, 65_536, "datagrams received in one duty cycle"),
-    PUBLISH_LIMIT("publishLimit", COUNT, 1_024, 1, 1 << 20, "messages taken from each client in one duty cycle"),
-    MAX_CLIENTS("maxClients", COUNT, 64, 1, 1_024, "clients attached at a time"),
-    STATUS_ROWS("statusRows", COUNT, 1_024, 0, 65_536, "peers, and origins, that tools can see one by one"),
-    DUTY_CYCLE_THRESHOLD("dutyCycleThreshold", TIME, 10_000_000L, 1_000L, 3_600_000_000_000L,
-        "time from one duty cycle to the next above which it counts as slow"),
+        "Maximum number of earlier messages per origin that a joining node requests. Use 0 to receive only new " +
+        "messages."),
+    MAX_PEERS("maxPeers", COUNT, 65_536, 2, 1 << 24,
+        "Maximum number of tracked peer addresses, including addresses that discovery did not return."),
+    PUBLISH_LIMIT("publishLimit", COUNT, 1_024, 1, 1 << 20,
+        "Maximum number of messages read from each client in one duty cycle."),
+    MAX_CLIENTS("maxClients", COUNT, 64, 1, 1_024, "Maximum number of attached clients."),
+    STATUS_ROWS("statusRows", COUNT, 1_024, 0, 65_536,
+        "Maximum number of peers, of origins and of members for which individual metrics are published."),
     MAX_CLOCK_SKEW("maxClockSkew", TIME, 60_000_000_000L, 1_000_000L, 3_600_000_000_000L,
-        "largest clock difference at which an unknown sender is accepted"),
+        "Maximum clock difference at which a packet from an unknown sender is accepted."),
     REPLAY_WINDOW("replayWindow", COUNT, 16_384, 64, 1 << 24,
-        "packets by which a datagram may be late, per sender; a power of two"),
+        "Size of the anti-replay window per sender, in packets. Must be a power of two."),
     MAX_SENDERS("maxSenders", COUNT, 16_384, 16, 1 << 24,
-        "senders whose keys and replay windows are kept, in at most an eighth of the heap"),
-    CONNECTED_PEERS("connectedPeers", COUNT, 64, 0, 4_096, "most active peers that get a socket of their own"),
-    MULTICAST_TTL("multicastTtl", COUNT, 1, 0, 255, "networks that what is sent to the multicast group may cross"),
+        "Maximum number of senders whose keys and replay windows are cached. The cache is also limited to 1/8 of the " +
+        "heap."),
+    CONNECTED_PEERS("connectedPeers", COUNT, 64, 0, 4_096,
+        "Number of connected UDP sockets, which are assigned to the most active peers."),
+    MULTICAST_TTL("multicastTtl", COUNT, 1, 0, 255, "IP time to live (hop limit) of multicast datagrams."),
     MAX_GSO_SEGMENTS("maxGsoSegments", COUNT, 16, 1, 64,
-        "datagrams for one peer that leave with one call to the kernel, where it and the JVM's flags allow that; " +
-            "1: also each received alone"),
+        "Maximum number of datagrams per system call when UDP segmentation offload is available. Use 1 to disable " +
+        "GSO and GRO."),
     INJECTED_LOSS_PERCENT("injectedLossPercent", COUNT, 0, 0, 100,
-        "percentage of received datagrams that are dropped on purpose, to see how an application copes"),
+        "Percentage of received datagrams that are dropped deliberately, for testing."),
     SOCKET_BUFFER_LENGTH("socketBufferLength", BYTES, 2 * 1024 * 1024, 16 * 1024, 1 << 30,
-        "send and receive buffer asked for per socket"),
+        "Requested size of each socket's send and receive buffers (SO_SNDBUF and SO_RCVBUF)."),
     PUBLICATION_RING_LENGTH("publicationRingLength", BYTES, 2 * 1024 * 1024, 64 * 1024, 1 << 30,
-        "size of a client's publication ring, a power of two; a message has at most half of it, and 16 MiB"),
+        "Default size of the ring buffer from a client to the engine. Must be a power of two. A message is limited " +
+        "to half of this size and to 16 MiB."),
     DELIVERY_RING_LENGTH("deliveryRingLength", BYTES, 4 * 1024 * 1024, 64 * 1024, 1 << 30,
-        "size of a client's delivery ring, a power of two"),
+        "Default size of the ring buffer from the engine to a client. Must be a power of two."),
     JOURNAL_LENGTH("journalLength", BYTES, 8L << 30, 1L << 20, 1L << 50,
-        "size above which the journal's oldest segments are removed; two of 64 MiB always stay"),
+        "Journal size above which the oldest segments are deleted. Two 64 MiB segments are always kept."),
     JOURNAL_AGE("journalAge", TIME, 0, 0, 8_784L * 3_600_000_000_000L,
-        "age above which the journal's oldest segments are removed; 0 = none"),
+        "Age after which journal segments are deleted. Use 0s for no age limit."),
     JOURNAL_SYNC_INTERVAL("journalSyncInterval", TIME, 1_000_000_000L, 1_000_000L, 3_600_000_000_000L,
-        "how often the journal is forced to the disk, with journalSync=interval");
+        "Interval at which the journal is flushed to disk if journalSync is interval.");
 
-    /** Start of every key. */
+    private static final Set<EngineOption> SUPPORTED = EnumSet.of(
+        PEER_TIMEOUT, DELIVERY_TIMEOUT, CLOSE_TIMEOUT, LOG_LENGTH, TABLE_LENGTH, JOURNAL_LENGTH, JOURNAL_AGE);
+
+    /** Prefix of all option keys. */
     public static final String PREFIX = "hearsay.";
 
     private final String name;
@@ -107,7 +128,7 @@ public enum EngineOption
         this.explanation = explanation;
     }
 
-    /** The system property that sets this option, for example {@code hearsay.fanout}. */
+    /** Returns the system property that sets this option, for example {@code hearsay.fanout}. */
     public String key()
     {
         return PREFIX + name;
@@ -138,9 +159,15 @@ public enum EngineOption
         return explanation;
     }
 
-    /** The allowed range as text, for example {@code 1ms … 1m}. */
+    /** Returns the allowed range as text, for example {@code 1ms to 1m}. */
     public String range()
     {
-        return unit.format(min) + " … " + unit.format(max);
+        return unit.format(min) + " to " + unit.format(max);
+    }
+
+    /** Returns true if this option is stable across releases. A diagnostic option may change in any release. */
+    public boolean isSupported()
+    {
+        return SUPPORTED.contains(this);
     }
 }

@@ -2,77 +2,89 @@ package io.hearsay.internal.core.config;
 
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Stream;
 
-/** Text options of an engine with their defaults and explanations. The numeric ones are {@link EngineOption}. */
+/**
+ * Declares the key, default and description of every text option of an engine, and which options are supported.
+ * {@link EngineOption} declares the numeric options.
+ */
 public enum EngineProperty
 {
-    BIND("bind", "0.0.0.0:7400", "address and port that the node receives at; port 0 takes a free one"),
+    BIND("bind", "0.0.0.0:7400", "Local address and UDP port of the node. Port 0 selects a free port."),
 
-    ADVERTISE(
-        "advertise",
-        "",
-        "address that others reach the node at, if it is another one (NAT, containers); not looked for"),
+    ADVERTISE("advertise", "",
+        "Address at which other nodes reach this node, if it differs from the bind address because of NAT or port " +
+        "mapping."),
 
-    MULTICAST(
-        "multicast",
-        "",
-        "group for messages to everybody, such as 239.1.2.3:7401; peers that do not hear it get copies"),
+    MULTICAST("multicast", "",
+        "IP multicast group for broadcast messages, such as 239.1.2.3:7401. Peers that multicast does not reach " +
+        "receive unicast copies."),
 
-    MULTICAST_INTERFACE(
-        "multicastInterface",
-        "",
-        "network interface for the group; empty = the one with the bound address, or the only one"),
+    MULTICAST_INTERFACE("multicastInterface", "",
+        "Network interface for multicast. Defaults to the interface of the bind address, or to the host's only " +
+        "interface."),
 
-    DISCOVERY(
-        "discovery",
-        "",
-        "who the other nodes are, separated by commas: host:port, file:PATH, dns:NAME:PORT, dns:SERVICE"),
+    DISCOVERY("discovery", "",
+        "Comma-separated sources of peer addresses: host:port, file:PATH, dns:NAME:PORT or dns:SERVICE."),
 
-    DIRECTORY("directory", "", "directory of the engine; empty = from the node's name, in memory if possible"),
+    DIRECTORY("directory", "",
+        "Directory for the engine's shared-memory files. Defaults to a directory named after the node, under " +
+        "/dev/shm if available."),
 
-    NODE_NAME("nodeName", "", "name that others see, and that tools on this machine take; empty = from the port"),
+    NODE_NAME("nodeName", "",
+        "Name of the node in the member list and for the --node option. By default, the name is derived from the " +
+        "node's address."),
 
-    METADATA("metadata", "", "text of up to 1 024 bytes that other nodes see beside the name, such as zone=a"),
+    METADATA("metadata", "", "Text of up to 1024 bytes that is published in the member list, such as zone=a."),
 
-    CLUSTER("cluster", "", "name of the cluster, part of its key: nodes with different names do not hear each other"),
+    CLUSTER("cluster", "",
+        "Cluster name, which is an input to key derivation. Nodes with different cluster names reject each other's " +
+        "packets."),
 
-    ALGORITHM("algorithm", "AES-256-OCB", "how packets are protected"),
+    ALGORITHM("algorithm", "AES-256-OCB", "Cipher suite that encrypts and authenticates outgoing packets."),
 
-    ACCEPTED_ALGORITHMS(
-        "acceptedAlgorithms",
-        "",
-        "algorithms accepted beside hearsay.algorithm, separated by commas, while the cluster changes it"),
+    ACCEPTED_ALGORITHMS("acceptedAlgorithms", "",
+        "Comma-separated cipher suites that are accepted in addition to hearsay.algorithm, for changing the suite " +
+        "with rolling restarts."),
 
-    KEY_FILE(
-        "keyFile",
-        "",
-        "file that holds the cluster's key, readable by its owner alone; several, separated by commas, " +
-        "while the cluster changes its key: all are accepted, the first is used for sending"),
+    KEY_FILE("keyFile", "",
+        "Cluster key file, which only its owner may read. During key rotation, list several files separated by " +
+        "commas: all keys are accepted, and the first is used for sending."),
 
-    PASSPHRASE_FILE("passphraseFile", "", "file whose first line is the passphrase, readable by its owner alone"),
+    PASSPHRASE_FILE("passphraseFile", "",
+        "File whose first line is the cluster passphrase. Only its owner may read the file."),
 
-    INSECURE("insecure", "false", "true = clear text without any key: anybody can read, forge and change messages"),
+    INSECURE("insecure", "false",
+        "Disables encryption and authentication if true. Any host on the network can then read and forge messages."),
 
-    IDENTITY(
-        "identity",
-        "",
-        "file that holds this node's own key, see 'keygen --identity'; empty = who has the cluster's key is trusted"),
+    IDENTITY("identity", "",
+        "Private key file of this node, created by 'keygen --identity'. Requires hearsay.trust. Without identities, " +
+        "every holder of the cluster key is trusted."),
 
-    TRUST("trust", "", "file with the list of members that the operator signed; goes with hearsay.identity"),
+    TRUST("trust", "",
+        "Trust list file, which contains the members' public keys and is signed by the operator. Requires " +
+        "hearsay.identity."),
 
-    ORIGIN_AUTHENTICATION(
-        "originAuthentication",
-        "true",
-        "false = members trust each other not to publish in another's name; the same on all of them"),
+    ORIGIN_AUTHENTICATION("originAuthentication", "true",
+        "Authenticates the publisher of each message when identities are used. If false, members can impersonate " +
+        "each other. Must be the same on all nodes."),
 
-    JOURNAL("journal", "", "directory of the journal, of its own; empty = no journal"),
+    JOURNAL("journal", "",
+        "Dedicated directory in which messages are persisted. The journal is disabled if this option is empty."),
 
-    JOURNAL_SYNC("journalSync", "interval", "none, interval or batch: when the journal is forced to the disk"),
+    JOURNAL_SYNC("journalSync", "interval", "Policy for flushing the journal to disk: none, interval or batch."),
 
-    IDLE_STRATEGY("idleStrategy", "backoff", "backoff, sleeping, yielding or spinning, for the engine's own thread");
+    IDLE_STRATEGY("idleStrategy", "backoff",
+        "Idle strategy of the engine thread: backoff, sleeping, yielding or spinning.");
+
+    private static final Set<EngineProperty> SUPPORTED = EnumSet.of(
+        BIND, ADVERTISE, MULTICAST, DISCOVERY, DIRECTORY, NODE_NAME, METADATA, CLUSTER, ALGORITHM,
+        ACCEPTED_ALGORITHMS, KEY_FILE, PASSPHRASE_FILE, INSECURE, IDENTITY, TRUST, JOURNAL, JOURNAL_SYNC,
+        IDLE_STRATEGY);
 
     private final String name;
     private final String defaultValue;
@@ -86,10 +98,10 @@ public enum EngineProperty
     }
 
     /**
-     * Checks that all system properties with the prefix {@code hearsay.} are options, since a mistyped one would have
-     * no effect. Those with another dot, such as {@code hearsay.sim.seed}, are not checked.
+     * Checks that every key with the prefix {@code hearsay.} is a known option, because a misspelled option would
+     * otherwise be ignored silently. Keys with a second dot, such as {@code hearsay.sim.seed}, are not checked.
      *
-     * @throws IllegalArgumentException naming the first unknown one, and the one that may be meant.
+     * @throws IllegalArgumentException if a key is unknown. The message suggests a similar key.
      */
     public static void requireKnown(final Collection<String> keys)
     {
@@ -99,9 +111,9 @@ public enum EngineProperty
     }
 
     /**
-     * Checks that there is a text or numeric option with this key.
+     * Checks that a text or numeric option with this key exists.
      *
-     * @throws IllegalArgumentException naming the one that may be meant.
+     * @throws IllegalArgumentException if the key is unknown. The message suggests a similar key.
      */
     public static void requireKnown(final String key)
     {
@@ -110,13 +122,14 @@ public enum EngineProperty
             Arrays.stream(EngineOption.values()).map(EngineOption::key)).toList();
         if (!known.contains(key))
         {
-            throw new IllegalArgumentException(key + " is no option: " + known.stream()
+            throw new IllegalArgumentException(key + " is not a known option. " + known.stream()
                 .filter(other -> isSimilar(other, key) || isSimilar(other, EngineOption.PREFIX + key))
-                .findFirst().map(meant -> "write " + meant).orElse("'hearsay node --help' lists them"));
+                .findFirst().map(similar -> "Did you mean " + similar + "?")
+                .orElse("Run 'hearsay node --help' to list the options."));
         }
     }
 
-    /** Whether two keys differ in case, or in at most two adjacent characters: a typical mistake. */
+    /** Returns true if two keys differ in at most two adjacent characters, ignoring case. */
     private static boolean isSimilar(final String one, final String other)
     {
         final String a = one.toLowerCase(Locale.ROOT);
@@ -136,21 +149,26 @@ public enum EngineProperty
         return Math.max(a.length(), b.length()) - start - end <= 2;
     }
 
-    /** System property of this option, for example {@code hearsay.bind}. */
+    /** Returns the system property that sets this option, for example {@code hearsay.bind}. */
     public String key()
     {
         return EngineOption.PREFIX + name;
     }
 
-    /** Value if the option is not set; may be empty. */
+    /** Returns the default value, which may be empty. */
     public String defaultValue()
     {
         return defaultValue;
     }
 
-    /** Explanation in one line. */
     public String explanation()
     {
         return explanation;
+    }
+
+    /** Returns true if this option is stable across releases. A diagnostic option may change in any release. */
+    public boolean isSupported()
+    {
+        return SUPPORTED.contains(this);
     }
 }

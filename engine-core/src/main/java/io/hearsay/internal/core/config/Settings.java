@@ -4,7 +4,10 @@ import java.util.function.Function;
 
 import io.hearsay.internal.core.wire.PacketFlyweight;
 
-/** The value of each {@link EngineOption}. Filled by one thread; once concluded, immutable and safe for any. */
+/**
+ * Stores the value of each {@link EngineOption}. One thread sets the values. After {@link #conclude()}, the settings
+ * are immutable and can be shared between threads.
+ */
 public final class Settings
 {
     private static final EngineOption[] OPTIONS = EngineOption.values();
@@ -21,15 +24,15 @@ public final class Settings
     }
 
     /**
-     * Sets an option, in its base unit (nanoseconds for a time).
+     * Sets an option in its base unit, which is nanoseconds for a duration.
      *
-     * @throws IllegalArgumentException naming the property, the value and the allowed range.
+     * @throws IllegalArgumentException if the value is out of range.
      */
     public Settings set(final EngineOption option, final long value)
     {
         if (isConcluded)
         {
-            throw new IllegalStateException("settings are concluded, " + option.key() + " cannot be changed");
+            throw new IllegalStateException("Cannot change " + option.key() + " after conclude() has been called.");
         }
         if (value < option.min() || value > option.max())
         {
@@ -41,9 +44,9 @@ public final class Settings
     }
 
     /**
-     * Sets all options for which a source of properties has a value: {@code settings.load(System::getProperty)}.
+     * Sets every option for which the lookup function, such as {@code System::getProperty}, returns a value.
      *
-     * @throws IllegalArgumentException naming the property, the value and the allowed range.
+     * @throws IllegalArgumentException if a value is malformed or out of range.
      */
     public Settings load(final Function<String, String> properties)
     {
@@ -69,9 +72,9 @@ public final class Settings
     }
 
     /**
-     * Checks what the range of an option does not cover, and allows no change from now on. May be called again.
+     * Validates the constraints other than ranges and makes the settings immutable. This method is idempotent.
      *
-     * @throws IllegalArgumentException naming the property, the value and what is allowed.
+     * @throws IllegalArgumentException if a value is invalid.
      */
     public Settings conclude()
     {
@@ -106,13 +109,14 @@ public final class Settings
         if (Long.bitCount(value) != 1)
         {
             throw new IllegalArgumentException(
-                option.key() + "=" + option.unit().format(value) + " is not a power of two in " + option.range());
+                option.key() + "=" + option.unit().format(value) + " is invalid: expected a power of two from " +
+                option.range() + ".");
         }
     }
 
     private static IllegalArgumentException outOfRange(final EngineOption option, final String text)
     {
         return new IllegalArgumentException(
-            option.key() + "=" + text + " is not in " + option.range() + " (" + option.explanation() + ")");
+            option.key() + "=" + text + " is invalid: expected " + option.range() + ". " + option.explanation());
     }
 }

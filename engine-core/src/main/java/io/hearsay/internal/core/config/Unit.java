@@ -1,15 +1,19 @@
 package io.hearsay.internal.core.config;
 
-/** How the value of an option is written and parsed. */
+import java.util.Locale;
+
+/**
+ * Parses and formats the values of numeric options.
+ */
 public enum Unit
 {
-    /** A plain number. */
+    /** A number without a suffix. */
     COUNT(new String[]{""}, new long[]{1}),
 
-    /** A number of bytes; k, m and g are powers of 1 024. */
+    /** A size in bytes. The suffixes k, m and g are powers of 1024. */
     BYTES(new String[]{"g", "m", "k", ""}, new long[]{1L << 30, 1L << 20, 1L << 10, 1}),
 
-    /** A time in nanoseconds. */
+    /** A duration, stored in nanoseconds. */
     TIME(
         new String[]{"h", "m", "s", "ms", "us", "ns"},
         new long[]{3_600_000_000_000L, 60_000_000_000L, 1_000_000_000L, 1_000_000L, 1_000L, 1});
@@ -24,13 +28,13 @@ public enum Unit
     }
 
     /**
-     * Parses a value, for example {@code 300ms}, {@code 64k} or {@code 3}. A time needs its unit.
+     * Parses a value such as {@code 300ms}, {@code 64k} or {@code 3}. A duration requires a suffix.
      *
-     * @throws NumberFormatException if the text is no such value.
+     * @throws NumberFormatException if the text is malformed or the value overflows.
      */
     public long parse(final String text)
     {
-        final String trimmed = text.trim().toLowerCase(java.util.Locale.ROOT);
+        final String trimmed = text.trim().toLowerCase(Locale.ROOT);
         int digits = trimmed.startsWith("-") ? 1 : 0;
         while (digits < trimmed.length() && Character.isDigit(trimmed.charAt(digits)))
         {
@@ -48,15 +52,15 @@ public enum Unit
                 }
                 catch (final ArithmeticException ignore)
                 {
-                    throw new NumberFormatException("too large: " + text);
+                    throw new NumberFormatException("Value is too large: " + text);
                 }
             }
         }
 
-        throw new NumberFormatException("not a " + name().toLowerCase(java.util.Locale.ROOT) + ": " + text);
+        throw new NumberFormatException("Invalid " + name().toLowerCase(Locale.ROOT) + " value: " + text);
     }
 
-    /** Writes a value in the largest unit that divides it. */
+    /** Formats a value with the largest suffix that represents it exactly. */
     public String format(final long value)
     {
         for (int i = 0; i < suffixes.length; i++)

@@ -1,5 +1,5 @@
 /**
- * The options of an engine, declared once in {@link EngineOption} and {@link EngineProperty}, and their values. Reads
- * no file, property or environment itself.
+ * Engine options and their values. Each option is declared once, in {@link EngineOption} or {@link EngineProperty}.
+ * This package does not read files, system properties or environment variables.
  */
 package io.hearsay.internal.core.config;

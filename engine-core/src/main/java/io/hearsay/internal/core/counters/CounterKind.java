@@ -1,11 +1,13 @@
 package io.hearsay.internal.core.counters;
 
-/** How the value of a counter changes. */
+/**
+ * Distinguishes cumulative counters from gauges.
+ */
 public enum CounterKind
 {
-    /** Only grows, so its rate is meaningful. */
+    /** A cumulative value that never decreases. */
     TOTAL,
 
-    /** The current state. */
+    /** A current value that can increase or decrease. */
     GAUGE
 }

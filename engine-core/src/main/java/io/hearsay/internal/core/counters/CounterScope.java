@@ -1,20 +1,22 @@
 package io.hearsay.internal.core.counters;
 
-/** The thing that a counter belongs to. */
+/**
+ * The kind of entity that a counter describes.
+ */
 public enum CounterScope
 {
-    /** The whole engine: one counter each, in Agrona's counters. */
+    /** The whole engine. Each value is stored in an Agrona counter. */
     ENGINE,
 
-    /** An address that this node knows: a row each in a {@link CounterTable}. */
+    /** A peer address. Each address has a row in a {@link CounterTable}. */
     PEER,
 
-    /** An origin whose messages this node knows: a row each. */
+    /** A publishing node. Each origin has a row in a {@link CounterTable}. */
     ORIGIN,
 
-    /** A node that says who it is: a row each. */
+    /** A cluster member. Each member has a row in a {@link CounterTable}. */
     MEMBER,
 
-    /** An attached client: a row each. */
+    /** An attached client. Each client has a row in a {@link CounterTable}. */
     CLIENT
 }

@@ -18,15 +18,15 @@ import java.util.List;
 import org.agrona.concurrent.AtomicBuffer;
 
 /**
- * Writes the rows of one scope's counters ({@link CounterTableDescriptor}), so that other processes see each row
- * complete. Allocates nothing. Values are set between {@link #begin} and {@link #end}. When no row is free, the rest is
- * not shown.
+ * Writes the counters of one scope to shared memory without allocating. Each row is protected by a seqlock, so other
+ * processes read consistent rows. Values must be set between {@link #begin} and {@link #end}. If the table is full,
+ * additional entities are not published. {@link CounterTableDescriptor} defines the layout.
  */
 public final class CounterTable
 {
     public static final int NO_ROW = -1;
 
-    /** Of each counter in the rows of its scope. */
+    /** Offset of each counter within a row, indexed by the descriptor's ordinal. */
     private static final int[] VALUE_OFFSETS = valueOffsets();
 
     private final AtomicBuffer buffer;
@@ -63,7 +63,7 @@ public final class CounterTable
         return isTaken[row];
     }
 
-    /** The first free row, or {@link #NO_ROW}. */
+    /** Returns the first free row, or {@link #NO_ROW} if the table is full. */
     public int firstFree()
     {
         for (int row = 0; row < rowCount; row++)
@@ -77,7 +77,7 @@ public final class CounterTable
         return NO_ROW;
     }
 
-    /** Takes a row. The label is ASCII, and truncated if it is too long. */
+    /** Allocates a row and sets its ASCII label, which is truncated if it is too long. */
     public void take(final int row, final String label)
     {
         final int offset = offset(row);
@@ -89,7 +89,7 @@ public final class CounterTable
         end(row);
     }
 
-    /** Frees a row. No effect on one that is free or does not exist. */
+    /** Frees a row. Does nothing if the row is already free or out of range. */
     public void free(final int row)
     {
         if (row >= 0 && row < rowCount && isTaken[row])
@@ -101,14 +101,14 @@ public final class CounterTable
         }
     }
 
-    /** Starts to write a row, with all values 0. The key identifies the peer, origin or client. */
+    /** Starts a row update and resets all values to 0. The key is the node ID or client ID. */
     public void begin(final int row, final long key)
     {
         final int offset = offset(row);
         buffer.putLong(offset + VERSION_OFFSET, buffer.getLong(offset + VERSION_OFFSET) + 1);
         VarHandle.storeStoreFence();
         buffer.putLong(offset + KEY_OFFSET, key);
-        // not by setMemory, which crashes JDK 17 if the mapped file was truncated
+        // Avoid setMemory, which crashes JDK 17 if the mapped file has been truncated.
         for (int at = offset + VALUES_OFFSET; at < offset + rowLength; at += Long.BYTES)
         {
             buffer.putLong(at, 0);
@@ -125,7 +125,7 @@ public final class CounterTable
         set(row, descriptor, value ? 1 : 0);
     }
 
-    /** The row is complete. */
+    /** Completes a row update and makes it visible to readers. */
     public void end(final int row)
     {
         final int offset = offset(row);

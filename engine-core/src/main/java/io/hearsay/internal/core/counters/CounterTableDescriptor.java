@@ -3,8 +3,9 @@ package io.hearsay.internal.core.counters;
 import org.agrona.BitUtil;
 
 /**
- * Layout of a table of counters: a row for each peer, origin or client, a column for each {@link CounterDescriptor} of
- * that scope. Native byte order. Written by the agent; any process may read it at any time.
+ * Defines the layout of a counter table, which has a row for each peer, origin, member or client and a column for each
+ * {@link CounterDescriptor} of that scope. Fields use native byte order. The agent writes the table, and any process
+ * may read it concurrently.
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
@@ -13,19 +14,19 @@ import org.agrona.BitUtil;
  *  +---------------------------------------------------------------+
  *  |                       number of columns                       |
  *  +---------------------------------------------------------------+
- *  |              id of the first column's counter                ...
+ *  |              ID of the first column's counter                ...
  *  +---------------------------------------------------------------+
  *  |                              ...  to offset 256               |
  *  +---------------------------------------------------------------+
  *  |   rows                                                       ...
  * </pre>
- * A row:
+ * Each row has this layout:
  * <pre>
  *  +---------------------------------------------------------------+
  *  |      version: odd while the row is written, else even         |
  *  |                                                               |
  *  +---------------------------------------------------------------+
- *  |      key: node id of the peer (0 = not heard from yet) or     |
+ *  |      key: node ID of the peer (0 before first contact) or     |
  *  |      of the origin, or number of the client                   |
  *  +---------------------------------------------------------------+
  *  |      length of the label; -1 = the row is free                |
@@ -34,14 +35,14 @@ import org.agrona.BitUtil;
  *  +---------------------------------------------------------------+
  *  |      values, 8 bytes for each column                         ...
  * </pre>
- * A reader copies a row, and trusts the copy if the version was even before and is the same afterwards.
+ * A reader copies a row. The copy is valid if the version was even before copying and is unchanged afterwards.
  */
 public final class CounterTableDescriptor
 {
     public static final int ROW_COUNT_OFFSET = 0;
     public static final int COLUMN_COUNT_OFFSET = ROW_COUNT_OFFSET + Integer.BYTES;
 
-    /** Offset of the id of the first column's counter; the others follow. */
+    /** Offset of the array that contains the counter ID of each column. */
     public static final int COLUMN_IDS_OFFSET = COLUMN_COUNT_OFFSET + Integer.BYTES;
 
     public static final int ROWS_OFFSET = 256;
@@ -51,10 +52,10 @@ public final class CounterTableDescriptor
     public static final int LABEL_LENGTH_OFFSET = KEY_OFFSET + Long.BYTES;
     public static final int LABEL_OFFSET = LABEL_LENGTH_OFFSET + Integer.BYTES;
 
-    /** Longest label: an IPv6 address with scope and port. */
+    /** Maximum label length, which fits an IPv6 address with scope and port. */
     public static final int MAX_LABEL_LENGTH = 60;
 
-    /** Length of the label of a free row. */
+    /** Value of the label length field that marks a row as free. */
     public static final int FREE = -1;
 
     public static final int VALUES_OFFSET = LABEL_OFFSET + MAX_LABEL_LENGTH;

@@ -10,12 +10,12 @@ import org.agrona.concurrent.status.CountersManager;
 import org.agrona.concurrent.status.CountersReader;
 
 /**
- * All counters of one engine: one per {@link CounterDescriptor} of the engine itself, a table for each other scope, and
- * the latency histograms. Written by the agent's thread with ordered writes, read by any.
+ * Provides all counters, counter tables and latency histograms of one engine. The agent thread updates them with
+ * release writes, and any thread may read them.
  */
 public final class EngineCounters implements AutoCloseable
 {
-    /** The type id of a counter is this plus the id of its descriptor. */
+    /** Base that is added to a descriptor's ID to form the Agrona counter type ID. */
     public static final int TYPE_ID_BASE = 1_000;
 
     private static final int[] PACKED_OFFSETS = packedOffsets();
@@ -27,18 +27,18 @@ public final class EngineCounters implements AutoCloseable
     private final LatencyHistogram[] histograms = new LatencyHistogram[LatencyDescriptor.values().length];
     private boolean isClosed;
 
-    /** Allocates all counters, with tables that have no rows. */
+    /** Allocates the engine-wide counters. The counter tables have no rows. */
     public EngineCounters(final CountersManager manager)
     {
         this(manager, new UnsafeBuffer(ByteBuffer.allocateDirect(StatusDescriptor.length(0, 0))), 0, 0);
     }
 
     /**
-     * Allocates all counters where other processes can read them.
+     * Allocates all counters in memory that other processes can read.
      *
-     * @param status     zeroed memory of tables and histograms, of {@link StatusDescriptor#length}.
-     * @param rowCount   rows of each table but that of clients.
-     * @param clientRows rows of the table of clients.
+     * @param status zeroed memory for the tables and histograms, sized by {@link StatusDescriptor#length}.
+     * @param rowCount number of rows in each of the peer, origin and member tables.
+     * @param clientRows number of rows in the client table.
      */
     public EngineCounters(
         final CountersManager manager, final AtomicBuffer status, final int rowCount, final int clientRows)
@@ -47,10 +47,12 @@ public final class EngineCounters implements AutoCloseable
     }
 
     /**
-     * Packs the counters into a fraction of the memory, for many engines in one process. Only this object reads them.
+     * Stores the counters without padding or metadata, which saves memory when one process simulates many engines.
+     * External tools cannot read counters in this layout.
      *
-     * @param values zeroed memory of {@link #packedLength()}.
-     * @param status as above. Engines in one thread may share one without rows, and then share their histograms.
+     * @param values zeroed memory of {@link #packedLength()} bytes.
+     * @param status zeroed memory for the tables and histograms. Engines on the same thread may share this buffer, and
+     *     therefore their histograms, if the tables have no rows.
      */
     public EngineCounters(
         final UnsafeBuffer values, final AtomicBuffer status, final int rowCount, final int clientRows)
@@ -93,7 +95,7 @@ public final class EngineCounters implements AutoCloseable
         }
     }
 
-    /** Memory for counters without a manager. */
+    /** Returns the number of bytes needed to store the counters without padding or metadata. */
     public static int packedLength()
     {
         return CounterDescriptor.of(CounterScope.ENGINE).size() * Long.BYTES;
@@ -142,7 +144,7 @@ public final class EngineCounters implements AutoCloseable
     public void add(final CounterDescriptor descriptor, final long amount)
     {
         final int offset = offsets[descriptor.ordinal()];
-        values.putLongRelease(offset, values.getLong(offset) + amount); // one thread writes
+        values.putLongRelease(offset, values.getLong(offset) + amount); // Each counter has a single writer.
     }
 
     public void set(final CounterDescriptor descriptor, final long value)
@@ -155,7 +157,7 @@ public final class EngineCounters implements AutoCloseable
         return values.getLongVolatile(offsets[descriptor.ordinal()]);
     }
 
-    /** Frees the counters. Idempotent. */
+    /** Frees the counters. Repeated calls have no effect. */
     @Override
     public void close()
     {

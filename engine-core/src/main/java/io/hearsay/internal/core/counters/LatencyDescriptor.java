@@ -1,15 +1,15 @@
 package io.hearsay.internal.core.counters;
 
 /**
- * Every latency histogram. Both compare a sender's clock with this node's, so they are as accurate as the clocks are
- * synchronized. Negative latencies are counted separately.
+ * Declares the latency histograms, all of which are supported metrics. Each sample compares the sender's clock with the
+ * local clock, so accuracy depends on clock synchronization. Negative samples are counted separately.
  */
 public enum LatencyDescriptor
 {
-    HOP(1, "hop", "from a packet's sentAt to its arrival: one hop, all kinds of packets"),
+    HOP(1, "hop", "One-way network latency of all received packets."),
 
     PUBLISH_TO_DELIVER(2, "publish-to-deliver",
-        "from a publisher's sentAt to a client's ring, of messages that came straight from their origin");
+        "Latency from sending to delivery into a client's ring, for messages received directly from their publisher.");
 
     private final int id;
     private final String label;

@@ -10,12 +10,12 @@ import static io.hearsay.internal.core.counters.LatencyHistogramDescriptor.NEGAT
 import org.agrona.concurrent.AtomicBuffer;
 
 /**
- * Counts latencies in buckets ({@link LatencyHistogramDescriptor}), in memory that other processes may read. Allocates
- * nothing.
+ * Records latencies in a shared-memory histogram without allocating. {@link LatencyHistogramDescriptor} defines the
+ * layout and the buckets.
  */
 public final class LatencyHistogram
 {
-    /** A packet may seem to have been sent this much after its arrival although both clocks agree. */
+    /** Negative latencies within this tolerance are recorded as 0 instead of being counted as clock skew. */
     public static final long TOLERANCE_US = 1_000;
 
     private final AtomicBuffer buffer;
@@ -29,8 +29,8 @@ public final class LatencyHistogram
     }
 
     /**
-     * Counts the difference of two clocks. One that is slightly negative counts as 0: a duty cycle reads the clock
-     * once, so the packets that it receives may have been sent after that.
+     * Records a receive time minus a send time. A slightly negative value is recorded as 0, because the engine reads
+     * the clock once per duty cycle and a packet may have been sent after that reading.
      */
     public void record(final long differenceUs)
     {
@@ -43,7 +43,7 @@ public final class LatencyHistogram
         final long valueUs = Math.max(0, differenceUs);
         if (valueUs > maxUs)
         {
-            // before the count, so that nobody reads a count above the largest value
+            // Update the maximum first, so that readers never see a sample that exceeds the maximum.
             maxUs = valueUs;
             buffer.putLongRelease(MAX_OFFSET, valueUs);
         }

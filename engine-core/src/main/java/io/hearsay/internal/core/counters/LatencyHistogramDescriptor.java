@@ -1,18 +1,18 @@
 package io.hearsay.internal.core.counters;
 
 /**
- * Layout of a histogram, and its buckets. Native byte order. Values are microseconds. Up to 32 each has its own bucket;
- * beyond that, each power of two is divided into 16, so a bucket is at most 1/16 wider than its lowest value. The last
- * one takes everything beyond an hour.
+ * Defines the layout and the log-linear buckets of a latency histogram. Fields use native byte order, and values are in
+ * microseconds. Each value below 32 has a separate bucket. Above that, each power of two is divided into 16 buckets,
+ * which limits the relative error to 1/16. The last bucket also counts values that exceed the range.
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
  *  +---------------------------------------------------------------+
- *  |                       id of the histogram                     |
+ *  |                       ID of the histogram                     |
  *  +---------------------------------------------------------------+
  *  |                       number of buckets                       |
  *  +---------------------------------------------------------------+
- *  |            negative ones: the sender's clock is ahead         |
+ *  |            number of negative samples (clock skew)            |
  *  |                                                               |
  *  +---------------------------------------------------------------+
  *  |                          largest value                        |
@@ -46,7 +46,7 @@ public final class LatencyHistogramDescriptor
         return (int)Math.min(bucket, BUCKET_COUNT - 1);
     }
 
-    /** Lowest value of a bucket. {@link #BUCKET_COUNT} gives the end of the last one. */
+    /** Returns the lower bound of a bucket, or the end of the last bucket if passed {@link #BUCKET_COUNT}. */
     public static long lowestOf(final int bucket)
     {
         final int shift = Math.max(0, (bucket >> SUB_BUCKET_BITS) - 1);

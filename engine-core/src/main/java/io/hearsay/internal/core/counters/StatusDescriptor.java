@@ -5,13 +5,14 @@ import java.util.List;
 import org.agrona.BitUtil;
 
 /**
- * Layout of the tables and histograms that an engine shows to other processes: tables of peers, origins, members
- * and clients ({@link CounterTableDescriptor}), then the histograms in the order of {@link LatencyDescriptor}
- * ({@link LatencyHistogramDescriptor}). All tables but that of clients have {@code rowCount} rows.
+ * Defines the layout of the status area that an engine shares with other processes. The peer, origin, member and client
+ * tables ({@link CounterTableDescriptor}) are followed by the histograms ({@link LatencyHistogramDescriptor}) in the
+ * order of {@link LatencyDescriptor}. The client table has {@code clientRows} rows, and the other tables have
+ * {@code rowCount} rows.
  */
 public final class StatusDescriptor
 {
-    /** Scopes with a table, in their order. */
+    /** The scopes that have a counter table, in layout order. */
     public static final List<CounterScope> TABLES =
         List.of(CounterScope.PEER, CounterScope.ORIGIN, CounterScope.MEMBER, CounterScope.CLIENT);
 
@@ -23,7 +24,7 @@ public final class StatusDescriptor
     {
         return switch (scope)
         {
-            case ENGINE -> throw new IllegalArgumentException("there is no table of engines");
+            case ENGINE -> throw new IllegalArgumentException("The ENGINE scope has no counter table.");
             case PEER -> 0;
             case ORIGIN -> tableLength(CounterScope.PEER, rowCount);
             case MEMBER -> tableOffset(CounterScope.ORIGIN, rowCount, clientRows) +
@@ -33,14 +34,14 @@ public final class StatusDescriptor
         };
     }
 
-    /** Offset of the histogram with this ordinal. */
+    /** Returns the offset of a histogram from the start of the status area. */
     public static int histogramOffset(final int index, final int rowCount, final int clientRows)
     {
         return tableOffset(CounterScope.CLIENT, rowCount, clientRows) + tableLength(CounterScope.CLIENT, clientRows) +
             histogramOffset(index);
     }
 
-    /** Offset of the histogram with this ordinal behind the tables. */
+    /** Returns the offset of a histogram from the end of the counter tables. */
     public static int histogramOffset(final int index)
     {
         return index * BitUtil.align(LatencyHistogramDescriptor.LENGTH, BitUtil.CACHE_LINE_LENGTH);

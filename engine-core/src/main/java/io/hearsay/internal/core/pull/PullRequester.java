@@ -25,7 +25,7 @@ import org.agrona.collections.IntArrayQueue;
 
 /**
  * Asks peers for messages that they claim and this node lacks. One peer per origin and one request per peer, so nothing
- * is asked for twice. All requests together ask for at most <code>pullBudget</code> bytes, by estimate.
+ * is asked for twice. All requests together ask for at most {@link #PULL_BUDGET} bytes, by estimate.
  * <p>
  * A request ends when all its messages arrived, when the peer denied it, or at its deadline, which each response
  * restarts. Behind the last message it is short: what is still missing then was lost, or overtaken. A peer that leaves
@@ -33,6 +33,9 @@ import org.agrona.collections.IntArrayQueue;
  */
 public final class PullRequester
 {
+    /** Limit on the estimated size of the responses to all outstanding pull requests, in bytes. */
+    public static final long PULL_BUDGET = 64 * 1024;
+
     private static final int MAX_SESSIONS = 16;
     private static final int MAX_RANGES = 64;
     private static final int MAX_ORIGINS_PER_CYCLE = 64;
@@ -50,7 +53,6 @@ public final class PullRequester
     private final AdvertisedRanges claims;
     private final IntArrayQueue pulled = new IntArrayQueue(Origin.NONE);
     private final Session[] sessions = new Session[MAX_SESSIONS];
-    private final long pullBudget;
     private final long ackTimeoutNs;
     private final int receiveWindow;
     private long outstanding;
@@ -79,7 +81,6 @@ public final class PullRequester
         this.counters = counters;
         this.claims = claims;
         this.reserve = reserve;
-        pullBudget = settings.get(EngineOption.PULL_BUDGET);
         ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
         receiveWindow = settings.getInt(EngineOption.RECEIVE_WINDOW);
     }
@@ -182,7 +183,7 @@ public final class PullRequester
         }
 
         final int waiting = Math.min(pulled.size(), MAX_ORIGINS_PER_CYCLE);
-        for (int i = 0; i < waiting && openSessions < MAX_SESSIONS && outstanding < pullBudget; i++)
+        for (int i = 0; i < waiting && openSessions < MAX_SESSIONS && outstanding < PULL_BUDGET; i++)
         {
             if (!sender.isReady(clock.nowNs()))
             {
@@ -229,7 +230,7 @@ public final class PullRequester
         final Session session = freeSession();
         addRanges(session, origin, peer);
         final int others = Math.min(pulled.size(), MAX_ORIGINS_PER_CYCLE);
-        for (int i = 0; i < others && session.count < MAX_RANGES && session.length < pullBudget - outstanding; i++)
+        for (int i = 0; i < others && session.count < MAX_RANGES && session.length < PULL_BUDGET - outstanding; i++)
         {
             final int index = pulled.pollInt();
             pulled.addInt(index);
@@ -252,7 +253,7 @@ public final class PullRequester
     private boolean hasRoom(final Origin origin)
     {
         final int spare = reserve.lengthBehindNext(origin);
-        roomLength = pullBudget;
+        roomLength = PULL_BUDGET;
         if (log.hasCapacity(MessageLog.MAX_RECORD_LENGTH, spare))
         {
             return true;
@@ -322,7 +323,7 @@ public final class PullRequester
             while (lacking <= end && session.count < MAX_RANGES)
             {
                 final long room =
-                    (Math.min(roomLength, pullBudget - outstanding) - session.length) / entryLength;
+                    (Math.min(roomLength, PULL_BUDGET - outstanding) - session.length) / entryLength;
                 if (room <= 0 && session.count > 0)
                 {
                     return;

@@ -43,7 +43,7 @@ class SettingsTest
     {
         assertTrue(option.key().matches("hearsay\\.[a-z][a-zA-Z]+"), option.key());
         assertFalse(option.explanation().isBlank());
-        assertTrue(option.range().contains(" … "));
+        assertTrue(option.range().contains(" to "));
     }
 
     @Test
@@ -64,7 +64,7 @@ class SettingsTest
         assertEquals(5, settings.getInt(EngineOption.FANOUT));
         assertEquals(20_000_000L, settings.get(EngineOption.ACK_TIMEOUT));
         assertEquals(1 << 20, settings.getInt(EngineOption.LOG_LENGTH));
-        assertEquals(EngineOption.PULL_BUDGET.defaultValue(), settings.get(EngineOption.PULL_BUDGET));
+        assertEquals(EngineOption.PEER_TIMEOUT.defaultValue(), settings.get(EngineOption.PEER_TIMEOUT));
     }
 
     @Test
@@ -73,12 +73,12 @@ class SettingsTest
         final String tooLarge = assertThrows(
             IllegalArgumentException.class,
             () -> new Settings().load(Map.of("hearsay.fanout", "65")::get)).getMessage();
-        assertEquals("hearsay.fanout=65 is not in 1 … 64 (random peers that a push goes to)", tooLarge);
+        assertEquals("hearsay.fanout=65 is invalid: expected 1 to 64. " + EngineOption.FANOUT.explanation(), tooLarge);
 
         final String noTime = assertThrows(
             IllegalArgumentException.class,
             () -> new Settings().load(Map.of("hearsay.ackTimeout", "300")::get)).getMessage();
-        assertTrue(noTime.startsWith("hearsay.ackTimeout=300 is not in 1ms … 1m ("), noTime);
+        assertTrue(noTime.startsWith("hearsay.ackTimeout=300 is invalid: expected 1ms to 1m. "), noTime);
     }
 
     @Test

@@ -13,8 +13,8 @@ import io.hearsay.internal.core.testing.FuzzBytes;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Values as people write them: what is read is what the text says, anything else is a
- * {@link NumberFormatException}, and what is written is read back. An input: the unit, the text.
+ * Checks that parsing an option value returns the correct number or throws {@link NumberFormatException}, and that
+ * formatted values round-trip. The first input byte selects the unit, and the remaining bytes are the text.
  */
 class UnitFuzzer
 {
@@ -54,7 +54,7 @@ class UnitFuzzer
         }
     }
 
-    /** Digits and a factor, in another way. */
+    /** Computes the expected value independently of {@link Unit}. */
     private static BigInteger meant(final Unit unit, final String text)
     {
         final String plain = text.strip();

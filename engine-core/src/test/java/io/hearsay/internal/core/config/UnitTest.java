@@ -61,6 +61,6 @@ class UnitTest
     {
         final NumberFormatException exception =
             assertThrows(NumberFormatException.class, () -> Unit.TIME.parse("soon"));
-        assertEquals("not a time: soon", exception.getMessage());
+        assertEquals("Invalid time value: soon", exception.getMessage());
     }
 }

@@ -32,8 +32,8 @@ class EngineCountersTest
             assertTrue(ids.add(descriptor.id()), descriptor.name());
             assertTrue(labels.add(descriptor.scope() + descriptor.label()), descriptor.name());
             assertTrue(descriptor.label().matches("[a-z]+(-[a-z]+)*"), descriptor.label());
-            assertTrue(descriptor.unit().matches("[a-z]+( or no)?"), descriptor.unit());
-            assertTrue(descriptor.explanation().length() > 5, descriptor.name());
+            assertTrue(descriptor.unit().matches("[a-z]+"), descriptor.unit());
+            assertTrue(descriptor.explanation().matches("[A-Z1].{5,}\\."), descriptor.name());
         }
     }
 

@@ -52,7 +52,7 @@ final class JournalPrinter implements JournalHandler
             final int topic = BatchFlyweight.topic(buffer, offset);
             out.println(isJson ?
                 Json.object(
-                    "position", position, "timeMs", timeMs, "own", isOwn, "origin", origin, "sequence", sequence,
+                    "position", position, "timeMs", timeMs, "local", isOwn, "origin", origin, "sequence", sequence,
                     "topic", topic, "text", text) :
                 position + " " + time(timeMs) + " " + origin + "/" + sequence + (isOwn ? " own" : "") + " topic " +
                 topic + ": " + SafeText.printable(text));

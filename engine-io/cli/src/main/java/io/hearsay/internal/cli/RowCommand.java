@@ -186,7 +186,7 @@ final class RowCommand
             scope == CounterScope.CLIENT ? (Object)row.key() : Amounts.nodeId(row.key()));
         fields.put("label", row.label());
         row.values().forEach((descriptor, value) ->
-            fields.put(descriptor.label(), descriptor.unit().equals("yes or no") ? (Object)(value != 0) : value));
+            fields.put(descriptor.label(), descriptor.unit().equals("boolean") ? (Object)(value != 0) : value));
         return Json.object(fields);
     }
 }

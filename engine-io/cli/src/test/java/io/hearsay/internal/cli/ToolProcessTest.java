@@ -184,7 +184,7 @@ class ToolProcessTest
 
         engine.destroyForcibly().waitFor();
         Await.until(
-            () -> call(0, "stat", "--dir", node()).startsWith("pid " + engine.pid() + " died, last sign of life "),
+            () -> call(0, "stat", "--dir", node()).startsWith("pid " + engine.pid() + " died, last heartbeat "),
             "its death to show");
         for (final String tool : List.of("peers", "origins", "clients", "latency", "errors"))
         {
