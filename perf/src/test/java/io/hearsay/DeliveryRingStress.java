@@ -1,6 +1,6 @@
 package io.hearsay;
 
-import io.hearsay.internal.core.clients.EngineEnd;
+import io.hearsay.internal.core.clients.DeliveryRingWriter;
 import io.hearsay.perf.stress.Slab;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
@@ -39,7 +39,7 @@ public final class DeliveryRingStress
     {
         final ManyToOneRingBuffer ring =
             new ManyToOneRingBuffer(Slab.take(CAPACITY + RingBufferDescriptor.TRAILER_LENGTH));
-        final EngineEnd engine = new EngineEnd(ring);
+        final DeliveryRingWriter engine = new DeliveryRingWriter(ring);
         final DeliveryWalker walker = new DeliveryWalker(ring, this);
         long written;
         long received;
@@ -100,7 +100,7 @@ public final class DeliveryRingStress
         {
             final long sequence = header.sequence();
             final boolean isWhole = header.origin() == ORIGIN && header.topic() == 0 &&
-                length == EngineEnd.PAYLOAD_LENGTH && buffer.getLong(offset) == sequence &&
+                length == DeliveryRingWriter.PAYLOAD_LENGTH && buffer.getLong(offset) == sequence &&
                 sequence % (MESSAGES_PER_RUN + 1) != 0;
             onNext(sequence, isWhole);
             if (isThrowing && sequence % 5 == 0)

@@ -43,7 +43,7 @@ final class AeronSystem implements LoadSystem
     private final InetSocketAddress group;
     private final boolean isMulticast;
 
-    AeronSystem(final LoadSpec spec, final Site site, final Deliveries deliveries)
+    AeronSystem(final LoadSpec spec, final ProcessLayout site, final DeliveryHandler deliveries)
     {
         final int mtu = Integer.parseInt(spec.variant().split(" ")[1]);
         isMulticast = spec.variant().contains(Loopback.MULTICAST);
@@ -69,7 +69,7 @@ final class AeronSystem implements LoadSystem
             {
                 connect(publisher, mtu, site.port(publisher), driverOf);
             }
-            Patience.await(this::areConnected, "all subscribers are connected");
+            StartupWait.await(this::areConnected, "all subscribers are connected");
         }
         catch (final RuntimeException ex)
         {
@@ -93,7 +93,7 @@ final class AeronSystem implements LoadSystem
         };
     }
 
-    private static FragmentHandler handler(final int node, final boolean isFragmented, final Deliveries deliveries)
+    private static FragmentHandler handler(final int node, final boolean isFragmented, final DeliveryHandler deliveries)
     {
         final FragmentHandler handler = (buffer, offset, length, header) -> deliveries.onMessage(node, buffer, offset);
         return isFragmented ? new FragmentAssembler(handler) : handler;

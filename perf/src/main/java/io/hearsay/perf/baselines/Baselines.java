@@ -35,7 +35,7 @@ public final class Baselines
     }
 
     /** Start the nodes of a cluster that belong into this process, and wait until they know all others. */
-    public static LoadSystem start(final LoadSpec spec, final Site site, final Deliveries deliveries)
+    public static LoadSystem start(final LoadSpec spec, final ProcessLayout site, final DeliveryHandler deliveries)
     {
         return switch (spec.system())
         {

@@ -39,7 +39,7 @@ final class HearsaySystem implements LoadSystem
 
     private final List<Node> here = new ArrayList<>();
     private final Node[] nodes;
-    private final Site site;
+    private final ProcessLayout site;
     private final MemoryDirectory directory = MemoryDirectory.create();
     private final boolean isEncrypted;
     private final boolean hasThreads;
@@ -50,7 +50,7 @@ final class HearsaySystem implements LoadSystem
     private final MemberFiles members;
     private final String group;
 
-    HearsaySystem(final LoadSpec spec, final Site site, final Deliveries deliveries)
+    HearsaySystem(final LoadSpec spec, final ProcessLayout site, final DeliveryHandler deliveries)
     {
         this.site = site;
         nodes = new Node[spec.nodes()];
@@ -75,7 +75,7 @@ final class HearsaySystem implements LoadSystem
                 }
             }
             here.forEach((node) -> node.engine.discover());
-            Patience.await(this::meet, "all nodes met all others");
+            StartupWait.await(this::meet, "all nodes met all others");
         }
         catch (final RuntimeException ex)
         {
@@ -142,7 +142,7 @@ final class HearsaySystem implements LoadSystem
         private final MessageHandler handler;
         private int cycle;
 
-        Node(final int number, final boolean isReceiver, final Deliveries deliveries)
+        Node(final int number, final boolean isReceiver, final DeliveryHandler deliveries)
         {
             engine = GossipEngine.launch(context(number));
             final ClientContext context = new ClientContext().manualKeepAlive(true);

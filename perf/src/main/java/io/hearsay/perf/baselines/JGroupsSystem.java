@@ -31,7 +31,7 @@ final class JGroupsSystem implements LoadSystem
     private final List<JChannel> channels = new ArrayList<>();
     private final JChannel[] byNode;
 
-    JGroupsSystem(final LoadSpec spec, final Site site, final Deliveries deliveries)
+    JGroupsSystem(final LoadSpec spec, final ProcessLayout site, final DeliveryHandler deliveries)
     {
         byNode = new JChannel[spec.nodes()];
         try
@@ -47,7 +47,7 @@ final class JGroupsSystem implements LoadSystem
                     channel.connect(CLUSTER);
                 }
             }
-            Patience.await(
+            StartupWait.await(
                 () -> channels.stream().allMatch((channel) -> channel.getView().size() == spec.nodes()),
                 "all members are in the view");
         }
@@ -58,7 +58,7 @@ final class JGroupsSystem implements LoadSystem
         }
     }
 
-    private static byte[] stack(final Site site) throws IOException
+    private static byte[] stack(final ProcessLayout site) throws IOException
     {
         try (InputStream stack = JGroupsSystem.class.getResourceAsStream(STACK))
         {
@@ -74,9 +74,9 @@ final class JGroupsSystem implements LoadSystem
     {
         private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
         private final int number;
-        private final Deliveries deliveries;
+        private final DeliveryHandler deliveries;
 
-        Node(final int number, final Deliveries deliveries)
+        Node(final int number, final DeliveryHandler deliveries)
         {
             this.number = number;
             this.deliveries = deliveries;

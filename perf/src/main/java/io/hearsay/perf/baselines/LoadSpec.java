@@ -21,7 +21,7 @@ public record LoadSpec(
     int publishers,
     int size,
     Placement placement,
-    Idling idling,
+    IdleMode idling,
     int capacity) implements Serializable
 {
     /** Shortest message: the rig writes a header of this length into each. */

@@ -66,7 +66,7 @@ final class Loopback
     }
 
     /** A multicast group that all processes of a cluster agree on. */
-    static InetSocketAddress group(final Site site)
+    static InetSocketAddress group(final ProcessLayout site)
     {
         final int port = site.isOneProcess() ? freePort() : site.port(0);
         return new InetSocketAddress(

@@ -26,7 +26,7 @@ final class NioReceiver implements Agent, AutoCloseable
     private final DatagramChannel channel;
     private final int node;
     private final int size;
-    private final Deliveries deliveries;
+    private final DeliveryHandler deliveries;
 
     /** Counts the datagrams of each publisher in <code>reads</code>, where its sender looks. */
     NioReceiver(
@@ -34,7 +34,7 @@ final class NioReceiver implements Agent, AutoCloseable
         final InetSocketAddress local,
         final int size,
         final List<Position> reads,
-        final Deliveries deliveries)
+        final DeliveryHandler deliveries)
     {
         this.node = node;
         this.size = size;

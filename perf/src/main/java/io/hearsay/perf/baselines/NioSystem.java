@@ -26,7 +26,7 @@ final class NioSystem implements LoadSystem
     /** Null without multicast. */
     private final InetSocketAddress group;
 
-    NioSystem(final LoadSpec spec, final Site site, final Deliveries deliveries)
+    NioSystem(final LoadSpec spec, final ProcessLayout site, final DeliveryHandler deliveries)
     {
         receivers = new NioReceiver[spec.nodes()];
         senders = new NioSender[spec.publishers()];
@@ -55,7 +55,8 @@ final class NioSystem implements LoadSystem
         }
     }
 
-    private NioReceiver receiver(final LoadSpec spec, final Site site, final int node, final Deliveries deliveries)
+    private NioReceiver receiver(
+        final LoadSpec spec, final ProcessLayout site, final int node, final DeliveryHandler deliveries)
     {
         final List<Position> reads =
             IntStream.range(0, spec.publishers()).mapToObj((publisher) -> window.read(node, publisher)).toList();
@@ -63,7 +64,7 @@ final class NioSystem implements LoadSystem
             node, group == null ? Loopback.address(site.port(node)) : group, spec.size(), reads, deliveries);
     }
 
-    private NioSender sender(final LoadSpec spec, final Site site, final int publisher)
+    private NioSender sender(final LoadSpec spec, final ProcessLayout site, final int publisher)
     {
         final List<NioSender.Target> targets = new ArrayList<>();
         for (int node = 0; node < spec.nodes(); node++)

@@ -25,7 +25,7 @@ final class NioWindow implements AutoCloseable
     private final MappedByteBuffer file;
     private final UnsafeBuffer buffer;
 
-    NioWindow(final LoadSpec spec, final Site site)
+    NioWindow(final LoadSpec spec, final ProcessLayout site)
     {
         publishers = spec.publishers();
         final int length = spec.nodes() * publishers * CountersReader.COUNTER_LENGTH;

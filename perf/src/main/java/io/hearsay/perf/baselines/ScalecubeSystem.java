@@ -35,7 +35,7 @@ final class ScalecubeSystem implements LoadSystem
     private long sinceNs;
     private long lastReceived;
 
-    ScalecubeSystem(final LoadSpec spec, final Site site, final Deliveries deliveries)
+    ScalecubeSystem(final LoadSpec spec, final ProcessLayout site, final DeliveryHandler deliveries)
     {
         if (!site.isOneProcess())
         {
@@ -52,7 +52,7 @@ final class ScalecubeSystem implements LoadSystem
                 nodes.add(node);
                 clusters.add(start(node, intervalMs));
             }
-            Patience.await(
+            StartupWait.await(
                 () -> clusters.stream().allMatch((cluster) -> cluster.otherMembers().size() == spec.nodes() - 1),
                 "all members know all others");
         }
@@ -87,9 +87,9 @@ final class ScalecubeSystem implements LoadSystem
         private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
         private final AtomicLong received = new AtomicLong();
         private final int number;
-        private final Deliveries deliveries;
+        private final DeliveryHandler deliveries;
 
-        Node(final int number, final Deliveries deliveries)
+        Node(final int number, final DeliveryHandler deliveries)
         {
             this.number = number;
             this.deliveries = deliveries;

@@ -40,7 +40,7 @@ public class OriginsGrowthBenchmark
     @Param({"1", "10", "100", "1000", "10000"})
     public int origins;
 
-    private Inbound inbound;
+    private ReceiveFixture inbound;
     private long[] nextSequences;
     private int nextOrigin;
 
@@ -48,7 +48,7 @@ public class OriginsGrowthBenchmark
     @Setup
     public void setUp()
     {
-        inbound = new Inbound(PEERS, new Settings().set(EngineOption.MAX_ORIGINS, MAX_ORIGINS));
+        inbound = new ReceiveFixture(PEERS, new Settings().set(EngineOption.MAX_ORIGINS, MAX_ORIGINS));
         nextSequences = new long[origins];
         for (int i = 0; i < origins; i++)
         {

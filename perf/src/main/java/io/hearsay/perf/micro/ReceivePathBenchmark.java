@@ -38,13 +38,13 @@ public class ReceivePathBenchmark
     @State(Scope.Thread)
     public static class Receiver
     {
-        private Inbound inbound;
+        private ReceiveFixture inbound;
 
         /** Meet the peers, and fill the log. */
         @Setup
         public void setUp()
         {
-            inbound = new Inbound(PEERS, new Settings());
+            inbound = new ReceiveFixture(PEERS, new Settings());
             inbound.agent().fillLog(DrivenAgent.PACKED, inbound::receivePacked);
         }
 
@@ -64,13 +64,13 @@ public class ReceivePathBenchmark
         @Param({"64", "1000", "10000"})
         public int peers;
 
-        private Inbound inbound;
+        private ReceiveFixture inbound;
 
         /** Meet the peers, and fill the log. */
         @Setup
         public void setUp()
         {
-            inbound = new Inbound(peers, new Settings().set(EngineOption.FULL_MESH_MAX_PEERS, 0));
+            inbound = new ReceiveFixture(peers, new Settings().set(EngineOption.FULL_MESH_MAX_PEERS, 0));
             inbound.agent().fillLog(DrivenAgent.PACKED, inbound::receivePacked);
         }
 

@@ -11,7 +11,7 @@ import io.hearsay.perf.baselines.Baselines;
 import io.hearsay.perf.baselines.LoadSpec;
 import io.hearsay.perf.baselines.MemoryDirectory;
 import io.hearsay.perf.baselines.Placement;
-import io.hearsay.perf.baselines.Site;
+import io.hearsay.perf.baselines.ProcessLayout;
 
 /**
  * A cluster in child processes: one for all nodes, or one per node. One thread measures; {@link #close()} may come from
@@ -37,9 +37,9 @@ final class Cluster implements AutoCloseable
         allFlags.addAll(directory.flags());
         try
         {
-            for (final Site site : sites())
+            for (final ProcessLayout site : sites())
             {
-                children.add(ChildJvm.start(allFlags, LoadChild.class, Packed.pack(spec), Packed.pack(site)));
+                children.add(ChildJvm.start(allFlags, LoadChild.class, TextCodec.pack(spec), TextCodec.pack(site)));
             }
         }
         catch (final IOException ex)
@@ -49,16 +49,16 @@ final class Cluster implements AutoCloseable
         }
     }
 
-    private List<Site> sites()
+    private List<ProcessLayout> sites()
     {
         if (spec.placement() != Placement.PROCESS_EACH)
         {
-            return List.of(Site.ONE_PROCESS);
+            return List.of(ProcessLayout.ONE_PROCESS);
         }
 
         final int[] ports = Baselines.freePorts(spec.nodes());
         return IntStream.range(0, spec.nodes())
-            .mapToObj((node) -> new Site(node, ports, directory.path().toString()))
+            .mapToObj((node) -> new ProcessLayout(node, ports, directory.path().toString()))
             .toList();
     }
 
@@ -82,8 +82,8 @@ final class Cluster implements AutoCloseable
         ask(children, "settle " + patienceNs + ' ' + counts);
         final long[] offered = Stream.of(counts.split(" ")).mapToLong(Long::parseLong).toArray();
         ask(children, "tell " + counts).stream()
-            .map((answer) -> Packed.unpack(Figures.class, answer))
-            .reduce(Figures::plus).orElseThrow()
+            .map((answer) -> TextCodec.unpack(LoadResult.class, answer))
+            .reduce(LoadResult::plus).orElseThrow()
             .addTo(row, spec.nodes(), offered, startNs);
     }
 

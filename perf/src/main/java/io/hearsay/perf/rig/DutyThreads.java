@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
-import io.hearsay.perf.baselines.Idling;
+import io.hearsay.perf.baselines.IdleMode;
 import io.hearsay.perf.baselines.Placement;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.IdleStrategy;
@@ -24,7 +24,7 @@ final class DutyThreads implements AutoCloseable
     private volatile boolean isRunning = true;
 
     /** Each group of agents gets a thread; empty groups and null agents are skipped. */
-    DutyThreads(final List<List<Agent>> groups, final Idling idling)
+    DutyThreads(final List<List<Agent>> groups, final IdleMode idling)
     {
         for (final List<Agent> group : groups)
         {

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.hearsay.perf.baselines.Baselines;
-import io.hearsay.perf.baselines.Idling;
+import io.hearsay.perf.baselines.IdleMode;
 import io.hearsay.perf.baselines.LoadSpec;
 import io.hearsay.perf.baselines.Placement;
 
@@ -101,7 +101,7 @@ public final class HeadToHeadRig implements Rig
             options.number("publishers", 1),
             size,
             isOne ? Placement.named(options.text("placement", "app|engines")) : Placement.PROCESS_EACH,
-            Idling.named(options.text("idle", isOne ? "spinning" : "yielding")),
+            IdleMode.named(options.text("idle", isOne ? "spinning" : "yielding")),
             options.number("capacity", 1 << 26));
     }
 }

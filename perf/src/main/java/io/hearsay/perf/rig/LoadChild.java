@@ -7,25 +7,25 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.hearsay.perf.baselines.LoadSpec;
-import io.hearsay.perf.baselines.Site;
+import io.hearsay.perf.baselines.ProcessLayout;
 
 /**
- * Main class of a child process that has the nodes of a {@link Crew}. It answers
+ * Main class of a child process that has the nodes of a {@link LoadDriver}. It answers
  * <ul>
  * <li><code>start</code> once its nodes know all others; all processes are to be asked at the same time,</li>
  * <li><code>prepare MEASUREMENT RATE</code>,</li>
  * <li><code>publish START_NS DURATION_NS</code> with the messages that each publisher here offered,</li>
  * <li><code>settle PATIENCE_NS OFFERED …</code>, with a count for every publisher of the cluster,</li>
- * <li><code>tell OFFERED …</code> with its {@link Figures}.</li>
+ * <li><code>tell OFFERED …</code> with its {@link LoadResult}.</li>
  * </ul>
  */
 final class LoadChild implements AutoCloseable
 {
     private final LoadSpec spec;
-    private final Site site;
-    private Crew crew;
+    private final ProcessLayout site;
+    private LoadDriver crew;
 
-    private LoadChild(final LoadSpec spec, final Site site)
+    private LoadChild(final LoadSpec spec, final ProcessLayout site)
     {
         this.spec = spec;
         this.site = site;
@@ -35,7 +35,7 @@ final class LoadChild implements AutoCloseable
     public static void main(final String[] args) throws IOException
     {
         try (LoadChild child =
-            new LoadChild(Packed.unpack(LoadSpec.class, args[0]), Packed.unpack(Site.class, args[1])))
+            new LoadChild(TextCodec.unpack(LoadSpec.class, args[0]), TextCodec.unpack(ProcessLayout.class, args[1])))
         {
             ChildJvm.serve(child::answer);
         }
@@ -49,7 +49,7 @@ final class LoadChild implements AutoCloseable
         final long[] numbers = Stream.of(words).skip(1).mapToLong(Long::parseLong).toArray();
         switch (words[0])
         {
-            case "start" -> crew = new Crew(spec, site);
+            case "start" -> crew = new LoadDriver(spec, site);
             case "prepare" -> crew.prepare((int)numbers[0], (int)numbers[1]);
             case "publish" ->
             {
@@ -58,7 +58,7 @@ final class LoadChild implements AutoCloseable
             case "settle" -> crew.settle(numbers[0], Arrays.copyOfRange(numbers, 1, numbers.length));
             case "tell" ->
             {
-                return Packed.pack(crew.figures(numbers));
+                return TextCodec.pack(crew.figures(numbers));
             }
             default -> throw new IllegalArgumentException("unknown question: " + question);
         }

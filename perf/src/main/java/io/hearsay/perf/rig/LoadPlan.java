@@ -101,8 +101,8 @@ record LoadPlan(List<Integer> rates, int measureMs, int warmUpMs, int patienceMs
             "lost %.0f, dup %.0f",
             round, spec.system(), spec.variant(), spec.nodes(), spec.size(),
             rate == Pacing.PING_PONG ? "in turn" : rate + "/s",
-            row.figure(Figures.THROUGHPUT), row.figure(Figures.MEDIAN), row.figure(Figures.PROCESSOR_TIME),
-            row.figure(Figures.PROCESSORS), row.figure(Figures.ALLOCATED), row.figure(Figures.LOST),
-            row.figure(Figures.DUPLICATES));
+            row.figure(LoadResult.THROUGHPUT), row.figure(LoadResult.MEDIAN), row.figure(LoadResult.PROCESSOR_TIME),
+            row.figure(LoadResult.PROCESSORS), row.figure(LoadResult.ALLOCATED), row.figure(LoadResult.LOST),
+            row.figure(LoadResult.DUPLICATES));
     }
 }

@@ -16,14 +16,14 @@ final class Publisher implements Agent
     private static final int BURST = 64;
 
     private final LoadSystem system;
-    private final Ledger ledger;
+    private final DeliveryTracker ledger;
     private final int node;
     private final UnsafeBuffer message;
     private volatile Order order;
     private Order current;
     private long sequence;
 
-    Publisher(final LoadSystem system, final Ledger ledger, final int node, final int size)
+    Publisher(final LoadSystem system, final DeliveryTracker ledger, final int node, final int size)
     {
         this.system = system;
         this.ledger = ledger;

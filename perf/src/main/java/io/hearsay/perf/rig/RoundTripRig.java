@@ -5,7 +5,7 @@ import java.io.PrintStream;
 import java.util.List;
 
 import io.hearsay.perf.baselines.Baselines;
-import io.hearsay.perf.baselines.Idling;
+import io.hearsay.perf.baselines.IdleMode;
 import io.hearsay.perf.baselines.LoadSpec;
 import io.hearsay.perf.baselines.Placement;
 
@@ -37,7 +37,7 @@ public final class RoundTripRig implements Rig
             PATIENCE_MS,
             List.of());
         final int size = options.number("size", 64);
-        final Idling idling = Idling.named(options.text("idle", "spinning"));
+        final IdleMode idling = IdleMode.named(options.text("idle", "spinning"));
         for (int round = 1; round <= options.number("rounds", 3); round++)
         {
             for (final String system : options.texts("systems", "hearsay,aeron-mdc,nio"))

@@ -41,7 +41,7 @@ public final class ScaleRig implements Rig
             out.printf(
                 Locale.ROOT,
                 "%d nodes, expected without loss: push (Pittel) %.1f rounds, push-pull (Karp et al.) %.1f rounds%n",
-                size, Expectation.pushRounds(size), Expectation.pushPullRounds(size));
+                size, GossipModel.pushRounds(size), GossipModel.pushPullRounds(size));
             for (final int loss : losses)
             {
                 for (int seed = 1; seed <= runs; seed++)
@@ -62,7 +62,7 @@ public final class ScaleRig implements Rig
     private static Row row(final int size, final int loss, final int seed)
     {
         final long startNs = System.nanoTime();
-        final Infection.Figures figures = infect(size, loss, Dissemination.HEARSAY, seed);
+        final BroadcastSimulation.Figures figures = infect(size, loss, Dissemination.HEARSAY, seed);
         return new Row()
             .of("nodes", size)
             .of("loss", loss + " %")
@@ -75,10 +75,10 @@ public final class ScaleRig implements Rig
             .figure("seconds to simulate", (System.nanoTime() - startNs) / SECOND_NS);
     }
 
-    private static Infection.Figures infect(
+    private static BroadcastSimulation.Figures infect(
         final int size, final int loss, final Dissemination dissemination, final long seed)
     {
-        try (Infection infection = new Infection(size, loss / PERCENT, dissemination, seed))
+        try (BroadcastSimulation infection = new BroadcastSimulation(size, loss / PERCENT, dissemination, seed))
         {
             return infection.run();
         }
@@ -86,7 +86,7 @@ public final class ScaleRig implements Rig
 
     private static String chart(final int size, final int loss)
     {
-        final InfectionChart chart = new InfectionChart(size, loss / PERCENT);
+        final CoverageChart chart = new CoverageChart(size, loss / PERCENT);
         for (final Dissemination dissemination : Dissemination.values())
         {
             chart.add(dissemination.title(), infect(size, loss, dissemination, 1));

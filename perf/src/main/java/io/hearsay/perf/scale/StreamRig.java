@@ -29,7 +29,7 @@ public final class StreamRig implements Rig
         final long durationNs = TimeUnit.MILLISECONDS.toNanos(options.number("ms", 1_000));
         for (final int rate : options.numbers("rate", "100,1000,10000"))
         {
-            results.add(new Stream(
+            results.add(new StreamSimulation(
                 options.number("nodes", 300),
                 options.number("origins", 100),
                 options.number("length", 100),

@@ -8,7 +8,7 @@ import io.hearsay.internal.core.counters.CounterTable;
 import io.hearsay.internal.core.counters.LatencyHistogram;
 import io.hearsay.internal.core.counters.LatencyHistogramDescriptor;
 import io.hearsay.internal.core.counters.StatusDescriptor;
-import io.hearsay.internal.core.counters.Tables;
+import io.hearsay.internal.core.counters.StatusWriters;
 import io.hearsay.perf.stress.Slab;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.openjdk.jcstress.annotations.Actor;
@@ -37,7 +37,7 @@ public final class StatusRowStress
     static class Row
     {
         private final UnsafeBuffer buffer = Slab.take(StatusDescriptor.tableLength(SCOPE, 1));
-        final CounterTable table = Tables.table(buffer, SCOPE, 1);
+        final CounterTable table = StatusWriters.table(buffer, SCOPE, 1);
         final StatusTableReader reader = new StatusTableReader(buffer, SCOPE, 1);
         volatile boolean isLookedAt;
 
@@ -158,7 +158,7 @@ public final class StatusRowStress
     public static class Histogram
     {
         private final UnsafeBuffer buffer = Slab.take(LatencyHistogramDescriptor.LENGTH);
-        private final LatencyHistogram histogram = Tables.histogram(buffer);
+        private final LatencyHistogram histogram = StatusWriters.histogram(buffer);
 
         @Actor
         public void engine()

@@ -13,12 +13,12 @@ class LoadSpecTest
         assertThrows(IllegalArgumentException.class, () -> spec(3, 4, 64));
         assertThrows(IllegalArgumentException.class, () -> spec(3, 1, 15));
         assertThrows(IllegalArgumentException.class, () -> Placement.named("nowhere"));
-        assertThrows(IllegalArgumentException.class, () -> Idling.named("dreaming"));
+        assertThrows(IllegalArgumentException.class, () -> IdleMode.named("dreaming"));
         assertThrows(IllegalArgumentException.class, () -> Baselines.variants("carrier-pigeon"));
     }
 
     private static LoadSpec spec(final int nodes, final int publishers, final int size)
     {
-        return new LoadSpec("one", "two", nodes, publishers, size, Placement.ALL, Idling.SPINNING, 1);
+        return new LoadSpec("one", "two", nodes, publishers, size, Placement.ALL, IdleMode.SPINNING, 1);
     }
 }

@@ -9,14 +9,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 class NioWindowTest
 {
-    private final LoadSpec spec = new LoadSpec("nio", "8192", 3, 2, 16, Placement.PROCESS_EACH, Idling.BACKOFF, 1);
+    private final LoadSpec spec = new LoadSpec("nio", "8192", 3, 2, 16, Placement.PROCESS_EACH, IdleMode.BACKOFF, 1);
 
     @Test
     void shouldTellAnotherProcessWhatWasRead(@TempDir final Path directory)
     {
         final int[] ports = {1, 2, 3};
-        try (NioWindow sender = new NioWindow(spec, new Site(1, ports, directory.toString()));
-            NioWindow receiver = new NioWindow(spec, new Site(2, ports, directory.toString())))
+        try (NioWindow sender = new NioWindow(spec, new ProcessLayout(1, ports, directory.toString()));
+            NioWindow receiver = new NioWindow(spec, new ProcessLayout(2, ports, directory.toString())))
         {
             receiver.read(2, 1).setRelease(5);
 
@@ -29,7 +29,7 @@ class NioWindowTest
     @Test
     void shouldKeepApartWhatIsInOneProcess()
     {
-        try (NioWindow window = new NioWindow(spec, Site.ONE_PROCESS))
+        try (NioWindow window = new NioWindow(spec, ProcessLayout.ONE_PROCESS))
         {
             window.read(2, 1).setRelease(7);
 

@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.hearsay.internal.core.testing.Await;
-import io.hearsay.perf.baselines.Idling;
+import io.hearsay.perf.baselines.IdleMode;
 import io.hearsay.perf.baselines.Placement;
 import org.agrona.concurrent.Agent;
 import org.junit.jupiter.api.Test;
@@ -64,7 +64,7 @@ class DutyThreadsTest
                 return "second";
             }
         };
-        try (DutyThreads threads = new DutyThreads(List.of(engines, List.of(second)), Idling.BACKOFF))
+        try (DutyThreads threads = new DutyThreads(List.of(engines, List.of(second)), IdleMode.BACKOFF))
         {
             Await.until(() -> isEnded(threads), "the failure is told");
             assertEquals(

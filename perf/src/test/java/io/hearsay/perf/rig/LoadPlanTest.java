@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-import io.hearsay.perf.baselines.Idling;
+import io.hearsay.perf.baselines.IdleMode;
 import io.hearsay.perf.baselines.LoadSpec;
 import io.hearsay.perf.baselines.Placement;
 import org.junit.jupiter.api.Tag;
@@ -43,10 +43,10 @@ class LoadPlanTest
         assertEquals(List.of("flood", 200), results.rows().stream().map((row) -> row.what().get("rate")).toList());
         for (final Row row : results.rows())
         {
-            assertEquals(0, row.figure(Figures.LOST), row::toString);
-            assertEquals(0, row.figure(Figures.DUPLICATES), row::toString);
-            assertTrue(row.figure(Figures.THROUGHPUT) > 0, row::toString);
-            assertTrue(row.figure(Figures.MEDIAN) > 0, row::toString);
+            assertEquals(0, row.figure(LoadResult.LOST), row::toString);
+            assertEquals(0, row.figure(LoadResult.DUPLICATES), row::toString);
+            assertTrue(row.figure(LoadResult.THROUGHPUT) > 0, row::toString);
+            assertTrue(row.figure(LoadResult.MEDIAN) > 0, row::toString);
         }
     }
 
@@ -61,10 +61,10 @@ class LoadPlanTest
 
         final Row row = results.rows().get(0);
         assertEquals("ping-pong", row.what().get("rate"));
-        assertEquals(0, row.figure(Figures.LOST), row::toString);
+        assertEquals(0, row.figure(LoadResult.LOST), row::toString);
         // One message is in flight at a time.
-        assertTrue(row.figure(Figures.THROUGHPUT) * row.figure("p50 µs") < 2, row::toString);
-        assertTrue(row.figure(Figures.MEDIAN) > 0, row::toString);
+        assertTrue(row.figure(LoadResult.THROUGHPUT) * row.figure("p50 µs") < 2, row::toString);
+        assertTrue(row.figure(LoadResult.MEDIAN) > 0, row::toString);
     }
 
     @Tag("long")
@@ -77,7 +77,7 @@ class LoadPlanTest
         final String system, final String variant, final int capacity, final String error)
     {
         final LoadSpec spec =
-            new LoadSpec(system, variant, 2, 1, 64, Placement.PROCESS_EACH, Idling.BACKOFF, capacity);
+            new LoadSpec(system, variant, 2, 1, 64, Placement.PROCESS_EACH, IdleMode.BACKOFF, capacity);
 
         new LoadPlan(List.of(0), 1, 0, 1, List.of("-Xms16m", "-Xmx32m")).run(spec, 1, results, out);
 
@@ -107,7 +107,7 @@ class LoadPlanTest
             HeadToHeadRig.specs(new RigOptions(Map.of("systems", "nio", "processes", "each")::get)).get(0);
 
         assertEquals(Placement.PROCESS_EACH, spec.placement());
-        assertEquals(Idling.YIELDING, spec.idling());
+        assertEquals(IdleMode.YIELDING, spec.idling());
         assertThrows(
             IllegalArgumentException.class,
             () -> HeadToHeadRig.specs(new RigOptions(Map.of("processes", "many")::get)));

@@ -72,7 +72,8 @@ class RegressionRigTest
         assertEquals(2.99, Comparison.parseThroughput("header\n" + VALID + "| M/s |\n"));
 
         final LoadSpec spec = HeadToHeadRig.specs(new RigOptions(name -> null)).get(0);
-        final Row row = new Row().figure(Figures.THROUGHPUT, 2.1).figure(Figures.LOST, 0).figure(Figures.DUPLICATES, 0);
+        final Row row =
+            new Row().figure(LoadResult.THROUGHPUT, 2.1).figure(LoadResult.LOST, 0).figure(LoadResult.DUPLICATES, 0);
         assertEquals(2.1, Comparison.parseThroughput(LoadPlan.progress(spec, 1, Pacing.FLOOD, row)));
     }
 

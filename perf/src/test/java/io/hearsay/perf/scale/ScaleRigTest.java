@@ -48,8 +48,8 @@ class ScaleRigTest
     @Test
     void shouldReachEverybodyInTheSameWayForTheSameSeed()
     {
-        final Infection.Figures one = run();
-        final Infection.Figures other = run();
+        final BroadcastSimulation.Figures one = run();
+        final BroadcastSimulation.Figures other = run();
 
         assertEquals(NODES - 1, one.reachedNs().length);
         assertTrue(one.copies() >= 1, "copies a node: " + one.copies());
@@ -59,9 +59,9 @@ class ScaleRigTest
         assertEquals(Double.POSITIVE_INFINITY, one.roundTrips(1, NODES));
     }
 
-    private static Infection.Figures run()
+    private static BroadcastSimulation.Figures run()
     {
-        try (Infection infection = new Infection(NODES, 0.05, Dissemination.HEARSAY, 7))
+        try (BroadcastSimulation infection = new BroadcastSimulation(NODES, 0.05, Dissemination.HEARSAY, 7))
         {
             return infection.run();
         }
@@ -70,7 +70,7 @@ class ScaleRigTest
     @Test
     void shouldCompareWithTheLiterature()
     {
-        assertEquals(16.9, Expectation.pushRounds(1_000), 0.05);
-        assertEquals(8.2, Expectation.pushPullRounds(1_000), 0.05);
+        assertEquals(16.9, GossipModel.pushRounds(1_000), 0.05);
+        assertEquals(8.2, GossipModel.pushPullRounds(1_000), 0.05);
     }
 }

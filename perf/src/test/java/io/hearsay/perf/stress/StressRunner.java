@@ -30,7 +30,7 @@ public final class StressRunner
     private enum Group
     {
         /** Files, threads, or a close that takes its millisecond. */
-        LIFE(".*\\.\\w*LifeStress\\..*", 4, 4),
+        LIFE(".*\\.\\w*LifecycleStress\\..*", 4, 4),
 
         /** An engine each. */
         ENGINE(".*\\.\\w*EngineStress\\..*", 1, 1),

@@ -13,12 +13,12 @@
  * StatusRowStress.Written                    a row not looked at twice; no odd version while it is written
  * StatusRowStress.FreedAndTaken              a row freed without that
  * StatusRowStress.Histogram                  a value counted before it is the largest (a defect that this found)
- * UseCountLifeStress.UseAndClose             a look before the count; memory freed without a look at the count
- * UseCountLifeStress.CloseAndClose           memory freed by each who finds nobody in
- * UseCountLifeStress.ExitElsewhereAndClose   uses that end in another thread counted without an atomic instruction
- * ConnectionLifeStress.*AndClose             files unmapped without a look at the count; a beat without a use
- * ConnectionLifeStress.CloseByBoth           the state told before its reason
- * ConnectionLifeStress.CommitAndSilence      a commit that does not look whether the engine let go
+ * UseCountLifecycleStress.UseAndClose             a look before the count; memory freed without a look at the count
+ * UseCountLifecycleStress.CloseAndClose           memory freed by each who finds nobody in
+ * UseCountLifecycleStress.ExitElsewhereAndClose   uses that end in another thread counted without an atomic instruction
+ * ConnectionLifecycleStress.*AndClose             files unmapped without a look at the count; a beat without a use
+ * ConnectionLifecycleStress.CloseByBoth           the state told before its reason
+ * ConnectionLifecycleStress.CommitAndSilence      a commit that does not look whether the engine let go
  * CloseEngineStress.OfferAndEngineClose      what is lost counted before the client is told (a defect that this found)
  * CloseEngineStress.*                        the engine's memory freed by the thread that closes it
  * </pre>

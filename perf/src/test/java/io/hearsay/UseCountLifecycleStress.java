@@ -11,9 +11,9 @@ import org.openjdk.jcstress.infra.results.II_Result;
 /**
  * Memory that is freed by a close from any thread: nobody touches it after that, and it is freed once.
  */
-public final class UseCountLifeStress
+public final class UseCountLifecycleStress
 {
-    private UseCountLifeStress()
+    private UseCountLifecycleStress()
     {
     }
 

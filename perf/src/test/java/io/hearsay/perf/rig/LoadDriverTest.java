@@ -3,10 +3,10 @@ package io.hearsay.perf.rig;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.perf.baselines.Idling;
+import io.hearsay.perf.baselines.IdleMode;
 import io.hearsay.perf.baselines.LoadSpec;
 import io.hearsay.perf.baselines.Placement;
-import io.hearsay.perf.baselines.Site;
+import io.hearsay.perf.baselines.ProcessLayout;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,7 +18,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Each system starts three nodes and accounts for every message, in a flood and at a pace.
  */
 @Tag("long")
-class CrewTest
+class LoadDriverTest
 {
     private static final int FLOOD_COUNT = 500;
     private static final int PACED_COUNT = 100;
@@ -39,8 +39,8 @@ class CrewTest
         final String system, final String variant, final String placement, final int publishers, final int size)
     {
         final LoadSpec spec = new LoadSpec(
-            system, variant, 3, publishers, size, Placement.named(placement), Idling.BACKOFF, FLOOD_COUNT);
-        try (Crew crew = new Crew(spec, Site.ONE_PROCESS))
+            system, variant, 3, publishers, size, Placement.named(placement), IdleMode.BACKOFF, FLOOD_COUNT);
+        try (LoadDriver crew = new LoadDriver(spec, ProcessLayout.ONE_PROCESS))
         {
             // A flood ends when as many messages are sent as can be counted.
             final long floodNs = crew.prepare(1, Pacing.FLOOD);
@@ -50,14 +50,14 @@ class CrewTest
         }
     }
 
-    private static void requireAll(final Crew crew, final long startNs, final long[] offered, final long count)
+    private static void requireAll(final LoadDriver crew, final long startNs, final long[] offered, final long count)
     {
         assertTrue(Arrays.stream(offered).allMatch((each) -> each == count), Arrays.toString(offered));
         crew.settle(PATIENCE_NS, offered);
         final Row row = new Row();
         crew.figures(offered).addTo(row, 3, offered, startNs);
-        assertEquals(0, row.figure(Figures.LOST), row::toString);
-        assertEquals(0, row.figure(Figures.DUPLICATES), row::toString);
-        assertTrue(row.figure(Figures.THROUGHPUT) > 0, row::toString);
+        assertEquals(0, row.figure(LoadResult.LOST), row::toString);
+        assertEquals(0, row.figure(LoadResult.DUPLICATES), row::toString);
+        assertTrue(row.figure(LoadResult.THROUGHPUT) > 0, row::toString);
     }
 }

@@ -9,13 +9,13 @@ import java.io.Serializable;
  * @param ports     UDP ports of all nodes; empty if all nodes are here and find free ports themselves.
  * @param directory shared by all processes of the cluster; null if there is one process.
  */
-public record Site(int node, int[] ports, String directory) implements Serializable
+public record ProcessLayout(int node, int[] ports, String directory) implements Serializable
 {
     /** In place of a node: all are here. */
     public static final int ALL_NODES = -1;
 
     /** All nodes are in this process. */
-    public static final Site ONE_PROCESS = new Site(ALL_NODES, new int[0], null);
+    public static final ProcessLayout ONE_PROCESS = new ProcessLayout(ALL_NODES, new int[0], null);
 
     /** Whether all nodes are in this process. */
     public boolean isOneProcess()

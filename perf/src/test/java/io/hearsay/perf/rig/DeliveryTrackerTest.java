@@ -2,16 +2,16 @@ package io.hearsay.perf.rig;
 
 import java.util.Arrays;
 
-import io.hearsay.perf.baselines.Idling;
+import io.hearsay.perf.baselines.IdleMode;
 import io.hearsay.perf.baselines.LoadSpec;
 import io.hearsay.perf.baselines.Placement;
-import io.hearsay.perf.baselines.Site;
+import io.hearsay.perf.baselines.ProcessLayout;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-class LedgerTest
+class DeliveryTrackerTest
 {
     private static final int NODES = 3;
     private static final int PUBLISHERS = 2;
@@ -19,14 +19,14 @@ class LedgerTest
     private static final int OFFSET = 8;
     private static final int NUMBER = 255;
 
-    private final Ledger ledger = new Ledger(
-        new LoadSpec("one", "two", NODES, PUBLISHERS, LoadSpec.MIN_SIZE, Placement.ALL, Idling.BACKOFF, 128),
-        Site.ONE_PROCESS);
+    private final DeliveryTracker ledger = new DeliveryTracker(
+        new LoadSpec("one", "two", NODES, PUBLISHERS, LoadSpec.MIN_SIZE, Placement.ALL, IdleMode.BACKOFF, 128),
+        ProcessLayout.ONE_PROCESS);
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[OFFSET + LoadSpec.MIN_SIZE]);
     private final UnsafeBuffer message = new UnsafeBuffer(buffer, OFFSET, LoadSpec.MIN_SIZE);
     private final long[] offered = {COUNT, COUNT};
 
-    LedgerTest()
+    DeliveryTrackerTest()
     {
         ledger.prepare(NUMBER, 0);
     }

@@ -8,7 +8,7 @@ import java.util.Locale;
  * A chart (SVG) of the share of nodes that a message has reached against time, with a curve for each
  * {@link Dissemination}.
  */
-final class InfectionChart
+final class CoverageChart
 {
     private static final int WIDTH = 960;
     private static final int HEIGHT = 540;
@@ -27,17 +27,17 @@ final class InfectionChart
     private final double loss;
     private final List<Curve> curves = new ArrayList<>();
 
-    private record Curve(String title, Infection.Figures figures)
+    private record Curve(String title, BroadcastSimulation.Figures figures)
     {
     }
 
-    InfectionChart(final int nodeCount, final double loss)
+    CoverageChart(final int nodeCount, final double loss)
     {
         this.nodeCount = nodeCount;
         this.loss = loss;
     }
 
-    void add(final String title, final Infection.Figures figures)
+    void add(final String title, final BroadcastSimulation.Figures figures)
     {
         curves.add(new Curve(title, figures));
     }
@@ -68,7 +68,8 @@ final class InfectionChart
     {
         final long[] last = curves.stream().mapToLong(curve -> last(curve.figures.reachedNs())).sorted().toArray();
         final double shown = last[Math.max(0, last.length - 2)];
-        return Math.max(1, (int)Math.ceil(shown / Infection.ROUND_TRIP_NS / TICK_ROUND_TRIPS)) * TICK_ROUND_TRIPS;
+        return Math.max(1,
+            (int)Math.ceil(shown / BroadcastSimulation.ROUND_TRIP_NS / TICK_ROUND_TRIPS)) * TICK_ROUND_TRIPS;
     }
 
     private static long last(final long[] ascending)
@@ -100,7 +101,7 @@ final class InfectionChart
 
     private void curve(final StringBuilder svg, final int index, final int maxRoundTrips)
     {
-        final Infection.Figures figures = curves.get(index).figures;
+        final BroadcastSimulation.Figures figures = curves.get(index).figures;
         final String colour = COLOURS[index % COLOURS.length];
         svg.append(String.format(
             Locale.ROOT, "<polyline fill=\"none\" stroke=\"%s\" stroke-width=\"3\" points=\"%.1f,%.1f",
@@ -108,7 +109,7 @@ final class InfectionChart
         final long[] reachedNs = figures.reachedNs();
         for (int i = 0; i < reachedNs.length; i++)
         {
-            final double roundTrips = (double)reachedNs[i] / Infection.ROUND_TRIP_NS;
+            final double roundTrips = (double)reachedNs[i] / BroadcastSimulation.ROUND_TRIP_NS;
             final boolean isBeyond = roundTrips > maxRoundTrips;
             if (isBeyond || i + 1 == reachedNs.length || reachedNs[i] != reachedNs[i + 1])
             {

@@ -7,12 +7,12 @@ import java.util.function.BooleanSupplier;
 /**
  * Waits for a cluster to come up, with a deadline.
  */
-final class Patience
+final class StartupWait
 {
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
     private static final long LOOK_NS = TimeUnit.MICROSECONDS.toNanos(20);
 
-    private Patience()
+    private StartupWait()
     {
     }
 

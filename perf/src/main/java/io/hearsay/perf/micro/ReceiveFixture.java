@@ -8,7 +8,7 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 /**
  * An agent to which up to seven of its peers push in turn, with a log that has wrapped.
  */
-final class Inbound
+final class ReceiveFixture
 {
     private static final int PUSHING_PEERS = 7;
 
@@ -18,7 +18,7 @@ final class Inbound
     private int nextPeer;
     private long receivedCount;
 
-    Inbound(final int peerCount, final Settings settings)
+    ReceiveFixture(final int peerCount, final Settings settings)
     {
         agent = new DrivenAgent(peerCount, settings);
         single = new BenchmarkPeers.Push[Math.min(PUSHING_PEERS, peerCount)];

@@ -20,7 +20,7 @@ import org.HdrHistogram.Histogram;
  * A steady stream of messages from many origins through a cluster of real agents in virtual time, and what a message
  * costs. Deterministic for a seed. One thread.
  */
-final class Stream
+final class StreamSimulation
 {
     private static final long SECOND_NS = 1_000_000_000;
     private static final long WARM_UP_NS = SECOND_NS;
@@ -40,16 +40,18 @@ final class Stream
     private long backPressured;
     private long untilNs;
 
-    Stream(final int nodeCount, final int originCount, final int messageLength, final double loss, final long seed)
+    StreamSimulation(
+        final int nodeCount, final int originCount, final int messageLength, final double loss, final long seed)
     {
         this.nodeCount = nodeCount;
         this.messageLength = messageLength;
         random = new SplittableRandom(seed);
         cluster = new SimulatedCluster(seed)
             .link(SimulatedLink.LAN
-                .withDelay(Infection.ROUND_TRIP_NS / 2, Infection.ROUND_TRIP_NS * 11 / 20).withLoss(loss))
-            .dutyCycle(Infection.ROUND_TRIP_NS / 5)
-            .busyCycle(Infection.ROUND_TRIP_NS / 100)
+                .withDelay(BroadcastSimulation.ROUND_TRIP_NS / 2, BroadcastSimulation.ROUND_TRIP_NS * 11 / 20)
+                .withLoss(loss))
+            .dutyCycle(BroadcastSimulation.ROUND_TRIP_NS / 5)
+            .busyCycle(BroadcastSimulation.ROUND_TRIP_NS / 100)
             .set(EngineOption.LOG_LENGTH, LOG_LENGTH)
             .set(EngineOption.MAX_ORIGINS, 4L * nodeCount)
             .set(EngineOption.TABLE_LENGTH, 1 << 20)
@@ -102,8 +104,8 @@ final class Stream
             .figure("datagrams", (countsAfter[1] - counts[1]) / perNodeAndMessage)
             .figure("syncs", (countsAfter[2] - counts[2]) / perNodeAndMessage)
             .figure("bytes", (countsAfter[3] - counts[3]) / perNodeAndMessage)
-            .figure("p50 (RTT)", latencies.getValueAtPercentile(50) / (double)Infection.ROUND_TRIP_NS)
-            .figure("p99 (RTT)", latencies.getValueAtPercentile(99) / (double)Infection.ROUND_TRIP_NS)
+            .figure("p50 (RTT)", latencies.getValueAtPercentile(50) / (double)BroadcastSimulation.ROUND_TRIP_NS)
+            .figure("p99 (RTT)", latencies.getValueAtPercentile(99) / (double)BroadcastSimulation.ROUND_TRIP_NS)
             .figure("refused offers", backPressured)
             .figure("missing", offered * watchers.size() - received);
     }

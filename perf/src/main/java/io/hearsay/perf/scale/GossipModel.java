@@ -3,9 +3,9 @@ package io.hearsay.perf.scale;
 /**
  * Expected spread of random gossip in a complete graph, with one call per node and round, and without loss.
  */
-final class Expectation
+final class GossipModel
 {
-    private Expectation()
+    private GossipModel()
     {
     }
 

@@ -5,9 +5,9 @@ import org.agrona.concurrent.AtomicBuffer;
 /**
  * The engine's end of tables and histograms for those who stress their readers, which are in another package.
  */
-public final class Tables
+public final class StatusWriters
 {
-    private Tables()
+    private StatusWriters()
     {
     }
 

@@ -15,9 +15,9 @@ import java.util.zip.InflaterInputStream;
  * Objects as one compressed word of text, for the way between this process and its children. Ten million delivered
  * messages, a bit each, take two kilobytes.
  */
-final class Packed
+final class TextCodec
 {
-    private Packed()
+    private TextCodec()
     {
     }
 

@@ -3,29 +3,29 @@ package io.hearsay.perf.rig;
 import java.util.Arrays;
 import java.util.stream.Stream;
 
-import io.hearsay.perf.baselines.Deliveries;
+import io.hearsay.perf.baselines.DeliveryHandler;
 import io.hearsay.perf.baselines.LoadSpec;
-import io.hearsay.perf.baselines.Site;
+import io.hearsay.perf.baselines.ProcessLayout;
 import org.HdrHistogram.Histogram;
 import org.agrona.DirectBuffer;
 
 /**
  * Counts what the nodes of this process deliver, by publisher; a node's own messages do not count. Threads as in
- * {@link Tally}.
+ * {@link DeliveryCounter}.
  */
-final class Ledger implements Deliveries
+final class DeliveryTracker implements DeliveryHandler
 {
-    private final Tally[][] tallies;
+    private final DeliveryCounter[][] tallies;
     private final int publishers;
 
-    Ledger(final LoadSpec spec, final Site site)
+    DeliveryTracker(final LoadSpec spec, final ProcessLayout site)
     {
         publishers = spec.publishers();
-        tallies = new Tally[spec.nodes()][];
+        tallies = new DeliveryCounter[spec.nodes()][];
         for (int node = 0; node < tallies.length; node++)
         {
-            tallies[node] = new Tally[site.has(node) ? publishers : 0];
-            Arrays.setAll(tallies[node], (publisher) -> new Tally(spec.capacity()));
+            tallies[node] = new DeliveryCounter[site.has(node) ? publishers : 0];
+            Arrays.setAll(tallies[node], (publisher) -> new DeliveryCounter(spec.capacity()));
         }
     }
 
@@ -49,7 +49,7 @@ final class Ledger implements Deliveries
     long received(final int node)
     {
         long sum = 0;
-        for (final Tally tally : tallies[node])
+        for (final DeliveryCounter tally : tallies[node])
         {
             sum += tally.received();
         }
@@ -60,7 +60,7 @@ final class Ledger implements Deliveries
     /** Deliveries of all nodes here so far. Any thread. */
     long received()
     {
-        return tallies().mapToLong(Tally::received).sum();
+        return tallies().mapToLong(DeliveryCounter::received).sum();
     }
 
     /** Deliveries that the nodes here owe for what each publisher offered. */
@@ -80,13 +80,13 @@ final class Ledger implements Deliveries
 
     long duplicates()
     {
-        return tallies().mapToLong(Tally::duplicates).sum();
+        return tallies().mapToLong(DeliveryCounter::duplicates).sum();
     }
 
     Histogram latencies()
     {
-        final Histogram sum = Tally.newHistogram();
-        tallies().map(Tally::latencies).forEach(sum::add);
+        final Histogram sum = DeliveryCounter.newHistogram();
+        tallies().map(DeliveryCounter::latencies).forEach(sum::add);
         return sum;
     }
 
@@ -121,7 +121,7 @@ final class Ledger implements Deliveries
         return bits;
     }
 
-    private Stream<Tally> tallies()
+    private Stream<DeliveryCounter> tallies()
     {
         return Arrays.stream(tallies).flatMap(Arrays::stream);
     }

@@ -2,7 +2,7 @@ package io.hearsay;
 
 import java.nio.ByteBuffer;
 
-import io.hearsay.internal.core.clients.EngineEnd;
+import io.hearsay.internal.core.clients.DeliveryRingWriter;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.shm.ClientFileDescriptor;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -19,11 +19,11 @@ import org.openjdk.jcstress.infra.results.II_Result;
  * when it is gone would bring down the JVM, which is an error of the test. What was accepted is there for the engine,
  * and it is told once that the client goes.
  */
-public final class ConnectionLifeStress
+public final class ConnectionLifecycleStress
 {
     private static final int SMALL = 64;
 
-    private ConnectionLifeStress()
+    private ConnectionLifecycleStress()
     {
     }
 
@@ -142,7 +142,7 @@ public final class ConnectionLifeStress
 
         public PollAndClose()
         {
-            final EngineEnd engine = new EngineEnd(stressed.delivery());
+            final DeliveryRingWriter engine = new DeliveryRingWriter(stressed.delivery());
             long written = 0;
             int count = 1;
             while (count > 0)

@@ -17,7 +17,7 @@ import org.agrona.collections.IntArrayList;
  * One message in a cluster of real agents in virtual time: when each node accepts it, and at what cost. Deterministic
  * for a seed. One thread.
  */
-final class Infection implements AutoCloseable
+final class BroadcastSimulation implements AutoCloseable
 {
     /** A round trip: one way takes 0.5 to 0.55 of it. */
     static final long ROUND_TRIP_NS = 10_000_000;
@@ -54,7 +54,7 @@ final class Infection implements AutoCloseable
     }
 
     /** Starts a cluster and waits until its membership has converged. */
-    Infection(
+    BroadcastSimulation(
         final int nodeCount, final double loss, final Dissemination dissemination, final long seed)
     {
         this.nodeCount = nodeCount;

@@ -1,9 +1,9 @@
 package io.hearsay.perf.rig;
 
-import io.hearsay.perf.baselines.Idling;
+import io.hearsay.perf.baselines.IdleMode;
 import io.hearsay.perf.baselines.LoadSpec;
 import io.hearsay.perf.baselines.Placement;
-import io.hearsay.perf.baselines.Site;
+import io.hearsay.perf.baselines.ProcessLayout;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /**
  * Three processes deliver what two of them publish, and each counts for itself.
  */
-class FiguresTest
+class LoadResultTest
 {
     private static final int NODES = 3;
     private static final int COUNT = 100;
@@ -23,12 +23,13 @@ class FiguresTest
     private final long[] offered = {COUNT, COUNT};
     private final UnsafeBuffer message = new UnsafeBuffer(new byte[LoadSpec.MIN_SIZE]);
     private final LoadSpec spec =
-        new LoadSpec("one", "two", NODES, 2, 16, Placement.PROCESS_EACH, Idling.YIELDING, COUNT);
+        new LoadSpec("one", "two", NODES, 2, 16, Placement.PROCESS_EACH, IdleMode.YIELDING, COUNT);
 
     /** Through the text that goes from one process to another. */
-    private Figures told(final int node, final long lostSequence, final long lastNs, final double datagrams)
+    private LoadResult told(final int node, final long lostSequence, final long lastNs, final double datagrams)
     {
-        final Ledger ledger = new Ledger(spec, new Site(node, new int[]{1, 2, 3}, "somewhere"));
+        final DeliveryTracker ledger =
+            new DeliveryTracker(spec, new ProcessLayout(node, new int[]{1, 2, 3}, "somewhere"));
         ledger.prepare(MEASUREMENT, 0);
         for (int publisher = 0; publisher < offered.length; publisher++)
         {
@@ -42,7 +43,7 @@ class FiguresTest
             }
         }
         assertEquals((node < offered.length ? 1 : 2) * COUNT, ledger.owed(offered));
-        return Packed.unpack(Figures.class, Packed.pack(new Figures(
+        return TextCodec.unpack(LoadResult.class, TextCodec.pack(new LoadResult(
             lastNs, ledger.received(), ledger.duplicates(), ledger.delivered(offered), ledger.latencies(),
             100 + node, 50, 3, datagrams, 2_000)));
     }
@@ -64,14 +65,14 @@ class FiguresTest
 
         // A different message is lost at each receiver of the first publisher.
         final double everywhere = 2 * COUNT - 2;
-        assertEquals(2, row.figure(Figures.LOST));
-        assertEquals(0, row.figure(Figures.DUPLICATES));
-        assertEquals(everywhere, row.figure(Figures.THROUGHPUT), 1e-9);
-        assertEquals(150 / everywhere, row.figure(Figures.PROCESSOR_TIME));
-        assertEquals(150 / 102.0, row.figure(Figures.PROCESSORS));
-        assertEquals(9 / everywhere, row.figure(Figures.ALLOCATED));
+        assertEquals(2, row.figure(LoadResult.LOST));
+        assertEquals(0, row.figure(LoadResult.DUPLICATES));
+        assertEquals(everywhere, row.figure(LoadResult.THROUGHPUT), 1e-9);
+        assertEquals(150 / everywhere, row.figure(LoadResult.PROCESSOR_TIME));
+        assertEquals(150 / 102.0, row.figure(LoadResult.PROCESSORS));
+        assertEquals(9 / everywhere, row.figure(LoadResult.ALLOCATED));
         assertEquals(60 / everywhere, row.figure("datagrams"));
-        assertTrue(row.figure(Figures.MEDIAN) > 0);
+        assertTrue(row.figure(LoadResult.MEDIAN) > 0);
     }
 
     @Test

@@ -19,7 +19,7 @@ import org.HdrHistogram.Histogram;
  * @param datagrams  sent, NaN if the system does not tell.
  * @param bytes      in these datagrams, NaN if the system does not tell.
  */
-record Figures(
+record LoadResult(
     long lastNs,
     long received,
     long duplicates,
@@ -42,7 +42,7 @@ record Figures(
     private static final double MICROSECOND_NS = 1e3;
 
     /** Both processes together. */
-    Figures plus(final Figures other)
+    LoadResult plus(final LoadResult other)
     {
         final long[][] both = new long[delivered.length][];
         for (int publisher = 0; publisher < both.length; publisher++)
@@ -55,7 +55,7 @@ record Figures(
         }
         final Histogram sum = latencies.copy();
         sum.add(other.latencies);
-        return new Figures(
+        return new LoadResult(
             lastNs - other.lastNs > 0 ? lastNs : other.lastNs,
             received + other.received,
             duplicates + other.duplicates,

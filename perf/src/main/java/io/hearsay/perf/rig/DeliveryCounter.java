@@ -11,7 +11,7 @@ import org.HdrHistogram.Histogram;
  * thread delivers. Another one prepares it while nothing is in flight, and reads it after the last delivery; only
  * {@link #received()} may be read at any time. Allocates nothing while it counts.
  */
-final class Tally
+final class DeliveryCounter
 {
     private static final long MAX_LATENCY_NS = TimeUnit.SECONDS.toNanos(60);
     private static final int DIGITS = 3;
@@ -23,7 +23,7 @@ final class Tally
     private long sampleMask;
     private long duplicates;
 
-    Tally(final int capacity)
+    DeliveryCounter(final int capacity)
     {
         seen = new long[(capacity - 1 >>> 6) + 1];
     }

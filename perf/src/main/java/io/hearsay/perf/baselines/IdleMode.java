@@ -14,7 +14,7 @@ import org.agrona.concurrent.YieldingIdleStrategy;
  * Idle strategy of the rig's threads, the same for all systems. JGroups and scalecube have threads of their own, which
  * block.
  */
-public enum Idling
+public enum IdleMode
 {
     /** Try again at once. */
     SPINNING(() -> BusySpinIdleStrategy.INSTANCE),
@@ -27,7 +27,7 @@ public enum Idling
 
     private final Supplier<IdleStrategy> strategy;
 
-    Idling(final Supplier<IdleStrategy> strategy)
+    IdleMode(final Supplier<IdleStrategy> strategy)
     {
         this.strategy = strategy;
     }
@@ -39,7 +39,7 @@ public enum Idling
     }
 
     /** Find a strategy by its name in lower case. */
-    public static Idling named(final String label)
+    public static IdleMode named(final String label)
     {
         return Arrays.stream(values())
             .filter((idling) -> idling.name().equalsIgnoreCase(label))

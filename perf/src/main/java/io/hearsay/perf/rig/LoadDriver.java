@@ -8,7 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 import io.hearsay.perf.baselines.Baselines;
 import io.hearsay.perf.baselines.LoadSpec;
 import io.hearsay.perf.baselines.LoadSystem;
-import io.hearsay.perf.baselines.Site;
+import io.hearsay.perf.baselines.ProcessLayout;
 import org.agrona.concurrent.Agent;
 
 /**
@@ -17,29 +17,29 @@ import org.agrona.concurrent.Agent;
  * <p>
  * Latency between processes relies on {@link System#nanoTime()} being one clock for the whole machine, as on Linux.
  */
-final class Crew implements AutoCloseable
+final class LoadDriver implements AutoCloseable
 {
     private static final long LOOK_NS = TimeUnit.MICROSECONDS.toNanos(500);
     private static final long PUBLISHING_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
 
     private final LoadSpec spec;
-    private final Site site;
-    private final Ledger ledger;
+    private final ProcessLayout site;
+    private final DeliveryTracker ledger;
     private final LoadSystem system;
     private final List<Publisher> publishers = new ArrayList<>();
     private final DutyThreads threads;
     private int measurement;
     private int rate;
-    private Usage before;
-    private Usage after;
+    private ResourceUsage before;
+    private ResourceUsage after;
     private long lastNs;
 
     /** Start the nodes, and wait until they know all others. */
-    Crew(final LoadSpec spec, final Site site)
+    LoadDriver(final LoadSpec spec, final ProcessLayout site)
     {
         this.spec = spec;
         this.site = site;
-        ledger = new Ledger(spec, site);
+        ledger = new DeliveryTracker(spec, site);
         system = Baselines.start(spec, site, ledger);
         final List<Agent> applications = new ArrayList<>();
         final List<Agent> engines = new ArrayList<>();
@@ -69,7 +69,7 @@ final class Crew implements AutoCloseable
         measurement = nextMeasurement;
         rate = nextRate;
         ledger.prepare(measurement, rate == Pacing.FLOOD ? Publisher.FLOOD_SAMPLE_MASK : 0);
-        before = Usage.now(system);
+        before = ResourceUsage.now(system);
         return before.wallNs();
     }
 
@@ -117,15 +117,15 @@ final class Crew implements AutoCloseable
                 lastNs = System.nanoTime();
             }
         }
-        after = Usage.now(system);
+        after = ResourceUsage.now(system);
     }
 
-    Figures figures(final long[] offered)
+    LoadResult figures(final long[] offered)
     {
         threads.requireHealth();
         // A process that expects nothing does not know when the last delivery was made.
         final boolean isOwed = site.isOneProcess() || ledger.owed(offered) > 0;
-        return new Figures(
+        return new LoadResult(
             isOwed ? lastNs : before.wallNs(),
             ledger.received(),
             ledger.duplicates(),

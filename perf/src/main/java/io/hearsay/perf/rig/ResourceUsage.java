@@ -17,13 +17,13 @@ import io.hearsay.perf.baselines.LoadSystem;
  * @param datagrams sent by the system, NaN if it does not tell.
  * @param bytes     of these, NaN if it does not tell.
  */
-record Usage(long wallNs, long cpuNs, Map<Long, Long> allocated, double datagrams, double bytes)
+record ResourceUsage(long wallNs, long cpuNs, Map<Long, Long> allocated, double datagrams, double bytes)
 {
     private static final OperatingSystemMXBean SYSTEM =
         ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
     private static final ThreadMXBean THREADS = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
 
-    static Usage now(final LoadSystem system)
+    static ResourceUsage now(final LoadSystem system)
     {
         final long[] ids = THREADS.getAllThreadIds();
         final long[] bytes = THREADS.getThreadAllocatedBytes(ids);
@@ -36,12 +36,12 @@ record Usage(long wallNs, long cpuNs, Map<Long, Long> allocated, double datagram
             }
         }
 
-        return new Usage(
+        return new ResourceUsage(
             System.nanoTime(), SYSTEM.getProcessCpuTime(), allocated, system.datagrams(), system.bytes());
     }
 
     /** Bytes that all threads which are still alive have allocated since an earlier moment. */
-    long allocatedSince(final Usage before)
+    long allocatedSince(final ResourceUsage before)
     {
         return allocated.entrySet().stream()
             .mapToLong((thread) -> Math.max(0, thread.getValue() - before.allocated.getOrDefault(thread.getKey(), 0L)))

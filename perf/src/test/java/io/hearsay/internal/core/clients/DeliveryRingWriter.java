@@ -8,7 +8,7 @@ import org.agrona.concurrent.ringbuffer.RingBuffer;
 /**
  * The engine's end of a delivery ring for those who stress the client's, which is in another package. One thread.
  */
-public final class EngineEnd
+public final class DeliveryRingWriter
 {
     /** Payload of each message: its sequence. */
     public static final int PAYLOAD_LENGTH = Long.BYTES;
@@ -25,7 +25,7 @@ public final class EngineEnd
      *
      * @param ring that nobody else writes.
      */
-    public EngineEnd(final RingBuffer ring)
+    public DeliveryRingWriter(final RingBuffer ring)
     {
         this.ring = new DeliveryRing(ring);
     }
