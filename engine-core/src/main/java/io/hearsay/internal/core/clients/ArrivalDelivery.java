@@ -9,7 +9,9 @@ import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Delivers messages in the order of arrival: a cursor over the log. */
+/**
+ * Delivers messages to a client in arrival order by advancing a cursor through the log.
+ */
 final class ArrivalDelivery implements Delivery
 {
     private final MessageLog log;
@@ -23,12 +25,15 @@ final class ArrivalDelivery implements Delivery
     private final long attachedAt;
     private final DeliveryLatency latency;
 
-    /** Messages of the record at the cursor that are delivered already. */
+    /** Number of messages already delivered from the record at the cursor. */
     private int passedCount;
 
     /**
-     * @param attachedAt position from which on the client has already seen moved records.
-     * @param start      position of the first record to deliver.
+     * Creates a delivery and registers its cursor with the log.
+     *
+     * @param attachedAt the log position at which the client attached. Records relocated beyond this position are
+     *     duplicates and are skipped.
+     * @param start the position of the first record to deliver.
      */
     ArrivalDelivery(
         final CycleClock clock,

@@ -14,42 +14,35 @@ import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.Shortage;
 import io.hearsay.internal.core.node.Topology;
-import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.pull.OrderReserve;
 import io.hearsay.internal.core.push.Publisher;
-import io.hearsay.internal.core.replication.TablePublisher;
-import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.rings.RingReader;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.MessageJournal;
-import io.hearsay.internal.core.table.TableWriter;
-import io.hearsay.internal.core.wire.BatchFlyweight;
-import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.ErrorHandler;
-import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.ControlledMessageHandler;
+import org.agrona.concurrent.ControlledMessageHandler.Action;
 
 /**
- * One attached client: publishes its offers, delivers accepted messages, and closes it if the log waits for it too
- * long. Nothing that the client writes is trusted; its cost is bounded by its rings and by the limits per cycle.
+ * Manages one attached client: delivers messages to it, drives its {@link ClientPublication}, and disconnects it if it
+ * blocks the log for too long. Data written by the client is untrusted, and the work per duty cycle is bounded.
  */
-final class ClientSession implements ControlledMessageHandler
+final class ClientSession
 {
     private static final int RECORDS_PER_CYCLE = 256;
     private static final int OPEN = -1;
 
-    /** Time to commit a claim that is open when the engine leaves. */
+    /** Time that a client has to commit an open claim when the engine shuts down. */
     private static final long LAST_CLAIM_NS = 10 * CycleClock.MS_NS;
 
-    /** Number of corrupt clients that are named in errors, so that clients cannot fill the log of distinct errors. */
+    /** Limits how many corrupt clients are logged with their ID, so that clients cannot fill the distinct error log. */
     private static final int MAX_NAMED = 20;
 
     private static final long NO_POSITION = -1;
 
     private final CycleClock clock;
     private final LocalNode localNode;
-    private final Topology topology;
     private final MessageStore store;
     private final MessageLog log;
     private final MessageJournal journal;
@@ -57,36 +50,27 @@ final class ClientSession implements ControlledMessageHandler
     private final Settings settings;
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
-    private final Publisher publisher;
     private final ClientPort port;
     private final MemberSource members;
-    private final RingReader publication;
+    private final RingReader reader;
     private final ReceiptMarks receipts;
-    private final FragmentedPublication longMessage;
+    private final ClientPublication publication;
     private final TopicFilter topics;
     private final JournalCursor journalCursor;
-    private final int publishLimit;
     private final Stall stall;
 
-    /** The client keeps reading the journal, and gets only gaps here. */
+    /** True if the client tails the journal, so its ring only carries gaps and membership events. */
     private final boolean followsJournal;
 
-    /** The client reads the journal, and gets nothing here until it asks for live messages. */
+    /** True while the client replays the journal. Nothing is delivered until it requests live messages. */
     private boolean isReplaying;
 
-    /** Null while nothing is delivered. */
+    /** The ring and the member feed are null while the client is publish-only or replaying. */
     private DeliveryRing ring;
     private MemberFeed memberFeed;
 
     private Delivery delivery;
     private long claimTimeoutNs;
-    /** Node that the message being read is for, if it is for one. */
-    private long to;
-
-    /** There was no room for the second part of the next message. */
-    private boolean isHalfPublished;
-    private boolean isTableWrite;
-    private boolean isReceiptFailed;
     private boolean isDetaching;
     private int detachReason;
     private boolean isAbandoned;
@@ -95,11 +79,7 @@ final class ClientSession implements ControlledMessageHandler
     private long claimDeadlineNs;
     private int closeReason = OPEN;
     private int row = CounterTable.NO_ROW;
-    private long published;
     private long delivered;
-    private long refused;
-    private long dropped;
-    private long publishBackPressured;
     private long deliveryBackPressured;
 
     ClientSession(
@@ -120,7 +100,6 @@ final class ClientSession implements ControlledMessageHandler
     {
         this.clock = clock;
         this.localNode = localNode;
-        this.topology = topology;
         this.store = store;
         this.log = store.log();
         this.journal = store.journal();
@@ -128,16 +107,15 @@ final class ClientSession implements ControlledMessageHandler
         this.settings = settings;
         this.counters = counters;
         this.errorHandler = errorHandler;
-        this.publisher = publisher;
-        longMessage = new FragmentedPublication(clock, localNode, publisher, this, longMessages);
         this.port = port;
         this.members = members;
         this.journalCursor = journalCursor;
         claimTimeoutNs = settings.get(EngineOption.CLIENT_LIVENESS_TIMEOUT);
-        publishLimit = settings.getInt(EngineOption.PUBLISH_LIMIT);
         stall = new Stall(claimTimeoutNs, log.capacity());
-        publication = new RingReader(port.publication());
+        reader = new RingReader(port.publication());
         receipts = new ReceiptMarks(publisher.receipts(), port);
+        publication = new ClientPublication(
+            clock, localNode, topology, settings, counters, publisher, longMessages, port, reader, receipts);
         topics = new TopicFilter(port.topics());
         followsJournal = port.replays() && port.follows() && !topics.isEmpty();
         isReplaying = port.replays() && !followsJournal && !topics.isEmpty();
@@ -151,16 +129,16 @@ final class ClientSession implements ControlledMessageHandler
 
     FragmentedPublication longMessage()
     {
-        return longMessage;
+        return publication.longMessage();
     }
 
-    /** Why this session is to be closed, or -1 while it is open. */
+    /** Returns the reason why this session must be closed, or -1 while it is open. */
     int closeReason()
     {
         return closeReason;
     }
 
-    /** Publishes the client's offers. Returns the amount of work done. */
+    /** Publishes messages from the client's publication ring. Returns the amount of work done. */
     int drain()
     {
         if (closeReason != OPEN)
@@ -168,216 +146,19 @@ final class ClientSession implements ControlledMessageHandler
             return 0;
         }
 
-        final long before = longMessage.numberBefore();
-        isReceiptFailed = false;
-        final int count = publication.read(this, publishLimit);
+        final int count = publication.drain();
         if (count == RingReader.CORRUPT)
         {
             onCorrupt();
             return 0;
         }
-        if (count > 0)
-        {
-            receipts.add(
-                isReceiptFailed ? ReceiptMarks.GIVEN_UP : before,
-                publisher.lastNumber(),
-                publication.position());
-        }
 
         return isDetaching ? count + finish() : count;
     }
 
-    @Override
-    public Action onMessage(
-        final int msgTypeId, final MutableDirectBuffer buffer, final int index, final int length)
-    {
-        // read once: the client may change it after the check
-        final int flags = length < PublicationDescriptor.PAYLOAD_OFFSET ?
-            0 : buffer.getInt(index + PublicationDescriptor.FLAGS_OFFSET);
-        final boolean isPointToPoint = (flags & PublicationDescriptor.POINT_TO_POINT) != 0;
-        final int payload = index + PublicationDescriptor.payloadOffset(flags);
-        final int payloadLength = index + length - payload;
-        if (msgTypeId != PublicationDescriptor.MESSAGE_TYPE_ID || payloadLength < 0 ||
-            payloadLength > BatchFlyweight.MAX_PAYLOAD_LENGTH)
-        {
-            return refuse();
-        }
-
-        to = isPointToPoint ? buffer.getLong(payload - PublicationDescriptor.TO_LENGTH) : localNode.id();
-        if ((flags & PublicationDescriptor.FRAGMENT) != 0)
-        {
-            return onPart(buffer, index, payload, payloadLength, flags);
-        }
-        if (payloadLength > BatchFlyweight.MAX_PAYLOAD_LENGTH - publisher.authenticatorLength())
-        {
-            return onUnprovable(buffer, index, payload, payloadLength, flags);
-        }
-
-        if (isPointToPoint && topology.isGone(to))
-        {
-            return publisher.refuse(port.id(), to) ? skip() : onNoRoom(false);
-        }
-
-        final Origin stream = isPointToPoint ? publisher.streamTo(localNode.id(), to) : localNode.origin();
-        final boolean isBestEffort = !isPointToPoint && (flags & PublicationDescriptor.BEST_EFFORT) != 0;
-        return append(stream, buffer, index, payload, payloadLength, isBestEffort) ?
-            onAppended(payloadLength, true) : onNoRoom(isBestEffort);
-    }
-
-    private Action onPart(
-        final MutableDirectBuffer buffer, final int index, final int part, final int partLength, final int flags)
-    {
-        final int length = partLength - FragmentFlyweight.HEADER_LENGTH;
-        final int offset = length > 0 ? FragmentFlyweight.offsetInMessage(buffer, part) : -1;
-        final int messageLength = length > 0 ? FragmentFlyweight.messageLength(buffer, part) : 0;
-        return onPart(buffer, index, part, length, flags, offset, messageLength);
-    }
-
-    /** A message does not fit into a run with its proof: it is published in two parts. */
-    private Action onUnprovable(
-        final MutableDirectBuffer buffer, final int index, final int payload, final int length, final int flags)
-    {
-        final int half = FragmentFlyweight.BYTES_LENGTH;
-        // the record's header, for which the part's is written
-        final int part = payload - FragmentFlyweight.HEADER_LENGTH;
-        final boolean isBegun = isHalfPublished && longMessage.isNext(half, length - half, length);
-        isHalfPublished = false;
-        final Action action = isBegun ? Action.CONTINUE : onPart(buffer, index, part, half, flags, 0, length);
-        if (action != Action.CONTINUE)
-        {
-            return action;
-        }
-
-        final Action last = onPart(buffer, index, part + half, length - half, flags, half, length);
-        isHalfPublished = last == Action.ABORT;
-        return last;
-    }
-
-    /** Parts of a message that is not being published are left over: its beginning was dropped, skipped or refused. */
-    private Action onPart(
-        final MutableDirectBuffer buffer,
-        final int index,
-        final int part,
-        final int length,
-        final int flags,
-        final int offset,
-        final int messageLength)
-    {
-        final boolean isPointToPoint = (flags & PublicationDescriptor.POINT_TO_POINT) != 0;
-        final boolean isBestEffort = !isPointToPoint && (flags & PublicationDescriptor.BEST_EFFORT) != 0;
-        if (!longMessage.isNext(offset, length, messageLength))
-        {
-            longMessage.end();
-            return isBestEffort ? drop() : refuse();
-        }
-
-        if (offset == 0 && !longMessage.begin(isPointToPoint, to) || publisher.isQueueLong())
-        {
-            return Action.ABORT;
-        }
-        if (longMessage.isRefused() || isPointToPoint && offset == 0 && topology.isGone(to))
-        {
-            if (offset == 0 && !publisher.refuse(port.id(), to))
-            {
-                return onNoRoom(false);
-            }
-            longMessage.onPassed(offset, length, messageLength, true);
-            return skip();
-        }
-        final int partLength = FragmentFlyweight.HEADER_LENGTH + length;
-        if (!append(longMessage.stream(), buffer, index, part, partLength, isBestEffort))
-        {
-            return onNoRoom(isBestEffort && offset == 0);
-        }
-
-        longMessage.onAppended(offset, length, messageLength);
-        return onAppended(partLength, offset == 0);
-    }
-
-    private boolean append(
-        final Origin stream,
-        final MutableDirectBuffer buffer,
-        final int index,
-        final int payload,
-        final int payloadLength,
-        final boolean isBestEffort)
-    {
-        final int topic = buffer.getInt(index + PublicationDescriptor.TOPIC_OFFSET);
-        final boolean isAppended = stream != null && !publisher.isLimited() &&
-            publisher.append(stream, port.id(), topic, isBestEffort, buffer, payload, payloadLength);
-        published += isAppended ? 1 : 0;
-        isTableWrite = isAppended && topic == BatchFlyweight.TABLE_TOPIC && !stream.isPointToPoint();
-        return isAppended;
-    }
-
-    private Action onAppended(final int length, final boolean isStart)
-    {
-        return isTableWrite ? storeEntry(length, isStart) : Action.CONTINUE;
-    }
-
-    private Action storeEntry(final int length, final boolean isStart)
-    {
-        final TableWriter.Result result = publisher.storeEntry(length);
-        isReceiptFailed |= result != TableWriter.Result.ACCEPTED;
-        if (port.id() == TablePublisher.ID)
-        {
-            // Peers need this node's member entry even if the local table is full.
-            localNode.onEntryPublished(publisher.lastSequence(), isStart, isStart && publisher.isMemberEntry(length));
-        }
-        else if (result == TableWriter.Result.REJECTED)
-        {
-            publisher.removeLast(length);
-            longMessage.end();
-            published--;
-            return refuse();
-        }
-        return Action.CONTINUE;
-    }
-
-    /** The client was told that the message is undeliverable. */
-    private Action skip()
-    {
-        counters.add(CounterDescriptor.MESSAGES_POINT_TO_POINT, port.id() == TablePublisher.ID ? 0 : 1);
-        published++;
-        return Action.CONTINUE;
-    }
-
-    private Action onNoRoom(final boolean isDroppable)
-    {
-        if (isDroppable && !publisher.isLimited() && port.id() != TablePublisher.ID)
-        {
-            return drop();
-        }
-
-        counters.increment(CounterDescriptor.PUBLISH_BACK_PRESSURED);
-        publishBackPressured++;
-        return Action.ABORT;
-    }
-
-    private Action drop()
-    {
-        counters.increment(CounterDescriptor.BEST_EFFORT_DROPPED);
-        dropped++;
-        return Action.CONTINUE;
-    }
-
-    private Action refuse()
-    {
-        counters.increment(CounterDescriptor.PUBLICATIONS_REJECTED);
-        refused++;
-        isReceiptFailed = true;
-        return Action.CONTINUE;
-    }
-
-    /** Whether the client has offered nothing more that could be read now. */
-    boolean isDrained()
-    {
-        return publication.unread() == 0 || publication.isClaimOpen();
-    }
-
     /**
-     * Delivers accepted messages, and checks whether the log waits for this client for too long. Returns the number of
-     * messages delivered.
+     * Delivers messages and checks whether the client has blocked the log for too long. Returns the number of messages
+     * delivered.
      */
     int deliver()
     {
@@ -389,7 +170,8 @@ final class ClientSession implements ControlledMessageHandler
 
         if ((isReplaying || followsJournal) && journal.isFailed())
         {
-            closeReason = ClientPort.CLOSED_BY_ENGINE; // the client can continue with the journal of the next engine
+            // The client can resume from the journal after the engine restarts.
+            closeReason = ClientPort.CLOSED_BY_ENGINE;
             return 0;
         }
         if (isReplaying && port.isLiveRequested())
@@ -430,8 +212,8 @@ final class ClientSession implements ControlledMessageHandler
     }
 
     /**
-     * Ends deliveries. What the client offered is still published, however long the log or the peers let it wait. Only
-     * a claim that it left open has a deadline.
+     * Stops delivery. Messages that the client has committed are still published, however long back pressure lasts.
+     * Only uncommitted claims time out.
      */
     void detach(final int reason)
     {
@@ -443,7 +225,7 @@ final class ClientSession implements ControlledMessageHandler
         }
     }
 
-    /** The engine leaves: detaches the client, and tells it at once to offer nothing more. */
+    /** Detaches the client because the engine is shutting down, and immediately notifies it to stop publishing. */
     void leave()
     {
         if (!isDetaching)
@@ -455,20 +237,20 @@ final class ClientSession implements ControlledMessageHandler
         detach(ClientPort.CLOSED_BY_ENGINE);
     }
 
-    /** Ends it at once: the engine leaves, and nobody needs what this client offered and has not published. */
+    /** Closes the session immediately and discards its unpublished messages without counting them. */
     void discard()
     {
         final ControlledMessageHandler handler = (typeId, buffer, index, length) -> Action.CONTINUE;
-        while (publication.read(handler, Integer.MAX_VALUE) > 0)
+        while (reader.read(handler, Integer.MAX_VALUE) > 0)
         {
-            // up to the end of the ring, then from its beginning
+            // A read stops at the end of the buffer, so repeat it until the ring is empty.
         }
         close(ClientPort.CLOSED_BY_ENGINE);
     }
 
     /**
-     * The client is dead: detaches it, and skips the claims that it left open at once. One that had detached before is
-     * not counted as silent.
+     * Detaches a dead client and skips its uncommitted claims without waiting. Counts a client timeout unless the
+     * client had already detached.
      */
     void abandon()
     {
@@ -480,7 +262,6 @@ final class ClientSession implements ControlledMessageHandler
         passClaims();
     }
 
-    /** The client wrote invalid data. */
     private void onCorrupt()
     {
         if (closeReason == OPEN)
@@ -489,11 +270,12 @@ final class ClientSession implements ControlledMessageHandler
             counters.increment(CounterDescriptor.CLIENTS_CORRUPT);
             final boolean isNamed = counters.get(CounterDescriptor.CLIENTS_CORRUPT) <= MAX_NAMED;
             errorHandler.onError(new IllegalStateException(
-                (isNamed ? "client " + port.id() : "another client") + ": corrupt ring buffer"));
+                "Disconnected " + (isNamed ? "client " + port.id() : "another client") +
+                ": corrupt ring buffer. Restart the client and check what else writes to its file."));
         }
     }
 
-    /** Takes a row in the table of clients, if one is free. */
+    /** Allocates a row in the client status table, if a row is free. */
     void takeRow()
     {
         final CounterTable table = counters.table(CounterScope.CLIENT);
@@ -504,7 +286,7 @@ final class ClientSession implements ControlledMessageHandler
         }
     }
 
-    /** Updates the row of this client. */
+    /** Writes this client's counters to its status row. */
     void show()
     {
         if (row == CounterTable.NO_ROW || closeReason != OPEN)
@@ -516,13 +298,10 @@ final class ClientSession implements ControlledMessageHandler
         final long position = delivery.cursor().position();
         final boolean isWaiting = !isDetaching && position >= 0;
         table.begin(row, port.id());
-        table.set(row, CounterDescriptor.CLIENT_PUBLISHED, published);
+        publication.writeCounters(table, row);
         table.set(row, CounterDescriptor.CLIENT_DELIVERED, delivered);
-        table.set(row, CounterDescriptor.CLIENT_REJECTED, refused);
-        table.set(row, CounterDescriptor.CLIENT_DROPPED, dropped);
-        table.set(row, CounterDescriptor.CLIENT_PUBLISH_BACK_PRESSURED, publishBackPressured);
         table.set(row, CounterDescriptor.CLIENT_DELIVERY_BACK_PRESSURED, deliveryBackPressured);
-        table.set(row, CounterDescriptor.CLIENT_PUBLICATION_USED, publication.unread());
+        table.set(row, CounterDescriptor.CLIENT_PUBLICATION_USED, reader.unread());
         table.set(row, CounterDescriptor.CLIENT_PUBLICATION_LENGTH, port.publication().capacity());
         table.set(row, CounterDescriptor.CLIENT_DELIVERY_USED, ring == null ? 0 : ring.used());
         table.set(row, CounterDescriptor.CLIENT_DELIVERY_LENGTH, port.delivery().capacity());
@@ -531,14 +310,14 @@ final class ClientSession implements ControlledMessageHandler
         table.end(row);
     }
 
-    /** Releases the client's memory, and counts the offers left in it. */
+    /** Counts the client's unpublished data as abandoned, and releases its memory. */
     void close(final int reason)
     {
         try
         {
             port.onClosing(reason);
             detach(reason);
-            final int unread = publication.unread();
+            final int unread = reader.unread();
             counters.add(CounterDescriptor.PUBLICATIONS_ABANDONED, unread);
             if (reason == ClientPort.CLOSED_BY_ENGINE && unread > 0)
             {
@@ -552,7 +331,7 @@ final class ClientSession implements ControlledMessageHandler
         }
     }
 
-    /** The engine closes: counts the unpublished messages. A ring is read to its end, then from its beginning. */
+    /** Counts the messages left unpublished at shutdown. Two reads are needed if the ring has wrapped. */
     private void abandonMessages()
     {
         final ControlledMessageHandler handler = (msgTypeId, buffer, index, length) ->
@@ -560,9 +339,9 @@ final class ClientSession implements ControlledMessageHandler
             counters.increment(CounterDescriptor.CLOSE_ABANDONED);
             return Action.CONTINUE;
         };
-        if (publication.read(handler, Integer.MAX_VALUE) > 0)
+        if (reader.read(handler, Integer.MAX_VALUE) > 0)
         {
-            publication.read(handler, Integer.MAX_VALUE);
+            reader.read(handler, Integer.MAX_VALUE);
         }
     }
 
@@ -577,7 +356,7 @@ final class ClientSession implements ControlledMessageHandler
         openRing();
         if (followsJournal)
         {
-            // only gaps and membership events, which the journal lacks
+            // Deliver only gaps and membership events, which the journal does not contain.
             return new ArrivalDelivery(
                 clock, log, counters, port, ring, memberFeed, new TopicFilter(new int[0]), head, head);
         }
@@ -593,7 +372,7 @@ final class ClientSession implements ControlledMessageHandler
         ring = new DeliveryRing(port.delivery());
         memberFeed = new MemberFeed(
             clock, localNode, store, peers, settings, members, ring, port.replays() || port.isReattaching());
-        memberFeed.writeUpTo(0, true); // the first poll finds the present members
+        memberFeed.writeUpTo(0, true); // Write the current members now, so that the client's first poll returns them.
     }
 
     void onMemberChange(final MemberChange change)
@@ -617,34 +396,34 @@ final class ClientSession implements ControlledMessageHandler
         }
     }
 
-    /** Skips claims from now on, and ignores later offers, so that this comes to an end. */
+    /** Starts skipping uncommitted claims, and fixes an end position so that later offers cannot delay the close. */
     private void passClaims()
     {
         if (!isAbandoned)
         {
             isAbandoned = true;
-            abandonedEnd = publication.position() + publication.unread();
+            abandonedEnd = reader.position() + reader.unread();
         }
     }
 
-    /** Checks whether all offers of a leaving client are published, and skips claims that will never be committed. */
+    /** Completes a detach once the publication ring is drained, and skips claims that have timed out. */
     private int finish()
     {
-        if (publication.unread() == 0 || isAbandoned && publication.position() - abandonedEnd >= 0)
+        if (reader.unread() == 0 || isAbandoned && reader.position() - abandonedEnd >= 0)
         {
-            // while the engine leaves, a client still hears which of its messages every node has
+            // During shutdown, keep the session open while its messages can still be confirmed.
             final boolean isWaiting = detachReason == ClientPort.CLOSED_BY_ENGINE && receipts.isAnyOpen() &&
                 log.unackedLength() > 0 && peers.livePeerCount() > 0;
             closeReason = isWaiting ? OPEN : detachReason;
             return 0;
         }
-        if (!publication.isClaimOpen() || !isClaimOverdue())
+        if (!reader.isClaimOpen() || !isClaimOverdue())
         {
             return 0;
         }
 
         passClaims();
-        final int skipped = publication.skipClaim();
+        final int skipped = reader.skipClaim();
         if (skipped == RingReader.CORRUPT)
         {
             onCorrupt();
@@ -657,9 +436,9 @@ final class ClientSession implements ControlledMessageHandler
 
     private boolean isClaimOverdue()
     {
-        if (!isAbandoned && claimPosition != publication.position())
+        if (!isAbandoned && claimPosition != reader.position())
         {
-            claimPosition = publication.position();
+            claimPosition = reader.position();
             claimDeadlineNs = clock.nowNs() + claimTimeoutNs;
         }
 

@@ -19,8 +19,8 @@ import io.hearsay.internal.core.spi.MessageJournal;
 import org.agrona.ErrorHandler;
 
 /**
- * The attached clients, at most {@code maxClients}. Each cycle starts with another one, so that none is always served
- * last.
+ * Manages the sessions of up to {@code maxClients} clients. Publication rings are drained round-robin, so that no
+ * client is always served last.
  */
 public final class ClientSessions implements OriginHandler
 {
@@ -39,7 +39,7 @@ public final class ClientSessions implements OriginHandler
     private final OrderReserve reserve;
     private final MemberSource members;
 
-    /** Null without a journal. */
+    /** Null if the journal is disabled. */
     private final JournalCursor journalCursor;
     private final ArrayList<ClientSession> sessions = new ArrayList<>();
     private final ArrayList<FragmentedPublication> longMessages = new ArrayList<>();
@@ -47,7 +47,7 @@ public final class ClientSessions implements OriginHandler
     private ClientSession internal;
     private ClientPort internalPort;
     private boolean isLeaving;
-    /** Position in the internal publication ring up to which it takes precedence over the clients. */
+    /** The engine's internal publication ring is drained before any client until it reaches this position. */
     private long urgentPosition;
     private int first;
     private int shown;
@@ -87,7 +87,7 @@ public final class ClientSessions implements OriginHandler
         return sessions.size() - (internal == null ? 0 : 1);
     }
 
-    /** Whether all clients are gone, and what they offered was pushed. */
+    /** Returns true if all sessions are closed and all of their messages have been sent. */
     public boolean isPublished()
     {
         return sessions.isEmpty() && publisher.isSent();
@@ -106,7 +106,10 @@ public final class ClientSessions implements OriginHandler
         return true;
     }
 
-    /** Attach a client that is a part of this engine. It does not count. Returns false if the engine leaves. */
+    /**
+     * Attaches the engine's internal client, which does not count toward {@code maxClients}. Returns false if the
+     * engine is shutting down.
+     */
     public boolean attachInternal(final ClientPort port)
     {
         internalPort = port;
@@ -114,7 +117,7 @@ public final class ClientSessions implements OriginHandler
         return !isLeaving;
     }
 
-    /** Publishes the entries that the engine has offered so far ahead of the clients' messages. */
+    /** Gives the table entries that the engine has queued so far priority over client messages. */
     public void prioritizeInternal()
     {
         urgentPosition = internalPort.publication().producerPosition();
@@ -216,7 +219,7 @@ public final class ClientSessions implements OriginHandler
         return work;
     }
 
-    /** Updates the rows of a few clients, in rotation. */
+    /** Updates the status rows of the next few clients in round-robin order. */
     public void show()
     {
         for (int i = 0; i < Math.min(SHOWN_AT_ONCE, sessions.size()); i++)
@@ -226,13 +229,13 @@ public final class ClientSessions implements OriginHandler
         }
     }
 
-    /** The engine leaves: clients may offer nothing more and get nothing more, but their offers are still published. */
+    /** Starts a graceful shutdown. Delivery and new offers stop, but messages already offered are still published. */
     public void leave()
     {
         isLeaving = true;
         if (internal != null)
         {
-            internal.discard(); // peers find it elsewhere
+            internal.discard(); // Peers can obtain the queued table entries from other nodes.
             sessions.remove(internal);
             longMessages.remove(internal.longMessage());
             internal = null;

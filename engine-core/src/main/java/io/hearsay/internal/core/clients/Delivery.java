@@ -8,30 +8,31 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.DirectBuffer;
 
 /**
- * Delivers accepted messages to one client, as they arrive or in the order of each origin.
+ * Delivers messages from the log to one client, either in arrival order or in each origin's sequence order.
  */
 interface Delivery extends OriginHandler
 {
     /** Result of {@link #onCycle}: nothing was written because the ring is full. */
     int BACK_PRESSURED = -1;
 
-    /** The cursor that keeps the log for this client. */
+    /** Returns the cursor that marks the oldest log record that this client still needs. */
     LogCursor cursor();
 
     /**
-     * Looks at up to {@code limit} records of the log, and writes messages as far as the ring has room. Returns the
+     * Processes up to {@code limit} log records and writes their messages until the delivery ring is full. Returns the
      * number of messages written, or {@link #BACK_PRESSURED}.
      */
     int onCycle(int limit);
 
-    /** The client is gone: the log need not be kept for it. */
+    /** Unregisters the client's cursors, so that the log no longer retains records for it. */
     void close();
 
     /**
-     * The log needs room, and this client's cursor is at its tail. Returns whether the client only waits for
-     * predecessors, so that it is not to blame. If these may never arrive, or nothing else makes room, it is moved on.
+     * Handles a shortage of log space while this client's cursor is at the tail. An ordered client skips missing
+     * messages if they are unlikely to arrive or the log is completely full.
      *
-     * @param isFull whether there is no room at all, not even for predecessors.
+     * @param isFull true if the log has no space even for the missing messages.
+     * @return true if the client was waiting for missing messages, and therefore must not be treated as slow.
      */
     default boolean skip(final boolean isFull)
     {
@@ -49,8 +50,8 @@ interface Delivery extends OriginHandler
     }
 
     /**
-     * Whether a record holds own messages that clients of this node do not get: those for another node never, the
-     * others unless a client asks for them.
+     * Returns true if a record contains locally published messages that the client must not receive. Outgoing
+     * point-to-point messages are never delivered locally, and local broadcasts only if the client opted in.
      */
     static boolean isForOthers(final DirectBuffer log, final int record, final boolean deliversOwn)
     {

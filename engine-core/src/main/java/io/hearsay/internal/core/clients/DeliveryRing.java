@@ -22,14 +22,14 @@ import static org.agrona.concurrent.ringbuffer.RingBufferDescriptor.HEAD_POSITIO
 import static org.agrona.concurrent.ringbuffer.RingBufferDescriptor.TAIL_POSITION_OFFSET;
 
 /**
- * The engine's end of a delivery ring, which a client reads with Agrona's many-to-one ring. The engine is the only
- * producer, so it keeps its own position. Of the bytes that the client writes it reads only the head, checks it, and
- * computes no address from it. A client that leaves other bytes than zeros ahead of the tail corrupts only what it
- * reads itself. One claim at a time.
+ * Writes to a delivery ring, which the client reads as an Agrona many-to-one ring buffer. The engine is the only
+ * producer and keeps a private copy of the tail. The head is the only client-written value that the engine reads; it is
+ * validated and never used as an address. A misbehaving client can therefore only corrupt the data that it receives.
+ * Only one claim may be open at a time.
  */
 final class DeliveryRing
 {
-    /** Result of {@link #tryClaim}: there is no room now, or never if the ring is corrupt. */
+    /** Result of {@link #tryClaim}: the ring is full or corrupt. */
     static final int NO_ROOM = -1;
 
     private final AtomicBuffer buffer;
@@ -53,14 +53,14 @@ final class DeliveryRing
     }
 
     /**
-     * Whether the client wrote an invalid head, or the ring is too small for a record. Nothing more can be written.
+     * Returns true if the ring is permanently unusable, because its head is invalid or it is too small for a record.
      */
     boolean isCorrupt()
     {
         return isCorrupt;
     }
 
-    /** Number of bytes that the client has not read yet, as of the last valid head. */
+    /** Returns the number of bytes that the client has not read, based on the last valid head position. */
     int used()
     {
         if (!isCorrupt)
@@ -81,7 +81,7 @@ final class DeliveryRing
         return buffer;
     }
 
-    /** Writes the messages of a log record behind the first {@code skipped}. See {@link #writeRun}. */
+    /** Writes the messages of a log record, omitting the first {@code skipped}. See {@link #writeRun}. */
     int writeRecord(final UnsafeBuffer log, final int record, final int skipped, final boolean isHistory)
     {
         return writeRun(
@@ -95,8 +95,8 @@ final class DeliveryRing
     }
 
     /**
-     * Writes the messages of a run behind the first {@code skipped}: all, or as many as fit into the ring's longest
-     * record. Returns their number, 0 if the ring is full.
+     * Writes as many messages of a batch as fit into one ring record, omitting the first {@code skipped}. Returns the
+     * number of messages written, which is 0 if the ring is full.
      */
     int writeRun(final int typeId, final UnsafeBuffer log, final int run, final int runLength, final int skipped)
     {
@@ -131,14 +131,14 @@ final class DeliveryRing
         return true;
     }
 
-    /** Writes the gap in a log record. Returns false if the ring is full. */
+    /** Copies a gap from a log record. Returns false if the ring is full. */
     boolean writeGap(final UnsafeBuffer log, final int record)
     {
         return write(
             DeliveryDescriptor.GAP_TYPE_ID, log, record + RecordDescriptor.BODY_OFFSET, DeliveryDescriptor.GAP_LENGTH);
     }
 
-    /** Returns true if any membership event fits, including padding. Retries on a full ring then allocate nothing. */
+    /** Returns true if the largest membership event fits. Checking first avoids allocating events for a full ring. */
     boolean hasRoomForMember()
     {
         return hasRoom(2 * (HEADER_LENGTH + maxMemberLength() + ALIGNMENT));
@@ -183,8 +183,8 @@ final class DeliveryRing
     }
 
     /**
-     * Claims room for a record. Returns its offset in {@link #buffer()}, or {@link #NO_ROOM}. {@link #commit()}
-     * follows.
+     * Claims space for a record and returns its offset in {@link #buffer()}, or {@link #NO_ROOM}. A successful claim
+     * must be followed by {@link #commit()}.
      */
     int tryClaim(final int typeId, final int length)
     {
@@ -195,7 +195,8 @@ final class DeliveryRing
         final int padding = alignedLength > untilEnd ? untilEnd : 0;
         if (!hasRoom(padding + alignedLength))
         {
-            isCorrupt |= alignedLength > capacity / 2; // an empty ring could be too small for padding and record
+            // With padding, a record above half the capacity might not fit even into an empty ring.
+            isCorrupt |= alignedLength > capacity / 2;
             return NO_ROOM;
         }
 

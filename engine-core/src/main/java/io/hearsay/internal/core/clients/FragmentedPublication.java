@@ -6,11 +6,13 @@ import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.push.Publisher;
+import io.hearsay.internal.core.rings.RingReader;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 
 /**
- * The long message that a client is publishing, part by part. For each audience one client at a time does, so that
- * peers need memory for few. Short messages go in between.
+ * Tracks the fragmented message that one client is publishing. Only one client at a time publishes fragments to a given
+ * destination, or as a broadcast, which limits the reassembly memory on peers. Unfragmented messages can be
+ * interleaved.
  */
 final class FragmentedPublication
 {
@@ -19,18 +21,18 @@ final class FragmentedPublication
     private final CycleClock clock;
     private final LocalNode localNode;
     private final Publisher publisher;
-    private final ClientSession client;
+    private final RingReader reader;
 
-    /** Those of all clients. */
+    /** The fragmentation state of every client, including this client. */
     private final List<FragmentedPublication> all;
     private long waitsSinceNs = NOT_WAITING;
 
-    /** Id of this node when the message began. */
+    /** The local node ID when the message was started. */
     private long from;
     private long to;
     private boolean isPointToPoint;
 
-    /** The client was told that the message is undeliverable: the rest is skipped. */
+    /** True if the message was reported as undeliverable, so its remaining fragments are skipped. */
     private boolean isRefused;
     private long firstSequence;
     private long firstNumber;
@@ -41,17 +43,20 @@ final class FragmentedPublication
         final CycleClock clock,
         final LocalNode localNode,
         final Publisher publisher,
-        final ClientSession client,
+        final RingReader reader,
         final List<FragmentedPublication> all)
     {
         this.clock = clock;
         this.localNode = localNode;
         this.publisher = publisher;
-        this.client = client;
+        this.reader = reader;
         this.all = all;
     }
 
-    /** Whether a part begins a message, or continues this one. To everyone none is continued under a new id. */
+    /**
+     * Returns true if a fragment starts a message or continues the current message. A broadcast cannot be continued
+     * after the local node ID has changed.
+     */
     boolean isNext(final int offset, final int bytesLength, final int messageLength)
     {
         return FragmentFlyweight.isWithin(offset, bytesLength, messageLength) && bytesLength > 0 &&
@@ -59,7 +64,7 @@ final class FragmentedPublication
                 (isPointToPoint || from == localNode.id()));
     }
 
-    /** Begin a message to one node or, if it is not directed, to everyone. Returns false if another one goes first. */
+    /** Starts a message. Returns false if another client is publishing to the same destination or has waited longer. */
     boolean begin(final boolean isToOne, final long receiver)
     {
         isPointToPoint = isToOne;
@@ -71,7 +76,7 @@ final class FragmentedPublication
         {
             final FragmentedPublication other = all.get(i);
             if (other != this && other.isPointToPoint == isPointToPoint && other.to == to &&
-                !other.client.isDrained() &&
+                !other.isDrained() &&
                 (other.isOpen() || other.waitsSinceNs < waitsSinceNs))
             {
                 waitsSinceNs = Math.min(waitsSinceNs, clock.nowNs());
@@ -82,12 +87,18 @@ final class FragmentedPublication
         return true;
     }
 
+    /** Returns true if the client's publication ring currently has no readable record. */
+    private boolean isDrained()
+    {
+        return reader.unread() == 0 || reader.isClaimOpen();
+    }
+
     private boolean isOpen()
     {
         return publishedLength < length;
     }
 
-    /** Null if there is no room for another stream. */
+    /** Returns the stream to append the fragments to, or null if the origin table is full. */
     Origin stream()
     {
         return isPointToPoint ? publisher.streamTo(from, to) : localNode.origin();
@@ -98,7 +109,7 @@ final class FragmentedPublication
         return isRefused;
     }
 
-    /** A part was appended. */
+    /** Writes the header of the fragment that was just appended, and records the progress. */
     void onAppended(final int offset, final int bytesLength, final int messageLength)
     {
         final long sequence = publisher.lastSequence();
@@ -112,7 +123,7 @@ final class FragmentedPublication
         onPassed(offset, bytesLength, messageLength, false);
     }
 
-    /** A part was appended, or skipped as its message is refused. */
+    /** Records that a fragment was appended, or was skipped because its message is undeliverable. */
     void onPassed(final int offset, final int bytesLength, final int messageLength, final boolean isSkipped)
     {
         isRefused = isSkipped;
@@ -121,13 +132,13 @@ final class FragmentedPublication
         publishedLength = offset + bytesLength;
     }
 
-    /** Number of the last message to everyone before the one that the client publishes now or next. */
+    /** Returns the number of the last local broadcast that precedes this client's current or next message. */
     long numberBefore()
     {
         return isOpen() && !isPointToPoint ? firstNumber - 1 : publisher.lastNumber();
     }
 
-    /** The client publishes no more parts of this message. */
+    /** Abandons the current message, so that other clients can publish fragments. */
     void end()
     {
         length = 0;

@@ -15,10 +15,9 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Appends accepted and own messages to the journal in the order of the log: a cursor, so the log keeps them until the
- * journal has room. If the log refuses messages because of that for too long, the journal is cut off like a slow
- * client, and holds nothing up until it has room again. The messages passed meanwhile are counted
- * ({@code journal-skipped}), and a gap is appended before the next one. Nothing waits for a failed journal.
+ * Appends received and local messages to the journal in log order. The log retains each message until it has been
+ * journaled. If the journal blocks the log for too long, journaling is suspended until the journal has capacity again.
+ * Skipped messages are counted in {@code journal-skipped} and recorded as a gap. A failed journal never blocks the log.
  */
 public final class JournalCursor
 {
@@ -59,7 +58,7 @@ public final class JournalCursor
 
         final int work = append();
         final boolean isBlocking = store.shortage() != Shortage.NONE && log.isBlockedBy(cursor);
-        // once cut off, it counts as stalled until it has passed a quarter of the log, but passes only what it must
+        // A stall only clears after a quarter of the log, so also check that the journal is blocking right now.
         if (stall.onCycle(isBlocking, cursor.position(), clock.nowNs()) && isBlocking)
         {
             isCutOff = true;
@@ -70,13 +69,13 @@ public final class JournalCursor
         return work;
     }
 
-    /** Position of the first record that is neither in the journal nor passed over. */
+    /** Returns the position of the first log record that has been neither journaled nor skipped. */
     long position()
     {
         return cursor.position();
     }
 
-    /** Number of bytes in the log that are not in the journal yet. */
+    /** Returns the number of log bytes that are waiting to be journaled. */
     public long lag()
     {
         return log.head() - cursor.position();
@@ -122,8 +121,8 @@ public final class JournalCursor
     }
 
     /**
-     * A record that was moved to the head is in the journal already, unless it was passed over. Messages to one node
-     * are not journaled: the next life of this node has another id, and must not give them to anybody.
+     * Returns true if a record still has to be journaled. Point-to-point messages are never journaled, because a
+     * restarted node has a new ID and must not serve them to peers.
      */
     private static boolean isToAppend(final UnsafeBuffer logBuffer, final int record)
     {
@@ -132,7 +131,7 @@ public final class JournalCursor
             !BatchFlyweight.isPointToPoint(logBuffer, record + RecordDescriptor.BODY_OFFSET);
     }
 
-    /** Appends a gap for the messages passed over. Returns false if there is no room for that. */
+    /** Resumes journaling by appending a gap for the skipped messages. Returns false if the journal is still full. */
     private boolean resume()
     {
         if (skippedCount > 0 && journal.appendGap(skippedCount, clock.nowMs()) < 0)

@@ -33,7 +33,7 @@ import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_UPDATED;
  */
 final class MemberFeed
 {
-    /** A client that is further behind skips the intermediate events and receives only their net effect. */
+    /** Maximum number of queued events. A client that lags further receives only their net effect. */
     static final int MAX_BACKLOG = 4_096;
 
     private final CycleClock clock;
@@ -48,7 +48,7 @@ final class MemberFeed
     private final long peerTimeoutNs;
     private final ArrayDeque<MemberChange> backlog = new ArrayDeque<>();
     private final Long2ObjectHashMap<Reported> reportedById = new Long2ObjectHashMap<>();
-    /** The same members, in the order in which they are reconciled. */
+    /** The reported members, in the round-robin order in which they are reconciled. */
     private final ArrayDeque<Reported> rotation = new ArrayDeque<>();
     private final boolean marksSnapshotEnd;
     private Reported lastPublisher;
@@ -91,7 +91,7 @@ final class MemberFeed
         nextPosition = Math.min(nextPosition, change.position());
     }
 
-    /** Replaces the backlog with the current members. {@link #reconcile} finds the departures that this discards. */
+    /** Replaces the backlog with joins for the current members. {@link #reconcile} recovers discarded departures. */
     private void takeSnapshot()
     {
         backlog.clear();
@@ -109,9 +109,10 @@ final class MemberFeed
     }
 
     /**
-     * Writes the events up to a log position. Returns false if one of them has to wait.
+     * Writes the queued events up to a log position. Returns false if an event cannot be written yet.
      *
-     * @param isDrained whether the deliverable messages before that position were written. Only joins overtake them.
+     * @param isDrained true if all deliverable messages before the position have been written. Until then, only join
+     *     events are written.
      */
     boolean writeUpTo(final long position, final boolean isDrained)
     {
@@ -132,7 +133,9 @@ final class MemberFeed
         return true;
     }
 
-    /** Ensures that the client knows the publisher of a log record. Returns false if the record has to wait. */
+    /**
+     * Writes a join event for a record's publisher if necessary. Returns false if the record cannot be delivered yet.
+     */
     boolean introduce(final int record)
     {
         final long id = BatchFlyweight.origin(log.buffer(), record + RecordDescriptor.BODY_OFFSET);
@@ -143,7 +146,7 @@ final class MemberFeed
         return lastPublisher != null || writeJoin(id, record);
     }
 
-    /** Returns true if a record had to wait in this cycle for its publisher's entry, rather than for the client. */
+    /** Returns true if delivery was blocked in this cycle by a missing member entry, rather than by a slow client. */
     boolean isAwaitingEntry()
     {
         return awaitedEntryNs == clock.nowNs();
@@ -162,14 +165,15 @@ final class MemberFeed
             return false;
         }
 
-        // A queued join has an older entry, which must not follow the current one.
+        // Prefer a queued join event. Otherwise its older member entry would be delivered after the current entry.
         return write(backlog.stream().filter(change -> change.nodeId() == id && change.event() == MEMBER_JOINED)
             .findFirst().orElseGet(() -> members.newChange(id, MEMBER_JOINED)));
     }
 
     /**
-     * The entry is a node's first broadcast, so it can only be on its way if earlier messages were not received. The
-     * wait is bounded because the publisher may have crashed before any node received the entry.
+     * Returns true if the publisher's member entry may still arrive. The entry is a node's first broadcast, so this
+     * requires that earlier messages are missing. The wait is bounded because the publisher may have crashed before any
+     * node received the entry.
      */
     private boolean isEntryExpected(final int record)
     {

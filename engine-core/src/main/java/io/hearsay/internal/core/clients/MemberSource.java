@@ -2,7 +2,9 @@ package io.hearsay.internal.core.clients;
 
 import io.hearsay.internal.core.table.MemberEntry;
 
-/** The engine's view of the membership, as far as delivery needs it. */
+/**
+ * Provides the membership information that is needed to deliver member events to clients.
+ */
 public interface MemberSource
 {
     /** Returns the IDs of the members that have joined and not departed. */
@@ -17,7 +19,7 @@ public interface MemberSource
     /** Returns the node's latest entry, or {@link MemberEntry#UNKNOWN}. */
     MemberEntry entryOf(long nodeId);
 
-    /** Creates an event with the node's latest entry at the head of the log. */
+    /** Creates an event that contains the node's latest entry and is ordered after all messages now in the log. */
     MemberChange newChange(long nodeId, int event);
 
     /** Requests a node's entry from the peer at an address. Rate limited, so it may be called in every cycle. */

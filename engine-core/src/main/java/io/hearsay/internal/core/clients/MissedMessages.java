@@ -5,8 +5,9 @@ import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 
 /**
- * Messages that left the log before an observer read them. They are reported as one gap before the next delivery, once
- * half of the ring is free: otherwise a slow reader would get gaps and hardly any message in between.
+ * Counts the messages that were evicted before an observer read them, and reports them as one gap before the next
+ * delivery. The report waits until half of the ring is free, because a slow observer would otherwise receive mostly
+ * gaps.
  */
 final class MissedMessages
 {
@@ -30,13 +31,13 @@ final class MissedMessages
         counters.add(CounterDescriptor.OBSERVERS_MISSED, missedCount);
     }
 
-    /** Whether any message was ever missed. */
+    /** Returns true if the observer has ever missed a message. */
     boolean isAny()
     {
         return isAny;
     }
 
-    /** Reports missed messages. Returns false if the ring has no room for that, so that nothing else may be written. */
+    /** Writes the pending gap, if any. Returns false if the gap is still pending, in which case delivery must wait. */
     boolean report()
     {
         if (count > 0 && ring.isHalfFree() &&

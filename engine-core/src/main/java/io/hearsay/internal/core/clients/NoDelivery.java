@@ -3,8 +3,8 @@ package io.hearsay.internal.core.clients;
 import io.hearsay.internal.core.log.LogCursor;
 
 /**
- * Delivery to a client that only publishes, or still reads the journal: nothing, not even gaps. The log does not know
- * its cursor, so it never waits for it. The ring is never touched.
+ * Delivers nothing, for a client that only publishes or is still replaying the journal. Its cursor is not registered
+ * with the log, so it never prevents eviction.
  */
 final class NoDelivery implements Delivery
 {

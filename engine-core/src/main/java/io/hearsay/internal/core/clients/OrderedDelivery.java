@@ -21,16 +21,18 @@ import org.agrona.collections.IntArrayQueue;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Delivers messages in the order of each origin's sequences. A new record in the log only wakes its origin; then the
- * next messages of that origin are looked up by sequence. The cursor keeps the log from the oldest undelivered record
- * on.
+ * Delivers each origin's messages in sequence order. The wake cursor scans new log records and marks their origins as
+ * ready, and the next messages of a ready origin are then looked up by sequence. The main cursor stays at the oldest
+ * undelivered record to prevent its eviction.
  */
 final class OrderedDelivery implements Delivery
 {
     private static final long NOT_STARTED = 0;
     private static final int NOTHING = -2;
 
-    /** An observer may be millions behind, and the other clients wait meanwhile. */
+    /**
+     * Bounds each search for a gap, so that an observer that lags by millions of messages cannot delay other clients.
+     */
     private static final int SEQUENCES_PER_LOOK = 64;
 
     private final LocalNode localNode;
@@ -50,12 +52,12 @@ final class OrderedDelivery implements Delivery
     private final LogCursor cursor;
     private final IntArrayQueue ready = new IntArrayQueue(Origin.NONE);
 
-    /** Next sequence to deliver, by origin index. */
+    /** The next sequence to deliver, indexed by origin. */
     private long[] next = new long[16];
 
     /**
-     * Where this client began, by origin index. Messages below it are late and are only reported; if it is negative,
-     * they are history, of which the client does not hear.
+     * The sequence at which delivery started, indexed by origin. Lower sequences that arrive later are reported as
+     * gaps. The value is negated if lower sequences are history, which is skipped silently.
      */
     private long[] begun = new long[16];
     private boolean[] isReady = new boolean[16];
@@ -131,7 +133,8 @@ final class OrderedDelivery implements Delivery
         final boolean isWaiting = next[index] != NOT_STARTED && begun[index] == -next[index];
         if (isWaiting && next[index] <= origin.window.base())
         {
-            start(origin, origin.window.begin()); // what it waited for was history
+            // The awaited messages turned out to be history that this node will not receive.
+            start(origin, origin.window.begin());
         }
         else
         {
@@ -202,7 +205,7 @@ final class OrderedDelivery implements Delivery
         advance();
         if (cursor.position() == log.head())
         {
-            missed.report(); // nothing follows that it could precede
+            missed.report(); // Report missed messages now, because no further delivery will trigger the report.
         }
         return delivered;
     }
@@ -221,7 +224,8 @@ final class OrderedDelivery implements Delivery
         final Origin origin = origins.at(RecordDescriptor.originIndex(logBuffer, record));
         if (nextOf(origin.index()) == NOT_STARTED)
         {
-            start(origin, origin.window.begin()); // other clients still take its predecessors
+            // Earlier messages may still arrive for other clients. This client receives them as gaps.
+            start(origin, origin.window.begin());
             begun[origin.index()] = next[origin.index()];
             return true;
         }
@@ -235,10 +239,10 @@ final class OrderedDelivery implements Delivery
 
         if (!isFull && !reserve.isGivenUp(origin))
         {
-            return true; // there is room for the missing messages, and somebody has them
+            return true; // Keep waiting, because a peer has the missing messages and the log has space for them.
         }
 
-        // the record at the tail need not be the next one in the log
+        // The record at the tail may not have the origin's lowest undelivered sequence.
         final long first = retainedIndex.next(origin.index(), missing, RecordDescriptor.first(logBuffer, record));
         if (!reportSkipped(origin.publisher(), missing, first - 1))
         {
@@ -251,8 +255,8 @@ final class OrderedDelivery implements Delivery
     }
 
     /**
-     * Delivers the next record of an origin. Returns the number of messages, 0 for a gap or a run of another topic, or
-     * {@link #NOTHING} if the next record is not here.
+     * Delivers the next record of an origin. Returns the number of messages written, 0 for a gap or a filtered batch,
+     * {@link #NOTHING} if the record has not arrived, or {@link #BACK_PRESSURED}.
      */
     private int deliver(final Origin origin)
     {
@@ -310,8 +314,8 @@ final class OrderedDelivery implements Delivery
     }
 
     /**
-     * Reports messages below the sequence at which this client began, because the log needed room or nobody knew of
-     * them. They can no longer be delivered in order. Returns false if the ring is full.
+     * Reports a gap for messages that arrive after delivery has started at a higher sequence, because they can no
+     * longer be delivered in order. Returns false if the ring is full.
      */
     private boolean reportLateRecord(final UnsafeBuffer logBuffer, final int record)
     {
@@ -333,9 +337,8 @@ final class OrderedDelivery implements Delivery
     }
 
     /**
-     * The next messages left the log before this client attached: it starts with the oldest retained one. The client
-     * does not hear of messages from an earlier life of this node. Those that left the log since it attached are
-     * reported to an observer by their number.
+     * Skips evicted messages and continues with the next retained message. The skipped range is reported as a gap,
+     * except for messages accepted before the node restarted and messages already counted as missed by an observer.
      */
     private int passEvicted(final Origin origin, final long sequence)
     {
@@ -352,7 +355,7 @@ final class OrderedDelivery implements Delivery
         return 0;
     }
 
-    /** The next gap, which an observer is told by itself, or the end of the few sequences that are looked at. */
+    /** Returns the sequence of the next gap record in a range, or the sequence at which the bounded search stopped. */
     private long nextGap(final Origin origin, final long from, final long to)
     {
         final long end = Math.min(to, from + SEQUENCES_PER_LOOK);
@@ -365,7 +368,7 @@ final class OrderedDelivery implements Delivery
         return sequence;
     }
 
-    /** Returns false if the ring is full. */
+    /** Reports messages that were skipped to preserve ordering. Returns false if the ring is full. */
     private boolean reportSkipped(final long originId, final long first, final long last)
     {
         if (!ring.writeGap(originId, first, last, DeliveryDescriptor.GAP_CAUSE_ORDER))
@@ -385,7 +388,7 @@ final class OrderedDelivery implements Delivery
         wake(origin.index());
     }
 
-    /** What this node publishes, unless the client asked for it, and what it publishes for one other node. */
+    /** Returns true for outgoing point-to-point streams, and for local broadcasts unless the client opted in. */
     private boolean isUnwanted(final Origin origin)
     {
         return origin == localNode.origin() && !deliversOwn || origin.isOutbound();
@@ -398,7 +401,7 @@ final class OrderedDelivery implements Delivery
         return Math.max(origin.window.begin(), Math.min(retained, end));
     }
 
-    /** Next sequence of an origin, not counting history. */
+    /** Returns the first sequence of an origin that has not been received, ignoring history. */
     private static long contiguousEnd(final Origin origin)
     {
         return origin.window.nextMissing(origin.window.begin());
@@ -414,7 +417,7 @@ final class OrderedDelivery implements Delivery
         }
     }
 
-    /** Releases the records that are delivered or not wanted. */
+    /** Advances the main cursor over delivered and filtered records, so that they can be evicted. */
     private void advance()
     {
         final UnsafeBuffer logBuffer = log.buffer();
@@ -442,13 +445,15 @@ final class OrderedDelivery implements Delivery
         return originIndex < next.length ? next[originIndex] : NOT_STARTED;
     }
 
-    /** A record that was moved to the head is still found, and delivered from there. */
+    /**
+     * Counts the undelivered messages of an evicted record. A relocated record is still delivered and is not counted.
+     */
     private void onOvertaken(final int record)
     {
         final UnsafeBuffer logBuffer = log.buffer();
         if (RecordDescriptor.isReport(logBuffer, record))
         {
-            return; // written when it was reached by the cursor that goes ahead
+            return; // The wake cursor delivers undeliverable-message reports.
         }
 
         final int index = RecordDescriptor.originIndex(logBuffer, record);

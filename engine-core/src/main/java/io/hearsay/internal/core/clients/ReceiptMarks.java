@@ -4,12 +4,13 @@ import io.hearsay.internal.core.reliability.Receipts;
 import io.hearsay.internal.core.spi.ClientPort;
 
 /**
- * Tells a client up to which position of its publication ring everything is settled. Marks where each of the last
- * drains of the ring ended. If too many marks wait, the latest drains share one, and are reported together.
+ * Translates delivery receipts into positions in a client's publication ring. Each drain of the ring adds a mark, which
+ * is reported once all of its messages are settled, meaning confirmed or failed. If the mark queue is full, further
+ * drains are merged into the newest mark.
  */
 final class ReceiptMarks
 {
-    /** Instead of the number before a range: some of the messages were not published. */
+    /** Passed instead of a message number to fail a mark, because some of its messages were rejected. */
     static final long GIVEN_UP = -1;
 
     private static final int MAX_MARKS = 64;
@@ -18,7 +19,7 @@ final class ReceiptMarks
     private final Receipts receipts;
     private final ClientPort port;
 
-    /** Numbers of the own messages before and at the end of each mark, and the position of the ring there. */
+    /** For each mark: the preceding local message number, the last message number, and the ring position. */
     private final long[] before = new long[MAX_MARKS];
     private final long[] last = new long[MAX_MARKS];
     private final long[] positions = new long[MAX_MARKS];
@@ -34,8 +35,9 @@ final class ReceiptMarks
     }
 
     /**
-     * The ring was read up to a position. Its messages are own messages in a range of numbers, the first excluded. If
-     * that ends within a long message, the next range begins before the message, which is confirmed as a whole.
+     * Adds a mark for the local messages in the range (beforeNumber, lastNumber], which end at a ring position. If a
+     * mark ends inside a fragmented message, the next range must include the whole message, so that it is confirmed as
+     * a unit.
      */
     void add(final long beforeNumber, final long lastNumber, final long position)
     {
@@ -50,7 +52,7 @@ final class ReceiptMarks
         positions[next - 1 & MASK] = position;
     }
 
-    /** Whether messages are not settled yet. */
+    /** Returns true if the delivery outcome of any message is still unknown. */
     boolean isAnyOpen()
     {
         return openCount > 0;

@@ -1,8 +1,8 @@
 package io.hearsay.internal.core.clients;
 
 /**
- * Time for which the log has been waiting for one of its readers. It is too long if the reader advanced by less than a
- * quarter of the log within {@code clientLivenessTimeout}, while the log refused messages because of it.
+ * Detects a log reader that is too slow. A reader is too slow if it causes the log to reject messages and then advances
+ * by less than a quarter of the log within {@code clientLivenessTimeout}.
  */
 final class Stall
 {
@@ -21,10 +21,10 @@ final class Stall
     }
 
     /**
-     * Returns whether the reader is too slow.
+     * Updates the stall state and returns true if the reader is too slow.
      *
-     * @param isBlocking whether the log refuses messages because of it in this cycle.
-     * @param position   of the reader in the log.
+     * @param isBlocking true if the reader causes the log to reject messages in this cycle.
+     * @param position the reader's position in the log.
      */
     boolean onCycle(final boolean isBlocking, final long position, final long nowNs)
     {
@@ -50,7 +50,7 @@ final class Stall
         return nowNs - sinceNs >= timeoutNs;
     }
 
-    /** Time for which the log has been waiting, 0 if it is not. */
+    /** Returns the duration of the current stall, or 0 if the reader is not stalled. */
     long durationNs(final long nowNs)
     {
         return sinceNs == NOT_STALLED ? 0 : nowNs - sinceNs;

@@ -4,15 +4,13 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.collections.IntHashSet;
 
 /**
- * The topics that one client wants.
+ * The set of topics to which one client subscribes.
  */
 final class TopicFilter
 {
     private final IntHashSet topics;
 
-    /**
-     * @param topics null for all.
-     */
+    /** Creates a filter for the given topics, or for all topics if the array is null. */
     TopicFilter(final int[] topics)
     {
         this.topics = topics == null ? null : new IntHashSet();
@@ -25,13 +23,13 @@ final class TopicFilter
         }
     }
 
-    /** Whether the client wants no topic at all. */
+    /** Returns true if the client subscribes to no topics. */
     boolean isEmpty()
     {
         return topics != null && topics.isEmpty();
     }
 
-    /** Entries of the table are no messages for a client. */
+    /** Returns true if the client subscribes to the topic. The internal table topic is never delivered. */
     boolean isWanted(final int topic)
     {
         return topic != BatchFlyweight.TABLE_TOPIC && (topics == null || topics.contains(topic));

@@ -1,5 +1,5 @@
 /**
- * The attached clients: reads their publication rings into the log, and delivers accepted messages to their delivery
- * rings and to the journal. Owned by the agent's thread.
+ * The engine's side of client sessions. These classes copy messages from publication rings to the log, and from the log
+ * to delivery rings and the journal. Only the agent thread uses them.
  */
 package io.hearsay.internal.core.clients;

@@ -1,17 +1,20 @@
 package io.hearsay.internal.core.log;
 
 /**
- * Decides which records leave the {@link MessageLog} when it needs room, and learns where they go. Offsets are those of
- * records in the buffer of the log, never of padding.
+ * Controls and observes the eviction of records from the {@link MessageLog}. All offsets refer to the log's buffer. The
+ * handler is never called for padding.
  */
 public interface EvictionHandler
 {
-    /** Whether to keep a record that nothing holds. It is then moved like a held one. True of very few at a time. */
+    /**
+     * Returns true to relocate the oldest record to the head instead of evicting it. Unacknowledged records are always
+     * relocated. Kept records reduce the space that is available for new records.
+     */
     boolean isKept(int offset);
 
-    /** A record is about to leave. */
+    /** Called just before a record is evicted, while it can still be read. */
     void onEvict(int offset);
 
-    /** A held or kept record was moved to the head, to this offset. */
+    /** Called with the new offset after a record has been relocated to the head of the log. */
     void onMove(int offset);
 }

@@ -3,23 +3,25 @@ package io.hearsay.internal.core.log;
 import java.util.function.IntConsumer;
 
 /**
- * Position up to which one activity has read the {@link MessageLog}. The log keeps what a cursor has not passed, unless
- * the cursor only observes: then the tail moves it on.
+ * The position of one reader in the {@link MessageLog}. A normal cursor prevents the eviction of unread records. An
+ * observer cursor does not, and is pushed forward when the tail reaches it.
  */
 public final class LogCursor
 {
     private final IntConsumer overtakenHandler;
     private long position;
 
-    /** A cursor that keeps the log. */
+    /** Creates a cursor that prevents the eviction of unread records. */
     public LogCursor()
     {
         this(null);
     }
 
     /**
-     * A cursor that only observes. The handler gets the offset of each record, except padding, that leaves its place
-     * before the cursor has passed it. The record can still be read there.
+     * Creates an observer cursor.
+     *
+     * @param overtakenHandler receives the offset of each unread record, except padding, that is being evicted or
+     *     relocated. The record is still readable during the call.
      */
     public LogCursor(final IntConsumer overtakenHandler)
     {

@@ -13,30 +13,31 @@ import org.agrona.collections.ArrayUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Circular, off-heap log of the messages that this node holds. The oldest records ({@link RecordDescriptor}) leave when
- * room is needed and all cursors have passed them. A {@link RecordDescriptor#UNACKED} record does not leave: when the
- * tail reaches it, it is moved to the head. So held records, at most half of the log, never keep new ones out.
+ * A circular off-heap log of the messages that this node retains (see {@link RecordDescriptor}). When space is needed,
+ * the oldest records are evicted, provided that all cursors have passed them. An {@link RecordDescriptor#UNACKED}
+ * record is relocated to the head instead. Callers limit such records to half of the log, so they never block new
+ * records.
  * <p>
- * A position counts the bytes ever appended; an offset is its place in the buffer.
+ * A <em>position</em> counts all bytes ever appended, and an <em>offset</em> is the corresponding index in the buffer.
  * <p>
- * The positions of head and tail follow the records, for tools that read the memory from outside: a record is complete
- * before the head passes it, and the tail passes a record before it is overwritten.
+ * A trailer after the records publishes the head and tail positions to concurrent table readers. The head only advances
+ * over complete records, and the tail advances before a record is overwritten.
  */
 public final class MessageLog
 {
-    /** Result of {@link #claim}: there is no room, and the tail cannot move. */
+    /** Result of {@link #claim}: the log is full and no record can be evicted. */
     public static final int FULL = -1;
 
-    /** Largest record: the longest run of a datagram. */
+    /** Maximum record length, which fits the largest batch that a datagram can carry. */
     public static final int MAX_RECORD_LENGTH =
         aligned(RecordDescriptor.BODY_OFFSET + PacketFlyweight.MAX_PACKET_LENGTH - PacketFlyweight.BODY_OFFSET);
 
     public static final int MIN_CAPACITY = 64 * 1024;
 
-    /** Offset of the head's position, from the end of the records. */
+    /** Offset of the head position within the trailer. */
     public static final int HEAD_OFFSET = 0;
 
-    /** Offset of the tail's position, from the end of the records. */
+    /** Offset of the tail position within the trailer. */
     public static final int TAIL_OFFSET = HEAD_OFFSET + BitUtil.CACHE_LINE_LENGTH;
 
     public static final int TRAILER_LENGTH = TAIL_OFFSET + BitUtil.CACHE_LINE_LENGTH;
@@ -45,7 +46,7 @@ public final class MessageLog
     private final int capacity;
     private final int mask;
 
-    /** Kept free to move held records: room for one, and for the padding before it. */
+    /** Bytes that are always left free, so that one record can be relocated even if it needs padding. */
     private final int moveLength;
     private final EvictionHandler evictionHandler;
     private LogCursor[] cursors = new LogCursor[0];
@@ -59,21 +60,22 @@ public final class MessageLog
     }
 
     /**
-     * Goes on with the memory of another log, or begins with zeroed memory: a power of two of at least 64 KiB, and
-     * {@link #TRAILER_LENGTH}.
+     * Creates a log in memory that is zeroed or contains an existing log. The memory length must be a power of two of
+     * at least 64 KiB, plus {@link #TRAILER_LENGTH}.
      */
     public MessageLog(final UnsafeBuffer memory, final EvictionHandler evictionHandler)
     {
         this(memory, MAX_RECORD_LENGTH, evictionHandler);
     }
 
-    /** As the other one, for records of another length. */
+    /** Creates a log with a custom maximum record length, in memory that is zeroed or contains an existing log. */
     public MessageLog(final UnsafeBuffer memory, final int maxRecordLength, final EvictionHandler evictionHandler)
     {
         capacity = memory.capacity() - TRAILER_LENGTH;
         if (!BitUtil.isPowerOfTwo(capacity) || capacity < MIN_CAPACITY)
         {
-            throw new IllegalArgumentException("capacity is not a power of two of at least 64 KiB: " + capacity);
+            throw new IllegalArgumentException(
+                "The log capacity must be a power of two of at least 64 KiB, but is " + capacity + " bytes.");
         }
 
         this.mask = capacity - 1;
@@ -104,7 +106,7 @@ public final class MessageLog
         return tail;
     }
 
-    /** Sum of the aligned lengths of the records that are held now. */
+    /** Returns the total aligned length of all unacknowledged records. */
     public long unackedLength()
     {
         return unackedLength;
@@ -115,19 +117,19 @@ public final class MessageLog
         return (int)position & mask;
     }
 
-    /** Position of a record that the log holds: the reverse of {@link #offset}. */
+    /** Returns the position of the retained record at an offset. This is the inverse of {@link #offset}. */
     public long position(final int offset)
     {
         return tail + ((offset - offset(tail)) & mask);
     }
 
-    /** Position behind a record. */
+    /** Returns the position after the record at the given position. */
     public long next(final long position)
     {
         return position + aligned(RecordDescriptor.length(buffer, offset(position)));
     }
 
-    /** Lets a cursor follow the log from a position in [tail, head]. */
+    /** Registers a cursor at a position between the tail and the head, inclusive. */
     public void add(final LogCursor cursor, final long position)
     {
         cursor.position(position);
@@ -139,13 +141,13 @@ public final class MessageLog
         cursors = ArrayUtil.remove(cursors, cursor);
     }
 
-    /** Whether this cursor keeps the tail from moving. */
+    /** Returns true if the cursor prevents the eviction of the oldest record. */
     public boolean isBlockedBy(final LogCursor cursor)
     {
         return cursor.keepsLog() && cursor.position() == tail;
     }
 
-    /** Whether any cursor has passed a position. */
+    /** Returns true if any cursor is beyond the position. */
     public boolean isPassed(final long position)
     {
         for (final LogCursor cursor : cursors)
@@ -160,21 +162,24 @@ public final class MessageLog
     }
 
     /**
-     * Makes room at the head for a record, and for {@code spare} bytes behind it: the oldest records leave, as far as
-     * the cursors allow. Returns the offset to write the record to, or {@link #FULL}. Nothing is appended until
-     * {@link #append}.
+     * Reserves space at the head for a record and {@code spare} further bytes, evicting old records as far as the
+     * cursors allow. The record only becomes part of the log with {@link #append}.
+     *
+     * @return the offset at which to write the record, or {@link #FULL}.
      */
     public int claim(final int length, final int spare)
     {
         return hasCapacity(length, spare) ? pad(aligned(length)) : FULL;
     }
 
-    /** Makes room as {@link #claim} does, and returns whether there is enough. */
+    /** Evicts old records as {@link #claim} does, and returns true if that frees enough space. */
     public boolean hasCapacity(final int length, final int spare)
     {
         final int alignedLength = aligned(length);
-        final long lapEnd = head; // a full lap without enough room means that nearly all of the log is held
-        while (capacity - (head - tail) - spare < required(alignedLength) + moveLength) // held ones move the head
+        // Stop after one pass over the log, because all remaining records would only be relocated again.
+        final long lapEnd = head;
+        // Recompute the required space in each iteration, because relocating a record moves the head.
+        while (capacity - (head - tail) - spare < required(alignedLength) + moveLength)
         {
             if (tail >= lapEnd || !evictOldest())
             {
@@ -185,25 +190,23 @@ public final class MessageLog
         return true;
     }
 
-    /**
-     * Number of bytes that may be kept free for some records: a quarter of the log, without the room for moving held
-     * ones.
-     */
+    /** Returns the number of bytes that callers may reserve for priority records: a quarter of the usable capacity. */
     public int reserveLength()
     {
         return (capacity - moveLength) / 4;
     }
 
-    /** Number of bytes before the next eviction, padding included. */
+    /** Returns the number of bytes, including padding, that can be appended without evicting a record. */
     public int freeLength()
     {
         return (int)Math.max(0, capacity - moveLength - (head - tail));
     }
 
     /**
-     * Appends the record that was written to the claimed offset, and returns its position.
+     * Commits the record that was written at the claimed offset, and returns its position.
      *
-     * @param sourceOrTime address handle of the source; of an own record, its time in ms.
+     * @param sourceOrTime the source address handle of a received record, or the append time of a local record in
+     *     milliseconds.
      */
     public long append(
         final int offset,
@@ -216,7 +219,7 @@ public final class MessageLog
         return append(offset, length, kind, flags, originIndex, sourceOrTime, 0);
     }
 
-    /** Appends the record that was written to the claimed offset, with other holders than none. */
+    /** Commits the record that was written at the claimed offset, with an initial value for its holders field. */
     public long append(
         final int offset,
         final int length,
@@ -244,8 +247,9 @@ public final class MessageLog
     }
 
     /**
-     * Returns the length that the last record, or the one being written to the claimed offset, can have: at most the
-     * one wanted. The oldest records leave for it, but none is moved: it would end up behind the one that grows.
+     * Frees space for the newest record to grow in place, and returns the length that it can reach, up to
+     * {@code length}. Old records are evicted but never relocated, because they would occupy the space after the
+     * growing record.
      */
     public int room(final long position, final int length)
     {
@@ -262,7 +266,7 @@ public final class MessageLog
         return Math.min(length, wanted);
     }
 
-    /** Extends the last record in place. Returns false if there is no room behind it. */
+    /** Extends the newest record in place. Returns false if there is not enough contiguous space. */
     public boolean grow(final long position, final int extra)
     {
         final int offset = offset(position);
@@ -283,7 +287,7 @@ public final class MessageLog
         return true;
     }
 
-    /** Lets a held record leave from now on. No effect if it is not held. */
+    /** Clears the unacknowledged flag of a record, if it is set, so that the record can be evicted. */
     public void unhold(final int offset)
     {
         final int flags = RecordDescriptor.flags(buffer, offset);
@@ -295,8 +299,8 @@ public final class MessageLog
     }
 
     /**
-     * Evicts the oldest record, or moves it if it is held. Returns false if there is none, or a cursor has not passed
-     * it.
+     * Evicts the oldest record, or relocates it if it must be kept. Returns false if the log is empty, a cursor has not
+     * passed the record, or there is no space to relocate it.
      */
     public boolean evictOldest()
     {
@@ -345,7 +349,7 @@ public final class MessageLog
         buffer.putLongRelease(capacity + HEAD_OFFSET, head);
     }
 
-    /** Only observing cursors can still be at the oldest record. */
+    /** Advances the tail, together with any observer cursors that still point to the oldest record. */
     private void moveTail(final int length)
     {
         for (final LogCursor cursor : cursors)
@@ -372,13 +376,14 @@ public final class MessageLog
         final int length = aligned(RecordDescriptor.length(buffer, from));
         if (capacity - (head - tail) < required(length))
         {
-            return false; // the reserve is used up: a lap of held records only
+            return false; // A full pass of relocations has used up the reserved space.
         }
 
         final int to = pad(length);
         buffer.putBytes(to, buffer, from, length);
         RecordDescriptor.flags(buffer, to, RecordDescriptor.flags(buffer, to) | RecordDescriptor.MOVED);
-        moveHead(length); // first: whoever reads the memory, perhaps after a crash, finds one of the two
+        // Advance the head before the tail, so that a concurrent reader or crash recovery always finds a copy.
+        moveHead(length);
         moveTail(length);
         evictionHandler.onMove(to);
         return true;

@@ -7,64 +7,65 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Record of the {@link MessageLog}. Native byte order, aligned to 8 bytes.
+ * Describes a record of the {@link MessageLog}. Records use native byte order and are aligned to 8 bytes. Some fields
+ * have different meanings for locally published and received messages.
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
  *  +---------------------------------------------------------------+
  *  |              length (header and body, not aligned)            |
  *  +---------------+---------------+-------------------------------+
- *  |     kind      |     flags     |        asked (own only)       |
+ *  |     kind      |     flags     |   expected ACKs (local only)  |
  *  +---------------+---------------+-------------------------------+
  *  |                         origin index                          |
  *  +---------------------------------------------------------------+
- *  |       own: time of append (ms)  /  others: source address     |
+ *  |      local: append time (ms)  /  received: source address     |
  *  +---------------------------------------------------------------+
- *  |   own: holders, or peers still awaited, a bit for each        |
- *  |   own to one node: id of the client  /  others: sentAt        |
+ *  |   local: bit mask of acknowledging or awaited peers           |
+ *  |   local point-to-point: client ID  /  received: send time     |
  *  +---------------------------------------------------------------+
- *  |     body: a run as on the wire, or a gap as in the ring      ...
+ *  |                    body: a batch or a gap                    ...
  * </pre>
  */
 public final class RecordDescriptor
 {
-    /** Kind: fills the end of the buffer. */
+    /** Record kind: padding that fills the end of the buffer. */
     public static final byte PADDING = 0;
 
-    /** Kind: the body is a {@link BatchFlyweight}. */
+    /** Record kind: the body is a {@link BatchFlyweight}. */
     public static final byte BATCH = 1;
 
-    /** Kind: the body is a gap as in {@link DeliveryDescriptor}. */
+    /** Record kind: the body is a gap in the format of {@link DeliveryDescriptor}. */
     public static final byte GAP = 2;
 
-    /** Kind: the body is an entry of the table. The layout of its header is its own. */
+    /** Record kind: the body is a table entry. The table package redefines the other header fields. */
     public static final byte ENTRY = 3;
 
-    /** Flag: published by a client of this engine. */
+    /** Flag: a client of this engine published the batch. */
     public static final byte LOCAL = 1;
 
-    /** Flag: held until enough peers have it, so it is moved instead of evicted. */
+    /** Flag: the batch is awaiting ACKs, so it is relocated instead of evicted. */
     public static final byte UNACKED = 2;
 
-    /** Flag: moved here, so every cursor that existed at that time has seen it. */
+    /** Flag: the record was relocated, so cursors that existed at that time have already passed the original. */
     public static final byte MOVED = 4;
 
-    /** Flag: arrived in a pull response. */
+    /** Flag: the batch arrived in a PullResponse. */
     public static final byte BY_PULL = 8;
 
-    /** Flag: arrived from its origin. */
+    /** Flag: the batch arrived directly from its origin. */
     public static final byte FROM_ORIGIN = 16;
 
-    /** Flag: own and best-effort. */
+    /** Flag: the batch was published locally with best-effort delivery. */
     public static final byte BEST_EFFORT = 32;
 
-    /** Flag: own, and at least one peer is known to have it. */
+    /** Flag: the batch was published locally, and at least one peer has received it. */
     public static final byte CONFIRMED = 64;
 
-    /** Flag: appended to the journal. */
+    /** Flag: the batch has been appended to the journal. */
     public static final byte JOURNALED = (byte)128;
 
-    /** Number of peers asked, if all were: the bits are then those of the peers still awaited. */
+    /** Expected ACK count if every peer must acknowledge. The bit mask then identifies the peers that have not yet. */
     public static final short EVERYBODY = -1;
 
     public static final int LENGTH_OFFSET = 0;
@@ -89,7 +90,7 @@ public final class RecordDescriptor
         return BitUtil.align(length, ALIGNMENT);
     }
 
-    /** Length of header and body, not aligned. */
+    /** Returns the unaligned length of a record, including its header. */
     public static int length(final DirectBuffer buffer, final int offset)
     {
         return buffer.getInt(offset + LENGTH_OFFSET);
@@ -125,19 +126,21 @@ public final class RecordDescriptor
         return buffer.getInt(offset + SOURCE_OFFSET);
     }
 
-    /** Whether a gap is none of an origin: it tells one client of another node. */
+    /**
+     * Returns true if the record is an undeliverable-message report for one client, not a gap in an origin's stream.
+     */
     public static boolean isReport(final DirectBuffer buffer, final int offset)
     {
         return kind(buffer, offset) == GAP && originIndex(buffer, offset) < 0;
     }
 
-    /** Whether a report is for a client. */
+    /** Returns true if an undeliverable-message report is addressed to the given client. */
     public static boolean isReportFor(final DirectBuffer buffer, final int offset, final long clientId)
     {
         return buffer.getLong(offset + CLIENT_OFFSET) == clientId;
     }
 
-    /** First sequence of a run or gap. */
+    /** Returns the first sequence of a batch or gap. */
     public static long first(final DirectBuffer buffer, final int offset)
     {
         final int body = offset + BODY_OFFSET;
@@ -145,7 +148,7 @@ public final class RecordDescriptor
             buffer.getLong(body + DeliveryDescriptor.GAP_FIRST_OFFSET) : BatchFlyweight.firstSequence(buffer, body);
     }
 
-    /** Last sequence of a run or gap. */
+    /** Returns the last sequence of a batch or gap. */
     public static long last(final DirectBuffer buffer, final int offset)
     {
         final int body = offset + BODY_OFFSET;

@@ -1,5 +1,5 @@
 /**
- * The message log: a circular, off-heap buffer of records, and the cursors over it. Owned by the agent's thread. It
- * knows lengths, flags and positions, not origins or peers: those follow it as an {@link EvictionHandler}.
+ * The message log, a circular off-heap buffer of records, and its reader cursors. Only the agent thread uses these
+ * classes. The log is independent of origins and peers; indexes track its contents through an {@link EvictionHandler}.
  */
 package io.hearsay.internal.core.log;

@@ -11,6 +11,7 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.rings.Fragmenter;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
+import io.hearsay.internal.core.table.EntryConsumer;
 import io.hearsay.internal.core.table.TableStore;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.DirectBuffer;
@@ -39,7 +40,7 @@ public final class TablePublisher implements ClientPort
     private final EngineCounters counters;
     private final Predicate<ClientPort> clients;
     private final Answer[] answers = new Answer[MAX_PEERS];
-    private final TableStore.EntryConsumer writer = this::answer;
+    private final EntryConsumer writer = this::answer;
     private int count;
     private int next;
     private long to;
@@ -219,7 +220,7 @@ public final class TablePublisher implements ClientPort
         private long end;
 
         /** Goes on, and returns whether the peer has everything. */
-        private boolean isOver(final TableStore table, final TableStore.EntryConsumer consumer)
+        private boolean isOver(final TableStore table, final EntryConsumer consumer)
         {
             final boolean isNext = position >= end && isAsked;
             if (isNext)

@@ -51,7 +51,7 @@ public final class TableStore implements EvictionHandler
     /** Unless the memory is shared, this field and the structures below are null until the first entry arrives. */
     private UnsafeBuffer memory;
     private TableIntegrity integrity;
-    private long[] digests;
+    private BucketDigests digests;
     private MessageLog log;
     private TableIndex index;
     private long usedLength;
@@ -99,7 +99,7 @@ public final class TableStore implements EvictionHandler
         }
         log = new MessageLog(
             new UnsafeBuffer(buffer, 0, TableDescriptor.metadataOffset(capacity)), maxRecordLength, this);
-        digests = new long[BUCKET_COUNT];
+        digests = new BucketDigests(buffer);
         memory = buffer;
         restore();
         if (damaged != null)
@@ -169,7 +169,7 @@ public final class TableStore implements EvictionHandler
     /** Returns the bucket of a key with this {@link EntryFlyweight#hash}. */
     public static int bucket(final long hash)
     {
-        return (int)(hash >>> Long.SIZE - Integer.numberOfTrailingZeros(BUCKET_COUNT));
+        return BucketDigests.bucket(hash);
     }
 
     /** Passes the current {@linkplain TrustEntry trust list} and all later changes to the consumer. */
@@ -217,21 +217,7 @@ public final class TableStore implements EvictionHandler
     /** Returns the combined digest of an inclusive range of buckets. */
     public long digest(final int firstBucket, final int lastBucket)
     {
-        long digest = 0;
-        for (int i = firstBucket; i <= lastBucket && memory != null; i++)
-        {
-            digest ^= digests[i];
-        }
-
-        return digest;
-    }
-
-    /** Receives table entries. */
-    @FunctionalInterface
-    public interface EntryConsumer
-    {
-        /** Handles an entry. Returns false to pause the scan without consuming the entry. */
-        boolean accept(DirectBuffer buffer, int offset, int length);
+        return memory == null ? 0 : digests.of(firstBucket, lastBucket);
     }
 
     /** Returns the log position of the oldest record, where a scan starts. */
@@ -435,10 +421,7 @@ public final class TableStore implements EvictionHandler
         index.add(record);
         highestVersion = Math.max(highestVersion, EntryFlyweight.version(memory, TableDescriptor.entry(record)));
         usedLength += aligned(RecordDescriptor.length(memory, record));
-        final long hash = EntryFlyweight.hash(memory, TableDescriptor.entry(record));
-        final int bucket = bucket(hash);
-        memory.putShort(record + TableDescriptor.BUCKET_OFFSET, (short)bucket);
-        digests[bucket] ^= EntryFlyweight.digest(memory, TableDescriptor.entry(record), hash);
+        digests.add(record);
     }
 
     /** Removes the linked record from the index, the space accounting and its bucket digest. */
@@ -447,9 +430,7 @@ public final class TableStore implements EvictionHandler
         final int record = index.record(link);
         index.remove(link);
         usedLength -= aligned(RecordDescriptor.length(memory, record));
-        final int entry = TableDescriptor.entry(record);
-        digests[memory.getShort(record + TableDescriptor.BUCKET_OFFSET)] ^=
-            EntryFlyweight.digest(memory, entry, EntryFlyweight.hash(memory, entry));
+        digests.remove(record);
     }
 
     /** Compacts incrementally while free space is low, so that no single write has to compact the whole log. */

@@ -84,7 +84,7 @@ class DeliveryRingTest
                 }
                 else
                 {
-                    assertTrue(usedLength > CAPACITY / 2, "refused though half of it is free");
+                    assertTrue(usedLength > CAPACITY / 2, "a write failed although half of the ring is free");
                 }
                 if (random.nextInt(4) == 0)
                 {
@@ -104,18 +104,18 @@ class DeliveryRingTest
                     assertTrue(both.ring().size() <= before);
                 }
                 usedLength = sent.stream().mapToInt((one) -> (HEADER_LENGTH + one.length + 7) & ~7).sum();
-                assertTrue(both.ring().size() >= usedLength, "its size says less than it holds");
-                assertTrue(both.ring().size() <= usedLength + MAX_LENGTH + HEADER_LENGTH, "or more, beyond a padding");
+                assertTrue(both.ring().size() >= usedLength, "the ring size is too small");
+                assertTrue(both.ring().size() <= usedLength + MAX_LENGTH + HEADER_LENGTH, "the ring size is too large");
                 usedLength = both.ring().size();
             }
             while (both.ring().read((typeId, from, index, itsLength) ->
                 assertIs(sent.removeFirst(), typeId, from, index, itsLength)) > 0)
             {
-                // the rest, and what stands behind the end of the buffer
+                // Drain the remaining records. A read stops at the end of the buffer.
             }
             both.ring().read((typeId, from, index, itsLength) ->
                 assertIs(sent.removeFirst(), typeId, from, index, itsLength));
-            assertTrue(sent.isEmpty(), "not all came: " + sent);
+            assertTrue(sent.isEmpty(), "records not received: " + sent);
             assertEquals(0, both.ring().size());
             assertFalse(writer.isCorrupt());
             both.assertIntact();
@@ -183,7 +183,7 @@ class DeliveryRingTest
     @Test
     void shouldNotBelieveAHeadThatMakesNoSense()
     {
-        // it knows that the client has read one record, and has written nine
+        // The writer has written nine records and has seen the client consume the first.
         final long tail = 9 * MAX_LENGTH;
         for (final long head : new long[]{-8, MAX_LENGTH - 8, MAX_LENGTH + 4, tail + 8, Long.MIN_VALUE, Long.MAX_VALUE})
         {
@@ -200,7 +200,7 @@ class DeliveryRingTest
             assertFalse(writer.write(1, source, 0, 8), "head " + head);
             assertTrue(writer.isCorrupt(), "head " + head);
             buffer.putLong(HEAD, tail);
-            assertFalse(writer.write(1, source, 0, 8), "it is for good");
+            assertFalse(writer.write(1, source, 0, 8), "the ring must remain corrupt");
         }
         guarded.assertIntact();
     }
@@ -251,6 +251,6 @@ class DeliveryRingTest
             corrupt[0] += writer.isCorrupt() ? 1 : 0;
             hostile.assertIntact();
         });
-        assertTrue(corrupt[0] > 1_000, corrupt[0] + " were noticed");
+        assertTrue(corrupt[0] > 1_000, corrupt[0] + " corruptions were detected");
     }
 }

@@ -5,30 +5,19 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
- * The engine's end of a delivery ring for those who measure it from another package. One thread.
+ * Exposes the package-private {@link DeliveryRing} to benchmarks. Not thread-safe.
  */
 public final class DrivenDeliveryRing
 {
     private final DeliveryRing ring;
 
-    /**
-     * Write to a ring.
-     *
-     * @param ring that nobody else writes.
-     */
+    /** Creates a writer, which must be the ring's only producer. */
     public DrivenDeliveryRing(final RingBuffer ring)
     {
         this.ring = new DeliveryRing(ring);
     }
 
-    /**
-     * Deliver a whole run.
-     *
-     * @param buffer that holds it.
-     * @param offset of the run.
-     * @param length of the run.
-     * @return the number of messages written; 0 if there is no room.
-     */
+    /** Writes a batch and returns the number of messages written, which is 0 if the ring is full. */
     public int writeRun(final UnsafeBuffer buffer, final int offset, final int length)
     {
         return ring.writeRun(DeliveryDescriptor.BATCH_TYPE_ID, buffer, offset, length, 0);

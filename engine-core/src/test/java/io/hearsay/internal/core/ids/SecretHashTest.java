@@ -14,7 +14,7 @@ class SecretHashTest
     private static final int MASK = 1_023;
     private static final int COUNT = 4_096;
 
-    /** 32 keys are expected in each slot; 68 were the most in 20 000 runs. */
+    /** Each slot receives 32 keys on average. The highest count in 20,000 trials was 68. */
     @Test
     void shouldSpreadKeysThatCollideInAPublicHash()
     {

@@ -14,7 +14,7 @@ import java.util.SplittableRandom;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A {@link MessageLog} beside a list of what it should hold.
+ * Applies operations to a {@link MessageLog} and checks it against a list of the expected records.
  */
 final class MessageLogModel implements EvictionHandler
 {
@@ -101,11 +101,11 @@ final class MessageLogModel implements EvictionHandler
         final int offset = log.claim(length, 0);
         if (offset < 0)
         {
-            assertTrue(cursors.stream().anyMatch(log::isBlockedBy), "refused though no cursor is in the way");
+            assertTrue(cursors.stream().anyMatch(log::isBlockedBy), "only a cursor may cause a claim to fail");
             return false;
         }
 
-        assertTrue(hasRoom, "claimed where there is no room");
+        assertTrue(hasRoom, "a claim succeeded although the log reported no capacity");
         assertTrue(offset + RecordDescriptor.aligned(length) <= log.capacity());
         final Record record = new Record();
         record.id = nextId++;
@@ -141,7 +141,7 @@ final class MessageLogModel implements EvictionHandler
         assertEquals(held, log.unackedLength());
         for (final LogCursor cursor : cursors)
         {
-            assertTrue(cursor.position() >= log.tail(), "a cursor lost its record");
+            assertTrue(cursor.position() >= log.tail(), "an unread record was evicted");
         }
     }
 
@@ -150,8 +150,8 @@ final class MessageLogModel implements EvictionHandler
     {
         final Record record = records.poll();
         assertNotNull(record);
-        assertEquals(record.offset, offset, "the oldest leaves first");
-        assertFalse(record.isHeld, "a held record left");
+        assertEquals(record.offset, offset, "the oldest record must be evicted first");
+        assertFalse(record.isHeld, "an unacknowledged record was evicted");
         verify(record);
         evictedCount++;
     }

@@ -194,7 +194,7 @@ class MessageLogTest
         final int after = evicted.size();
         while (log.grow(last, 8))
         {
-            assertEquals(after, evicted.size(), "no cursor has passed the oldest one");
+            assertEquals(after, evicted.size(), "the cursor must prevent eviction");
         }
         assertTrue(log.freeLength() < 8);
     }
@@ -251,7 +251,7 @@ class MessageLogTest
         {
             assertTrue(log.evictOldest());
         }
-        assertFalse(evicted.subList(before, evicted.size()).contains(log.offset(end)), "padding is nobody's record");
+        assertFalse(evicted.subList(before, evicted.size()).contains(log.offset(end)), "padding must not be reported");
     }
 
     @Test

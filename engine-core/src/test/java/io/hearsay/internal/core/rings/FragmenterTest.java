@@ -26,7 +26,7 @@ class FragmenterTest
     private int messageLength;
     private int shortCount;
 
-    /** Wherever in the ring they begin, and with short ones of other threads in between. */
+    /** Fragmented messages start at varying ring offsets and alternate with unfragmented messages. */
     @Test
     void shouldWriteWhatTheReaderReads()
     {
@@ -57,7 +57,7 @@ class FragmenterTest
         assertEquals(position, ring.producerPosition());
     }
 
-    /** A client that dies leaves lengths that are negative, and then those behind them that it committed. */
+    /** Simulates a client that died after committing all fragments except the first, whose length is still negative. */
     @Test
     void shouldShowNothingBeforeTheFirstPartIsCommitted()
     {

@@ -39,7 +39,7 @@ class MessageAssemblerTest
         int complete = 0;
         for (final int[] next : parts)
         {
-            // two origins whose messages have the same sequences
+            // Both origins use the same sequences.
             final long first = 1 + next[0] / 2 * 1_000;
             if (add(next[0] % 2, first, first + 3 * next[1], 100 * next[1], 100, (byte)next[0]))
             {
@@ -66,7 +66,7 @@ class MessageAssemblerTest
         assertTrue(add(1, 5, 6, 900, 100, (byte)1));
         assembler.release();
 
-        assertFalse(add(1, 7, 8, 900, 100, (byte)1), "the buffer is reused, what was in it is not");
+        assertFalse(add(1, 7, 8, 900, 100, (byte)1), "a reused buffer must start empty");
         assertTrue(add(1, 7, 7, 0, 900, (byte)1));
         assertEquals(8, assembler.sequence());
     }
@@ -85,7 +85,7 @@ class MessageAssemblerTest
         assertEquals(List.of(), gaps);
         add(1, 100_000, 100_000, 0, 100, (byte)0);
         assertEquals(List.of("1/1-3"), gaps);
-        assertFalse(add(1, 11, 11, 0, 100, (byte)0), "the next one is still there");
+        assertFalse(add(1, 11, 11, 0, 100, (byte)0), "the second message is still incomplete");
         assertTrue(add(1, 11, 15, 200, LENGTH - 200, (byte)0));
     }
 
@@ -123,7 +123,7 @@ class MessageAssemblerTest
         add(1, 5, 6, 100, 100, (byte)0);
         assertEquals(99, assembler.firstMark(0, 99));
         add(1, 5, 5, 0, 100, (byte)0);
-        assertEquals(10, assembler.firstMark(0, 99), "it began later");
+        assertEquals(10, assembler.firstMark(0, 99), "the first fragment arrived after the mark");
     }
 
     private boolean add(

@@ -17,7 +17,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Reassembly with hostile fragments and at its memory limits. */
+/**
+ * Tests reassembly with malicious fragments and at its memory limits.
+ */
 class ReassemblyLimitsTest
 {
     private static final int MIB = 1024 * 1024;

@@ -20,9 +20,9 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A {@link RingReader} on a ring that honest and hostile producers write: nothing throws, nothing outside the ring is
- * read, handed over or written, each read ends; as long as nobody writes nonsense, each record comes once and in order;
- * after a reset the ring works. An input is a sequence of steps, see {@link #step}.
+ * Fuzzes a {@link RingReader} with well-behaved and malicious producers. Reads must terminate, must not throw, and must
+ * stay inside the ring. Until the ring is corrupted, each record must arrive once and in order. A reset must always
+ * restore the ring. The input encodes a sequence of operations for {@link #step}.
  */
 class RingFuzzer implements ControlledMessageHandler
 {
@@ -53,7 +53,7 @@ class RingFuzzer implements ControlledMessageHandler
         isClaimed = false;
         if (bytes.below(8) == 1)
         {
-            spoil(); // before there is a reader
+            spoil(); // Corrupt the ring before the reader is created.
         }
         reader = new RingReader(ring);
         for (int i = 0; i < MAX_STEPS && !bytes.isEmpty(); i++)
@@ -103,7 +103,7 @@ class RingFuzzer implements ControlledMessageHandler
         }
         catch (final IndexOutOfBoundsException | IllegalStateException ex)
         {
-            assertTrue(isSpoilt, "an honest producer fails in a ring that nobody spoilt");
+            assertTrue(isSpoilt, "a valid write failed on an intact ring");
         }
     }
 
@@ -133,7 +133,7 @@ class RingFuzzer implements ControlledMessageHandler
             else
             {
                 ring.abort(claim);
-                isSpoilt = true; // what is expected is not told from here on
+                isSpoilt = true; // Stop comparing records, because the expected queue still contains the aborted claim.
             }
         }
     }

@@ -67,7 +67,7 @@ class RingReaderTest
                     final List<Long> actual = new ArrayList<>();
                     theirs.ring().controlledRead(acting(seed, expected));
                     final int count = itsReader.read(acting(seed, actual), Integer.MAX_VALUE);
-                    assertTrue(count >= actual.size() - 1, "the last one may be aborted");
+                    assertTrue(count >= actual.size() - 1, "the last record may be aborted");
                     assertEquals(expected, actual);
                     assertEquals(theirs.ring().size(), itsReader.unread());
                     assertEquals(theirs.ring().consumerPosition(), itsReader.position());
@@ -78,7 +78,9 @@ class RingReaderTest
         });
     }
 
-    /** A record filled with its number; some are claimed first, and some of these aborted. */
+    /**
+     * Writes a record filled with its number. The kind selects a direct write, a committed claim or an aborted claim.
+     */
     private boolean put(final ManyToOneRingBuffer to, final int kind, final int length, final long number)
     {
         message.setMemory(0, message.capacity(), (byte)number);
@@ -240,7 +242,7 @@ class RingReaderTest
 
             assertEquals(RingReader.CORRUPT, reader.read(this::keep, 10), "length " + length);
             assertEquals(List.of("a fine one"), received);
-            assertEquals(RingReader.CORRUPT, reader.read(this::keep, 10), "it is for good");
+            assertEquals(RingReader.CORRUPT, reader.read(this::keep, 10), "the ring must remain corrupt");
             received.clear();
         }
         guarded.assertIntact();
@@ -269,7 +271,7 @@ class RingReaderTest
         write("before");
         assertTrue(ring.tryClaim(1, 20) > 0);
         assertTrue(ring.tryClaim(1, 0) > 0);
-        write("behind");
+        write("second");
         assertFalse(reader.isClaimOpen());
         assertEquals(0, reader.skipClaim(), "nothing to skip yet");
 
@@ -282,7 +284,7 @@ class RingReaderTest
         assertEquals(0, reader.skipClaim());
         assertEquals(1, reader.read(this::keep, 10));
 
-        assertEquals(List.of("before", "behind"), received);
+        assertEquals(List.of("before", "second"), received);
         assertEquals(0, reader.skipClaim());
         assertEmpty();
     }
@@ -291,7 +293,7 @@ class RingReaderTest
     void shouldPassAHoleWhoseLengthNobodyWrote()
     {
         claimAndDie(40);
-        write("behind");
+        write("second");
         claimAndDie(16);
         claimAndDie(100);
 
@@ -299,8 +301,8 @@ class RingReaderTest
         assertEquals(0, reader.read(this::keep, 10));
         assertEquals(40, reader.skipClaim());
         assertEquals(1, reader.read(this::keep, 10));
-        assertEquals(List.of("behind"), received);
-        assertEquals(116 + 4, reader.skipClaim(), "two holes look like one");
+        assertEquals(List.of("second"), received);
+        assertEquals(116 + 4, reader.skipClaim(), "adjacent unwritten claims are skipped together");
         assertFalse(reader.isClaimOpen());
         assertEmpty();
     }
@@ -315,13 +317,14 @@ class RingReaderTest
         }
         assertEquals(7, reader.read((typeId, from, index, itsLength) -> Action.CONTINUE, 10));
         final int untilEnd = CAPACITY - 7 * (length + HEADER_LENGTH);
-        claimAndDie(untilEnd + 64); // padding that it did not write, and a record behind it
-        write("behind");
+        // The dead producer claimed the padding at the end of the buffer and a record at the start.
+        claimAndDie(untilEnd + 64);
+        write("second");
 
         assertEquals(untilEnd, reader.skipClaim());
         assertEquals(64, reader.skipClaim());
         assertEquals(1, reader.read(this::keep, 10));
-        assertEquals(List.of("behind"), received);
+        assertEquals(List.of("second"), received);
         assertEmpty();
     }
 
@@ -391,7 +394,8 @@ class RingReaderTest
                             () -> index + " " + length);
                         if (random.nextInt(8) == 0)
                         {
-                            scribble(random, hostile.buffer(), capacity); // it writes while the engine reads
+                            // Simulate a client that writes while the engine reads.
+                            scribble(random, hostile.buffer(), capacity);
                         }
                         return Action.values()[random.nextInt(4)];
                     },
@@ -446,7 +450,7 @@ class RingReaderTest
         assertEquals(List.of("new"), received);
     }
 
-    /** What a producer does first of all, and no more than that. */
+    /** Simulates a producer that advances the tail and dies before writing the record length. */
     private void claimAndDie(final int length)
     {
         buffer.putLong(TAIL, ring.producerPosition() + (length + 7 & ~7));

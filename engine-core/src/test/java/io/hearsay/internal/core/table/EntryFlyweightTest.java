@@ -12,7 +12,9 @@ import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** The bytes in PROTOCOL.md were computed by another program, from what that page says. */
+/**
+ * Checks the table example in PROTOCOL.md, which an independent program generated from the specification.
+ */
 class EntryFlyweightTest
 {
     private static final long A = 0xfedc_ba98_7654_3210L;

@@ -91,7 +91,7 @@ class TableStoreTest
         assertTrue(store.digest(0, TableStore.BUCKET_COUNT - 1) != other.digest(0, TableStore.BUCKET_COUNT - 1));
     }
 
-    /** A model of the table, through many laps of its memory. */
+    /** Compares the table with a HashMap while the log wraps many times. */
     @Test
     void shouldHoldWhatAMapHolds()
     {
@@ -130,7 +130,7 @@ class TableStoreTest
         assertEquals(List.of(), errors);
     }
 
-    /** Whatever the memory was like when the node died. */
+    /** Restores from memory snapshots taken at many points, as if the node had crashed there. */
     @Test
     void shouldRestoreATable()
     {
@@ -158,7 +158,7 @@ class TableStoreTest
         assertEquals(List.of(), errors);
     }
 
-    /** After a power cut, some pages are as they were long before. */
+    /** Simulates a power failure, after which some pages on disk contain older data. */
     @Test
     void shouldTakeWhatIsLeftOfADamagedMemory()
     {
@@ -212,7 +212,7 @@ class TableStoreTest
         assertFalse(errors.isEmpty());
     }
 
-    /** The hash is public, so an application whose keys are its users' can get any number of them in one bucket. */
+    /** The bucket hash is public, so users who control the keys can place any number of keys in one bucket. */
     @Test
     void shouldFindKeysThatWereChosenToCollide()
     {
@@ -223,7 +223,7 @@ class TableStoreTest
         int count = 0;
         for (int i = 0; count < 10_000; i++)
         {
-            entry.putInt(entryLength - Long.BYTES - Integer.BYTES, i); // another key
+            entry.putInt(entryLength - Long.BYTES - Integer.BYTES, i); // Try the next key.
             if (EntryFlyweight.hash(entry, 0) >>> 52 == 7)
             {
                 assertTrue(hostile.apply(entry, 0, entryLength, 0));
@@ -244,7 +244,7 @@ class TableStoreTest
         assertTrue(longest < 16, "a key is found after " + longest + " steps");
     }
 
-    /** Values are whole, and none is older than what was read of its key before. */
+    /** Concurrent readers must never see a torn value, or a value older than the previous value of the same key. */
     @Test
     void shouldBeReadWhileItChanges() throws InterruptedException
     {
@@ -335,7 +335,7 @@ class TableStoreTest
         return valueAt + count * Long.BYTES;
     }
 
-    /** Whoever has the cluster's key can send anything that is a valid message. */
+    /** Any node with the cluster key can send arbitrary payloads on the table topic. */
     @Test
     void shouldTakeAnyMessages()
     {
@@ -370,7 +370,7 @@ class TableStoreTest
         assertTrue(reader.usedLength() <= LENGTH / 8 * 5, "uses " + reader.usedLength());
     }
 
-    /** The memory is another process's, which may be broken. */
+    /** The reader cannot trust table memory, because another process writes it. */
     @Test
     void shouldReadACorruptMemoryWithinItsBounds()
     {
@@ -388,7 +388,7 @@ class TableStoreTest
             memory.putBytes(0, original, 0, memory.capacity());
             for (int j = 0; j < 50; j++)
             {
-                // not the count of changes: an odd one means that the table is about to be whole again
+                // The sequence lock is reset below, because an odd value would make the reader retry.
                 final int at = random.nextInt(i % 2 == 0 ? LENGTH : memory.capacity() - 4);
                 memory.putInt(at, random.nextInt() >>> random.nextInt(32));
             }
@@ -404,7 +404,7 @@ class TableStoreTest
                 corruptCount++;
             }
         }
-        assertTrue(corruptCount > 100, "noticed " + corruptCount);
+        assertTrue(corruptCount > 100, "corruptions detected: " + corruptCount);
     }
 
     @Test
@@ -438,7 +438,7 @@ class TableStoreTest
             assertFalse(store.apply(entry, 0, i, 0));
         }
         entry.putByte(EntryFlyweight.FLAGS_OFFSET, EntryFlyweight.REMOVED);
-        assertFalse(store.apply(entry, 0, length, 0)); // removed, but with a value
+        assertFalse(store.apply(entry, 0, length, 0)); // A tombstone must not have a value.
         entry.putByte(EntryFlyweight.FLAGS_OFFSET, (byte)0x10);
         assertFalse(store.apply(entry, 0, length, 0));
         write("key", "value", EntryFlyweight.VERSION_LIMIT, 1, 0);

@@ -33,7 +33,7 @@ class BatchSliceTest
             assertTrue(part.count() == 1 || part.length() <= maxLength);
             final int next = skipped + part.count();
             final int following = BatchFlyweight.ENTRY_HEADER_LENGTH + payloadLength(next);
-            assertTrue(part.count() == maxCount || part.length() + following > maxLength, "another one fits");
+            assertTrue(part.count() == maxCount || part.length() + following > maxLength, "another message would fit");
 
             part.selectRest(source, AT, end, skipped);
             assertCopied(skipped);
@@ -95,7 +95,7 @@ class BatchSliceTest
         assertEquals(FIRST + skipped, part.firstSequence());
         assertEquals(9, BatchFlyweight.topic(target, AT));
         assertEquals(TIME_MS, BatchFlyweight.publishedMs(target, AT));
-        assertEquals(8, BatchFlyweight.flags(target, AT), "an unknown flag is passed on");
+        assertEquals(8, BatchFlyweight.flags(target, AT), "an unknown flag must be preserved");
         assertEquals(3, BatchFlyweight.hops(target, AT));
         assertEquals(part.count(), BatchFlyweight.count(target, AT));
         int at = AT + BatchFlyweight.HEADER_LENGTH;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * The bytes on the wire, as PROTOCOL.md says: these texts never change in version 1.
+ * Checks the wire encoding against PROTOCOL.md. The expected bytes must never change in protocol version 1.
  */
 class FlyweightTest
 {

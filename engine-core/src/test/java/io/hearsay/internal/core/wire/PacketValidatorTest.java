@@ -84,7 +84,7 @@ class PacketValidatorTest
             assertEquals(bit < 4, PacketValidator.areFlagsKnown(flags));
             assertEquals(bit < 5, PacketValidator.arePacketFlagsKnown(flags));
             assertEquals(bit < 4 ? end : bit == 4 ? -1 : PacketValidator.UNKNOWN_FLAG,
-                PacketValidator.endOfBatch(buffer, 0, end), "bit 4 says that a proof follows");
+                PacketValidator.endOfBatch(buffer, 0, end), "bit 4 requires an authenticator");
             assertEquals(bit < 4, PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, end));
         }
     }
@@ -149,18 +149,18 @@ class PacketValidatorTest
     @CsvSource({
         "1, 0, 0, 1000, 13, true",
         "9, 8, 999, 1000, 13, true",
-        "9, 8, 1000, 1000, 13, false, behind the end",
+        "9, 8, 1000, 1000, 13, false, starts after the end",
         "9, 8, 990, 1000, 23, false, beyond the end",
         "9, 9, 640, 1000, 13, false, before the first message",
         "9, -1, 640, 1000, 13, false",
         "9, 8, -1, 1000, 13, false",
-        "9, 8, 0, 1000, 13, false, a second beginning",
-        "9, 0, 640, 1000, 13, false, no beginning",
+        "9, 8, 0, 1000, 13, false, later fragment at offset 0",
+        "9, 0, 640, 1000, 13, false, first fragment not at offset 0",
         "9, 8, 640, 16777216, 652, true",
         "9, 8, 640, 16777217, 652, false, too long",
         "9, 8, 640, -1, 13, false",
         "9, 0, 0, 1, 13, false, the whole message",
-        "9, 8, 640, 1000, 12, false, nothing",
+        "9, 8, 640, 1000, 12, false, empty",
         "9, 8, 640, 1000, 3, false, shorter than its header"
     })
     void shouldAcceptPartsWithinTheirMessageOnly(
@@ -225,10 +225,10 @@ class PacketValidatorTest
             final byte[] body = new byte[random.nextInt(80)];
             for (int k = 0; k < body.length; k++)
             {
-                // mostly small numbers, so that many bodies are nearly valid
+                // Prefer small byte values, so that many bodies are nearly valid.
                 body[k] = (byte)(random.nextInt(4) == 0 ? random.nextInt(256) : random.nextInt(2));
             }
-            // the buffer's own bounds check fails the test if the validator reads too far
+            // The buffer's bounds check fails the test if the validator reads too far.
             final UnsafeBuffer exact = new UnsafeBuffer(body);
             valid += PacketValidator.isBodyValid((byte)random.nextInt(-1, 8), exact, 0, body.length) ? 1 : 0;
         }

@@ -36,18 +36,18 @@ class PacketValidityTest
             {
                 valid += fuzz(random, random.nextInt(1 << random.nextInt(9))) ? 1 : 0;
             }
-            assertTrue(valid > 0, "some bodies are to be valid, or the fuzzing is blind");
+            assertTrue(valid > 0, "the test must generate some valid bodies");
         });
     }
 
-    /** The body lies at the end of its buffer, so that reading behind it fails. */
+    /** Validates a random body that is placed at the end of its buffer, so that reading too far throws. */
     private static boolean fuzz(final SplittableRandom random, final int length)
     {
         final int prefix = random.nextInt(8);
         final UnsafeBuffer buffer = new UnsafeBuffer(ByteBuffer.allocateDirect(prefix + length));
         for (int i = 0; i < prefix + length; i++)
         {
-            // mostly small numbers, or no count and no length ever fits
+            // Prefer small byte values, because random counts and lengths would almost never be valid.
             buffer.putByte(i, (byte)(random.nextInt(4) == 0 ? random.nextInt(256) : random.nextInt(2)));
         }
 

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * The examples in PROTOCOL.md are those of the code. (Its encrypted examples were made with another
- * implementation of OCB and HKDF; the tests of engine-crypto have some of them.)
+ * Checks that the flyweights produce the examples in PROTOCOL.md. The encrypted examples were generated with
+ * independent OCB and HKDF implementations, and the engine-crypto tests cover some of them.
  */
 class ProtocolExamplesTest
 {

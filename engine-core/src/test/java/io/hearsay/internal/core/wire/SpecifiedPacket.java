@@ -4,8 +4,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 
 /**
- * Says once more what a valid packet is, as PROTOCOL.md does, with nothing of what the engine uses: a record after the
- * other is taken from the front, until nothing is left.
+ * A reference implementation of the packet validity rules in PROTOCOL.md. It shares no code with the engine.
  */
 final class SpecifiedPacket
 {
@@ -27,7 +26,7 @@ final class SpecifiedPacket
 
         final ByteBuffer buffer = ByteBuffer.wrap(datagram);
         final int type = buffer.get() & 0xFF;
-        buffer.get(); // the algorithm, with which the keyring deals
+        buffer.get(); // Skip the algorithm, which packet protection validates.
         final long size = buffer.getInt() & 0xFFFF_FFFFL;
         final int version = buffer.get();
         return type >= 1 && type <= 6 && size == datagram.length - LABEL && version == 1;
@@ -76,9 +75,9 @@ final class SpecifiedPacket
         {
             left.getLong();
             final long first = left.getLong();
-            left.get(); // hops
+            left.get(); // Skip the hop count.
             final int flags = left.get() & 0xFF;
-            left.get(new byte[6]); // published at
+            left.get(new byte[6]); // Skip the publication time.
             left.getInt();
             final int count = left.getShort() & 0xFFFF;
             if (flags > 0x1F || first < 1 || count < 1 || Long.MAX_VALUE - first < count - 1)
@@ -97,7 +96,7 @@ final class SpecifiedPacket
             }
             if (flags > 0x0F)
             {
-                left.get(new byte[left.getShort() & 0xFFFF]); // proof of origin
+                left.get(new byte[left.getShort() & 0xFFFF]); // Skip the origin authenticator.
             }
         }
 

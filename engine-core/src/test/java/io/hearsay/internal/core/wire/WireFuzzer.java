@@ -17,9 +17,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * What {@link PacketValidator} lets through is exactly what {@link SpecifiedPacket} does, and the flyweights walk over
- * it without ever leaving it. An input: how many zeros follow the datagram (2 bytes), where it begins in its buffer
- * (1), which of label and version are made true (1), the datagram.
+ * Checks that {@link PacketValidator} accepts the same datagrams as {@link SpecifiedPacket}, and that the flyweights
+ * stay within a valid datagram. The input consists of the number of zeros to append (2 bytes), the buffer offset (1
+ * byte), flags that correct the size and version fields (1 byte), and the datagram.
  */
 class WireFuzzer
 {
@@ -38,7 +38,8 @@ class WireFuzzer
         final byte[] some = bytes.rest();
         final byte[] datagram = repaired(repairs, Arrays.copyOf(some, some.length + padding));
 
-        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[prefix + datagram.length]); // reading behind it fails
+        // The buffer ends with the datagram, so reading too far throws.
+        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[prefix + datagram.length]);
         buffer.putBytes(prefix, datagram);
         final boolean isHeaderValid = PacketValidator.checkHeader(buffer, prefix, datagram.length) == null;
         assertEquals(SpecifiedPacket.isHeaderValid(datagram), isHeaderValid, "the header");
@@ -110,7 +111,7 @@ class WireFuzzer
         return at;
     }
 
-    /** Written again, field by field, it is the same run. */
+    /** Checks that re-encoding a batch field by field produces the same bytes. */
     private static int checkRun(final DirectBuffer buffer, final int offset, final int end)
     {
         final int count = BatchFlyweight.count(buffer, offset);
@@ -158,17 +159,17 @@ class WireFuzzer
             seed(0, PacketBuilder.of(PacketFlyweight.PULL_SYNC, 1, 2, 3).range(7, 1, 5).range(8, 2, Long.MAX_VALUE)));
         seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PULL_REQUEST, 1, 2, 3).to(9).range(7, 1, 5)));
         seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PULL_RESPONSE, 1, 2, 3).run(7, 1, 3, new byte[5])));
-        // the longest message and one more, the longest datagram and one more
+        // These payloads are at the maximum length and one byte above it.
         seeds.add(seed(1_050, PacketBuilder.of(PacketFlyweight.PUSH_MESSAGE, 1, 2, 3)
             .raw(new byte[15]).raw((byte)1).raw(new byte[13]).raw((byte)1, (byte)0x04, (byte)0x1A)));
         seeds.add(seed(1_051, PacketBuilder.of(PacketFlyweight.PUSH_MESSAGE, 1, 2, 3)
             .raw(new byte[15]).raw((byte)1).raw(new byte[13]).raw((byte)1, (byte)0x04, (byte)0x1B)));
-        // unknown flags of a run: the last one to ignore, and the first one to refuse
+        // These batches have the highest ignorable flag and the lowest critical flag.
         seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PUSH_MESSAGE, 1, 2, 3)
             .raw(new byte[15]).raw((byte)1, (byte)1, (byte)0x08).raw(new byte[11]).raw((byte)1, (byte)0, (byte)0)));
         seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PUSH_MESSAGE, 1, 2, 3)
             .raw(new byte[15]).raw((byte)1, (byte)1, (byte)0x10).raw(new byte[11]).raw((byte)1, (byte)0, (byte)0)));
-        // a part of a long message
+        // These seeds are a fragment, a datagram of the maximum length, and a datagram that is one byte too long.
         seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PUSH_MESSAGE, 1, 2, 3)
             .raw(new byte[15]).raw((byte)3).raw(new byte[13]).raw((byte)1, (byte)0x80, (byte)0x0D)
             .raw(new byte[]{0, 0, 0, 2, 0, 0, 2, (byte)0x80, 0, 0, 2, (byte)0x81, 'x'})));

@@ -6,11 +6,11 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
- * The engine's end of a delivery ring for those who stress the client's, which is in another package. One thread.
+ * Exposes the package-private {@link DeliveryRing} to the client's stress tests. Not thread-safe.
  */
 public final class DeliveryRingWriter
 {
-    /** Payload of each message: its sequence. */
+    /** The payload of each message is its sequence. */
     public static final int PAYLOAD_LENGTH = Long.BYTES;
 
     private static final int MAX_COUNT = 3;
@@ -20,24 +20,15 @@ public final class DeliveryRingWriter
         new UnsafeBuffer(new byte[BatchFlyweight.HEADER_LENGTH + MAX_COUNT * ENTRY_LENGTH]);
     private final DeliveryRing ring;
 
-    /**
-     * Write to a ring.
-     *
-     * @param ring that nobody else writes.
-     */
+    /** Creates a writer, which must be the ring's only producer. */
     public DeliveryRingWriter(final RingBuffer ring)
     {
         this.ring = new DeliveryRing(ring);
     }
 
     /**
-     * Deliver the last messages of a run, or as many of them as a record may hold.
-     *
-     * @param origin        of the run.
-     * @param firstSequence of the run.
-     * @param skipped       messages at its start that are left out.
-     * @param count         of messages, those included.
-     * @return the number of messages written; 0 if there is no room.
+     * Builds a batch of {@code count} messages and writes as many as fit into one record, omitting the first
+     * {@code skipped}. Returns the number of messages written, which is 0 if the ring is full.
      */
     public int writeRun(final long origin, final long firstSequence, final int skipped, final int count)
     {
@@ -52,23 +43,13 @@ public final class DeliveryRingWriter
         return ring.writeRun(DeliveryDescriptor.BATCH_TYPE_ID, log, 0, at, skipped);
     }
 
-    /**
-     * Deliver a gap of one message.
-     *
-     * @param origin   of the message.
-     * @param sequence of the message.
-     * @return false if there is no room.
-     */
+    /** Writes a gap of one message. Returns false if the ring is full. */
     public boolean writeGap(final long origin, final long sequence)
     {
         return ring.writeGap(origin, sequence, sequence, DeliveryDescriptor.GAP_CAUSE_LOST);
     }
 
-    /**
-     * Whether the client wrote nonsense.
-     *
-     * @return true if nothing more can be delivered.
-     */
+    /** Returns true if the client has written an invalid head position. */
     public boolean isCorrupt()
     {
         ring.used();

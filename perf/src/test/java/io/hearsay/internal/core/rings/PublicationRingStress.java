@@ -16,19 +16,18 @@ import org.openjdk.jcstress.infra.results.III_Result;
 import org.openjdk.jcstress.infra.results.II_Result;
 
 /**
- * A publication ring between the threads that offer and the engine that drains: {@link RingReader} against Agrona's
- * producers, over a ring so small that it wraps and fills.
+ * Stress-tests {@link RingReader} against concurrent Agrona producers, on a ring small enough to wrap and fill.
  */
 public final class PublicationRingStress
 {
     private static final int CAPACITY = 256;
 
-    /** With the ring's header 40 bytes, so that the end of the ring needs padding. */
+    /** Each record is 40 bytes including its header, so wrapping the ring requires padding. */
     private static final int MESSAGE_LENGTH = 32;
     private static final int MESSAGES_OF_A_FULL_RING = 6;
     private static final int OFFERS = 40;
 
-    /** So many that they are no limit, unless something is lost. */
+    /** A retry limit that is only reached if the ring stops making progress. */
     private static final int ATTEMPTS = 10_000;
     private static final int FILLING = 3;
 
@@ -36,7 +35,7 @@ public final class PublicationRingStress
     {
     }
 
-    /** A ring and who drains it; counts what came whole, by its number, and what did not. */
+    /** A ring with a reader that counts intact messages by their number, and corrupt messages separately. */
     static class Drained implements ControlledMessageHandler
     {
         final ManyToOneRingBuffer ring =
@@ -65,7 +64,7 @@ public final class PublicationRingStress
             return ring.write(PublicationDescriptor.MESSAGE_TYPE_ID, message, 0, MESSAGE_LENGTH);
         }
 
-        /** Until it is accepted, but not for ever. */
+        /** Retries an offer a limited number of times. Returns 1 if the ring accepted the message, otherwise 0. */
         int offerAgainAndAgain(final int number)
         {
             final UnsafeBuffer message = message(number);
@@ -110,12 +109,10 @@ public final class PublicationRingStress
         }
     }
 
-    /**
-     * Two threads offer, and one of them is the engine's, which drains as well.
-     */
+    /** Two threads offer messages concurrently, and one of the threads also drains the ring. */
     @JCStressTest
-    @Outcome(id = "2, 1, 0", expect = Expect.ACCEPTABLE, desc = "each message whole, and once")
-    @Outcome(expect = Expect.FORBIDDEN, desc = "lost, doubled or spoiled")
+    @Outcome(id = "2, 1, 0", expect = Expect.ACCEPTABLE, desc = "each message was read once and intact")
+    @Outcome(expect = Expect.FORBIDDEN, desc = "a message was lost, duplicated or corrupted")
     @State
     public static class TwoOffersAndTheDrain extends Drained
     {
@@ -145,12 +142,12 @@ public final class PublicationRingStress
     }
 
     /**
-     * A thread offers to a ring that is full while it is drained: what is not accepted is not there, and memory that is
-     * given back is not touched again.
+     * One thread offers to a full ring while another drains it. Rejected messages must not appear, and the reader must
+     * not write to memory that it has released.
      */
     @JCStressTest
-    @Outcome(id = "0, 0, 0", expect = Expect.ACCEPTABLE, desc = "what was accepted, and nothing else")
-    @Outcome(expect = Expect.FORBIDDEN, desc = "lost, doubled, spoiled, or not accepted and there all the same")
+    @Outcome(id = "0, 0, 0", expect = Expect.ACCEPTABLE, desc = "exactly the accepted messages were read")
+    @Outcome(expect = Expect.FORBIDDEN, desc = "a message was lost, duplicated, corrupted or read despite rejection")
     @State
     public static class OffersToAFullRing extends Drained
     {
@@ -195,13 +192,13 @@ public final class PublicationRingStress
     }
 
     /**
-     * The engine passes a claim, since it takes the client for dead, which commits it just now. What stands behind the
-     * claim is read in any case.
+     * The engine skips the claim of a timed-out client while that client commits it. The following record must be read
+     * in either case.
      */
     @JCStressTest
-    @Outcome(id = "1, 1", expect = Expect.ACCEPTABLE, desc = "committed in time; what follows is there")
-    @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "passed; what follows is there")
-    @Outcome(expect = Expect.FORBIDDEN, desc = "what follows is lost, or something is spoiled or doubled")
+    @Outcome(id = "1, 1", expect = Expect.ACCEPTABLE, desc = "both records were read")
+    @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "the claim was skipped and the next record was read")
+    @Outcome(expect = Expect.FORBIDDEN, desc = "a record was lost, duplicated or corrupted")
     @State
     public static class CommitOfAClaimThatIsPassed extends Drained
     {
@@ -225,7 +222,7 @@ public final class PublicationRingStress
             }
             catch (final IllegalStateException ignore)
             {
-                // The claim was passed: as a client's connection does.
+                // The engine has skipped the claim. Real clients also ignore this exception.
             }
         }
 

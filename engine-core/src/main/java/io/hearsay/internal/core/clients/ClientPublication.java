@@ -1,0 +1,287 @@
+package io.hearsay.internal.core.clients;
+
+import java.util.List;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterTable;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.Topology;
+import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.push.Publisher;
+import io.hearsay.internal.core.replication.TablePublisher;
+import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.rings.RingReader;
+import io.hearsay.internal.core.spi.ClientPort;
+import io.hearsay.internal.core.table.TableWriter;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.ControlledMessageHandler;
+
+/**
+ * Validates the records in one client's publication ring and appends them to the log. Under back pressure, a reliable
+ * message stays in the ring and is retried in a later duty cycle.
+ */
+final class ClientPublication implements ControlledMessageHandler
+{
+    private final LocalNode localNode;
+    private final Topology topology;
+    private final EngineCounters counters;
+    private final Publisher publisher;
+    private final ClientPort port;
+    private final RingReader reader;
+    private final ReceiptMarks receipts;
+    private final FragmentedPublication longMessage;
+    private final int publishLimit;
+
+    /** Destination node ID of the current message, if it is point-to-point. */
+    private long to;
+
+    /** True if the current message was split in two and only its first fragment has been published. */
+    private boolean isHalfPublished;
+    private boolean isTableWrite;
+    private boolean isReceiptFailed;
+    private long published;
+    private long refused;
+    private long dropped;
+    private long publishBackPressured;
+
+    ClientPublication(
+        final CycleClock clock,
+        final LocalNode localNode,
+        final Topology topology,
+        final Settings settings,
+        final EngineCounters counters,
+        final Publisher publisher,
+        final List<FragmentedPublication> longMessages,
+        final ClientPort port,
+        final RingReader reader,
+        final ReceiptMarks receipts)
+    {
+        this.localNode = localNode;
+        this.topology = topology;
+        this.counters = counters;
+        this.publisher = publisher;
+        this.port = port;
+        this.reader = reader;
+        this.receipts = receipts;
+        longMessage = new FragmentedPublication(clock, localNode, publisher, reader, longMessages);
+        publishLimit = settings.getInt(EngineOption.PUBLISH_LIMIT);
+    }
+
+    FragmentedPublication longMessage()
+    {
+        return longMessage;
+    }
+
+    /** Publishes a bounded number of records. Returns the number of records read, or {@link RingReader#CORRUPT}. */
+    int drain()
+    {
+        final long before = longMessage.numberBefore();
+        isReceiptFailed = false;
+        final int count = reader.read(this, publishLimit);
+        if (count > 0)
+        {
+            receipts.add(
+                isReceiptFailed ? ReceiptMarks.GIVEN_UP : before,
+                publisher.lastNumber(),
+                reader.position());
+        }
+
+        return count;
+    }
+
+    void writeCounters(final CounterTable table, final int row)
+    {
+        table.set(row, CounterDescriptor.CLIENT_PUBLISHED, published);
+        table.set(row, CounterDescriptor.CLIENT_REJECTED, refused);
+        table.set(row, CounterDescriptor.CLIENT_DROPPED, dropped);
+        table.set(row, CounterDescriptor.CLIENT_PUBLISH_BACK_PRESSURED, publishBackPressured);
+    }
+
+    @Override
+    public Action onMessage(
+        final int msgTypeId, final MutableDirectBuffer buffer, final int index, final int length)
+    {
+        // Read the flags only once, because the client could change them after validation.
+        final int flags = length < PublicationDescriptor.PAYLOAD_OFFSET ?
+            0 : buffer.getInt(index + PublicationDescriptor.FLAGS_OFFSET);
+        final boolean isPointToPoint = (flags & PublicationDescriptor.POINT_TO_POINT) != 0;
+        final int payload = index + PublicationDescriptor.payloadOffset(flags);
+        final int payloadLength = index + length - payload;
+        if (msgTypeId != PublicationDescriptor.MESSAGE_TYPE_ID || payloadLength < 0 ||
+            payloadLength > BatchFlyweight.MAX_PAYLOAD_LENGTH)
+        {
+            return refuse();
+        }
+
+        to = isPointToPoint ? buffer.getLong(payload - PublicationDescriptor.TO_LENGTH) : localNode.id();
+        if ((flags & PublicationDescriptor.FRAGMENT) != 0)
+        {
+            return onPart(buffer, index, payload, payloadLength, flags);
+        }
+        if (payloadLength > BatchFlyweight.MAX_PAYLOAD_LENGTH - publisher.authenticatorLength())
+        {
+            return onUnprovable(buffer, index, payload, payloadLength, flags);
+        }
+
+        if (isPointToPoint && topology.isGone(to))
+        {
+            return publisher.refuse(port.id(), to) ? skip() : onNoRoom(false);
+        }
+
+        final Origin stream = isPointToPoint ? publisher.streamTo(localNode.id(), to) : localNode.origin();
+        final boolean isBestEffort = !isPointToPoint && (flags & PublicationDescriptor.BEST_EFFORT) != 0;
+        return append(stream, buffer, index, payload, payloadLength, isBestEffort) ?
+            onAppended(payloadLength, true) : onNoRoom(isBestEffort);
+    }
+
+    private Action onPart(
+        final MutableDirectBuffer buffer, final int index, final int part, final int partLength, final int flags)
+    {
+        final int length = partLength - FragmentFlyweight.HEADER_LENGTH;
+        final int offset = length > 0 ? FragmentFlyweight.offsetInMessage(buffer, part) : -1;
+        final int messageLength = length > 0 ? FragmentFlyweight.messageLength(buffer, part) : 0;
+        return onPart(buffer, index, part, length, flags, offset, messageLength);
+    }
+
+    /** Publishes a message as two fragments, because it would not fit into a batch with its origin authenticator. */
+    private Action onUnprovable(
+        final MutableDirectBuffer buffer, final int index, final int payload, final int length, final int flags)
+    {
+        final int half = FragmentFlyweight.BYTES_LENGTH;
+        // The bytes before the payload are copied as a placeholder, which the fragment header later overwrites.
+        final int part = payload - FragmentFlyweight.HEADER_LENGTH;
+        final boolean isBegun = isHalfPublished && longMessage.isNext(half, length - half, length);
+        isHalfPublished = false;
+        final Action action = isBegun ? Action.CONTINUE : onPart(buffer, index, part, half, flags, 0, length);
+        if (action != Action.CONTINUE)
+        {
+            return action;
+        }
+
+        final Action last = onPart(buffer, index, part + half, length - half, flags, half, length);
+        isHalfPublished = last == Action.ABORT;
+        return last;
+    }
+
+    /** Publishes one fragment. Discards the fragment if an earlier fragment of its message was not published. */
+    private Action onPart(
+        final MutableDirectBuffer buffer,
+        final int index,
+        final int part,
+        final int length,
+        final int flags,
+        final int offset,
+        final int messageLength)
+    {
+        final boolean isPointToPoint = (flags & PublicationDescriptor.POINT_TO_POINT) != 0;
+        final boolean isBestEffort = !isPointToPoint && (flags & PublicationDescriptor.BEST_EFFORT) != 0;
+        if (!longMessage.isNext(offset, length, messageLength))
+        {
+            longMessage.end();
+            return isBestEffort ? drop() : refuse();
+        }
+
+        if (offset == 0 && !longMessage.begin(isPointToPoint, to) || publisher.isQueueLong())
+        {
+            return Action.ABORT;
+        }
+        if (longMessage.isRefused() || isPointToPoint && offset == 0 && topology.isGone(to))
+        {
+            if (offset == 0 && !publisher.refuse(port.id(), to))
+            {
+                return onNoRoom(false);
+            }
+            longMessage.onPassed(offset, length, messageLength, true);
+            return skip();
+        }
+        final int partLength = FragmentFlyweight.HEADER_LENGTH + length;
+        if (!append(longMessage.stream(), buffer, index, part, partLength, isBestEffort))
+        {
+            return onNoRoom(isBestEffort && offset == 0);
+        }
+
+        longMessage.onAppended(offset, length, messageLength);
+        return onAppended(partLength, offset == 0);
+    }
+
+    private boolean append(
+        final Origin stream,
+        final MutableDirectBuffer buffer,
+        final int index,
+        final int payload,
+        final int payloadLength,
+        final boolean isBestEffort)
+    {
+        final int topic = buffer.getInt(index + PublicationDescriptor.TOPIC_OFFSET);
+        final boolean isAppended = stream != null && !publisher.isLimited() &&
+            publisher.append(stream, port.id(), topic, isBestEffort, buffer, payload, payloadLength);
+        published += isAppended ? 1 : 0;
+        isTableWrite = isAppended && topic == BatchFlyweight.TABLE_TOPIC && !stream.isPointToPoint();
+        return isAppended;
+    }
+
+    private Action onAppended(final int length, final boolean isStart)
+    {
+        return isTableWrite ? storeEntry(length, isStart) : Action.CONTINUE;
+    }
+
+    private Action storeEntry(final int length, final boolean isStart)
+    {
+        final TableWriter.Result result = publisher.storeEntry(length);
+        isReceiptFailed |= result != TableWriter.Result.ACCEPTED;
+        if (port.id() == TablePublisher.ID)
+        {
+            // Peers need this node's member entry even if the local table is full.
+            localNode.onEntryPublished(publisher.lastSequence(), isStart, isStart && publisher.isMemberEntry(length));
+        }
+        else if (result == TableWriter.Result.REJECTED)
+        {
+            publisher.removeLast(length);
+            longMessage.end();
+            published--;
+            return refuse();
+        }
+        return Action.CONTINUE;
+    }
+
+    /** Consumes a message that has been reported to the client as undeliverable. */
+    private Action skip()
+    {
+        counters.add(CounterDescriptor.MESSAGES_POINT_TO_POINT, port.id() == TablePublisher.ID ? 0 : 1);
+        published++;
+        return Action.CONTINUE;
+    }
+
+    private Action onNoRoom(final boolean isDroppable)
+    {
+        if (isDroppable && !publisher.isLimited() && port.id() != TablePublisher.ID)
+        {
+            return drop();
+        }
+
+        counters.increment(CounterDescriptor.PUBLISH_BACK_PRESSURED);
+        publishBackPressured++;
+        return Action.ABORT;
+    }
+
+    private Action drop()
+    {
+        counters.increment(CounterDescriptor.BEST_EFFORT_DROPPED);
+        dropped++;
+        return Action.CONTINUE;
+    }
+
+    private Action refuse()
+    {
+        counters.increment(CounterDescriptor.PUBLICATIONS_REJECTED);
+        refused++;
+        isReceiptFailed = true;
+        return Action.CONTINUE;
+    }
+}

@@ -1,0 +1,54 @@
+package io.hearsay.internal.core.table;
+
+import org.agrona.concurrent.UnsafeBuffer;
+
+import static io.hearsay.internal.core.wire.RangeFlyweight.BUCKET_COUNT;
+
+/**
+ * Maintains the anti-entropy digest of each hash bucket. A bucket's digest is the XOR of its entries' digests, so it
+ * can be updated incrementally and does not depend on the order in which the entries arrived.
+ */
+final class BucketDigests
+{
+    private final long[] digests = new long[BUCKET_COUNT];
+    private final UnsafeBuffer memory;
+
+    BucketDigests(final UnsafeBuffer memory)
+    {
+        this.memory = memory;
+    }
+
+    static int bucket(final long hash)
+    {
+        return (int)(hash >>> Long.SIZE - Integer.numberOfTrailingZeros(BUCKET_COUNT));
+    }
+
+    /** Returns the combined digest of an inclusive range of buckets. */
+    long of(final int firstBucket, final int lastBucket)
+    {
+        long digest = 0;
+        for (int i = firstBucket; i <= lastBucket; i++)
+        {
+            digest ^= digests[i];
+        }
+
+        return digest;
+    }
+
+    /** Adds a record to the digest of its bucket, and stores the bucket number in the record header. */
+    void add(final int record)
+    {
+        final int entry = TableDescriptor.entry(record);
+        final long hash = EntryFlyweight.hash(memory, entry);
+        final int bucket = bucket(hash);
+        memory.putShort(record + TableDescriptor.BUCKET_OFFSET, (short)bucket);
+        digests[bucket] ^= EntryFlyweight.digest(memory, entry, hash);
+    }
+
+    void remove(final int record)
+    {
+        final int entry = TableDescriptor.entry(record);
+        digests[memory.getShort(record + TableDescriptor.BUCKET_OFFSET)] ^=
+            EntryFlyweight.digest(memory, entry, EntryFlyweight.hash(memory, entry));
+    }
+}
