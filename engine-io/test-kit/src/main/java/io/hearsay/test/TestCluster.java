@@ -21,10 +21,10 @@ import io.hearsay.internal.simnet.SimulatedClock;
 import io.hearsay.internal.simnet.SimulatedNetwork;
 
 /**
- * A cluster in the test's own thread, on a simulated network and in virtual time. Its nodes are real: services get the
- * same {@link Hearsay} as in production. All that happens by chance follows from a seed, so a failure can be repeated.
+ * Runs real {@link Hearsay} nodes on a simulated network in virtual time. All random decisions are derived from a seed,
+ * so every failure is reproducible.
  * <pre>{@code
- * TestCluster.test(100, cluster -> // with the seeds 1 to 100
+ * TestCluster.test(100, cluster -> // Runs with the seeds 1 to 100.
  * {
  *     LimitService a = new LimitService(cluster.join("a"));
  *     LimitService b = new LimitService(cluster.join("b"));
@@ -37,11 +37,12 @@ import io.hearsay.internal.simnet.SimulatedNetwork;
  *     assertEquals(a.get("EURUSD"), b.get("EURUSD"));
  * });
  * }</pre>
- * Time passes only in {@link #run}, and while a call of Hearsay waits.
+ * Virtual time advances only during {@link #run} and while a Hearsay call blocks. This class is not thread-safe: use
+ * the cluster and its nodes only on the thread that called {@link #test}.
  */
 public final class TestCluster
 {
-    /** System property with the one seed to test with. */
+    /** The name of the system property that restricts a test to a single seed, to replay a failure. */
     public static final String SEED = "hearsay.test.seed";
 
     final SimulatedNetwork network;
@@ -49,11 +50,16 @@ public final class TestCluster
     private final Map<String, SimulatedHost> hosts = new LinkedHashMap<>();
     private final List<String> islands = new ArrayList<>(List.of(SimulatedNetwork.OTHERS));
 
-    /** What happens in a test. */
+    /** The body of a cluster test, which runs once per seed. */
     @FunctionalInterface
     public interface Scenario
     {
-        /** Start services, let time pass, and check them. */
+        /**
+         * Starts services, injects faults, advances virtual time and checks the results.
+         *
+         * @param cluster a new cluster without nodes.
+         * @throws Exception to fail the test.
+         */
         void run(TestCluster cluster) throws Exception;
     }
 
@@ -64,10 +70,12 @@ public final class TestCluster
     }
 
     /**
-     * Run a scenario once with each seed from 1 to a number, or with that in the system property {@value #SEED} alone,
-     * each time on a new cluster. What is still running at the end is killed.
+     * Runs a scenario once per seed, each time on a new cluster. Nodes that are still running when the scenario returns
+     * are killed. If the system property {@value #SEED} is set, only that seed runs.
      *
-     * @throws AssertionError for the first seed with which it fails, with that seed.
+     * @param seeds the number of seeds, which are numbered from 1.
+     * @param scenario the test body.
+     * @throws AssertionError on the first failure. The message includes the seed.
      */
     public static void test(final int seeds, final Scenario scenario)
     {
@@ -92,21 +100,35 @@ public final class TestCluster
         }
     }
 
-    /** Start a node, or start it again after {@link #kill}. */
+    /**
+     * Starts a node with default options, or restarts a node after {@link #kill}.
+     *
+     * @param name the node name, which identifies the node in the other methods of this class.
+     * @return the new node, which may not have discovered the other members yet.
+     * @throws IllegalArgumentException if a node with this name was started and has not been killed.
+     */
     public Hearsay join(final String name)
     {
         return start(name, () -> Hearsay.join(new GossipEngine.Context()));
     }
 
     /**
-     * Starts an application that joins by itself. Its address, key and discovery are replaced: the node gets one seed,
-     * the oldest running node, and learns the other members from that seed as it would in production.
+     * Starts an application that calls {@code Hearsay.join} itself. The simulation replaces the node's address, key and
+     * discovery. The oldest running node acts as the only seed node, from which the new node learns the other members
+     * as it would in production.
+     *
+     * @param <T> the type of the application.
+     * @param name the name that identifies the node in the other methods of this class.
+     * @param application creates the application and joins the cluster.
+     * @return the object that the supplier created.
+     * @throws IllegalArgumentException if a node with this name was started and has not been killed.
      */
     public <T> T start(final String name, final Supplier<T> application)
     {
         if (hosts.containsKey(name) && !hosts.get(name).isDead())
         {
-            throw new IllegalArgumentException(name + " is running: kill it first, or take another name");
+            throw new IllegalArgumentException(
+                "Node \"" + name + "\" is already running. Kill it first or use another name.");
         }
 
         final SimulatedHost previous = hosts.remove(name);
@@ -118,7 +140,12 @@ public final class TestCluster
         return host.call(application);
     }
 
-    /** End a node and its services at once, as <code>kill -9</code> does. */
+    /**
+     * Terminates a node and its executors without notifying its peers, like <code>kill -9</code>.
+     *
+     * @param name the node name.
+     * @throws IllegalArgumentException if there is no such node.
+     */
     public void kill(final String name)
     {
         host(name).kill();
@@ -136,13 +163,24 @@ public final class TestCluster
         host(name).suspend(duration);
     }
 
-    /** From now on, lose this share of all datagrams: 0 … 1. */
+    /**
+     * Sets the packet loss between all nodes.
+     *
+     * @param probability the probability that a datagram is dropped, from 0 to 1.
+     * @throws IllegalArgumentException if the probability is out of range.
+     */
     public void loss(final double probability)
     {
         network.defaultLink(Simulation.DEFAULT_LINK.withLoss(probability));
     }
 
-    /** Separate some nodes from all others. They still reach each other. */
+    /**
+     * Partitions a group of nodes from all other nodes until {@link #heal()}. The nodes in the group can still reach
+     * each other.
+     *
+     * @param names the names of the nodes in the group.
+     * @throws IllegalArgumentException if a name is unknown.
+     */
     public void partition(final String... names)
     {
         final String island = "island-" + islands.size();
@@ -151,22 +189,28 @@ public final class TestCluster
         islands.add(island);
     }
 
-    /** End all partitions. */
+    /** Ends all partitions. The packet loss set by {@link #loss} remains in effect. */
     public void heal()
     {
         network.heal();
     }
 
     /**
-     * Let time pass. If a callback throws, and its service has no error handler, this throws the same, and the test
-     * fails even if somebody catches it.
+     * Advances virtual time and runs all nodes. If a callback throws an exception and its node has no error handler,
+     * this method rethrows the exception. The test then fails even if the scenario catches the exception.
+     *
+     * @param duration the amount of virtual time.
      */
     public void run(final Duration duration)
     {
         simulation.run(duration);
     }
 
-    /** The time in this cluster, for services that ask for it. */
+    /**
+     * Returns a clock that services can use instead of the system clock.
+     *
+     * @return a UTC clock that follows virtual time with millisecond resolution.
+     */
     public Clock clock()
     {
         final InstantSource source = () ->
@@ -174,7 +218,14 @@ public final class TestCluster
         return source.withZone(ZoneOffset.UTC);
     }
 
-    /** Runs the tasks of a node's service in this cluster's time, until the node is killed. */
+    /**
+     * Creates a single-threaded executor that runs tasks in virtual time. The executor pauses and terminates with its
+     * node.
+     *
+     * @param name the node name.
+     * @return the new executor.
+     * @throws IllegalArgumentException if there is no such node.
+     */
     public ScheduledExecutorService executor(final String name)
     {
         return host(name).newScheduler(name);
@@ -185,7 +236,8 @@ public final class TestCluster
         final SimulatedHost host = hosts.get(name);
         if (host == null)
         {
-            throw new IllegalArgumentException("there is no node " + name + ", only " + hosts.keySet());
+            throw new IllegalArgumentException(
+                "Unknown node \"" + name + "\". The known nodes are " + hosts.keySet() + ".");
         }
 
         return host;

@@ -5,7 +5,9 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import io.hearsay.Hearsay;
 
-/** The service of TESTING.md: it should have the same limits on all nodes, but applies changes as they arrive. */
+/**
+ * The example service in TESTING.md. It deliberately applies changes in arrival order, so its replicas can diverge.
+ */
 // begin
 final class LimitService
 {

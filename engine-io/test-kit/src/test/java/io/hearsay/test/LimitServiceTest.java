@@ -14,7 +14,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** The example of TESTING.md: its test finds the bug, and passes without it. */
+/**
+ * Checks that the example test in TESTING.md finds the ordering bug, and that a replicated table fixes the bug.
+ */
 class LimitServiceTest
 {
     private static final Path SOURCES = Path.of("src/test/java/io/hearsay/test");
@@ -27,7 +29,7 @@ class LimitServiceTest
             cluster.loss(0.1);
             final LimitService a = new LimitService(cluster.join("a"));
             final LimitService b = new LimitService(cluster.join("b"));
-            cluster.run(Duration.ofSeconds(10)); // a lost probe of the seed is repeated after a second
+            cluster.run(Duration.ofSeconds(10)); // Allow time to join despite the packet loss.
 
             a.set("EURUSD", "1");
             cluster.run(Duration.ofMillis(5));
@@ -57,7 +59,7 @@ class LimitServiceTest
             cluster.loss(0.1);
             final Hearsay.Table a = cluster.join("a").table("limits");
             final Hearsay.Table b = cluster.join("b").table("limits");
-            cluster.run(Duration.ofSeconds(10)); // a lost probe of the seed is repeated after a second
+            cluster.run(Duration.ofSeconds(10)); // Allow time to join despite the packet loss.
 
             a.put("EURUSD", "1");
             cluster.run(Duration.ofMillis(5));
@@ -76,6 +78,6 @@ class LimitServiceTest
         final String source = Files.readString(SOURCES.resolve(name));
         final String example = source.split("(?m)^ *// (begin|end)\\R")[1].stripTrailing().stripIndent();
 
-        assertTrue(document.contains(example), "TESTING.md does not hold this:\n" + example);
+        assertTrue(document.contains(example), "TESTING.md does not contain this example:\n" + example);
     }
 }

@@ -59,7 +59,7 @@ class TestClusterTest
         });
     }
 
-    /** Hash of all datagrams with their times and bytes, and what the nodes heard. */
+    /** Runs a scenario and returns the hash of all network events together with the received messages. */
     private String run(final long seed)
     {
         heard.clear();
@@ -300,6 +300,8 @@ class TestClusterTest
         TestCluster.testSeed(SEED, cluster -> directories.add(cluster.join("a").engine().directory()));
 
         assertFalse(directories.get(0).getParent().toFile().exists());
-        assertThrows(IllegalArgumentException.class, () -> new GossipEngine.Context().conclude(), "a real one again");
+        assertThrows(
+            IllegalArgumentException.class, () -> new GossipEngine.Context().conclude(),
+            "The simulated configuration should no longer apply.");
     }
 }

@@ -3,8 +3,8 @@ package io.hearsay.internal.simnet;
 import java.util.Arrays;
 
 /**
- * The handles of one {@link SimulatedTransport} for the addresses that it knows, in 8 … 16 bytes each, since a large
- * cluster has as many as the square of its nodes. The handle that was released last is the first to be given again.
+ * Maps addresses to the handles of one {@link SimulatedTransport}. An entry uses only 8 to 16 bytes, because the total
+ * number of entries grows with the square of the cluster size. The most recently released handle is reused first.
  * <pre>
  *  table       hash of an address → handle + 1, or 0; linear probing
  *  addresses   handle → address, or −2 − the next free handle
@@ -12,7 +12,7 @@ import java.util.Arrays;
  */
 final class AddressHandles
 {
-    /** No handle. */
+    /** Marks the end of the list of free handles. */
     static final int NONE = -1;
 
     private static final int MIN_LENGTH = 16;
@@ -24,17 +24,13 @@ final class AddressHandles
     private int firstFree = NONE;
     private int count;
 
-    /**
-     * Number of addresses that have a handle.
-     */
+    /** Returns the number of addresses that have a handle. */
     int count()
     {
         return count;
     }
 
-    /**
-     * The handle of an address; it gets one if it has none.
-     */
+    /** Returns the handle of an address, allocating a handle if necessary. */
     int handleOf(final int address)
     {
         final int slot = slotOf(address);
@@ -58,17 +54,13 @@ final class AddressHandles
         return handle;
     }
 
-    /**
-     * Whether a handle stands for an address now.
-     */
+    /** Returns true if the handle is currently assigned to an address. */
     boolean isValid(final int handle)
     {
         return handle >= 0 && handle < limit && addresses[handle] >= 0;
     }
 
-    /**
-     * The address of a valid handle.
-     */
+    /** Returns the address of a valid handle. */
     int addressOf(final int handle)
     {
         return addresses[handle];
@@ -84,9 +76,7 @@ final class AddressHandles
         retained[handle >>> 6] |= 1L << handle;
     }
 
-    /**
-     * Forget the address of a valid handle.
-     */
+    /** Releases a valid handle for reuse. */
     void free(final int handle)
     {
         remove(slotOf(addresses[handle]));
@@ -127,7 +117,7 @@ final class AddressHandles
         }
     }
 
-    /** The slot that holds an address, or the empty one where it belongs. */
+    /** Returns the hash table slot that contains an address, or the empty slot in which to insert the address. */
     private int slotOf(final int address)
     {
         int slot = hash(address);
@@ -139,7 +129,7 @@ final class AddressHandles
         return slot;
     }
 
-    /** Successors that the slot kept from their own one move up, so that no marks of removal are needed. */
+    /** Clears a hash table slot by backward-shift deletion, so that the table needs no tombstones. */
     private void remove(final int slot)
     {
         final int mask = table.length - 1;

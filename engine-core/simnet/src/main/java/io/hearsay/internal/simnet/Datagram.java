@@ -1,11 +1,11 @@
 package io.hearsay.internal.simnet;
 
 /**
- * A datagram on its way, or in the receive queue of its address.
+ * A datagram that is in flight or in a receive queue.
  *
- * @param from   number of the sender's address.
- * @param to     number of the receiver's address.
- * @param packet the bytes.
+ * @param from the index of the source address.
+ * @param to the index of the destination address.
+ * @param packet the UDP payload.
  */
 record Datagram(int from, int to, byte[] packet)
 {

@@ -1,18 +1,18 @@
 package io.hearsay.internal.simnet;
 
 /**
- * Decides which datagrams of a {@link SimulatedNetwork} arrive, for tests that lose some on purpose.
+ * Lets a test drop selected datagrams in a {@link SimulatedNetwork}.
  */
 @FunctionalInterface
 public interface DatagramFilter
 {
     /**
-     * Decide about a datagram.
+     * Decides whether the network forwards a datagram.
      *
-     * @param from   address of the sender.
-     * @param to     address of the receiver.
-     * @param packet the bytes; not to be changed.
-     * @return false if it vanishes.
+     * @param from the source address.
+     * @param to the destination address.
+     * @param packet the UDP payload, which must not be modified.
+     * @return false to drop the datagram.
      */
     boolean passes(String from, String to, byte[] packet);
 }

@@ -3,10 +3,11 @@ package io.hearsay.internal.simnet;
 import java.util.Arrays;
 
 /**
- * What is to happen in a {@link SimulatedNetwork}, ordered by time, and by the order of adding where times are equal: a
- * heap over arrays, so that an event costs no object of its own. Each of its nodes has four children, and time and
- * order lie side by side: a large cluster has millions of datagrams on the way, and each step down is a cache miss.
- * What is added for the time of the last event, as most duty cycles are, never enters the heap: it waits in a ring.
+ * The pending events of a {@link SimulatedNetwork}, ordered by time and then by insertion order.
+ * <p>
+ * A large cluster has millions of datagrams in flight, so the queue is an array-based 4-ary heap that stores both sort
+ * keys next to each other to reduce cache misses. Events that are due at the current time, such as most duty cycles,
+ * bypass the heap and wait in a ring buffer.
  */
 final class EventQueue
 {
@@ -14,7 +15,7 @@ final class EventQueue
     private static final int CHILDREN_SHIFT = 2;
     private static final int CHILDREN = 1 << CHILDREN_SHIFT;
 
-    private long[] keys = new long[2 * MIN_LENGTH]; // time and order of each event
+    private long[] keys = new long[2 * MIN_LENGTH]; // Each event has two keys: its time and its insertion order.
     private Object[] events = new Object[MIN_LENGTH];
     private int count;
     private long nextOrder;
@@ -35,9 +36,7 @@ final class EventQueue
         return count + dueCount;
     }
 
-    /**
-     * Time of the first event; there must be one.
-     */
+    /** Returns the time of the earliest event. The queue must not be empty. */
     long firstNs()
     {
         return isDueFirst() ? dueNs : keys[0];
@@ -55,9 +54,7 @@ final class EventQueue
         }
     }
 
-    /**
-     * Take the first event; there must be one.
-     */
+    /** Removes and returns the earliest event. The queue must not be empty. */
     Object poll()
     {
         if (isDueFirst())
@@ -116,7 +113,7 @@ final class EventQueue
             final int parent = at - 1 >>> CHILDREN_SHIFT;
             if (keys[2 * parent] <= timeNs)
             {
-                break; // the one that was added before goes first
+                break; // Events with equal times keep their insertion order.
             }
             move(parent, at);
             at = parent;
@@ -150,7 +147,7 @@ final class EventQueue
         return first;
     }
 
-    /** The child that goes before its siblings, or the limit or more if there is none. */
+    /** Returns the index of a heap node's earliest child, or at least {@code limit} if the node is a leaf. */
     private int firstChild(final int at, final int limit)
     {
         int result = (at << CHILDREN_SHIFT) + 1;

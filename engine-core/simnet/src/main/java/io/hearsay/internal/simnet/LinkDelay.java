@@ -3,46 +3,39 @@ package io.hearsay.internal.simnet;
 import java.util.SplittableRandom;
 
 /**
- * How long datagrams are on the way over a {@link SimulatedLink}.
+ * The distribution of the one-way delay of a {@link SimulatedLink}.
  *
- * @param minNs shortest delay.
- * @param maxNs longest delay.
- * @param alpha 0 if all delays between the two are equally likely; else the exponent of a Pareto distribution that is
- *              cut off at the longest delay: of the datagrams, about the share <code>(minNs / t)^alpha</code> takes
- *              longer than t. Networks have 1 … 3.
+ * @param minNs the minimum delay in nanoseconds.
+ * @param maxNs the maximum delay in nanoseconds.
+ * @param alpha 0 for a uniform distribution, otherwise the exponent of a Pareto distribution that is truncated at the
+ *     maximum. A fraction of about <code>(minNs / t)^alpha</code> of the datagrams takes longer than t. Values from 1
+ *     to 3 are realistic.
  */
 public record LinkDelay(long minNs, long maxNs, double alpha)
 {
-    /**
-     * Check the values.
-     */
+    /** Validates the delay range and the exponent. */
     public LinkDelay
     {
         if (minNs < 0 || maxNs < minNs)
         {
-            throw new IllegalArgumentException("delays: " + minNs + " … " + maxNs);
+            throw new IllegalArgumentException(
+                "Invalid delay range " + minNs + " to " + maxNs + " ns: expected 0 <= minimum <= maximum.");
         }
         if (!(alpha >= 0 && alpha <= 100) || alpha > 0 && minNs == 0)
         {
-            throw new IllegalArgumentException("alpha " + alpha + " with a shortest delay of " + minNs);
+            throw new IllegalArgumentException(
+                "Invalid Pareto exponent " + alpha + " for a minimum delay of " + minNs +
+                " ns: use 0 for a uniform delay, or up to 100 with a positive minimum delay.");
         }
     }
 
-    /**
-     * All delays between two are equally likely.
-     *
-     * @param minNs shortest delay.
-     * @param maxNs longest delay.
-     * @return the distribution.
-     */
+    /** Returns a uniform distribution between two delays in nanoseconds, both inclusive. */
     public static LinkDelay uniform(final long minNs, final long maxNs)
     {
         return new LinkDelay(minNs, maxNs, 0);
     }
 
-    /**
-     * Draw the delay of one datagram.
-     */
+    /** Returns a random delay for one datagram, in nanoseconds. */
     long next(final SplittableRandom random)
     {
         if (alpha == 0)
@@ -50,7 +43,7 @@ public record LinkDelay(long minNs, long maxNs, double alpha)
             return minNs + random.nextLong(maxNs - minNs + 1);
         }
 
-        // the inverse of the distribution; StrictMath, so that all machines draw the same
+        // This is inverse transform sampling. StrictMath gives the same result on every machine.
         final double share = 1 - StrictMath.pow((double)minNs / maxNs, alpha);
         final double delayNs = minNs * StrictMath.pow(1 - random.nextDouble() * share, -1 / alpha);
         return Math.max(minNs, Math.min(maxNs, (long)delayNs));

@@ -1,25 +1,24 @@
 package io.hearsay.internal.simnet;
 
 /**
- * How much a {@link SimulatedLink} carries: datagrams leave one after the other, those that wait stand in a queue, and
- * what finds it full is dropped (tail drop).
+ * The bandwidth limit of a {@link SimulatedLink}. Datagrams wait in a FIFO queue with tail drop.
  *
- * @param bitsPerSecond of datagrams (UDP payload) that it carries; 0 = no limit.
- * @param queueLength   bytes that may wait, the datagram on its way out among them.
+ * @param bitsPerSecond the bandwidth available to UDP payloads, or 0 for no limit.
+ * @param queueLength the queue capacity in bytes, including the datagram that is being transmitted.
  */
 public record LinkRate(long bitsPerSecond, long queueLength)
 {
-    /** No limit. */
+    /** Unlimited bandwidth, without queueing. */
     public static final LinkRate UNLIMITED = new LinkRate(0, 0);
 
-    /**
-     * Check the values.
-     */
+    /** Rejects a negative bandwidth or queue length. */
     public LinkRate
     {
         if (bitsPerSecond < 0 || queueLength < 0)
         {
-            throw new IllegalArgumentException(bitsPerSecond + " bit/s, a queue of " + queueLength);
+            throw new IllegalArgumentException(
+                "The bandwidth (" + bitsPerSecond + " bit/s) and the queue length (" + queueLength +
+                " bytes) must not be negative.");
         }
     }
 
@@ -28,17 +27,13 @@ public record LinkRate(long bitsPerSecond, long queueLength)
         return bitsPerSecond > 0;
     }
 
-    /**
-     * Time that so many bytes take to leave.
-     */
+    /** Returns the time in nanoseconds that the link needs to transmit {@code length} bytes. */
     long durationNs(final long length)
     {
         return (long)Math.ceil(length * 8e9 / bitsPerSecond);
     }
 
-    /**
-     * Whether so many more bytes find room in the queue that takes a time to leave.
-     */
+    /** Returns true if {@code length} more bytes fit into a queue whose backlog takes {@code queueNs} to transmit. */
     boolean hasRoom(final long queueNs, final int length)
     {
         return length <= queueLength && queueNs <= durationNs(queueLength - length);

@@ -8,8 +8,8 @@ import org.agrona.collections.LongHashSet;
 import org.agrona.collections.Object2IntHashMap;
 
 /**
- * The ordered pairs of addresses that are not like all others: with a link of their own, with datagrams that wait to
- * leave, or blocked, alone or as members of two groups. Addresses are numbers; only such pairs cost memory.
+ * Stores the link overrides, queue state and partitions of the network paths. A path is an ordered pair of address
+ * indexes. Paths in the default state use no memory.
  */
 final class LinkTable
 {
@@ -39,20 +39,14 @@ final class LinkTable
         }
     }
 
-    /**
-     * The link of a way.
-     *
-     * @return its own, or the default.
-     */
+    /** Returns the link that is configured for a path, or the default link. */
     SimulatedLink linkOf(final int from, final int to, final SimulatedLink defaultLink)
     {
         final SimulatedLink own = links.isEmpty() ? null : links.get(way(from, to));
         return own == null ? defaultLink : own;
     }
 
-    /**
-     * When all that waits on a way has left.
-     */
+    /** Returns the time at which the transmit queue of a path becomes empty. */
     long queueEndNs(final int from, final int to)
     {
         return queueEndNs.get(way(from, to));
@@ -113,7 +107,8 @@ final class LinkTable
         final int group = groups.getValue(name);
         if (group < 0)
         {
-            throw new IllegalArgumentException("no such group: " + name);
+            throw new IllegalArgumentException(
+                "Unknown address group \"" + name + "\". Define it with SimulatedNetwork.group first.");
         }
 
         return group;

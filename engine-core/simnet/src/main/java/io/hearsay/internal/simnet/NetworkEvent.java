@@ -1,40 +1,40 @@
 package io.hearsay.internal.simnet;
 
 /**
- * What can happen to a datagram of a {@link SimulatedNetwork}; each has a count there.
+ * The events that a {@link SimulatedNetwork} counts and reports for datagrams.
  */
 public enum NetworkEvent
 {
-    /** A node, or {@link SimulatedNetwork#inject}, sent it. */
+    /** The datagram was sent by a node or by {@link SimulatedNetwork#inject}. */
     SENT,
 
-    /** It vanished on the way. */
+    /** The datagram was dropped by random packet loss. */
     LOST,
 
-    /** It vanished because the way is blocked. */
+    /** The datagram was dropped by a partition or a filter. */
     BLOCKED,
 
-    /** It found the queue of its way full: the bandwidth does not suffice. */
+    /** The datagram was dropped because the queue of a bandwidth-limited link or interface was full. */
     QUEUE_FULL,
 
-    /** A second copy of it is on the way. */
+    /** The network created a second copy of the datagram. */
     DUPLICATED,
 
-    /** It was held up, so that later ones may overtake it. */
+    /** The datagram received an extra delay, so later datagrams may arrive first. */
     HELD_UP,
 
-    /** One bit of it was flipped. */
+    /** One bit of the datagram was flipped. */
     CORRUPTED,
 
-    /** It reached the receive queue of its address. */
+    /** The datagram reached the receive queue of its destination. */
     ARRIVED,
 
-    /** It came to an address at which nobody is. */
+    /** The datagram was dropped because no transport is bound to the destination address. */
     UNREACHABLE,
 
-    /** It came to a full receive queue. */
+    /** The datagram was dropped because the receive queue was full. */
     OVERFLOWED,
 
-    /** It was longer than its path carries, and nobody said so. */
+    /** The datagram exceeded the path MTU and was dropped without notifying the sender. */
     TOO_LONG
 }

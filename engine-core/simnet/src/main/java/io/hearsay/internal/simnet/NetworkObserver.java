@@ -1,19 +1,19 @@
 package io.hearsay.internal.simnet;
 
 /**
- * Sees every datagram of a {@link SimulatedNetwork}, for tests that count, record or check what is on the wire.
+ * Lets a test count, record or check every datagram in a {@link SimulatedNetwork}.
  */
 @FunctionalInterface
 public interface NetworkObserver
 {
     /**
-     * Something happened to a datagram.
+     * Handles a network event, such as the arrival or loss of a datagram.
      *
-     * @param nowNs  virtual time.
-     * @param event  what happened.
-     * @param from   address of the sender.
-     * @param to     address of the receiver.
-     * @param packet the bytes; not to be changed.
+     * @param nowNs the virtual time in nanoseconds.
+     * @param event the type of event.
+     * @param from the source address.
+     * @param to the destination address.
+     * @param packet the UDP payload, which must not be modified.
      */
     void onEvent(long nowNs, NetworkEvent event, String from, String to, byte[] packet);
 }

@@ -8,21 +8,19 @@ import io.hearsay.internal.core.peer.RawAddress;
 import org.agrona.collections.Object2IntHashMap;
 
 /**
- * Gives each address of a {@link SimulatedNetwork} a number, so that nothing else handles text. Grows with addresses
- * ever named.
+ * Assigns an index to each address string of a {@link SimulatedNetwork}, so that routing works on integers. Entries are
+ * never removed.
  */
 final class SimulatedAddresses
 {
-    /** No such address. */
+    /** The index returned for a malformed address. */
     static final int NONE = -1;
 
     private final Object2IntHashMap<String> numbers = new Object2IntHashMap<>(NONE);
     private final List<String> names = new ArrayList<>();
     private final BitSet valid = new BitSet();
 
-    /**
-     * Number of an address, which is given one if it has none.
-     */
+    /** Returns the index of an address, assigning a new index on first use. */
     int numberOf(final String name)
     {
         final int known = numbers.getValue(name);
@@ -38,11 +36,7 @@ final class SimulatedAddresses
         return number;
     }
 
-    /**
-     * Number of what a node took for an address.
-     *
-     * @return the number, or {@link #NONE} if it is no address.
-     */
+    /** Validates an address string and returns its index, or {@link #NONE} if the address is malformed. */
     int resolve(final String raw)
     {
         final int known = raw == null ? NONE : numbers.getValue(raw);

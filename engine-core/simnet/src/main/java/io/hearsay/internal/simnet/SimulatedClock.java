@@ -4,17 +4,18 @@ import org.agrona.concurrent.EpochMicroClock;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * The clocks of one node: the network's virtual time, seen from where this node's clocks stand.
+ * The monotonic clock and the wall clock of one node. Both follow the network's virtual time, with an adjustable offset
+ * and drift.
  * <pre>{@code
- * cluster.node(1).clock().skewUs(-2_000_000);    // set two seconds late, from now on
- * cluster.node(1).clock().jumpUs(500_000);       // somebody sets it half a second forward
- * cluster.node(2).clock().driftPpm(200);         // runs 0.02 % fast
- * cluster.node(3).clock().leapNs(3_000_000_000L) // the machine was suspended for three seconds
+ * clock.skewUs(-2_000_000);     // The wall clock is now two seconds slow.
+ * clock.jumpUs(500_000);        // The wall clock steps forward by half a second.
+ * clock.driftPpm(200);          // Both clocks run 0.02% fast.
+ * clock.leapNs(3_000_000_000L); // The machine was suspended for three seconds.
  * }</pre>
  */
 public final class SimulatedClock implements NanoClock, EpochMicroClock
 {
-    /** Microseconds since the epoch at virtual time 0. */
+    /** The wall-clock time at which every simulation starts, in microseconds since the epoch. */
     public static final long START_US = 1_700_000_000_000_000L;
 
     private final SimulatedNetwork network;
@@ -25,10 +26,10 @@ public final class SimulatedClock implements NanoClock, EpochMicroClock
     private long skewUs;
 
     /**
-     * Make the clocks of one node.
+     * Creates the clocks of one node.
      *
-     * @param network  whose time it is.
-     * @param originNs what {@link #nanoTime()} says at virtual time 0; may be negative, as on a real machine.
+     * @param network the source of virtual time.
+     * @param originNs the value of {@link #nanoTime()} at virtual time 0. It may be negative, as on a real machine.
      */
     public SimulatedClock(final SimulatedNetwork network, final long originNs)
     {
@@ -36,24 +37,14 @@ public final class SimulatedClock implements NanoClock, EpochMicroClock
         this.monotonicNs = originNs;
     }
 
-    /**
-     * Set how far the epoch clock is ahead of the others; as if somebody had set it.
-     *
-     * @param us microseconds, negative if it is behind.
-     * @return this.
-     */
+    /** Sets the offset of the wall clock in microseconds. A negative offset makes the clock show an earlier time. */
     public SimulatedClock skewUs(final long us)
     {
         skewUs = us;
         return this;
     }
 
-    /**
-     * Set the epoch clock forward or backward by so much; the monotonic one notices nothing.
-     *
-     * @param us microseconds, negative for backward.
-     * @return this.
-     */
+    /** Steps the wall clock by a positive or negative number of microseconds. The monotonic clock is not affected. */
     public SimulatedClock jumpUs(final long us)
     {
         skewUs += us;
@@ -61,16 +52,17 @@ public final class SimulatedClock implements NanoClock, EpochMicroClock
     }
 
     /**
-     * Let both clocks run too fast or too slow from now on.
+     * Makes the monotonic clock and the wall clock run fast or slow.
      *
-     * @param ppm microseconds by which it is wrong after a second; more than a million slow is not possible.
-     * @return this.
+     * @param ppm the drift in microseconds per second, greater than -1,000,000.
+     * @return this for a fluent API.
      */
     public SimulatedClock driftPpm(final double ppm)
     {
         if (!(ppm > -1e6))
         {
-            throw new IllegalArgumentException("a clock does not run backward: " + ppm);
+            throw new IllegalArgumentException(
+                "Invalid clock drift of " + ppm + " ppm: it must be greater than -1,000,000.");
         }
 
         final long elapsedNs = network.nowNs() - sinceNs;
@@ -83,16 +75,17 @@ public final class SimulatedClock implements NanoClock, EpochMicroClock
     }
 
     /**
-     * Let the monotonic clock and the epoch clock leap forward, as those of a machine that was suspended.
+     * Advances the monotonic clock and the wall clock instantly, as if the machine had been suspended.
      *
-     * @param ns nanoseconds, not negative: a monotonic clock never goes back.
-     * @return this.
+     * @param ns the step in nanoseconds, which must not be negative.
+     * @return this for a fluent API.
      */
     public SimulatedClock leapNs(final long ns)
     {
         if (ns < 0)
         {
-            throw new IllegalArgumentException("a monotonic clock does not go back: " + ns);
+            throw new IllegalArgumentException(
+                "Cannot advance the monotonic clock by " + ns + " ns: the step must not be negative.");
         }
 
         monotonicNs += ns;

@@ -1,24 +1,24 @@
 package io.hearsay.internal.simnet;
 
 /**
- * What happens to datagrams on the way from one address to another. Immutable; each <code>with…</code> gives a changed
- * copy. Probabilities are 0 … 1, times in nanoseconds.
+ * The delay, bandwidth and fault rates of a one-way network path. A link is immutable, and each <code>with</code>
+ * method returns a modified copy. Probabilities range from 0 to 1.
  * <pre>{@code
- * SimulatedLink bad = SimulatedLink.LAN.withTailedDelay(200_000, 50_000_000, 1.5).withLoss(0.02);
- * SimulatedLink thin = SimulatedLink.LAN.withBandwidth(10_000_000, 64 * 1024);   // 10 Mbit/s, 64 KiB wait at most
- * cluster.link(bad);                                                             // all ways
- * cluster.network().link("10.0.0.0:7400", "10.0.0.1:7400", thin);                // one way, one direction
+ * SimulatedLink lossy = SimulatedLink.LAN.withTailedDelay(200_000, 50_000_000, 1.5).withLoss(0.02);
+ * SimulatedLink slow = SimulatedLink.LAN.withBandwidth(10_000_000, 64 * 1024); // 10 Mbit/s, 64 KiB queue
+ * network.defaultLink(lossy);
+ * network.link("10.0.0.0:7400", "10.0.0.1:7400", slow);
  * }</pre>
  *
- * @param delay          how long they are on the way.
- * @param loss           share of datagrams that vanish.
- * @param duplication    share of datagrams that arrive twice, each copy with a delay of its own.
- * @param reordering     share of datagrams that are held up beyond the delay, so that later ones overtake them.
- * @param reorderDelayNs the longest that such a datagram is held up.
- * @param corruption     share of datagrams in which one bit is flipped.
- * @param rate           how much it carries.
- * @param maxLength      longest datagram that it carries, in bytes of UDP payload; longer ones vanish, as on a path
- *                       with a smaller MTU than the interface's and ICMP filtered.
+ * @param delay the distribution of the one-way delay.
+ * @param loss the probability that a datagram is dropped.
+ * @param duplication the probability that a datagram arrives twice, with independent delays.
+ * @param reordering the probability that a datagram receives an extra delay, so that later datagrams can arrive first.
+ * @param reorderDelayNs the maximum extra delay in nanoseconds.
+ * @param corruption the probability that one bit of a datagram is flipped.
+ * @param rate the bandwidth limit.
+ * @param maxLength the maximum UDP payload in bytes. Longer datagrams are dropped silently, as in a path MTU black
+ *     hole.
  */
 public record SimulatedLink(
     LinkDelay delay,
@@ -30,19 +30,18 @@ public record SimulatedLink(
     LinkRate rate,
     int maxLength)
 {
-    /** A local network: 50 … 55 µs one way, nothing lost, no limit to what it carries. */
+    /** A local network with a one-way delay of 50 to 55 µs, no loss and unlimited bandwidth. */
     public static final SimulatedLink LAN =
         new SimulatedLink(
             LinkDelay.uniform(50_000, 55_000), 0, 0, 0, 0, 0, LinkRate.UNLIMITED, SimulatedNetwork.MAX_DATAGRAM_LENGTH);
 
-    /**
-     * Check the values.
-     */
+    /** Validates the probabilities and the reordering delay. */
     public SimulatedLink
     {
         if (reorderDelayNs < 0)
         {
-            throw new IllegalArgumentException("held up for " + reorderDelayNs);
+            throw new IllegalArgumentException(
+                "The reordering delay must not be negative, but is " + reorderDelayNs + " ns.");
         }
         requireProbability(loss);
         requireProbability(duplication);
@@ -50,95 +49,62 @@ public record SimulatedLink(
         requireProbability(corruption);
     }
 
-    /**
-     * A copy with another delay; between the two all are equally likely.
-     *
-     * @param minNs shortest delay.
-     * @param maxNs longest delay.
-     * @return the copy.
-     */
+    /** Returns a copy of this link whose delay is uniformly distributed between two values in nanoseconds. */
     public SimulatedLink withDelay(final long minNs, final long maxNs)
     {
         return withDelay(LinkDelay.uniform(minNs, maxNs));
     }
 
     /**
-     * A copy with a delay that is short for most datagrams and very long for a few.
+     * Returns a copy of this link with a heavy-tailed (Pareto) delay distribution.
      *
-     * @param minNs shortest delay, more than 0.
-     * @param maxNs longest delay.
-     * @param alpha how rare the long ones are, as in {@link LinkDelay}; 1.5 is a bad network, 3 a good one.
-     * @return the copy.
+     * @param minNs the minimum delay in nanoseconds, greater than 0.
+     * @param maxNs the maximum delay in nanoseconds.
+     * @param alpha the Pareto exponent: 1.5 models a bad network and 3 a good network.
+     * @return the modified copy.
      */
     public SimulatedLink withTailedDelay(final long minNs, final long maxNs, final double alpha)
     {
         return withDelay(new LinkDelay(minNs, maxNs, alpha));
     }
 
-    /**
-     * A copy with another delay.
-     *
-     * @param distribution of the delays.
-     * @return the copy.
-     */
+    /** Returns a copy of this link with the given delay distribution. */
     public SimulatedLink withDelay(final LinkDelay distribution)
     {
         return new SimulatedLink(
             distribution, loss, duplication, reordering, reorderDelayNs, corruption, rate, maxLength);
     }
 
-    /**
-     * A copy with another loss.
-     *
-     * @param share of datagrams that vanish.
-     * @return the copy.
-     */
+    /** Returns a copy of this link that drops each datagram with the given probability. */
     public SimulatedLink withLoss(final double share)
     {
         return new SimulatedLink(delay, share, duplication, reordering, reorderDelayNs, corruption, rate, maxLength);
     }
 
-    /**
-     * A copy with another duplication.
-     *
-     * @param share of datagrams that arrive twice.
-     * @return the copy.
-     */
+    /** Returns a copy of this link that duplicates each datagram with the given probability. */
     public SimulatedLink withDuplication(final double share)
     {
         return new SimulatedLink(delay, loss, share, reordering, reorderDelayNs, corruption, rate, maxLength);
     }
 
-    /**
-     * A copy with another reordering.
-     *
-     * @param share   of datagrams that are held up.
-     * @param delayNs the longest that they are.
-     * @return the copy.
-     */
+    /** Returns a copy of this link that adds up to {@code delayNs} to a datagram's delay with the given probability. */
     public SimulatedLink withReordering(final double share, final long delayNs)
     {
         return new SimulatedLink(delay, loss, duplication, share, delayNs, corruption, rate, maxLength);
     }
 
-    /**
-     * A copy with another corruption.
-     *
-     * @param share of datagrams in which a bit is flipped.
-     * @return the copy.
-     */
+    /** Returns a copy of this link that flips one bit of a datagram with the given probability. */
     public SimulatedLink withCorruption(final double share)
     {
         return new SimulatedLink(delay, loss, duplication, reordering, reorderDelayNs, share, rate, maxLength);
     }
 
     /**
-     * A copy that carries only so much, each way of its own.
+     * Returns a copy of this link with a bandwidth limit, which applies to each path separately.
      *
-     * @param bitsPerSecond of datagrams; 0 = no limit.
-     * @param queueLength   bytes that may wait; what finds them waiting is dropped,
-     *                      {@link NetworkEvent#QUEUE_FULL}.
-     * @return the copy.
+     * @param bitsPerSecond the bandwidth available to UDP payloads, or 0 for no limit.
+     * @param queueLength the queue capacity in bytes. Excess datagrams are dropped as {@link NetworkEvent#QUEUE_FULL}.
+     * @return the modified copy.
      */
     public SimulatedLink withBandwidth(final long bitsPerSecond, final long queueLength)
     {
@@ -146,12 +112,7 @@ public record SimulatedLink(
             new LinkRate(bitsPerSecond, queueLength), maxLength);
     }
 
-    /**
-     * A copy that drops long datagrams, {@link NetworkEvent#TOO_LONG}.
-     *
-     * @param length of the longest datagram that it carries, in bytes of UDP payload.
-     * @return the copy.
-     */
+    /** Returns a copy of this link that drops datagrams with more than {@code length} bytes of UDP payload. */
     public SimulatedLink withMaxLength(final int length)
     {
         return new SimulatedLink(delay, loss, duplication, reordering, reorderDelayNs, corruption, rate, length);
@@ -161,7 +122,7 @@ public record SimulatedLink(
     {
         if (!(value >= 0 && value <= 1))
         {
-            throw new IllegalArgumentException("not a probability: " + value);
+            throw new IllegalArgumentException("Invalid probability " + value + ": expected a value from 0 to 1.");
         }
     }
 }

@@ -27,10 +27,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class SimulatedNetwork
 {
-    /** The group of all addresses that were not put into another one. */
+    /** The name of the default address group, which contains every address that is not assigned to another group. */
     public static final String OTHERS = "";
 
-    /** Longest datagram that can be injected. */
+    /** The maximum UDP payload over IPv4, in bytes. */
     public static final int MAX_DATAGRAM_LENGTH = 65_507;
 
     private static final long NEVER = -1;
@@ -44,52 +44,32 @@ public final class SimulatedNetwork
     private final Int2ObjectHashMap<InterfaceQueue> egress = new Int2ObjectHashMap<>();
     private final Int2ObjectHashMap<InterfaceQueue> ingress = new Int2ObjectHashMap<>();
     private final LinkTable ways = new LinkTable();
-    private final long[] counts = new long[NetworkEvent.values().length];
+    private final NetworkRecorder recorder = new NetworkRecorder(addresses);
     private SimulatedTransport[] transports = new SimulatedTransport[16];
     private SimulatedLink defaultLink = SimulatedLink.LAN;
     private DatagramFilter filter;
-    private NetworkObserver observer;
-    private SimulatedTrace trace;
     private long nowNs;
-    private long traceHash;
 
-    /**
-     * An empty network at time 0.
-     *
-     * @param seed of all its randomness.
-     */
+    /** Creates an empty network at virtual time 0. The seed determines all random delays and faults. */
     public SimulatedNetwork(final long seed)
     {
         this.seed = seed;
         random = new SplittableRandom(seed);
     }
 
-    /**
-     * The seed.
-     *
-     * @return what the constructor got.
-     */
+    /** Returns the random seed with which this network was created. */
     public long seed()
     {
         return seed;
     }
 
-    /**
-     * Virtual time.
-     *
-     * @return nanoseconds since the network was made.
-     */
+    /** Returns the virtual time in nanoseconds since the network was created. */
     public long nowNs()
     {
         return nowNs;
     }
 
-    /**
-     * Set the link of all ways that have none of their own. Datagrams on the way keep their fate.
-     *
-     * @param link to use.
-     * @return this.
-     */
+    /** Sets the link for all paths that have no override. Datagrams in flight are not affected. */
     public SimulatedNetwork defaultLink(final SimulatedLink link)
     {
         defaultLink = link;
@@ -97,12 +77,12 @@ public final class SimulatedNetwork
     }
 
     /**
-     * Set the link of one way, in one direction.
+     * Overrides the link between two addresses in one direction.
      *
-     * @param from address of the sender.
-     * @param to   address of the receiver.
-     * @param link to use, or null for the default.
-     * @return this.
+     * @param from the source address.
+     * @param to the destination address.
+     * @param link the link to use, or null to restore the default.
+     * @return this for a fluent API.
      */
     public SimulatedNetwork link(final String from, final String to, final SimulatedLink link)
     {
@@ -123,34 +103,19 @@ public final class SimulatedNetwork
         ingress.put(addresses.numberOf(address), new InterfaceQueue(rate));
     }
 
-    /**
-     * From now on let nothing through in one direction. Datagrams on the way still arrive.
-     *
-     * @param from address of the sender.
-     * @param to   address of the receiver.
-     */
+    /** Drops all further datagrams from one address to another. Datagrams in flight still arrive. */
     public void block(final String from, final String to)
     {
         ways.block(addresses.numberOf(from), addresses.numberOf(to));
     }
 
-    /**
-     * Undo {@link #block(String, String)}.
-     *
-     * @param from address of the sender.
-     * @param to   address of the receiver.
-     */
+    /** Restores a path that was blocked by {@link #block(String, String)}. */
     public void unblock(final String from, final String to)
     {
         ways.unblock(addresses.numberOf(from), addresses.numberOf(to));
     }
 
-    /**
-     * Separate two groups of addresses in both directions.
-     *
-     * @param left  one group.
-     * @param right the other group.
-     */
+    /** Blocks all paths between two sets of addresses, in both directions. */
     public void partition(final Collection<String> left, final Collection<String> right)
     {
         for (final String a : left)
@@ -164,127 +129,89 @@ public final class SimulatedNetwork
     }
 
     /**
-     * Put addresses into a group, which takes them out of the one that they were in. Groups make partitions of large
-     * clusters cheap:
+     * Moves addresses into a named group. Groups can be partitioned without storing every pair of addresses.
      * <pre>{@code
      * network.group("island", List.of("10.0.0.1:7400", "10.0.0.2:7400"));
-     * network.separate("island", SimulatedNetwork.OTHERS);                 // all ways between them
-     * network.blockGroups("island", SimulatedNetwork.OTHERS);              // or one direction alone
+     * network.separate("island", SimulatedNetwork.OTHERS);    // Blocks both directions.
+     * network.blockGroups("island", SimulatedNetwork.OTHERS); // Blocks one direction.
      * network.heal();
      * }</pre>
      *
-     * @param name    of the group; it exists from now on.
-     * @param members addresses, used or not.
+     * @param name the name of the group, which is created if necessary.
+     * @param members the addresses, which need not be bound yet.
      */
     public void group(final String name, final Collection<String> members)
     {
         members.forEach((member) -> ways.group(name, addresses.numberOf(member)));
     }
 
-    /**
-     * From now on let nothing through from one group to another, or the same.
-     *
-     * @param from name of the group of the senders.
-     * @param to   name of the group of the receivers.
-     */
+    /** Drops all further datagrams from one address group to another. Both names may refer to the same group. */
     public void blockGroups(final String from, final String to)
     {
         ways.blockGroups(from, to);
     }
 
-    /**
-     * Undo {@link #blockGroups}.
-     *
-     * @param from name of the group of the senders.
-     * @param to   name of the group of the receivers.
-     */
+    /** Restores the paths that were blocked by {@link #blockGroups}. */
     public void unblockGroups(final String from, final String to)
     {
         ways.unblockGroups(from, to);
     }
 
-    /**
-     * Separate two groups in both directions.
-     *
-     * @param left  name of one group.
-     * @param right name of the other group.
-     */
+    /** Blocks all paths between two address groups, in both directions. */
     public void separate(final String left, final String right)
     {
         blockGroups(left, right);
         blockGroups(right, left);
     }
 
-    /**
-     * Unblock all ways, also between groups; the groups stay.
-     */
+    /** Ends all partitions. The address groups remain defined. */
     public void heal()
     {
         ways.heal();
     }
 
-    /**
-     * Let only some datagrams through; the others count as blocked.
-     *
-     * @param datagramFilter that decides about each datagram sent from now on, or null to let all pass.
-     */
+    /** Sets a filter for all further datagrams, or removes the filter if null. Dropped datagrams count as blocked. */
     public void filter(final DatagramFilter datagramFilter)
     {
         filter = datagramFilter;
     }
 
-    /**
-     * Watch every datagram.
-     *
-     * @param networkObserver to tell, or null; one at a time.
-     */
+    /** Replaces the observer that is notified of every network event. Null removes the observer. */
     public void observer(final NetworkObserver networkObserver)
     {
-        observer = networkObserver;
+        recorder.observer(networkObserver);
     }
 
-    /**
-     * Write down every datagram, from now on.
-     *
-     * @param networkTrace to write to, or null.
-     */
+    /** Starts writing every network event to a trace, or stops tracing if the argument is null. */
     public void trace(final SimulatedTrace networkTrace)
     {
-        trace = networkTrace;
+        recorder.trace(networkTrace);
     }
 
     /** Returns the current trace, or null if tracing is disabled. */
     public SimulatedTrace trace()
     {
-        return trace;
+        return recorder.trace();
     }
 
-    /**
-     * How often something happened.
-     *
-     * @param event that happened.
-     * @return the number of datagrams that it happened to.
-     */
+    /** Returns how often a type of network event has occurred. */
     public long count(final NetworkEvent event)
     {
-        return counts[event.ordinal()];
+        return recorder.count(event);
     }
 
-    /**
-     * A hash over all that ever happened here: time, addresses and bytes. Two runs are the same if it is.
-     *
-     * @return the hash.
-     */
+    /** Returns a hash of the times, addresses and payloads of all network events, for comparing two simulation runs. */
     public long traceHash()
     {
-        return traceHash;
+        return recorder.hash();
     }
 
     /**
-     * Bind an address.
+     * Creates a transport that is bound to an address.
      *
-     * @param address to bind, at which nobody may be.
-     * @return the transport of the node there.
+     * @param address the local address as host:port.
+     * @return the new transport.
+     * @throws IllegalStateException if the address is in use.
      */
     public SimulatedTransport open(final String address)
     {
@@ -294,37 +221,34 @@ public final class SimulatedNetwork
     }
 
     /**
-     * Send a datagram in the name of any address, as an attacker or a broken node would.
+     * Sends a datagram with an arbitrary source address, as an attacker or a faulty node could.
      *
-     * @param from   address that the receiver sees.
-     * @param to     address of the receiver.
-     * @param packet the bytes, copied.
+     * @param from the source address that the receiver sees.
+     * @param to the destination address.
+     * @param packet the UDP payload, which is copied.
      */
     public void inject(final String from, final String to, final byte[] packet)
     {
         if (packet.length > MAX_DATAGRAM_LENGTH)
         {
-            throw new IllegalArgumentException("too long for a datagram: " + packet.length);
+            throw new IllegalArgumentException(
+                "Cannot inject " + packet.length + " bytes: the maximum datagram length is " + MAX_DATAGRAM_LENGTH +
+                ".");
         }
         transmit(addresses.numberOf(from), addresses.numberOf(to), packet.clone());
     }
 
-    /**
-     * Do something at a later time.
-     *
-     * @param delayNs from now.
-     * @param action  to do.
-     */
+    /** Schedules an action to run after {@code delayNs} nanoseconds of virtual time. */
     public void schedule(final long delayNs, final Runnable action)
     {
         events.add(nowNs + delayNs, action);
     }
 
     /**
-     * Let time pass up to the next event and let that one happen.
+     * Advances virtual time to the next event and runs that event.
      *
-     * @param limitNs time beyond which nothing happens.
-     * @return false if there was no event up to the limit; then it is the limit's time now.
+     * @param limitNs the latest time to advance to.
+     * @return false if no event was due by the limit, in which case the time has advanced to the limit.
      */
     public boolean step(final long limitNs)
     {
@@ -348,17 +272,13 @@ public final class SimulatedNetwork
         return true;
     }
 
-    /**
-     * Let time pass, and all that happens in it.
-     *
-     * @param durationNs how much.
-     */
+    /** Advances virtual time by {@code durationNs} nanoseconds and runs all events that become due. */
     public void advance(final long durationNs)
     {
         final long limitNs = nowNs + durationNs;
         while (step(limitNs))
         {
-            // time passes in step()
+            // Each call of step() runs one event.
         }
     }
 
@@ -431,7 +351,7 @@ public final class SimulatedNetwork
         dispatch(link, Math.max(sentNs, departureNs), from, to, packet);
     }
 
-    /** When it has left the queue of its way. */
+    /** Queues a datagram on a bandwidth-limited path. Returns the departure time, or NEVER if the queue is full. */
     private long enqueue(final LinkRate rate, final int from, final int to, final int length)
     {
         final long endNs = Math.max(nowNs, ways.queueEndNs(from, to));
@@ -445,9 +365,7 @@ public final class SimulatedNetwork
         return departureNs;
     }
 
-    /**
-     * Put a transport behind its address.
-     */
+    /** Registers a transport as the receiver for its address. */
     void bind(final SimulatedTransport transport)
     {
         final int number = transport.number();
@@ -457,7 +375,7 @@ public final class SimulatedNetwork
         }
         if (transports[number] != null)
         {
-            throw new IllegalStateException("address in use: " + transport.address());
+            throw new IllegalStateException("Cannot bind " + transport.address() + ": the address is already in use.");
         }
         transports[number] = transport;
     }
@@ -521,27 +439,6 @@ public final class SimulatedNetwork
 
     private void record(final NetworkEvent event, final int from, final int to, final byte[] packet)
     {
-        counts[event.ordinal()]++;
-        trace(nowNs);
-        trace((long)from << Integer.SIZE | to);
-        trace((long)event.ordinal() << Integer.SIZE | packet.length);
-        if (event == NetworkEvent.SENT || event == NetworkEvent.CORRUPTED)
-        {
-            trace(Arrays.hashCode(packet)); // it is the same bytes in between
-        }
-        if (trace != null)
-        {
-            trace.onDatagram(nowNs, event, addresses.name(from), addresses.name(to), packet);
-        }
-        if (observer != null)
-        {
-            observer.onEvent(nowNs, event, addresses.name(from), addresses.name(to), packet);
-        }
-    }
-
-    private void trace(final long value)
-    {
-        traceHash = (traceHash ^ value) * 0x9E37_79B9_7F4A_7C15L;
-        traceHash ^= traceHash >>> 32;
+        recorder.record(nowNs, event, from, to, packet);
     }
 }

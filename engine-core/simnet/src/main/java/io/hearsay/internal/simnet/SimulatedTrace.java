@@ -13,16 +13,16 @@ import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Writes what happens in a simulation as a person reads it, a line per event: when, what, who to whom, and what a
- * datagram says where it is sent. Two runs of the same seed write the same bytes.
+ * Writes a human-readable log of a simulation, with one line per event. The body of an unencrypted datagram is decoded
+ * when the datagram is sent. The same seed always produces the same output.
  * <pre>
  *    300.000000 ms  node      10.0.0.0:7400 client 1 offers 5 bytes on topic 0
- *    300.000000 ms  sent      10.0.0.0:7400 &gt; 10.0.0.1:7400 push #7 of 7a31 run 7a31/1-3 topic 0 hops 1
+ *    300.000000 ms  sent      10.0.0.0:7400 &gt; 10.0.0.1:7400 push #7 of 7a31 batch 7a31/1-3 topic 0 hops 1
  *    300.052114 ms  arrived   10.0.0.0:7400 &gt; 10.0.0.1:7400 push #7 of 7a31
- *    300.552114 ms  sent      10.0.0.1:7400 &gt; 10.0.0.0:7400 ack #4 of 9c02 to 7a31, #7 111
- *    300.552114 ms  sent      10.0.0.1:7400 &gt; 10.0.0.2:7400 sync #5 of 9c02 holds 7a31/1-3
+ *    300.552114 ms  sent      10.0.0.1:7400 &gt; 10.0.0.0:7400 ack #4 of 9c02 to 7a31, #7 3 new
+ *    300.552114 ms  sent      10.0.0.1:7400 &gt; 10.0.0.2:7400 sync #5 of 9c02 advertises 7a31/1-3
  * </pre>
- * Node ids are hexadecimal; numbers with # are packet numbers.
+ * Node IDs are hexadecimal, and packet numbers start with #.
  */
 public final class SimulatedTrace
 {
@@ -38,19 +38,13 @@ public final class SimulatedTrace
     private final StringBuilder line = new StringBuilder(256);
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
 
-    /**
-     * A trace.
-     *
-     * @param out where the lines go; if it fails, so does the simulation.
-     */
+    /** Creates a trace that writes to {@code out}. A write error fails the simulation. */
     public SimulatedTrace(final Appendable out)
     {
         this.out = out;
     }
 
-    /**
-     * Hand what was written to whoever reads it.
-     */
+    /** Flushes the trace output if it is buffered. */
     public void flush()
     {
         try
@@ -66,9 +60,7 @@ public final class SimulatedTrace
         }
     }
 
-    /**
-     * Something happened to a node, or to all of them.
-     */
+    /** Logs an event of the node at an address, such as a crash or a delivery to a client. */
     public void onEvent(final long nowNs, final String who, final String what)
     {
         begin(nowNs, "node").append(who).append(' ').append(what);
@@ -95,7 +87,7 @@ public final class SimulatedTrace
         }
         else
         {
-            line.append(packet.length).append(" bytes of nonsense");
+            line.append(packet.length).append(" malformed bytes");
         }
         end();
     }
@@ -122,7 +114,7 @@ public final class SimulatedTrace
                 break;
 
             case PacketFlyweight.PULL_SYNC:
-                line.append(" holds");
+                line.append(" advertises");
                 describeRanges(body, end);
                 break;
 
@@ -132,7 +124,7 @@ public final class SimulatedTrace
             default:
                 line.append(" to ");
                 hex(RangeFlyweight.origin(view, body));
-                line.append(" wants");
+                line.append(" requests");
                 describeRanges(body + RangeFlyweight.TO_LENGTH, end);
                 break;
         }
@@ -151,7 +143,7 @@ public final class SimulatedTrace
             if (parts++ < MAX_PARTS)
             {
                 final long first = BatchFlyweight.firstSequence(view, at);
-                line.append(parts == 1 ? " run" : ", run");
+                line.append(parts == 1 ? " batch" : ", batch");
                 range(BatchFlyweight.origin(view, at), first, first + BatchFlyweight.count(view, at) - 1);
                 line.append(" topic ").append(BatchFlyweight.topic(view, at));
                 line.append(" hops ").append(BatchFlyweight.hops(view, at));
@@ -185,7 +177,7 @@ public final class SimulatedTrace
             {
                 final int newCount = AckFlyweight.newCount(view, at);
                 line.append(", #").append(AckFlyweight.packetNumber(view, at)).append(' ').append(
-                    newCount == AckFlyweight.BACK_PRESSURE ? "no room" :
+                    newCount == AckFlyweight.BACK_PRESSURE ? "back pressure" :
                         newCount == AckFlyweight.PROBE ? "alive" : newCount + " new");
             }
         }

@@ -9,9 +9,9 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.DirectBuffer;
 
 /**
- * The socket of one node in a {@link SimulatedNetwork}. Stricter than a real one: the use of a handle that is neither
- * retained nor of the datagram being handled is an error of the caller and throws. A released handle is the first to be
- * reused, so that a caller which keeps it talks to the wrong node.
+ * The socket of one node in a {@link SimulatedNetwork}. To expose bugs in the caller, this transport is stricter than
+ * the UDP transport: using an address handle throws an exception unless the handle is retained or belongs to the
+ * datagram being processed. Released handles are reused immediately, so a stale handle soon refers to the wrong node.
  */
 public final class SimulatedTransport implements PacketTransport
 {
@@ -33,29 +33,21 @@ public final class SimulatedTransport implements PacketTransport
         this.number = number;
     }
 
-    /**
-     * Address that this transport is bound to.
-     *
-     * @return the address.
-     */
+    /** Returns the address to which this transport is bound. */
     public String address()
     {
         return network.addresses().name(number);
     }
 
-    /**
-     * Number of that address in its network.
-     */
+    /** Returns the index of the local address in the network's address table. */
     int number()
     {
         return number;
     }
 
     /**
-     * Stand behind another address from now on, as a node does whose router or machine gives it a new one. Datagrams on
-     * the way to the old address are lost.
-     *
-     * @param newAddress at which nobody may be.
+     * Rebinds this transport to an unused address, as after a NAT or DHCP change. Datagrams in flight to the old
+     * address are lost.
      */
     public void move(final String newAddress)
     {
@@ -65,12 +57,7 @@ public final class SimulatedTransport implements PacketTransport
         network.unbind(this, before);
     }
 
-    /**
-     * Set the longest datagram that several messages share.
-     *
-     * @param length in bytes.
-     * @return this.
-     */
+    /** Sets the maximum length in bytes of a datagram into which the engine batches several messages. */
     public SimulatedTransport maxDatagramLength(final int length)
     {
         maxDatagramLength = length;
@@ -78,10 +65,10 @@ public final class SimulatedTransport implements PacketTransport
     }
 
     /**
-     * Send to the multicast group, and hear it.
+     * Enables sending to and receiving from the multicast group.
      *
-     * @param maxLength longest datagram that it brings here; 0 for none.
-     * @return this.
+     * @param maxLength the longest multicast datagram that reaches this transport, in bytes. With 0, none is received.
+     * @return this for a fluent API.
      */
     public SimulatedTransport group(final int maxLength)
     {
@@ -89,51 +76,34 @@ public final class SimulatedTransport implements PacketTransport
         return this;
     }
 
-    /**
-     * Set how many datagrams wait at most to be polled; further ones are dropped.
-     *
-     * @param datagrams at most.
-     * @return this.
-     */
+    /** Sets the capacity of the receive queue in datagrams. Datagrams that arrive at a full queue are dropped. */
     public SimulatedTransport receiveCapacity(final int datagrams)
     {
         receiveCapacity = datagrams;
         return this;
     }
 
-    /**
-     * Pretend that the send buffer is full, or no longer is.
-     *
-     * @param isFull whether it is.
-     */
+    /** Starts or stops simulating a full socket send buffer. */
     public void backPressured(final boolean isFull)
     {
         isBackPressured = isFull;
     }
 
     /**
-     * Be told when a datagram arrives.
-     *
-     * @param handler to call; it must not poll.
+     * Sets a callback that runs when a datagram enters the receive queue. The callback must not poll this transport.
      */
     public void onArrival(final Runnable handler)
     {
         arrivalHandler = handler;
     }
 
-    /**
-     * Show somebody what is handed over from now on.
-     */
+    /** Sets an observer that receives each polled datagram just before the packet handler does. */
     public void witness(final Consumer<byte[]> packetWitness)
     {
         witness = packetWitness;
     }
 
-    /**
-     * Number of addresses retained now.
-     *
-     * @return the number.
-     */
+    /** Returns the number of address handles in use. */
     public int retainedCount()
     {
         return handles.count();
@@ -225,7 +195,9 @@ public final class SimulatedTransport implements PacketTransport
         }
         if (length < 1 || length > PacketFlyweight.MAX_PACKET_LENGTH)
         {
-            throw new IllegalArgumentException("datagram of " + length + " bytes");
+            throw new IllegalArgumentException(
+                "Cannot send a datagram of " + length + " bytes: the length must be from 1 to " +
+                PacketFlyweight.MAX_PACKET_LENGTH + ".");
         }
         if (isClosed || handle == MULTICAST && !hasMulticast())
         {
@@ -282,7 +254,8 @@ public final class SimulatedTransport implements PacketTransport
     {
         if (!handles.isValid(handle))
         {
-            throw new IllegalStateException("not a valid address handle: " + handle);
+            throw new IllegalStateException(
+                "Address handle " + handle + " is invalid: it was released or never retained.");
         }
     }
 }

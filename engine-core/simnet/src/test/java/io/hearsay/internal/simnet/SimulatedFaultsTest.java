@@ -148,7 +148,7 @@ class SimulatedFaultsTest
     void shouldSlowANodeDown()
     {
         final SimulatedCluster cluster = new SimulatedCluster(3).start(3);
-        cluster.node(2).slow(200); // a cycle that did something takes a millisecond
+        cluster.node(2).slow(200); // Each busy duty cycle of this node now takes a millisecond.
         cluster.run(SECOND_NS);
         final long sentNs = cluster.network().nowNs();
         cluster.node(0).client().offer("to both");
@@ -174,7 +174,9 @@ class SimulatedFaultsTest
 
         cluster.restart(3);
         cluster.run(SECOND_NS);
-        assertEquals(3, cluster.node(0).counter(CounterDescriptor.PEERS_LIVE), "it speaks to those that it is told");
+        assertEquals(
+            3, cluster.node(0).counter(CounterDescriptor.PEERS_LIVE),
+            "The restarted node should contact the discovered peers.");
         cluster.joinDiscovery(3);
         cluster.node(0).client().offer("back?");
         cluster.runUntil(cluster::isComplete, SECOND_NS);
@@ -184,7 +186,7 @@ class SimulatedFaultsTest
     void shouldNameWhatIsNoNode()
     {
         final SimulatedCluster cluster = new SimulatedCluster(5).start(3);
-        cluster.discoverOthers("10.9.9.9:1", "nonsense");
+        cluster.discoverOthers("10.9.9.9:1", "malformed");
         cluster.run(SECOND_NS);
         cluster.node(0).client().offer("hello");
         cluster.runUntil(cluster::isComplete, SECOND_NS);

@@ -239,7 +239,7 @@ class SimulatedNetworkTest
     @Test
     void shouldRefuseWhatIsNoAddress()
     {
-        assertEquals(PacketTransport.NULL_ADDRESS, a.resolve("nonsense"));
+        assertEquals(PacketTransport.NULL_ADDRESS, a.resolve("malformed"));
         assertEquals(PacketTransport.NULL_ADDRESS, a.resolve("10.0.0.1:0"));
         assertEquals(a.resolve(B), a.resolve(B));
         assertNotEquals(a.resolve(A), a.resolve(B));

@@ -41,21 +41,21 @@ class SimulatedTraceTest
         final List<String> lines = out.toString().lines().toList();
         assertEquals("    300.000000 ms  node      10.0.0.0:7400 client 1 offers 5 bytes on topic 0", lines.get(0));
         assertTrue(lines.get(1).startsWith("    300.000000 ms  sent      " + there + "push #"), lines.get(1));
-        assertTrue(lines.get(1).endsWith(" of " + a + " run " + a + "/2-2 topic 0 hops 1"), lines.get(1));
+        assertTrue(lines.get(1).endsWith(" of " + a + " batch " + a + "/2-2 topic 0 hops 1"), lines.get(1));
         assertTrue(lines.get(2).contains(" ms  arrived   " + there + "push #"), lines.get(2));
-        assertHas(lines, "node      10.0.0.1:7400 client 1 gets " + a + "/2-2");
+        assertHas(lines, "node      10.0.0.1:7400 client 1 receives " + a + "/2-2");
         assertHas(lines, "sent      " + back + "ack #", " of " + b + " to " + a + ", #", " 1");
-        assertHas(lines, "sent      ", "sync #", " holds ", a + "/1-2");
-        assertHas(lines, "arrived   10.9.9.9:1 > 10.0.0.0:7400 3 bytes of nonsense");
+        assertHas(lines, "sent      ", "sync #", " advertises ", a + "/1-2");
+        assertHas(lines, "arrived   10.9.9.9:1 > 10.0.0.0:7400 3 malformed bytes");
         assertTrue(lines.get(lines.size() - 1).endsWith("ms  node      10.0.0.1:7400 crashes"), "" + lines);
     }
 
     @Test
-    void shouldSayHowAFailureIsRepeated()
+    void shouldPrintReplayCommand()
     {
         final SimulatedCluster cluster = new SimulatedCluster(4).start(2);
         final AssertionError error = assertThrows(AssertionError.class, () -> cluster.runUntil(() -> false, MS_NS));
-        assertTrue(error.getMessage().endsWith("mvn test -Dtest=SimulatedTraceTest#shouldSayHowAFailureIsRepeated" +
+        assertTrue(error.getMessage().endsWith("mvn test -Dtest=SimulatedTraceTest#shouldPrintReplayCommand" +
             " -Dsurefire.failIfNoSpecifiedTests=false -Dhearsay.sim.seed=4 -Dhearsay.sim.trace=trace.txt"),
             error.getMessage());
     }

@@ -4,8 +4,8 @@ import io.hearsay.internal.core.spi.MessageJournal;
 import org.agrona.DirectBuffer;
 
 /**
- * A journal that takes all, keeps nothing, and yet says to store it: each answer is empty. It allocates
- * nothing. Others change a part of it.
+ * An allocation-free journal stub that accepts and discards every append. It reports all messages as stored, but every
+ * read returns an empty result. Tests override individual methods.
  */
 public class AcceptingJournal implements MessageJournal
 {
@@ -16,11 +16,7 @@ public class AcceptingJournal implements MessageJournal
     private long position;
     private long appendCount;
 
-    /**
-     * Number of runs that were appended.
-     *
-     * @return the number.
-     */
+    /** Returns the number of appended batches. */
     public long appendCount()
     {
         return appendCount;

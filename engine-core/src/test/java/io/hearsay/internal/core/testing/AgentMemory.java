@@ -4,12 +4,12 @@ import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 
 /**
- * What peers, origins and messages take in the memory of an agent. What is made in its full size at the start counts as
- * well: by the bytes that room for one more thing takes, whether it is used or not. One thread.
+ * Measures how much memory a gossip agent uses per peer, origin and message. Preallocated structures are measured per
+ * unit of capacity, whether or not the capacity is used. Not thread-safe.
  */
 public final class AgentMemory
 {
-    /** Length of a message. */
+    /** The payload length of the measured messages, in bytes. */
     public static final int MESSAGE_LENGTH = 64;
 
     private static final int FIRST_COUNT = 64;
@@ -25,18 +25,16 @@ public final class AgentMemory
     private static final int EVICTING_LENGTH = 1_000;
     private static final int MET_AT_ONCE = 32;
 
-    /** The base of an origin is fixed by then, and it is no longer hot; nothing is declared lost yet. */
+    /**
+     * The time after which a new origin is idle and its receive window is fixed. It is shorter than the gap timeout.
+     */
     private static final int REST_MS = 3_000;
 
     private AgentMemory()
     {
     }
 
-    /**
-     * Peers that discovery names and that sent a packet.
-     *
-     * @return what one takes.
-     */
+    /** Measures the memory per peer that was discovered and has sent a packet. */
     public static MemoryGrowth ofPeers()
     {
         final MeasuredNode node = new MeasuredNode(settings(SMALL_LOG_LENGTH, FIRST_COUNT));
@@ -47,11 +45,7 @@ public final class AgentMemory
         });
     }
 
-    /**
-     * Origins of which a message came, and nothing is retained or missing.
-     *
-     * @return what one takes, without the room for it.
-     */
+    /** Measures the memory per origin without retained or missing messages, excluding preallocated capacity. */
     public static MemoryGrowth ofIdleOrigins()
     {
         final MeasuredNode node = new MeasuredNode(settings(SMALL_LOG_LENGTH, ROOM_FOR_ORIGINS));
@@ -70,11 +64,7 @@ public final class AgentMemory
         });
     }
 
-    /**
-     * Origins that are forgotten, of which a tombstone is left.
-     *
-     * @return what one takes.
-     */
+    /** Measures the memory per tombstone of an evicted origin. */
     public static MemoryGrowth ofTombstones()
     {
         final MeasuredNode node = new MeasuredNode(settings(SMALL_LOG_LENGTH, ROOM_FOR_ORIGINS)
@@ -86,7 +76,7 @@ public final class AgentMemory
         {
             while (buried[0] < count)
             {
-                // a few at a time: what they take while they are known is used again for the next ones
+                // Add origins in small groups, so that each group reuses the memory of the previously evicted group.
                 final int end = Math.min(count, buried[0] + MET_AT_ONCE);
                 for (; buried[0] < end; buried[0]++)
                 {
@@ -98,20 +88,15 @@ public final class AgentMemory
         });
     }
 
-    /**
-     * Origins of which one message is retained.
-     *
-     * @return what one takes, without the room for it, and without the record in the log.
-     */
+    /** Measures the memory per origin with one retained message, excluding the log and preallocated capacity. */
     public static MemoryGrowth ofOriginsWithOneRetained()
     {
         return ofOrigins(new MeasuredNode(settings(LARGE_LOG_LENGTH, ROOM_FOR_ORIGINS)), 1);
     }
 
     /**
-     * Origins of which two messages are retained and the one between them is missing.
-     *
-     * @return what one takes, without the room for it, and without the records in the log.
+     * Measures the memory per origin with a missing message between two retained messages, excluding the log and
+     * preallocated capacity.
      */
     public static MemoryGrowth ofOriginsWithOneMissing()
     {
@@ -119,9 +104,8 @@ public final class AgentMemory
     }
 
     /**
-     * Origins of which one message is retained, with a client that wants order.
-     *
-     * @return what one takes, without the room for it, and without the record in the log.
+     * Measures the memory per origin with one retained message while an ordered client is attached, excluding the log
+     * and preallocated capacity.
      */
     public static MemoryGrowth ofOriginsOfAnOrderedClient()
     {
@@ -148,11 +132,7 @@ public final class AgentMemory
         });
     }
 
-    /**
-     * Room for origins, in a log of the default size.
-     *
-     * @return what room for one takes that does not exist.
-     */
+    /** Measures the memory that is preallocated per unused slot of the origin table, with the default log length. */
     public static MemoryGrowth ofRoomForOrigins()
     {
         return MemoryGrowth.measure(FIRST_COUNT, LAST_COUNT, (count) ->
@@ -160,11 +140,8 @@ public final class AgentMemory
     }
 
     /**
-     * Messages of 64 bytes that are retained, of one origin.
-     *
-     * @param runCount messages that came together.
-     * @return what one takes beyond its payload: its share of a record in the log and of the index, and of the room in
-     * the index that comes with as much of the log.
+     * Measures the overhead per retained 64-byte message when messages arrive in batches of the given size. The
+     * overhead consists of record headers, index entries and preallocated index capacity.
      */
     public static MemoryGrowth ofRetainedMessages(final int runCount)
     {
@@ -179,18 +156,13 @@ public final class AgentMemory
             {
                 node.push(origin, last[0] + 1, runCount, MESSAGE_LENGTH);
             }
-            // the last run may not be whole
+            // Scale by the average, because the message count may not be a multiple of the batch size.
             final double perMessage = node.retainedLength() * (1 + roomPerLogByte) / last[0] - MESSAGE_LENGTH;
             return node.footprint().length() + perMessage * count;
         });
     }
 
-    /**
-     * The log itself.
-     *
-     * @return what a byte of it takes beside itself: room in the index. What the index takes for what is in the log
-     * comes with that.
-     */
+    /** Measures the index memory that is preallocated per byte of an empty message log. */
     public static MemoryGrowth ofRoomForLogBytes()
     {
         return MemoryGrowth.measureDoublings(FIRST_LOG_LENGTH, LAST_LOG_LENGTH, (length) ->

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 import com.sun.management.ThreadMXBean;
 
 /**
- * Measures what a step allocates on the thread of the test.
+ * Measures the heap allocation of code that runs on the test thread.
  */
 public final class Allocation
 {
@@ -31,8 +31,8 @@ public final class Allocation
     }
 
     /**
-     * Repeat a batch until it allocates at most a number of bytes. What the JVM allocates while it compiles, and pools
-     * while they grow, ends after some batches; what the tested code allocates does not.
+     * Repeats a workload until one repetition allocates at most {@code limit} bytes. Allocation by JIT compilation and
+     * growing pools stops after a few repetitions, whereas steady-state allocation fails the assertion.
      */
     public static void assertEndsAt(final long limit, final int maxBatches, final Runnable batch)
     {
@@ -50,6 +50,7 @@ public final class Allocation
             seen.append(' ').append(allocated);
         }
 
-        assertTrue(allocated <= limit, "at most " + limit + " bytes expected, allocated by each batch:" + seen);
+        assertTrue(
+            allocated <= limit, "Expected at most " + limit + " allocated bytes, but the batches allocated:" + seen);
     }
 }

@@ -20,8 +20,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 
 /**
- * Who may depend on whom: what each module may use, and no cycles between packages. Checked on the byte code of the
- * main classes that are on the class path.
+ * Checks module dependencies, dependency cycles and the public API in the bytecode of the production classes.
  */
 public final class ArchitectureRules
 {
@@ -44,14 +43,10 @@ public final class ArchitectureRules
     {
     }
 
-    /**
-     * The main classes of all modules on the class path.
-     *
-     * @return the classes.
-     */
+    /** Imports the production classes of all modules on the class path. */
     public static JavaClasses mainClasses()
     {
-        // Names are enough for these rules: the classes of the JDK and of the libraries need not be read.
+        // The rules need only class names, so JDK and library classes are not loaded.
         ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
         return new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
@@ -59,11 +54,7 @@ public final class ArchitectureRules
             .importPackages("io.hearsay");
     }
 
-    /**
-     * Check that each module uses only what it may.
-     *
-     * @param classes to check.
-     */
+    /** Checks that each module depends only on its permitted packages. */
     public static void checkModules(final JavaClasses classes)
     {
         checkModule(classes, CORE, "java..", AGRONA, CORE);
@@ -76,8 +67,8 @@ public final class ArchitectureRules
     }
 
     /**
-     * Check that the public API is small, that its signatures mention nothing internal, and that all other packages are
-     * internal by name.
+     * Checks that the public API is small, that its signatures expose no internal types, and that all other package
+     * names contain "internal".
      */
     public static void checkApi(final JavaClasses classes)
     {
@@ -87,7 +78,7 @@ public final class ArchitectureRules
             final boolean isInApi = API.contains(type.getPackageName());
             assertTrue(
                 isInApi || type.getPackageName().contains(".internal") || type.getPackageName().startsWith(PERF),
-                () -> type.getName() + " is neither in the API's packages nor in one with 'internal' in its name");
+                () -> type.getName() + " must be in an API package or in a package whose name contains 'internal'.");
             if (isInApi && isPublic(type))
             {
                 types.add(type.getName());
@@ -95,8 +86,9 @@ public final class ArchitectureRules
             }
         }
 
-        types.removeIf((type) -> type.startsWith(AERON_API)); // an artifact of its own
-        assertTrue(types.size() <= MAX_API_TYPES, () -> types.size() + " public types: " + types);
+        types.removeIf((type) -> type.startsWith(AERON_API)); // The Aeron bridge is a separate artifact.
+        assertTrue(
+            types.size() <= MAX_API_TYPES, () -> "The API has too many public types (" + types.size() + "): " + types);
     }
 
     private static boolean isPublic(final JavaClass type)
@@ -122,22 +114,17 @@ public final class ArchitectureRules
         assertTrue(
             used.isEmpty() || API.contains(used) || used.startsWith("java.") || used.startsWith("org.agrona") ||
                 used.startsWith("io.aeron") && type.getPackageName().equals(AERON_API),
-            () -> where + " mentions " + mentioned.getName());
+            () -> where + " exposes the non-API type " + mentioned.getName());
     }
 
-    /**
-     * Check that no packages depend on each other in a circle.
-     *
-     * @param classes to check.
-     */
+    /** Checks that there are no dependency cycles between packages. */
     public static void checkCycles(final JavaClasses classes)
     {
         slices().matching("io.hearsay.(**)").should().beFreeOfCycles().allowEmptyShould(true).check(classes);
     }
 
     /**
-     * Check that no more than a few classes depend on each other in a circle. Nested classes count as the one around
-     * them.
+     * Checks that no dependency cycle contains more than four classes. A nested class counts as its outermost class.
      */
     public static void checkClassCycles(final JavaClasses classes)
     {
@@ -157,7 +144,7 @@ public final class ArchitectureRules
         {
             final List<String> cycle = reached.get(type).stream()
                 .filter((other) -> reached.getOrDefault(other, Set.of()).contains(type)).toList();
-            assertTrue(cycle.size() <= MAX_CYCLE, "depend on each other: " + cycle);
+            assertTrue(cycle.size() <= MAX_CYCLE, "These classes form a dependency cycle: " + cycle);
         }
     }
 

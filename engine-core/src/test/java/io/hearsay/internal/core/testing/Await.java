@@ -4,12 +4,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Waits in system tests, where something happens on another thread or in another process. The one place in all tests
- * that reads a clock; the build forbids it everywhere else. Any thread.
+ * Waits in real time for another thread or process. The build forbids other test classes to read the system clock.
+ * Thread-safe.
  */
 public final class Await
 {
-    /** After this long a condition counts as never met. */
+    /** The maximum time to wait for a condition. */
     public static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
 
     private Await()
@@ -17,11 +17,11 @@ public final class Await
     }
 
     /**
-     * Poll a condition until it holds.
+     * Polls a condition until it holds.
      *
-     * @param condition to poll; it may do a step of work itself.
-     * @param what      is waited for, for the message.
-     * @throws AssertionError if it does not hold within {@link #TIMEOUT_NS}, or the thread is interrupted.
+     * @param condition the condition, which may also perform work.
+     * @param what a description of the awaited state for the failure message.
+     * @throws AssertionError if {@link #TIMEOUT_NS} elapses or the thread is interrupted.
      */
     public static void until(final BooleanSupplier condition, final String what)
     {
@@ -30,11 +30,12 @@ public final class Await
         {
             if (deadlineNs - System.nanoTime() < 0)
             {
-                throw new AssertionError("waited " + TimeUnit.NANOSECONDS.toSeconds(TIMEOUT_NS) + " s for " + what);
+                throw new AssertionError(
+                    "Timed out after " + TimeUnit.NANOSECONDS.toSeconds(TIMEOUT_NS) + " s waiting for " + what);
             }
             if (Thread.currentThread().isInterrupted())
             {
-                throw new AssertionError("interrupted while waiting for " + what);
+                throw new AssertionError("Interrupted while waiting for " + what);
             }
             Thread.onSpinWait();
             Thread.yield();

@@ -3,91 +3,54 @@ package io.hearsay.internal.core.testing;
 import java.util.Arrays;
 
 /**
- * Takes values out of the bytes that a fuzzer made up. Behind their end all is 0, so that every input means something.
- * One thread.
+ * Decodes values from fuzzer input. Reading past the end returns zeros, so every input is valid. Not thread-safe.
  */
 public final class FuzzBytes
 {
     private final byte[] bytes;
     private int at;
 
-    /**
-     * Begin with the first byte.
-     *
-     * @param bytes of the fuzzer, not copied.
-     */
+    /** Wraps the fuzzer input without copying it. */
     public FuzzBytes(final byte[] bytes)
     {
         this.bytes = bytes;
     }
 
-    /**
-     * Whether all of them are taken.
-     *
-     * @return true if what follows is 0.
-     */
+    /** Returns true if all input bytes have been consumed. */
     public boolean isEmpty()
     {
         return at >= bytes.length;
     }
 
-    /**
-     * Take a byte.
-     *
-     * @return 0 … 255.
-     */
+    /** Reads an unsigned byte. */
     public int nextByte()
     {
         return at < bytes.length ? bytes[at++] & 0xFF : 0;
     }
 
-    /**
-     * Take a byte, for a choice.
-     *
-     * @param bound 1 … 256.
-     * @return 0 … bound - 1.
-     */
+    /** Reads one byte and returns a value from 0 to {@code bound - 1}. The bound must be from 1 to 256. */
     public int below(final int bound)
     {
         return nextByte() % bound;
     }
 
-    /**
-     * Take two bytes.
-     *
-     * @return 0 … 65 535.
-     */
+    /** Reads an unsigned 16-bit integer. */
     public int nextShort()
     {
         return nextByte() << 8 | nextByte();
     }
 
-    /**
-     * Take four bytes.
-     *
-     * @return any number.
-     */
     public int nextInt()
     {
         return nextShort() << 16 | nextShort();
     }
 
-    /**
-     * Take eight bytes.
-     *
-     * @return any number.
-     */
     public long nextLong()
     {
         return (long)nextInt() << 32 | nextInt() & 0xFFFF_FFFFL;
     }
 
-    /**
-     * Take some bytes.
-     *
-     * @param length of them; fewer if there are not so many.
-     * @return the bytes.
-     */
+    /** Reads {@code length} bytes, or fewer if the input ends first. */
     public byte[] next(final int length)
     {
         final int end = Math.min(bytes.length, at + length);
@@ -96,11 +59,7 @@ public final class FuzzBytes
         return result;
     }
 
-    /**
-     * Take what is left.
-     *
-     * @return the bytes.
-     */
+    /** Reads all remaining bytes. */
     public byte[] rest()
     {
         return next(bytes.length - at);

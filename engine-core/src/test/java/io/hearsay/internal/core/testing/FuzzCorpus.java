@@ -17,11 +17,12 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import org.junit.jupiter.api.DynamicTest;
 
 /**
- * The fuzz targets of a module, run on what they begin with and on what they found, without the fuzzer, whose agent
- * would change the byte code of all tests in the same JVM. A target is a class <code>XxxFuzzer</code> with one
- * {@link FuzzTest}: a method that takes any bytes and fails if a property does not hold. Its inputs are what its static
- * method <code>seeds</code> returns, and the files in the test resources, where Jazzer looks for them, too:
- * <code>XxxFuzzerInputs/shouldDoThis</code> beside the class.
+ * Runs a module's fuzz targets on their seed inputs and saved corpus. Jazzer is not used, because its agent would
+ * instrument all other tests in the JVM.
+ * <p>
+ * A target is a class named <code>XxxFuzzer</code> with one {@link FuzzTest} method. Its inputs are the results of its
+ * static <code>seeds</code> method and the files in Jazzer's resource directory,
+ * <code>XxxFuzzerInputs/methodName</code>.
  */
 public final class FuzzCorpus
 {
@@ -31,25 +32,14 @@ public final class FuzzCorpus
     {
     }
 
-    /**
-     * A test for each target.
-     *
-     * @param anchor a test class of the module.
-     * @return the tests.
-     */
+    /** Returns one test for each fuzz target in the module that contains the given test class. */
     public static List<DynamicTest> tests(final Class<?> anchor)
     {
         return fuzzers(anchor).stream().map(
             fuzzer -> DynamicTest.dynamicTest(fuzzer.getSimpleName(), () -> run(fuzzer))).toList();
     }
 
-    /**
-     * Run one target on all of its inputs.
-     *
-     * @param fuzzer the target.
-     * @return the number of inputs.
-     * @throws AssertionError that names the input that broke a property.
-     */
+    /** Runs a fuzz target on all its inputs and returns the number of inputs. A failure identifies the input. */
     public static int run(final Class<?> fuzzer)
     {
         final Method target = target(fuzzer);
@@ -75,7 +65,8 @@ public final class FuzzCorpus
         }
         catch (final ReflectiveOperationException ex)
         {
-            throw new AssertionError(fuzzer.getName() + " is no fuzz target", ex);
+            throw new AssertionError(
+                fuzzer.getName() + " needs a no-argument constructor and a static seeds() method.", ex);
         }
 
         return count;
@@ -101,7 +92,8 @@ public final class FuzzCorpus
             .filter(method -> method.isAnnotationPresent(FuzzTest.class)).toList();
         if (targets.size() != 1)
         {
-            throw new AssertionError(fuzzer.getName() + " has " + targets.size() + " fuzz tests, but one is run");
+            throw new AssertionError(
+                fuzzer.getName() + " has " + targets.size() + " fuzz tests, but must have exactly one.");
         }
         targets.get(0).setAccessible(true);
         return targets.get(0);

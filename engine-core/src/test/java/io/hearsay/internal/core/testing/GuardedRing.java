@@ -9,8 +9,8 @@ import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
- * A ring amid memory that nobody may write: it notices what misses the ring even where bounds are not checked. One
- * thread.
+ * A ring buffer between two guard regions, which reveal out-of-bounds writes even if bounds checks are disabled. Not
+ * thread-safe.
  */
 public final class GuardedRing
 {
@@ -27,11 +27,7 @@ public final class GuardedRing
     private final UnsafeBuffer buffer;
     private final ManyToOneRingBuffer ring;
 
-    /**
-     * An empty ring.
-     *
-     * @param capacity in bytes, a power of two.
-     */
+    /** Creates an empty ring buffer. The capacity in bytes must be a power of two. */
     public GuardedRing(final int capacity)
     {
         final int length = capacity + RingBufferDescriptor.TRAILER_LENGTH;
@@ -41,44 +37,31 @@ public final class GuardedRing
         renew();
     }
 
-    /**
-     * Make it an empty ring again, whatever was written to it or beside it.
-     */
+    /** Clears the ring buffer and restores the guard regions. */
     public void renew()
     {
         memory.setMemory(0, memory.capacity(), GUARD);
         memory.setMemory(GUARD_LENGTH, buffer.capacity(), (byte)0);
     }
 
-    /**
-     * Agrona's view of it.
-     *
-     * @return the ring.
-     */
     public ManyToOneRingBuffer ring()
     {
         return ring;
     }
 
-    /**
-     * Memory of records and trailer.
-     *
-     * @return the buffer.
-     */
+    /** Returns the memory of the ring buffer, including its trailer but not the guard regions. */
     public UnsafeBuffer buffer()
     {
         return buffer;
     }
 
-    /**
-     * Fail if anybody wrote beside the ring.
-     */
+    /** Fails if a guard region was overwritten. */
     public void assertIntact()
     {
-        assertEquals(INTACT, new UnsafeBuffer(memory, 0, GUARD_LENGTH), "written before the ring");
+        assertEquals(INTACT, new UnsafeBuffer(memory, 0, GUARD_LENGTH), "Memory before the ring was overwritten.");
         assertEquals(
             INTACT,
             new UnsafeBuffer(memory, memory.capacity() - GUARD_LENGTH, GUARD_LENGTH),
-            "written behind the ring");
+            "Memory after the ring was overwritten.");
     }
 }

@@ -22,12 +22,12 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A node whose memory is measured: a real agent in virtual time, and one who speaks for all its peers. What it works
- * with, the rings of clients among it, takes no part in the measure. One thread.
+ * Runs a real gossip agent with scripted peers in virtual time, to measure the agent's memory. The measurement excludes
+ * the transport, counters, packet protection and client rings. Not thread-safe.
  */
 public final class MeasuredNode implements PacketTransport
 {
-    /** Id of the first peer, which everything comes from. */
+    /** The node ID of the first peer, which pushes all messages. */
     public static final long FIRST_PEER = 1L << 32;
 
     private static final long NODE_ID = 1;
@@ -54,11 +54,7 @@ public final class MeasuredNode implements PacketTransport
     private long packetNumber;
     private long releasedCount;
 
-    /**
-     * A node that knows nobody.
-     *
-     * @param settings of its agent.
-     */
+    /** Creates a node without peers. */
     public MeasuredNode(final Settings settings)
     {
         logLength = settings.getInt(EngineOption.LOG_LENGTH);
@@ -84,17 +80,13 @@ public final class MeasuredNode implements PacketTransport
         return agent;
     }
 
-    /** Addresses that the agent let go of. */
+    /** Returns the number of address handles that the agent has released. */
     public long releasedCount()
     {
         return releasedCount;
     }
 
-    /**
-     * The memory of the agent, without that of its log.
-     *
-     * @return what can be reached from the agent now.
-     */
+    /** Returns the memory that is reachable from the agent, excluding the message log. */
     public MemoryFootprint footprint()
     {
         return new MemoryFootprint()
@@ -105,32 +97,19 @@ public final class MeasuredNode implements PacketTransport
             .add(agent);
     }
 
-    /**
-     * Bytes that the records in the log take.
-     *
-     * @return from the tail to the head.
-     */
+    /** Returns the total length in bytes of the records in the message log. */
     public long retainedLength()
     {
         return log.getLong(logLength + MessageLog.HEAD_OFFSET) - log.getLong(logLength + MessageLog.TAIL_OFFSET);
     }
 
-    /**
-     * A counter of the agent.
-     *
-     * @param counter to read.
-     * @return its value.
-     */
+    /** Returns the value of an engine counter. */
     public long count(final CounterDescriptor counter)
     {
         return counters.get(counter);
     }
 
-    /**
-     * Discovery names more peers, and each of them sends a packet.
-     *
-     * @param count of peers, all in all.
-     */
+    /** Adds peers until there are {@code count} in total. Each new peer appears in discovery and sends one packet. */
     public void meet(final int count)
     {
         discovered = addresses(count);
@@ -143,29 +122,21 @@ public final class MeasuredNode implements PacketTransport
         }
     }
 
-    /** Addresses of the first peers. */
+    /** Returns the addresses of the first {@code count} peers. */
     public static String[] addresses(final int count)
     {
         return IntStream.range(0, count).mapToObj((i) -> "n" + i + ":1").toArray(String[]::new);
     }
 
-    /**
-     * Another origin, of which nothing came yet.
-     *
-     * @return its id.
-     */
+    /** Returns an origin ID that has not been used yet. */
     public long newOrigin()
     {
         return FIRST_ORIGIN + originCount++;
     }
 
     /**
-     * The first peer pushes messages of an origin, in one run.
-     *
-     * @param origin its id.
-     * @param first  sequence.
-     * @param count  of messages.
-     * @param length of each message in bytes.
+     * Pushes a batch of {@code count} messages of {@code length} bytes from the first peer, starting at sequence
+     * {@code first}.
      */
     public void push(final long origin, final long first, final int count, final int length)
     {
@@ -174,24 +145,18 @@ public final class MeasuredNode implements PacketTransport
             .run(origin, first, 1, payloads));
     }
 
-    /**
-     * Attach a client that wants order, and reads all that it gets at once.
-     */
+    /** Attaches an ordered client whose deliveries are discarded after every duty cycle. */
     public void attachOrdered()
     {
         final TestPort client = new TestPort().id(clients.size() + 1).ordered(true);
         clients.add(client);
         if (!agent.attach(client))
         {
-            throw new IllegalStateException("too many clients");
+            throw new IllegalStateException("The agent rejected the client because its client limit is reached.");
         }
     }
 
-    /**
-     * Let time pass.
-     *
-     * @param ms milliseconds, a duty cycle each.
-     */
+    /** Advances virtual time, running one duty cycle per millisecond. */
     public void run(final int ms)
     {
         run(ms, CYCLE_NS);

@@ -18,10 +18,9 @@ import org.agrona.BitUtil;
 import org.agrona.UnsafeApi;
 
 /**
- * The memory behind objects: everything that can be reached from them, each object once, in the sizes that this JVM
- * gives them, and the direct buffers among it. Left out are what all share (classes, enums, threads), what is only
- * referred to ({@link Reference}s, and so the cleaners of buffers), and what is excluded. One thread; nobody may change
- * the objects meanwhile.
+ * Measures the heap and direct memory that is reachable from a set of objects, using this JVM's object layout. Each
+ * object counts once. Classes, enums, threads, {@link Reference} objects and explicitly excluded objects are skipped.
+ * Not thread-safe, and the measured objects must not change during a measurement.
  */
 public final class MemoryFootprint
 {
@@ -43,31 +42,18 @@ public final class MemoryFootprint
     {
     }
 
-    /**
-     * Nothing yet.
-     */
     public MemoryFootprint()
     {
     }
 
-    /**
-     * Leave out objects, and what can be reached only through them.
-     *
-     * @param objects to leave out.
-     * @return this.
-     */
+    /** Excludes objects, and everything that is reachable only through them, from the measurement. */
     public MemoryFootprint exclude(final Object... objects)
     {
         Collections.addAll(seen, objects);
         return this;
     }
 
-    /**
-     * Add what can be reached from an object and was not added before.
-     *
-     * @param root to begin at.
-     * @return this.
-     */
+    /** Adds all objects that are reachable from a root and have not been counted yet. */
     public MemoryFootprint add(final Object root)
     {
         final ArrayDeque<Found> open = new ArrayDeque<>();
@@ -91,41 +77,27 @@ public final class MemoryFootprint
         return this;
     }
 
-    /**
-     * Bytes of objects.
-     *
-     * @return the sum of their lengths.
-     */
+    /** Returns the total size of the heap objects in bytes. */
     public long heapLength()
     {
         return heapLength;
     }
 
-    /**
-     * Bytes of direct buffers, mapped ones among them.
-     *
-     * @return the sum of their capacities.
-     */
+    /** Returns the total capacity of the direct and memory-mapped buffers in bytes. */
     public long directLength()
     {
         return directLength;
     }
 
-    /**
-     * Bytes of objects and direct buffers.
-     *
-     * @return the sum.
-     */
+    /** Returns the sum of heap and direct memory in bytes. */
     public long length()
     {
         return heapLength + directLength;
     }
 
     /**
-     * Bytes by the class of this project that they are reached through; what several classes share belongs to the one
-     * that it is found through first.
-     *
-     * @return bytes by simple name.
+     * Returns the measured bytes by the simple name of the owning Hearsay class. A shared object is attributed to the
+     * first class through which it was reached.
      */
     public Map<String, Long> lengthByOwner()
     {
@@ -174,7 +146,7 @@ public final class MemoryFootprint
         }
     }
 
-    /** A slice or a duplicate holds on to the buffer whose memory it shows. */
+    /** Returns true if a direct buffer is a slice or duplicate that shares another buffer's memory. */
     private static boolean isView(final ByteBuffer buffer)
     {
         Class<?> type = buffer.getClass();

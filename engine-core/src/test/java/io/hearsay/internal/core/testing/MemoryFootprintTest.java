@@ -37,7 +37,7 @@ class MemoryFootprintTest
         final Node first = new Node();
         final Node second = new LongNode();
         first.next = second;
-        second.next = first; // and back
+        second.next = first; // The two objects form a reference cycle.
 
         assertEquals(24 + 32, new MemoryFootprint().add(first).heapLength());
         assertEquals(24 + 32, new MemoryFootprint().add(first).add(second).heapLength());

@@ -1,43 +1,36 @@
 package io.hearsay.internal.core.testing;
 
 /**
- * How memory grows with the number of one thing. Tables grow by steps, so that a thing costs more just behind a step
- * than before it: both are told.
+ * The memory used per item, such as a peer or a message. Tables grow in steps, so the cost per item peaks just after a
+ * resize.
  *
- * @param typical bytes of one thing on average, from the first count to the last: powers of two, so that tables that
- *                double are as full at one as at the other.
- * @param most    bytes of one thing at the most unfavourable count: just when tables have grown.
- * @param count   the last count.
+ * @param typical the average bytes per item between two powers of two, at which tables have the same load factor.
+ * @param most the bytes per item in the worst case, just after a resize.
+ * @param count the highest item count that was measured.
  */
 public record MemoryGrowth(double typical, double most, int count)
 {
-    /** Behind so many times the first count, the room that tables had left at that one does not matter. */
+    /**
+     * The worst case is measured only from this multiple of the first item count, where initial spare capacity is
+     * negligible.
+     */
     private static final int STEADY_FACTOR = 8;
 
     private static final int STEPS_PER_OCTAVE = 8;
 
-    /**
-     * Memory at one count.
-     */
+    /** Measures the memory use for a given number of items. */
     @FunctionalInterface
     public interface Measure
     {
         /**
-         * Make as many things and measure. Called with ascending counts.
-         *
-         * @param count of things, all in all.
-         * @return bytes.
+         * Adds items until there are {@code count} and returns the memory use in bytes. Called with ascending counts.
          */
         double length(int count);
     }
 
     /**
-     * Measure at several counts.
-     *
-     * @param firstCount the lowest, a power of two.
-     * @param lastCount  the highest, a power of two, at least 16 times as much.
-     * @param measure    called for each count.
-     * @return what one thing takes.
+     * Measures the memory per item at eight item counts per doubling. Both bounds must be powers of two, and the last
+     * count must be at least 16 times the first.
      */
     public static MemoryGrowth measure(final int firstCount, final int lastCount, final Measure measure)
     {
@@ -58,14 +51,7 @@ public record MemoryGrowth(double typical, double most, int count)
         return new MemoryGrowth((last - first) / (lastCount - firstCount), most, lastCount);
     }
 
-    /**
-     * Measure at powers of two alone.
-     *
-     * @param firstCount the lowest, a power of two.
-     * @param lastCount  the highest, a power of two.
-     * @param measure    called for each count.
-     * @return what one thing takes; at the most, what one of those behind a doubling takes.
-     */
+    /** Measures the memory per item only at powers of two. The worst case is the most expensive doubling. */
     public static MemoryGrowth measureDoublings(final int firstCount, final int lastCount, final Measure measure)
     {
         final double first = measure.length(firstCount);

@@ -6,42 +6,28 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Protects nothing: a packet is its clear bytes and 16 bytes of a tag that nobody checks. One thread.
+ * A packet protection stub that leaves the body unencrypted and appends an unchecked 16-byte tag. Not thread-safe.
  */
 public final class PassThroughProtection implements PacketProtection
 {
-    /** Length of the tag. */
     public static final int TAG_LENGTH = 16;
 
     private int openResult;
     private int openCount;
     private boolean isClosed;
 
-    /**
-     * What {@link #open} says from now on.
-     *
-     * @param result 0 = opened, else the code.
-     */
+    /** Makes {@link #open} return the given error code, or succeed if the argument is 0. */
     public void openResult(final int result)
     {
         openResult = result;
     }
 
-    /**
-     * How often a packet was to be opened.
-     *
-     * @return the number of calls.
-     */
+    /** Returns the number of calls to {@link #open}. */
     public int openCount()
     {
         return openCount;
     }
 
-    /**
-     * Whether it was closed.
-     *
-     * @return true if it was.
-     */
     public boolean isClosed()
     {
         return isClosed;

@@ -3,7 +3,7 @@ package io.hearsay.internal.core.testing;
 import java.util.SplittableRandom;
 
 /**
- * Runs a check with generators of several seeds and says which seed failed. Any thread.
+ * Runs a randomized test with several seeds and reports the seed that failed. Thread-safe.
  */
 public final class Seeded
 {
@@ -13,32 +13,22 @@ public final class Seeded
     {
     }
 
-    /**
-     * What is checked with one seed.
-     */
+    /** The body of a randomized test. */
     @FunctionalInterface
     public interface Check
     {
-        /**
-         * Check once.
-         *
-         * @param random generator made from the seed.
-         */
+        /** Runs the test once with a seeded random number generator. */
         void run(SplittableRandom random);
     }
 
-    /** How often to repeat what is slow: more in the build's profile "long". */
+    /** Selects the repetition count of a slow test, depending on whether the Maven profile "long" is active. */
     public static int count(final int usual, final int whenLong)
     {
         return IS_LONG ? whenLong : usual;
     }
 
     /**
-     * Check with the seeds 1 … count.
-     *
-     * @param count of seeds.
-     * @param check to run with each.
-     * @throws AssertionError that names the seed which failed.
+     * Runs a test with the seeds 1 to {@code count}. A failure is rethrown as an AssertionError that includes the seed.
      */
     public static void run(final int count, final Check check)
     {

@@ -9,7 +9,7 @@ import org.agrona.concurrent.status.CountersManager;
 import org.agrona.concurrent.status.CountersReader;
 
 /**
- * Makes the counters of an engine in memory of their own. Any thread.
+ * Creates engine counters in private memory instead of a shared file. Thread-safe.
  */
 public final class TestCounters
 {
@@ -17,22 +17,13 @@ public final class TestCounters
     {
     }
 
-    /**
-     * New counters, all 0.
-     *
-     * @return the counters.
-     */
+    /** Creates zeroed counters without status table rows. */
     public static EngineCounters create()
     {
         return create(0);
     }
 
-    /**
-     * New counters and tables, all 0.
-     *
-     * @param rowCount rows of each table.
-     * @return the counters.
-     */
+    /** Creates zeroed counters and status tables with the given number of rows. */
     public static EngineCounters create(final int rowCount)
     {
         final int count = CounterDescriptor.values().length;

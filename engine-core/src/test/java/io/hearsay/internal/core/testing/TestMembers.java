@@ -5,7 +5,7 @@ import io.hearsay.internal.core.table.MemberEntry;
 /** Member entries for nodes in tests. */
 public final class TestMembers
 {
-    /** For a node whose peers are scripted, so that no engine uses its address. */
+    /** The member entry of a node that has only scripted peers, so its address is never contacted. */
     public static final MemberEntry LOCAL = entry("local", "local:1");
 
     private TestMembers()

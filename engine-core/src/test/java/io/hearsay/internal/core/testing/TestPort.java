@@ -9,7 +9,8 @@ import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
- * A client in the hands of a test: two rings, what it asks for, and how the engine closed it.
+ * A minimal client that a test controls directly. It provides the two ring buffers and the client options, and records
+ * why the engine closed it.
  */
 public final class TestPort implements ClientPort
 {
@@ -18,7 +19,7 @@ public final class TestPort implements ClientPort
 
     private final ManyToOneRingBuffer publication;
     private final ManyToOneRingBuffer delivery;
-    private long id = 1_000; // none that a simulated client has
+    private long id = 1_000; // The default ID does not collide with the IDs of simulated clients.
     private boolean isOrdered;
     private boolean deliversOwn;
     private boolean fromRetained;
@@ -81,28 +82,31 @@ public final class TestPort implements ClientPort
         return this;
     }
 
-    /** Read the journal for good, so that only gaps are delivered. */
+    /**
+     * Makes the client read only from the journal, so that its delivery ring receives gap notifications but no
+     * messages.
+     */
     public TestPort following()
     {
         isFollowing = true;
         return this;
     }
 
-    /** Run this while the agent attaches the client. */
+    /** Sets a task that runs while the agent attaches the client. */
     public TestPort whenAttaching(final Runnable task)
     {
         attachTask = task;
         return this;
     }
 
-    /** Run this when the engine is about to close the client. */
+    /** Sets a task that runs when the engine is about to close the client. */
     public TestPort whenClosing(final Runnable task)
     {
         closingTask = task;
         return this;
     }
 
-    /** Offer a reliable message on topic 0; false if the ring is full. */
+    /** Offers a reliable message on topic 0. Returns false if the publication ring is full. */
     public boolean offer(final byte[] payload)
     {
         final UnsafeBuffer message = new UnsafeBuffer(new byte[PublicationDescriptor.PAYLOAD_OFFSET + payload.length]);
@@ -111,13 +115,13 @@ public final class TestPort implements ClientPort
         return publication.write(PublicationDescriptor.MESSAGE_TYPE_ID, message, 0, message.capacity());
     }
 
-    /** Discard what was delivered. */
+    /** Discards the records in the delivery ring. */
     public void drain()
     {
         delivery.read(IGNORE);
     }
 
-    /** Reason of the last close, 0 before. */
+    /** Returns the most recent close reason, or 0 if the client has not been closed. */
     public int closedReason()
     {
         return closedReason;

@@ -18,7 +18,9 @@ import java.util.concurrent.TimeoutException;
 
 import io.hearsay.internal.host.Host;
 
-/** Runs tasks one after the other in the virtual time of a host, as a real executor with one thread does. */
+/**
+ * A single-threaded scheduled executor that runs in the virtual time of a simulated host.
+ */
 final class SimulatedExecutor extends AbstractExecutorService implements ScheduledExecutorService
 {
     private final SimulatedHost host;
@@ -35,7 +37,7 @@ final class SimulatedExecutor extends AbstractExecutorService implements Schedul
     private final class Task<V> extends FutureTask<V> implements ScheduledFuture<V>
     {
         private final long order = nextOrder++;
-        /** 0 = once; negative = from the end of a run to the beginning of the next one. */
+        /** The period is 0 for a one-shot task, positive for a fixed rate, and negative for a fixed delay. */
         private final long periodNs;
         private long dueNs;
 
@@ -105,7 +107,7 @@ final class SimulatedExecutor extends AbstractExecutorService implements Schedul
     {
         if (isShutdown)
         {
-            throw new RejectedExecutionException("this executor is shut down");
+            throw new RejectedExecutionException("Cannot schedule the task because the executor has been shut down.");
         }
 
         enqueue(task);
@@ -133,7 +135,7 @@ final class SimulatedExecutor extends AbstractExecutorService implements Schedul
     @Override
     public void execute(final Runnable command)
     {
-        if (command instanceof Task) // by submit()
+        if (command instanceof Task) // submit() has already wrapped the command in a Task.
         {
             add((Task<?>)command);
         }

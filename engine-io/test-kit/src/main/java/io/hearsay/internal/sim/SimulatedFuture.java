@@ -8,7 +8,9 @@ import java.util.concurrent.TimeoutException;
 
 import io.hearsay.internal.host.Host;
 
-/** Lets virtual time pass while somebody waits for it, or for a stage that follows from it. */
+/**
+ * A future that advances virtual time while a caller waits for it or for one of its dependent stages.
+ */
 final class SimulatedFuture<T> extends CompletableFuture<T>
 {
     private final SimulatedHost host;
@@ -24,7 +26,7 @@ final class SimulatedFuture<T> extends CompletableFuture<T>
         return new SimulatedFuture<>(host);
     }
 
-    /** Of the stages whose names end in Async. */
+    /** Returns an executor that runs asynchronous stages on a simulated thread. */
     @Override
     public Executor defaultExecutor()
     {

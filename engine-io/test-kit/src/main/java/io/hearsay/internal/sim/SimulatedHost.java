@@ -31,9 +31,9 @@ public final class SimulatedHost implements Host
     private static final long MIN_IDLE_NS = 10_000;
     private static final int BACKOFF_FACTOR = 4;
     private static final int POLLS_PER_WAIT = 8;
-    /** Far longer than any of Hearsay's default timeouts. */
+    /** The limit for a wait without a timeout. It is far longer than any of Hearsay's default timeouts. */
     private static final long MAX_WAIT_NS = TimeUnit.MINUTES.toNanos(10);
-    /** About what the default socket buffer holds. */
+    /** The approximate capacity of the default socket receive buffer, in datagrams. */
     private static final int SOCKET_DATAGRAMS = 1_024;
     private static final List<EngineProperty> OVERRIDDEN = List.of(
         EngineProperty.DISCOVERY, EngineProperty.ADVERTISE, EngineProperty.KEY_FILE, EngineProperty.ALGORITHM,
@@ -123,7 +123,8 @@ public final class SimulatedHost implements Host
             isDead = true;
             CloseHelper.close(transport);
             final List<AutoCloseable> aborts = new ArrayList<>();
-            threads.forEach(thread -> aborts.add(0, thread.abort::run)); // Later threads depend on earlier ones.
+            // Abort the threads in reverse order, because later threads depend on earlier threads.
+            threads.forEach(thread -> aborts.add(0, thread.abort::run));
             threads.clear();
             CloseHelper.closeAll(aborts);
         }
@@ -305,7 +306,8 @@ public final class SimulatedHost implements Host
         @Override
         public void run()
         {
-            if (isDead || network.nowNs() != dueNs) // The event was superseded by an earlier one.
+            // This event is stale if the duty cycle was rescheduled to an earlier time.
+            if (isDead || network.nowNs() != dueNs)
             {
                 return;
             }
@@ -318,7 +320,8 @@ public final class SimulatedHost implements Host
             }
             else
             {
-                // A coarse resolution is for long idle periods, in which the backoff would be most of the cycles.
+                // During long idle periods with coarse timers, skip the gradual backoff, which would dominate the
+                // simulation cost.
                 final long maxIdleNs = simulation.maxIdleNs();
                 idleNs = work > 0 ? MIN_IDLE_NS : maxIdleNs > Simulation.DEFAULT_MAX_IDLE_NS ?
                     maxIdleNs : Math.min(maxIdleNs, BACKOFF_FACTOR * idleNs);

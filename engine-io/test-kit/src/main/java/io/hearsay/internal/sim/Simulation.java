@@ -32,7 +32,7 @@ public final class Simulation implements AutoCloseable
     public static final long DEFAULT_MAX_IDLE_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
-    /** A node maps about 30 MB, and containers often have only 64 MB of shared memory. */
+    /** The free space required to use /dev/shm. A node maps about 30 MB, and containers often provide only 64 MB. */
     private static final long MIN_SHARED_MEMORY = 6L << 30;
     private static final int KEY_LENGTH = 32;
 
@@ -87,7 +87,7 @@ public final class Simulation implements AutoCloseable
         return directory;
     }
 
-    /** Writes a key that follows from the seed to a new file in {@link #directory()}. */
+    /** Writes a key that is derived from the random seed to a new file in {@link #directory()}. */
     public Path newKeyFile(final String name)
     {
         final byte[] key = new byte[KEY_LENGTH];
@@ -111,12 +111,12 @@ public final class Simulation implements AutoCloseable
     }
 
     /**
-     * Starts a host.
+     * Starts a simulated host.
      *
-     * @param name    default name of its node.
-     * @param address that its node binds, whatever the application configures.
-     * @param seed    the only address that its discovery returns; empty for none.
-     * @param options its system properties.
+     * @param name the default node name.
+     * @param address the address that the node binds, regardless of the application's configuration.
+     * @param seed the only address that discovery returns, or an empty string for none.
+     * @param options the system properties of the host.
      */
     public SimulatedHost newHost(
         final String name, final String address, final String seed, final Map<String, String> options)

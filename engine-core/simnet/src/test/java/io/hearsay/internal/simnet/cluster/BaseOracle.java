@@ -9,9 +9,9 @@ import org.agrona.collections.Long2LongHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What one node was handed of each origin while its window was young: the lowest sequence that came, or that a peer
- * said to hold, says where the window begins (DESIGN §4, Origin windows). It reads the wire and the node's clock and
- * knows nothing of the engine's tables.
+ * Predicts where a node's receive window for each origin must start: at the lowest sequence that was received or
+ * advertised shortly after the origin first appeared. The oracle uses only the received datagrams and the node's clock,
+ * so it is independent of the engine's state.
  */
 final class BaseOracle
 {
@@ -29,9 +29,7 @@ final class BaseOracle
         this.openNs = openNs;
     }
 
-    /**
-     * The node is handed a datagram.
-     */
+    /** Records a datagram that the node received. */
     void onPacket(final byte[] packet)
     {
         final int end = ClearProtection.endOfBody(packet);
@@ -56,11 +54,8 @@ final class BaseOracle
     }
 
     /**
-     * The lowest sequence that it heard of in time.
-     *
-     * @param origin    node id.
-     * @param otherwise what to answer if it heard of none.
-     * @return the sequence.
+     * Returns the lowest sequence seen before the start of the origin's receive window became fixed, or the default
+     * value if the origin is unknown.
      */
     long lowest(final long origin, final long otherwise)
     {

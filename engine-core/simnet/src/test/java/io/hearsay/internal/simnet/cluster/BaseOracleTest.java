@@ -37,7 +37,7 @@ class BaseOracleTest
         cluster.network().advance(1);
         push(ORIGIN, 4);
         sync(ORIGIN, 3);
-        assertEquals(5, evidence.lowest(ORIGIN, 42), "the base is fixed");
+        assertEquals(5, evidence.lowest(ORIGIN, 42), "The start of the receive window should no longer move.");
     }
 
     @Test

@@ -11,19 +11,18 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Stands in for encryption where a test wants to read what is on the wire: the body stays clear, a checksum of 8 bytes
- * takes the place of the tag. Key id, algorithm, freshness and replay are checked like those of the real ones. Protects
- * nothing: tests only.
+ * Replaces encryption in tests that inspect datagrams. The body remains plaintext, and an 8-byte checksum replaces the
+ * authentication tag. The key ID, algorithm, timestamp and replay checks work as in production. This class provides no
+ * security.
  */
 public final class ClearProtection implements PacketProtection
 {
-    /** Algorithm number, NONE on the wire. */
+    /** The algorithm ID in the packet header, which is the ID of NONE. */
     public static final byte ALGORITHM = SimulatedTrace.CLEARTEXT_ALGORITHM;
 
-    /** Length of the checksum. */
     public static final int CHECKSUM_LENGTH = SimulatedTrace.CLEARTEXT_CHECKSUM_LENGTH;
 
-    /** Packets by which a datagram may be late, per sender. */
+    /** The size of each sender's replay window, in packets. */
     public static final int REPLAY_WINDOW = 4_096;
 
     private final int keyId;
@@ -34,10 +33,10 @@ public final class ClearProtection implements PacketProtection
     private boolean isClosed;
 
     /**
-     * Make the protection of one node.
+     * Creates the packet protection of one node.
      *
-     * @param keyId          in the place of a key: nodes with another one do not understand each other.
-     * @param maxClockSkewUs from which on an unknown sender is stale.
+     * @param keyId a substitute for the cluster key. Packets with another key ID are rejected.
+     * @param maxClockSkewUs the maximum timestamp deviation, in microseconds, that is accepted from an unknown sender.
      */
     public ClearProtection(final int keyId, final long maxClockSkewUs)
     {
@@ -45,21 +44,14 @@ public final class ClearProtection implements PacketProtection
         this.maxClockSkewUs = maxClockSkewUs;
     }
 
-    /**
-     * Whether {@link #close()} was called.
-     *
-     * @return true if it was.
-     */
     public boolean isClosed()
     {
         return isClosed;
     }
 
     /**
-     * Where the body of a datagram ends, without its padding.
-     *
-     * @param packet that was sealed, or nonsense.
-     * @return the offset, not more than that of the body if there is none.
+     * Returns the offset at which a datagram's body ends, excluding padding. The datagram may be malformed. If it has
+     * no body, the result does not exceed the body offset.
      */
     public static int endOfBody(final byte[] packet)
     {
@@ -67,7 +59,7 @@ public final class ClearProtection implements PacketProtection
             clearLength(packet) - PacketFlyweight.padding(new UnsafeBuffer(packet), 0);
     }
 
-    /** Codes that prove the sender may follow the checksum, and their number. */
+    /** Returns the length of header and body, which excludes the checksum and any trailing sender MACs. */
     private static int clearLength(final byte[] packet)
     {
         final int codesLength = PacketFlyweight.macsLength(new UnsafeBuffer(packet), 0, packet.length);
@@ -177,12 +169,7 @@ public final class ClearProtection implements PacketProtection
         isClosed = true;
     }
 
-    /**
-     * Whether a datagram is as its sender sealed it.
-     *
-     * @param packet of any bytes, at least as long as a checksum.
-     * @return true if it is.
-     */
+    /** Returns true if the checksum of a datagram is valid. The datagram must be at least as long as a checksum. */
     public static boolean isIntact(final byte[] packet)
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(packet);
@@ -194,7 +181,8 @@ public final class ClearProtection implements PacketProtection
     private static long checksum(final DirectBuffer buffer, final int offset, final int length)
     {
         long hash = (long)buffer.getShort(offset) << Integer.SIZE | length;
-        int at = offset + PacketFlyweight.VERSION_OFFSET; // the size changes when codes follow
+        // The checksum skips the length field, which changes when MACs are appended.
+        int at = offset + PacketFlyweight.VERSION_OFFSET;
         final int end = offset + length;
         for (; end - at >= Long.BYTES; at += Long.BYTES)
         {
@@ -215,8 +203,8 @@ public final class ClearProtection implements PacketProtection
     }
 
     /**
-     * Which numbers of a sender were seen. Most senders of a large cluster are heard from once or a few times only:
-     * nothing is allocated for the first number, the few after it are kept as they are, then there is a bit for each.
+     * Tracks the packet numbers received from one sender. In a large cluster, most senders send only a few packets, so
+     * the storage starts as a single field, grows into a short array, and only then becomes a bitmap.
      */
     private static final class ReplayWindow
     {

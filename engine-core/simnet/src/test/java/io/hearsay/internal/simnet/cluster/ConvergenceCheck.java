@@ -7,17 +7,17 @@ import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.simnet.SimulatedNetwork;
 
 /**
- * What the nodes of a {@link SimulatedCluster} still owe to their clients, and whether all adds up once it is nothing.
+ * Waits until the clients of a {@link SimulatedCluster} have received all required messages, and checks that the
+ * counters agree with the deliveries.
  * <p>
- * Owed to a client is each message of each origin that runs, from the first one that the client got, or was told to be
- * lost, or that was published while both nodes had run for a time and nothing ever stood between any nodes; at least
- * the newest one. It is paid by the message, or by a gap that says that it is lost. Not owed is what left all logs
- * before anybody told the node of it: that lies below the base of the origin's window. But the node counts it, so that
- * each message of each origin that runs is received, told to be lost, or in a counter.
+ * For each running origin, a client must receive every message from a start sequence onward, or a gap notification in
+ * its place. The start sequence is the lowest of the origin's newest message, the first message that was delivered or
+ * reported as lost, and, if no partition or pause occurred, the first message published after both nodes had joined.
+ * Messages that precede the node's receive window are not required, but the node must count them as skipped history.
  */
 final class ConvergenceCheck
 {
-    /** Nodes that have run for so long know each other. */
+    /** The time within which newly started nodes are expected to discover each other. */
     private static final long JOIN_NS = 200_000_000;
 
     private static final long INTERVAL_NS = 10_000_000;
@@ -30,9 +30,7 @@ final class ConvergenceCheck
         this.cluster = cluster;
     }
 
-    /**
-     * See {@link SimulatedCluster#settle}.
-     */
+    /** Implements {@link SimulatedCluster#settle}. */
     long settle(final long maxDurationNs)
     {
         final SimulatedNetwork network = cluster.network();
@@ -49,7 +47,8 @@ final class ConvergenceCheck
         checkInvariants();
         if (owed != null)
         {
-            throw cluster.failure("not at rest after " + maxDurationNs / 1_000 + " µs: " + owed, null);
+            throw cluster.failure(
+                "The cluster did not converge within " + maxDurationNs / 1_000 + " µs: " + owed, null);
         }
 
         return network.nowNs() - startNs;
@@ -67,10 +66,7 @@ final class ConvergenceCheck
         }
     }
 
-    /**
-     * The first thing that is owed, or else the first sum that is wrong: once nothing is owed, what each node accepted
-     * and declared lost is what its clients got and were told, as soon as it is on its way no more.
-     */
+    /** Describes the first outstanding delivery or counter mismatch, or returns null if the cluster has converged. */
     private String missing()
     {
         final String owed = owed();
@@ -95,11 +91,7 @@ final class ConvergenceCheck
         return null;
     }
 
-    /**
-     * The first thing that is owed.
-     *
-     * @return what a person reads, or null if nothing is.
-     */
+    /** Describes the first outstanding broadcast delivery, or returns null if there is none. */
     private String owed()
     {
         isDisturbed = cluster.isDisturbed();
@@ -126,12 +118,12 @@ final class ConvergenceCheck
         if (taken < offered && !ledger.hasForgeries(node.nodeId()) &&
             node.counter(CounterDescriptor.PUBLICATIONS_ABANDONED) == 0 && !hasDead(node))
         {
-            return "took " + taken + " of " + offered + " messages from its clients";
+            return "consumed only " + taken + " of " + offered + " messages from its clients";
         }
 
         for (final SimulatedClient client : node.clients())
         {
-            // of what an observer missed it is only told the number: see the sums
+            // A slow observer learns only how many messages it missed, so only its totals can be checked.
             final boolean isServed = !client.isClosed() && !client.isDead() && missedCount(client) == 0;
             for (int i = 0; isServed && i < origins.size(); i++)
             {
@@ -142,13 +134,15 @@ final class ConvergenceCheck
                 final long owed = ledger.nextOwed(client, origin.nodeId(), first, published);
                 if (owed <= published)
                 {
-                    return "owes client " + client.id() + " message " + owed + " of " + published + " of " +
+                    return "has not delivered to client " + client.id() + " message " + owed + " of " + published +
+                        " of " +
                         origin.address();
                 }
                 final long part = isWholePublished(origin) ? ledger.incomplete(client, origin.nodeId(), published) : 0;
                 if (part > 0)
                 {
-                    return "gave client " + client.id() + " parts of message " + part + " of " + origin.address() +
+                    return "delivered to client " + client.id() + " some fragments of message " + part + " of " +
+                        origin.address() +
                         " but neither the rest nor a gap";
                 }
             }
@@ -157,7 +151,7 @@ final class ConvergenceCheck
         return null;
     }
 
-    /** Whether a node published every part of each long message that it began. */
+    /** Returns true if the node published all fragments of every fragmented message. */
     private static boolean isWholePublished(final SimulatedNode origin)
     {
         return origin.counter(CounterDescriptor.IDS_RENEWED) == 0 &&
@@ -197,22 +191,26 @@ final class ConvergenceCheck
             if (getsAll && accepted + declared != client.receivedCount() + reported)
             {
                 return node.address() + " accepted " + accepted + " and declared " + declared + " lost, but client " +
-                    client.id() + " got " + client.receivedCount() + " and was told of " + reported;
+                    client.id() + " received " + client.receivedCount() + " messages and gap notifications for " +
+                    reported;
             }
             if (getsAll && untoldCount(client) > node.counter(CounterDescriptor.HISTORY_SKIPPED))
             {
                 return node.address() + " counts " + node.counter(CounterDescriptor.HISTORY_SKIPPED) +
-                    " messages from before its windows, but client " + client.id() + " was told nothing of " +
+                    " messages as skipped history, but client " + client.id() +
+                    " has neither a message nor a gap for " +
                     untoldCount(client);
             }
         }
 
         final long delivered = node.counter(CounterDescriptor.MESSAGES_DELIVERED);
         return received != delivered && !hasDead(node) ?
-            node.address() + " delivered " + delivered + ", clients got " + received : null;
+            node.address() + " delivered " + delivered + " messages, but its clients received " + received : null;
     }
 
-    /** What was published by those who run, and neither came nor was told to be lost. */
+    /**
+     * Returns the number of messages from running nodes that were neither delivered to a client nor reported as lost.
+     */
     private long untoldCount(final SimulatedClient client)
     {
         final DeliveryLedger ledger = cluster.ledger();
@@ -222,7 +220,10 @@ final class ConvergenceCheck
             .sum() - missedCount(client);
     }
 
-    /** Messages of an origin; none if all are of a former id, since newcomers may never hear of that. */
+    /**
+     * Returns the number of messages that an origin published. Returns 0 if the client has seen none of them and all
+     * were published under a previous node ID, which a new node may never discover.
+     */
     private long publishedFor(final SimulatedClient client, final SimulatedNode origin)
     {
         final DeliveryLedger ledger = cluster.ledger();

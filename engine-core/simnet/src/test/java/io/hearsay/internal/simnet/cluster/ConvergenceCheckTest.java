@@ -19,7 +19,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * A cluster in which much goes wrong comes to rest, with all invariants on.
+ * Checks that a cluster converges after combined faults without violating an invariant.
  */
 class ConvergenceCheckTest
 {
@@ -95,7 +95,8 @@ class ConvergenceCheckTest
         final AssertionError error = assertThrows(AssertionError.class, () -> cluster.settle(SECOND_NS));
         assertTrue(error.getMessage().contains("seed=31"), error.getMessage());
         assertTrue(error.getMessage().contains(
-            cluster.node(1).address() + " owes client 1 message 2 of 2 of " + cluster.node(0).address()),
+            cluster.node(1).address() + " has not delivered to client 1 message 2 of 2 of " + cluster.node(0)
+                .address()),
             error.getMessage());
     }
 

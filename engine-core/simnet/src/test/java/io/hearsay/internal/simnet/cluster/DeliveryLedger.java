@@ -19,13 +19,17 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Knows everything that was offered and received in a {@link SimulatedCluster}, and fails at once if a client gets a
- * message twice, one that nobody offered, one offered message under two identities, one that differs from what others
- * got under the same identity, one of its own engine unasked, one after it was told that it is lost, or, if it is
- * ordered, one out of order without a gap that says so; or if it is told twice of a loss, or of that of what it got, or
- * if it gets what an earlier life of its node wrote into the journal.
- * <p>
- * Keeps each message once, and some bytes per client and origin.
+ * Records every broadcast message that is offered or received in a {@link SimulatedCluster}. Fails immediately if a
+ * client receives:
+ * <ul>
+ * <li>a duplicate, including a message that its node journaled before a restart;</li>
+ * <li>a message that was never offered, or one offered message under two sequences;</li>
+ * <li>content that differs from the content that other clients received under the same sequence;</li>
+ * <li>a local message or a topic to which it did not subscribe;</li>
+ * <li>a message out of order without a gap notification, if the client is ordered;</li>
+ * <li>two gap notifications for the same message, or both a message and a gap notification for it.</li>
+ * </ul>
+ * The ledger stores each message once, plus a few bytes per client and origin.
  */
 public final class DeliveryLedger
 {
@@ -34,25 +38,14 @@ public final class DeliveryLedger
     private final Map<Long, Renewal> renewals = new HashMap<>();
     private int maxPayloadLength = BatchFlyweight.MAX_PAYLOAD_LENGTH;
 
-    /**
-     * Number of messages that were offered on a node.
-     *
-     * @param nodeId of the node.
-     * @return the number.
-     */
+    /** Returns the number of messages that were offered on a node. */
     public long offeredCount(final long nodeId)
     {
         final Offers known = offers.get(nodeId);
         return known == null ? 0 : known.count;
     }
 
-    /**
-     * Number of messages that were offered on a node and that a client wants.
-     *
-     * @param client that chose topics, or did not.
-     * @param nodeId of the node.
-     * @return the number.
-     */
+    /** Returns the number of messages that were offered on a node and match a client's topic filter. */
     public long wantedCount(final SimulatedClient client, final long nodeId)
     {
         final Offers known = offers.get(nodeId);
@@ -65,22 +58,14 @@ public final class DeliveryLedger
             .mapToLong((topic) -> known.topicCounts.getOrDefault(topic, 0L)).sum();
     }
 
-    /**
-     * Number of messages of one origin that a client got.
-     *
-     * @param client that got them.
-     * @param origin node id.
-     * @return the number.
-     */
+    /** Returns the number of messages that a client received from an origin. */
     public long receivedCount(final SimulatedClient client, final long origin)
     {
         final Account account = find(client, origin);
         return account == null ? 0 : account.received.total();
     }
 
-    /**
-     * Whether a client was told that a message is lost.
-     */
+    /** Returns true if a client received a gap notification that covers a message. */
     boolean isToldLost(final SimulatedClient client, final long id, final long sequence)
     {
         final Renewal renewal = renewalOf(id);
@@ -89,7 +74,8 @@ public final class DeliveryLedger
     }
 
     /**
-     * Number of messages of one origin that a client got or was told to be lost.
+     * Returns how many of an origin's messages were delivered to a client, reported as lost, or restored from the
+     * journal.
      */
     long toldCount(final SimulatedClient client, final long origin)
     {
@@ -126,11 +112,7 @@ public final class DeliveryLedger
     }
 
     /**
-     * Number of messages of one origin that a client does not get, as an earlier life of its node journaled them.
-     *
-     * @param client of the node's present life.
-     * @param origin node id.
-     * @return the number.
+     * Returns how many of an origin's messages a client does not receive because they were journaled before a restart.
      */
     public long restoredCount(final SimulatedClient client, final long origin)
     {
@@ -138,29 +120,22 @@ public final class DeliveryLedger
         return account == null ? 0 : account.restored.totalWithout(offersOf(origin).table);
     }
 
-    /**
-     * An earlier life of a client's node journaled messages.
-     */
+    /** Records a range of messages that the client's node journaled before it restarted. */
     void onRestored(final SimulatedClient client, final long origin, final long first, final long last)
     {
         final Renewal renewal = renewalOf(origin);
         account(client, renewal.firstId).restored.add(renewal.published + first, renewal.published + last);
     }
 
-    /**
-     * A message on topic 0 of a node that only exists in injected packets.
-     *
-     * @param nodeId of that node.
-     * @param text   of the message.
-     */
+    /** Registers a message on topic 0 from a node that exists only in injected packets. */
     public void onOfferedElsewhere(final long nodeId, final String text)
     {
         onOffered(nodeId, 0, text.getBytes(StandardCharsets.UTF_8));
     }
 
     /**
-     * Messages of a node may come from nobody that this ledger knows: a client writes to its ring directly, or another
-     * node publishes under this one's id.
+     * Permits messages from a node that were not registered with this ledger. Use this method when a test writes
+     * directly to a publication ring or impersonates the node.
      */
     public void expectForgeries(final long nodeId)
     {
@@ -168,11 +143,11 @@ public final class DeliveryLedger
     }
 
     /**
-     * A node goes on under another id. What it publishes from now on counts as following what it published before.
+     * Records that a node changed its ID. The ledger treats the messages under all IDs of a node as one stream.
      *
-     * @param id        that it has now.
-     * @param firstId   that it began with.
-     * @param published messages under all its earlier ids.
+     * @param id the new node ID.
+     * @param firstId the ID with which the node started.
+     * @param published the number of messages published under all earlier IDs.
      */
     void onRenewed(final long id, final long firstId, final long published)
     {
@@ -180,11 +155,7 @@ public final class DeliveryLedger
     }
 
     /**
-     * Whether a node published a message under an id that it no longer has.
-     *
-     * @param firstId  that the node began with.
-     * @param sequence of the message.
-     * @return true if the node had another id then.
+     * Returns true if the node that started with {@code firstId} changed its ID after publishing the given sequence.
      */
     boolean isOfFormerId(final long firstId, final long sequence)
     {
@@ -192,13 +163,7 @@ public final class DeliveryLedger
             .anyMatch((renewal) -> renewal.firstId == firstId && renewal.published >= sequence);
     }
 
-    /**
-     * A message was offered; for a test that speaks for a node of its own. The parts of a long one count like messages.
-     *
-     * @param nodeId  of the origin.
-     * @param topic   of it.
-     * @param payload of it.
-     */
+    /** Registers a message offered by a client or a scripted peer. Each fragment counts as one message. */
     public void onOffered(final long nodeId, final int topic, final byte[] payload)
     {
         final List<byte[]> parts = partsOf(payload);
@@ -212,13 +177,16 @@ public final class DeliveryLedger
         }
     }
 
-    /** Longer messages are published in parts: proofs need room, too. */
+    /** Sets the payload length above which messages are fragmented. Origin authentication lowers this limit. */
     void maxPayloadLength(final int length)
     {
         maxPayloadLength = length;
     }
 
-    /** Payloads that a message is published in, with distances of 0: a short one is its only part. */
+    /**
+     * Splits a payload into fragments as a client would, leaving each fragment's sequence distance at 0. A payload that
+     * needs no fragmentation is returned as the only element.
+     */
     List<byte[]> partsOf(final byte[] payload)
     {
         if (payload.length <= maxPayloadLength)
@@ -247,7 +215,7 @@ public final class DeliveryLedger
         known.topicCounts.merge(topic, 1L, Long::sum);
     }
 
-    /** Whether somebody publishes messages of a node that this ledger does not know. */
+    /** Returns true if messages from a node are permitted without having been registered with this ledger. */
     boolean hasForgeries(final long nodeId)
     {
         return offersOf(nodeId).hasForgeries;
@@ -260,32 +228,39 @@ public final class DeliveryLedger
         final long sequence = renewal.published + message.sequence();
         final Account account = account(client, origin);
         checkContent(client, message, origin, sequence);
-        require(account.received.add(sequence, sequence), client, "got a message twice", origin, sequence);
-        require(!account.restored.contains(sequence), client, "got again what it had journaled", origin, sequence);
-        require(!account.gaps.contains(sequence), client, "got what it was told to be lost", origin, sequence);
-        require(client.deliversLocal() || origin != client.node().nodeId(), client, "got its own", origin, sequence);
+        require(account.received.add(sequence, sequence), client, "received a message twice", origin, sequence);
+        require(
+            !account.restored.contains(sequence), client, "received a message that was already journaled", origin,
+            sequence);
+        require(
+            !account.gaps.contains(sequence), client, "received a message that was reported as lost", origin, sequence);
+        require(
+            client.deliversLocal() || origin != client.node().nodeId(), client,
+            "received a local message without enabling local delivery", origin, sequence);
         if (client.isOrdered())
         {
             final Account order = account(client, message.origin());
             requireOrder(client, order, origin, sequence);
             order.advance(sequence, sequence);
         }
-        require(isWanted(client, message.topic()), client, "got a message of another topic", origin, sequence);
+        require(
+            isWanted(client, message.topic()), client, "received a message on an unsubscribed topic", origin, sequence);
     }
 
-    /** A client put a long message together. */
+    /** Checks that a message that a client reassembled from fragments matches an offered message. */
     void onWhole(final SimulatedClient client, final ReceivedMessage message)
     {
         final Offers known = offersOf(renewalOf(message.origin()).firstId);
         final Content content = new Content(message.topic(), ByteBuffer.wrap(message.payload()));
-        require(known.hasForgeries || known.wholes.contains(content), client, "got a long message that nobody offered",
+        require(
+            known.hasForgeries || known.wholes.contains(content), client,
+            "reassembled a message that was never offered",
             message.origin(), message.sequence());
     }
 
     /**
-     * The first sequence of a long message of which a client has a part but neither the rest nor a gap.
-     *
-     * @return the sequence, 0 if there is none.
+     * Returns the first sequence of a fragmented message for which a client received some fragments, but neither the
+     * remaining fragments nor a gap notification. Returns 0 if there is no such message.
      */
     long incomplete(final SimulatedClient client, final long origin, final long published)
     {
@@ -302,18 +277,19 @@ public final class DeliveryLedger
         final long last = renewal.published + gap.last();
         if (gap.cause() == DeliveryDescriptor.GAP_CAUSE_SLOW_CONSUMER)
         {
-            require(client.isObserver(), client, "does not observe but was overtaken", origin, last);
-            require(origin == 0 && first == 1 && last >= 1, client, "was told of an impossible gap", origin, first);
+            require(client.isObserver(), client, "is not an observer but received a slow-consumer gap", origin, last);
+            require(origin == 0 && first == 1 && last >= 1, client, "received an invalid gap", origin, first);
             return;
         }
 
         final Account account = account(client, origin);
-        require(first >= 1 && first <= last, client, "was told of an impossible gap", origin, first);
-        require(!account.received.overlaps(first, last), client, "was told that what it got is lost", origin, first);
-        require(account.gaps.add(first, last), client, "was told twice of a loss", origin, first);
+        require(first >= 1 && first <= last, client, "received an invalid gap", origin, first);
+        require(
+            !account.received.overlaps(first, last), client, "received a gap for a delivered message", origin, first);
+        require(account.gaps.add(first, last), client, "received a duplicate gap", origin, first);
         if (gap.cause() == DeliveryDescriptor.GAP_CAUSE_ORDER)
         {
-            require(client.isOrdered(), client, "has no order but was told of a gap in it", origin, first);
+            require(client.isOrdered(), client, "is unordered but received an ordering gap", origin, first);
         }
         final Account order = account(client, gap.origin());
         if (client.isOrdered() && last >= order.begin)
@@ -322,11 +298,12 @@ public final class DeliveryLedger
             order.advance(first, last);
         }
         final boolean wantsNothing = client.topics() != null && client.topics().length == 0;
-        require(!wantsNothing, client, "was told of a gap though it only publishes", origin, first);
+        require(!wantsNothing, client, "is publish-only but received a gap", origin, first);
     }
 
     /**
-     * The lowest sequence that a client got or was told to be lost, or a value if there is none.
+     * Returns the lowest sequence that was delivered to a client or reported as lost, or the default value if there is
+     * none.
      */
     long lowest(final SimulatedClient client, final long origin, final long otherwise)
     {
@@ -336,9 +313,8 @@ public final class DeliveryLedger
     }
 
     /**
-     * The lowest sequence of a range that a client neither got nor was told to be lost, though it wants it.
-     *
-     * @return the sequence, more than <code>last</code> if there is none.
+     * Returns the lowest sequence in a range for which a client still expects a message or a gap notification. The
+     * result exceeds <code>last</code> if nothing is outstanding.
      */
     long nextOwed(final SimulatedClient client, final long origin, final long first, final long last)
     {
@@ -359,7 +335,10 @@ public final class DeliveryLedger
         return sequence;
     }
 
-    /** Of what nobody got, nobody knows the topic. */
+    /**
+     * Returns true if a message is known to match the client's topic filter. The content is null, and the topic
+     * unknown, until some client has received the message.
+     */
     private static boolean isOwed(final SimulatedClient client, final Content content)
     {
         return client.topics() == null || content != null && isWanted(client, content.topic);
@@ -374,9 +353,9 @@ public final class DeliveryLedger
         {
             require(
                 content.topic == message.topic() && Arrays.equals(content.payload.array(), message.payload()),
-                client, "got another content than others", origin, sequence);
+                client, "received different content than other clients", origin, sequence);
             require(known.times.get(sequence) == message.publishedMs(),
-                client, "got another time of publication than others", origin, sequence);
+                client, "received a different publication time than other clients", origin, sequence);
             return;
         }
 
@@ -385,7 +364,7 @@ public final class DeliveryLedger
         {
             final int unseen = known.unseen.getOrDefault(fresh, 0);
             require(unseen > 0 && sequence <= known.count + known.table.total(),
-                client, "got what nobody offered", origin, sequence);
+                client, "received a message that was never offered", origin, sequence);
             if (unseen == 1)
             {
                 known.unseen.remove(fresh);
@@ -399,9 +378,7 @@ public final class DeliveryLedger
         known.times.put(sequence, message.publishedMs());
     }
 
-    /**
-     * What stands between two records of an ordered client, others may have got: it is of topics that it does not want.
-     */
+    /** Checks that an ordered client skips only table entries, journaled messages and topics that it filters out. */
     private void requireOrder(
         final SimulatedClient client, final Account account, final long origin, final long sequence)
     {
@@ -411,11 +388,11 @@ public final class DeliveryLedger
             return;
         }
 
-        final String what = "got out of order after " + last;
+        final String what = "received a message out of order after sequence " + last;
         require(sequence > last, client, what, origin, sequence);
         if (client.lostCount(DeliveryDescriptor.GAP_CAUSE_SLOW_CONSUMER) > 0)
         {
-            return; // of which origins the messages were that it missed it was not told
+            return; // A slow-consumer gap does not identify the origins of the skipped messages.
         }
 
         final long next = account.restored.nextLacking(last + 1, offersOf(origin).table);
@@ -459,7 +436,7 @@ public final class DeliveryLedger
     {
         if (!isTrue)
         {
-            throw new AssertionError("client " + client.id() + " of " + client.node().address() + " " + what + ": " +
+            throw new AssertionError("Client " + client.id() + " of " + client.node().address() + " " + what + ": " +
                 Long.toHexString(origin) + "/" + sequence);
         }
     }
@@ -473,7 +450,7 @@ public final class DeliveryLedger
     }
 
     /**
-     * What was offered on one node: how often each content that has no sequence yet, and the others by sequence.
+     * The messages offered on one node. A message is counted by content until its first delivery reveals its sequence.
      */
     private static final class Offers
     {
@@ -488,9 +465,7 @@ public final class DeliveryLedger
         private boolean hasForgeries;
     }
 
-    /**
-     * What one client got of one origin.
-     */
+    /** The messages and gap notifications that one client received from one origin. */
     private static final class Account
     {
         private static final long NOTHING = -1;
@@ -498,7 +473,7 @@ public final class DeliveryLedger
         private final SequenceSet received = new SequenceSet();
         private final SequenceSet gaps = new SequenceSet();
         private final SequenceSet restored = new SequenceSet();
-        /** Where order began: what comes before it can only be told to be lost. */
+        /** The first sequence of ordered delivery. Earlier sequences may appear only in gap notifications. */
         private long begin = NOTHING;
         private long last = NOTHING;
 

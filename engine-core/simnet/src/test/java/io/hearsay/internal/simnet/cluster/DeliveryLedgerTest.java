@@ -49,11 +49,11 @@ class DeliveryLedgerTest
     @Test
     void shouldFindAMessageThatNobodyOffered()
     {
-        assertFails("nobody offered", () -> ledger.onReceived(client, message(1, 10)));
-        assertFails("nobody offered", () -> ledger.onReceived(client, message(10, 1)));
-        assertFails("nobody offered",
+        assertFails("never offered", () -> ledger.onReceived(client, message(1, 10)));
+        assertFails("never offered", () -> ledger.onReceived(client, message(10, 1)));
+        assertFails("never offered",
             () -> ledger.onReceived(client, new ReceivedMessage(ORIGIN + 1, 1, 0, 0, new byte[]{1}, 0)));
-        assertFails("nobody offered",
+        assertFails("never offered",
             () -> ledger.onReceived(client, new ReceivedMessage(ORIGIN, 1, 5, 0, new byte[]{1}, 0)));
     }
 
@@ -61,7 +61,7 @@ class DeliveryLedgerTest
     void shouldFindAnIdentityWithTwoContents()
     {
         ledger.onReceived(client, message(1, 1));
-        assertFails("another content", () -> ledger.onReceived(ordered, message(1, 2)));
+        assertFails("different content", () -> ledger.onReceived(ordered, message(1, 2)));
     }
 
     @Test
@@ -69,7 +69,8 @@ class DeliveryLedgerTest
     {
         final long own = client.node().nodeId();
         ledger.onOffered(own, 0, new byte[]{1});
-        assertFails("its own", () -> ledger.onReceived(client, new ReceivedMessage(own, 1, 0, 0, new byte[]{1}, 0)));
+        assertFails(
+            "a local message", () -> ledger.onReceived(client, new ReceivedMessage(own, 1, 0, 0, new byte[]{1}, 0)));
     }
 
     @Test
@@ -80,14 +81,14 @@ class DeliveryLedgerTest
         ledger.onGap(ordered, new ReceivedGap(ORIGIN, 4, 6, 1, 0));
         ledger.onReceived(ordered, message(7, 7));
         assertFails("out of order", () -> ledger.onReceived(ordered, message(9, 9)));
-        assertFails("impossible gap", () -> ledger.onGap(ordered, new ReceivedGap(ORIGIN, 9, 8, 1, 0)));
+        assertFails("invalid gap", () -> ledger.onGap(ordered, new ReceivedGap(ORIGIN, 9, 8, 1, 0)));
     }
 
     @Test
     void shouldFindAMessageUnderTwoIdentities()
     {
         ledger.onReceived(client, message(1, 1));
-        assertFails("nobody offered", () -> ledger.onReceived(client, message(2, 1)));
+        assertFails("never offered", () -> ledger.onReceived(client, message(2, 1)));
         ledger.onOffered(ORIGIN, 0, new byte[]{1});
         assertDoesNotThrow(() -> ledger.onReceived(client, message(3, 1)));
     }
@@ -97,10 +98,10 @@ class DeliveryLedgerTest
     {
         ledger.onReceived(client, message(2, 2));
         ledger.onGap(client, new ReceivedGap(ORIGIN, 3, 5, 1, 0));
-        assertFails("what it got is lost", () -> ledger.onGap(client, new ReceivedGap(ORIGIN, 1, 2, 1, 0)));
-        assertFails("told twice", () -> ledger.onGap(client, new ReceivedGap(ORIGIN, 5, 6, 1, 0)));
-        assertFails("told to be lost", () -> ledger.onReceived(client, message(4, 4)));
-        assertFails("has no order", () -> ledger.onGap(client, new ReceivedGap(ORIGIN, 7, 7, 2, 0)));
+        assertFails("gap for a delivered message", () -> ledger.onGap(client, new ReceivedGap(ORIGIN, 1, 2, 1, 0)));
+        assertFails("duplicate gap", () -> ledger.onGap(client, new ReceivedGap(ORIGIN, 5, 6, 1, 0)));
+        assertFails("reported as lost", () -> ledger.onReceived(client, message(4, 4)));
+        assertFails("is unordered", () -> ledger.onGap(client, new ReceivedGap(ORIGIN, 7, 7, 2, 0)));
     }
 
     @Test

@@ -18,10 +18,9 @@ import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The datagrams that one node was handed, as far as they can justify that it declares messages lost (DESIGN §4, Gaps);
- * and the judgement whether they do. It reads the wire and the node's clock and knows nothing of the engine's tables.
- * Where it is not certain it acquits: it keeps the last syncs only, and takes a statement for accepted that the node
- * may have refused.
+ * Checks that a node declares messages lost only when the gap rules in ENGINE.md allow it. The oracle reconstructs the
+ * evidence from the received datagrams and the node's clock, independently of the engine's tables. In doubtful cases it
+ * accepts the gap, because it keeps only recent PullSync packets and cannot know which packets the node rejected.
  */
 final class GapOracle
 {
@@ -29,7 +28,7 @@ final class GapOracle
     private static final long LONG_AGO = Long.MIN_VALUE / 2;
     private static final int MAX_RISES = 256;
     private static final int MAX_LOOKED_AT = 33;
-    /** What becomes missing within such a part of the timeout may be declared lost together. */
+    /** Messages that go missing within 1/16 of the gap timeout may be declared lost together. */
     private static final int GAP_STEPS = 16;
 
     private final SimulatedNode node;
@@ -64,9 +63,7 @@ final class GapOracle
         granularityNs = nodeCount <= 64 ? 1_000_000 : 250_000_000;
     }
 
-    /**
-     * The node is handed a datagram.
-     */
+    /** Records a datagram that the node received. */
     void onPacket(final byte[] packet)
     {
         view.wrap(packet);
@@ -101,9 +98,7 @@ final class GapOracle
         }
     }
 
-    /**
-     * The node has a message from an earlier life.
-     */
+    /** Records a message that the node restored from its journal. */
     void onRestored(final long origin, final long sequence)
     {
         trails.computeIfAbsent(origin, (key) -> new Trail())
@@ -111,10 +106,10 @@ final class GapOracle
     }
 
     /**
-     * The node ended a duty cycle.
+     * Records the node's counters at the end of a duty cycle.
      *
-     * @param declared messages that it declared lost so far.
-     * @param live     peers that it has now, as far as it shows.
+     * @param declared the total number of messages that the node has declared lost.
+     * @param live the current number of live peers.
      */
     void onCycle(final long declared, final long live)
     {
@@ -123,24 +118,24 @@ final class GapOracle
             declaredCount = declared;
             riseNs = riseNs == null ? new long[MAX_RISES] : riseNs;
             riseNs[riseCount++ % MAX_RISES] = node.clock().nanoTime();
-            // the cluster's size is that of the cycle's beginning: who came back in this cycle does not count yet
+            // The engine counts live peers at the start of a duty cycle, so a peer that just recovered is excluded.
             liveCount = Math.min(liveCount, Math.min(live, liveBefore));
         }
         liveBefore = live;
     }
 
     /**
-     * A client was told of a loss.
+     * Checks a gap notification that a client received.
      *
-     * @param gap      that it was told.
-     * @param isPrompt whether the client polls all that there is, so that what it is told just happened.
-     * @throws AssertionError if the rule allowed it at no time at which the node declared one.
+     * @param gap the reported gap.
+     * @param isPrompt true if the client polls without a rate limit, so that the gap must be recent.
+     * @throws AssertionError if the gap was not justified at any of the times at which the node declared a loss.
      */
     void check(final ReceivedGap gap, final boolean isPrompt)
     {
         if (riseCount > MAX_RISES && !isPrompt)
         {
-            return; // one that was forgotten may have been it
+            return; // The gap may belong to a loss declaration that this oracle no longer stores.
         }
 
         final long length = gap.last() - gap.first() + 1;
@@ -154,7 +149,7 @@ final class GapOracle
 
     private void require(final long origin, final long sequence)
     {
-        String newest = "it declared none";
+        String newest = "the node never counted a loss";
         for (int i = riseCount - 1; i >= Math.max(0, riseCount - MAX_RISES); i--)
         {
             final String objection = objection(origin, sequence, riseNs[i % MAX_RISES]);
@@ -165,7 +160,7 @@ final class GapOracle
             newest = i == riseCount - 1 ? objection : newest;
         }
         throw new AssertionError(node.address() + " declared " + Long.toHexString(origin) + "/" + sequence +
-            " lost, against the rule: " + newest);
+            " lost without justification: " + newest);
     }
 
     private String objection(final long origin, final long sequence, final long atNs)
@@ -174,11 +169,11 @@ final class GapOracle
         final long missingNs = trail == null ? NEVER : trail.firstNsAbove(sequence);
         if (missingNs == LONG_AGO)
         {
-            return null; // what was forgotten is older than the timeout
+            return null; // The message has been missing for longer than the gap timeout.
         }
         if (missingNs == NEVER || missingNs > atNs)
         {
-            return "it never had a later one, and its origin did not name it";
+            return "no later message was received, and the origin did not advertise this message";
         }
         if (atNs - missingNs >= gapTimeoutNs - gapTimeoutNs / GAP_STEPS ||
             forgottenNs != NEVER && forgottenNs >= missingNs)
@@ -193,21 +188,21 @@ final class GapOracle
         final long needed = Math.max(1, Math.min(liveCount, rounds));
         if (deniers.size() < needed)
         {
-            return deniers.size() + " of " + needed + " live peers said that they do not hold it";
+            return deniers.size() + " of " + needed + " live peers reported the message as unavailable";
         }
         if (!claimers.isEmpty() && isClaimCertain())
         {
-            return claimers.size() + " live peers said last that they hold it";
+            return claimers.size() + " live peers still advertise the message";
         }
         if (!deniers.contains(origin) && atNs - missingNs < ackTimeoutNs)
         {
-            return "it was missing for " + (atNs - missingNs) + " ns only";
+            return "the message was missing for only " + (atNs - missingNs) + " ns";
         }
 
         return null;
     }
 
-    /** Whether the node has no other reason to drop a claim than that it was answered. */
+    /** Returns true if the node's counters show that it has not discarded any range that a peer advertised. */
     private boolean isClaimCertain()
     {
         return node.counter(CounterDescriptor.ADVERTISED_RANGES_DROPPED) == 0 &&
@@ -220,7 +215,10 @@ final class GapOracle
             node.counter(CounterDescriptor.REJECTED_PEERS_FULL) == 0;
     }
 
-    /** What each peer said last counts as a claim, what it ever said as a denial: a later claim may be settled. */
+    /**
+     * Collects the peers that ever reported a sequence as unavailable, and the peers whose latest PullSync advertises
+     * it. An advertisement is ignored once it is old, or once the peer has sent a pull response or left.
+     */
     private void hear(
         final long origin,
         final long sequence,
@@ -248,9 +246,7 @@ final class GapOracle
         }
     }
 
-    /**
-     * What a sync says of a sequence: 1 = held, −1 = not held, 0 = nothing.
-     */
+    /** Returns 1 if a PullSync advertises a sequence, -1 if it shows the sequence as unavailable, and 0 otherwise. */
     private int statement(final byte[] packet, final long origin, final long sequence)
     {
         view.wrap(packet);
@@ -272,7 +268,8 @@ final class GapOracle
             }
             if (sequence < first && sequence > before)
             {
-                return records == 1 ? 0 : -1; // between the lowest and the stretch nothing is said
+                // A PullSync may omit ranges between its first and second range for an origin.
+                return records == 1 ? 0 : -1;
             }
             records++;
             before = last;
@@ -281,7 +278,7 @@ final class GapOracle
         return 0;
     }
 
-    /** What an origin itself says to hold exists. */
+    /** Records the sequences that an origin advertises for itself, because those messages certainly exist. */
     private void onNamed(final long sender, final byte[] packet)
     {
         final int end = packet.length - ClearProtection.CHECKSUM_LENGTH;
@@ -323,9 +320,7 @@ final class GapOracle
         trail.onArrived(sequence, node.clock().nanoTime(), granularityNs, gapTimeoutNs);
     }
 
-    /**
-     * When the highest sequence that came of an origin was how high; at times rounded down.
-     */
+    /** The history of the highest sequence received from one origin. Timestamps may be rounded down. */
     private static final class Trail
     {
         private long[] timesNs = new long[1];
@@ -371,7 +366,7 @@ final class GapOracle
             return NEVER;
         }
 
-        /** All but the last one of those before a time. */
+        /** Discards the entries that are older than a given time, except for the newest such entry. */
         private void forget(final long beforeNs)
         {
             int from = 0;

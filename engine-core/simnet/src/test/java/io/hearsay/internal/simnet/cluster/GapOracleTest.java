@@ -13,8 +13,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Sequences 1 and 4 of an origin came; whether 2 and 3 may be declared lost depends on what ten live peers said:
- * ⌈ln 11⌉ + 3 = 6 of them have to deny.
+ * In each test, a node with ten live peers receives sequences 1 and 4 of an origin. Before the gap timeout, the node
+ * may declare sequences 2 and 3 lost only if ⌈ln 11⌉ + 3 = 6 peers report them as unavailable.
  */
 class GapOracleTest
 {
@@ -42,7 +42,7 @@ class GapOracleTest
     {
         missing();
         deny(NEEDED - 1);
-        sync(ORIGIN, 1, 1, 4, 4, 6, 6); // says nothing of 2 and 3
+        sync(ORIGIN, 1, 1, 4, 4, 6, 6); // This PullSync carries no information about sequences 2 and 3.
         cluster.network().advance(MS_NS);
         assertObjection("5 of 6 live peers", 2, 3);
         sync(ORIGIN, 4, 4);
@@ -66,7 +66,7 @@ class GapOracleTest
         missing();
         deny(NEEDED);
         cluster.network().advance(301 * MS_NS);
-        assertObjection("never had a later one", 2, 4);
+        assertObjection("no later message was received", 2, 4);
     }
 
     @Test
@@ -75,7 +75,7 @@ class GapOracleTest
         missing();
         deny(NEEDED);
         cluster.network().advance(299 * MS_NS);
-        assertObjection("missing for 299000000 ns only", 2, 3);
+        assertObjection("missing for only 299000000 ns", 2, 3);
     }
 
     @Test
@@ -86,7 +86,7 @@ class GapOracleTest
         cluster.network().advance(301 * MS_NS);
         sync(77, 1, 1, 3, 4);
         assertDoesNotThrow(() -> declare(2, 2));
-        assertObjection("1 live peers said last that they hold it", 2, 3);
+        assertObjection("1 live peers still advertise the message", 2, 3);
         sync(77, 4, 4);
         assertDoesNotThrow(() -> declare(2, 3));
     }
@@ -98,7 +98,7 @@ class GapOracleTest
         deny(NEEDED);
         sync(77, 1, 4);
         cluster.network().advance(301 * MS_NS);
-        assertObjection("1 live peers said last that they hold it", 2, 3);
+        assertObjection("1 live peers still advertise the message", 2, 3);
         flags = PacketFlyweight.LEAVING;
         evidence.onPacket(sealed(PacketFlyweight.PUSH_MESSAGE, 77, 0));
         assertDoesNotThrow(() -> declare(2, 3));
@@ -124,7 +124,7 @@ class GapOracleTest
         deny(NEEDED);
         cluster.network().advance(301 * MS_NS);
         final AssertionError error = assertThrows(AssertionError.class, () -> evidence.check(gap(2, 3), true));
-        assertTrue(error.getMessage().contains("declared none"), error.getMessage());
+        assertTrue(error.getMessage().contains("never counted a loss"), error.getMessage());
     }
 
     private void missing()
@@ -133,7 +133,7 @@ class GapOracleTest
         push(4);
     }
 
-    /** Each says that it holds nothing below what it names. */
+    /** Makes peers advertise only later sequences, which implies that they do not have sequences 2 and 3. */
     private void deny(final int count)
     {
         for (int peer = 1; peer <= count; peer++)

@@ -3,11 +3,11 @@ package io.hearsay.internal.simnet.cluster;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 
 /**
- * What a client was told of a member.
+ * A membership event that a client received.
  *
- * @param nodeId         of the member.
- * @param event          one of {@link DeliveryDescriptor}, from {@link DeliveryDescriptor#MEMBER_JOINED} on.
- * @param receivedBefore number of messages that the client had received.
+ * @param nodeId the ID of the member.
+ * @param event an event code, such as {@link DeliveryDescriptor#MEMBER_JOINED}.
+ * @param receivedBefore the number of messages that the client received before this event.
  */
 public record MemberEvent(long nodeId, int event, long receivedBefore)
 {

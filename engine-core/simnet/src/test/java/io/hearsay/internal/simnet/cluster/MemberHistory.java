@@ -31,7 +31,8 @@ final class MemberHistory
     {
         if (!names.containsKey(publisher))
         {
-            throw new AssertionError("message before the join event of " + Long.toHexString(publisher));
+            throw new AssertionError(
+                "A message arrived before the join event of its publisher " + Long.toHexString(publisher));
         }
     }
 
@@ -48,7 +49,7 @@ final class MemberHistory
         };
         if (!isValid)
         {
-            throw new AssertionError("unexpected event " + event + " for member " + id + " after " + events);
+            throw new AssertionError("Unexpected event " + event + " for member " + id + " after " + events);
         }
 
         if (event == DeliveryDescriptor.MEMBER_JOINED)

@@ -6,8 +6,8 @@ import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
 
 /**
- * What is always true of one node's counters, and of what its clients got: looked at in each of its duty cycles, or
- * once a millisecond if there are more.
+ * Checks that a node's counters stay within their limits and agree with its clients' deliveries. The check runs after
+ * each duty cycle, but at most once per millisecond.
  */
 final class NodeInvariants
 {
@@ -35,11 +35,7 @@ final class NodeInvariants
         this.node = node;
     }
 
-    /**
-     * The node ended a duty cycle.
-     *
-     * @throws AssertionError if something does not hold.
-     */
+    /** Checks the invariants after a duty cycle if a check is due, and throws an AssertionError on a violation. */
     void onCycle(final long nowNs)
     {
         if (nowNs >= nextNs)
@@ -57,39 +53,44 @@ final class NodeInvariants
         {
             fates += get(fate);
         }
-        require(fates == get(CounterDescriptor.PAYLOAD_COPIES), "messages received without a fate", fates);
+        require(
+            fates == get(CounterDescriptor.PAYLOAD_COPIES),
+            "the number of received messages differs from the accepted and dropped total of", fates);
 
         final long published =
             get(CounterDescriptor.MESSAGES_PUBLISHED) + get(CounterDescriptor.MESSAGES_POINT_TO_POINT);
-        final long used = takenCount() - get(CounterDescriptor.PUBLICATIONS_REJECTED); // those may be no messages
+        // Rejected records are subtracted because they may not be valid messages.
+        final long used = takenCount() - get(CounterDescriptor.PUBLICATIONS_REJECTED);
         if (used > 0 && !node.ledger().hasForgeries(node.nodeId()))
         {
             final long offered = node.ledger().offeredCount(node.nodeId()) +
                 node.directedLedger().offeredCount(node.nodeId());
-            require(used <= offered, "took more messages from clients than they offered", offered);
+            require(used <= offered, "consumed more messages than the offered total of", offered);
         }
-        require(get(CounterDescriptor.MESSAGES_CONFIRMED) <= published, "confirmed more than it published", published);
+        require(
+            get(CounterDescriptor.MESSAGES_CONFIRMED) <= published,
+            "confirmed more messages than the published total of", published);
 
         long received = 0;
         for (int i = 0; i < node.clients().size(); i++)
         {
             final SimulatedClient client = node.clients().get(i);
             received += client.receivedCount();
-            require(client.closedCount() <= 1, "closed a client more than once", client.id());
+            require(client.closedCount() <= 1, "sent more than one close notification to client", client.id());
             require(client.lostCount(DeliveryDescriptor.GAP_CAUSE_LOST) <= get(CounterDescriptor.GAPS_DECLARED),
-                "told of more losses than it declared: client", client.id());
+                "reported undeclared losses to client", client.id());
             require(
                 client.lostCount(DeliveryDescriptor.GAP_CAUSE_SLOW_CONSUMER) <= get(CounterDescriptor.OBSERVERS_MISSED),
-                "told of more missed messages than it counted: client", client.id());
+                "reported uncounted slow-consumer gaps to client", client.id());
             require(!client.isObserver() || client.closedReason() != ClientPort.CLOSED_TOO_SLOW,
-                "waited for an observer: client", client.id());
+                "disconnected an observer for being slow: client", client.id());
         }
-        require(received <= get(CounterDescriptor.MESSAGES_DELIVERED), "clients got more than it delivered", received);
+        require(
+            received <= get(CounterDescriptor.MESSAGES_DELIVERED),
+            "counted fewer deliveries than the received total of", received);
     }
 
-    /**
-     * Messages of clients that the node took out of their rings.
-     */
+    /** Returns the number of messages that the node consumed from its clients' publication rings. */
     long takenCount()
     {
         return node.messages(CounterDescriptor.MESSAGES_PUBLISHED) +
@@ -107,7 +108,8 @@ final class NodeInvariants
             CounterDescriptor.ORIGINS,
             node.settings().get(EngineOption.MAX_ORIGINS) + get(CounterDescriptor.IDS_RENEWED));
         requireAtMost(CounterDescriptor.PEERS_LIVE, EngineOption.MAX_PEERS);
-        requireAtMost(CounterDescriptor.PEERS_LIVE, get(CounterDescriptor.PACKETS_RECEIVED)); // heard from
+        // Every live peer must have sent at least one packet.
+        requireAtMost(CounterDescriptor.PEERS_LIVE, get(CounterDescriptor.PACKETS_RECEIVED));
         requireAtMost(CounterDescriptor.CLIENTS, EngineOption.MAX_CLIENTS);
     }
 

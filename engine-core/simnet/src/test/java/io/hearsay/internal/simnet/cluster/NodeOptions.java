@@ -14,7 +14,7 @@ import io.hearsay.internal.simnet.SimulatedTransport;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * How the nodes of a {@link SimulatedCluster} are made that are started from now on.
+ * The configuration that a {@link SimulatedCluster} applies to each node that it starts.
  */
 final class NodeOptions
 {
@@ -30,14 +30,12 @@ final class NodeOptions
     boolean hasClients = true;
     boolean keepsMessages = true;
     IntFunction<UnsafeBuffer> logMemory = (length) -> null;
-    /** By the number of the node; null for none. */
+    /** Returns the journal for a node index, or null if the node has no journal. */
     IntFunction<SimulatedJournal> journals = (index) -> null;
-    /** Likewise. */
+    /** Returns the origin authenticator for a node index, or null if origin authentication is disabled. */
     IntFunction<OriginAuthenticator> proofs = (index) -> null;
 
-    /**
-     * Settings of one node: smaller than an engine's defaults, then what the test wants.
-     */
+    /** Creates a node's settings with reduced memory limits, then applies the test's overrides. */
     Settings newSettings()
     {
         final Settings settings = new Settings();

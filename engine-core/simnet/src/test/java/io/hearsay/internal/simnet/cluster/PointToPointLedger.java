@@ -10,13 +10,13 @@ import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 
 /**
- * Knows every message to a single node in a {@link SimulatedCluster}, and fails at once if a client gets one that is
- * for another node, one twice, or, if it is ordered, one out of order.
+ * Records every point-to-point message in a {@link SimulatedCluster}. Fails immediately if a client receives a
+ * duplicate or a message for another node, or if an ordered client receives a message out of order.
  */
 public final class PointToPointLedger
 {
     private final DeliveryLedger broadcasts;
-    /** First id of each life of a node, by all its ids. */
+    /** Maps every ID that a node has used to the ID with which the node started. */
     private final Map<Long, Long> firstIds = new HashMap<>();
     private final Map<Way, Offers> offers = new HashMap<>();
     private final Map<Way, Map<SimulatedClient, Account>> accounts = new HashMap<>();
@@ -26,7 +26,7 @@ public final class PointToPointLedger
         this.broadcasts = broadcasts;
     }
 
-    /** From one life of a node to another, by their first ids. */
+    /** A sender and a receiver, identified by the node IDs with which they started. */
     private record Way(long from, long to)
     {
     }
@@ -35,14 +35,14 @@ public final class PointToPointLedger
     {
     }
 
-    /** Number of messages that clients of a node offered to single nodes. A long one counts as many as it has parts. */
+    /** Returns the number of point-to-point messages offered on a node, counting each fragment separately. */
     public long offeredCount(final long from)
     {
         return offers.entrySet().stream()
             .filter((entry) -> entry.getKey().from == from).mapToLong((entry) -> entry.getValue().partCount).sum();
     }
 
-    /** Number of messages of a node that a client of another one got. */
+    /** Returns the number of point-to-point messages that a client received from a node. */
     public long receivedCount(final SimulatedClient client, final long from)
     {
         final Account account =
@@ -50,7 +50,7 @@ public final class PointToPointLedger
         return account == null ? 0 : account.receivedCount;
     }
 
-    /** A message was offered; for a test that speaks for a node of its own. */
+    /** Registers a point-to-point message that a scripted peer sends. */
     public void onOffered(final long from, final long to, final int topic, final byte[] payload)
     {
         onOffered(from, to, topic, payload, true);
@@ -65,30 +65,32 @@ public final class PointToPointLedger
         known.contents.merge(new Content(topic, ByteBuffer.wrap(payload)), 1, Integer::sum);
     }
 
-    /** A client got a message, or a part of one. */
+    /** Checks a point-to-point message or fragment that a client received. */
     void onReceived(final SimulatedClient client, final ReceivedMessage message)
     {
         final Way way = way(message.origin(), client.node().nodeId());
-        require(offers.containsKey(way), client, "got what nobody sent to it", message);
+        require(offers.containsKey(way), client, "received a message that was not sent to its node", message);
         final Account account = account(client, message);
         final long sequence = message.sequence() - Origin.MAX_SEQUENCE;
-        if (client.node().ids().size() == 1 && message.origin() == way.from) // else sequences begin again
+        // Sequences restart when either node changes its ID.
+        if (client.node().ids().size() == 1 && message.origin() == way.from)
         {
-            require(account.received.add(sequence, sequence), client, "got a message twice", message);
-            require(!client.isOrdered() || sequence > account.last, client, "got out of order", message);
+            require(account.received.add(sequence, sequence), client, "received a message twice", message);
+            require(!client.isOrdered() || sequence > account.last, client, "received a message out of order", message);
             account.last = sequence;
         }
     }
 
-    /** A client has all of a message. */
+    /** Checks a complete message, after any reassembly, against the offered messages. */
     void onWhole(final SimulatedClient client, final ReceivedMessage message)
     {
         final Offers known = offers.get(way(message.origin(), client.node().nodeId()));
         final Content content = new Content(message.topic(), ByteBuffer.wrap(message.payload()));
-        require(known.contents.containsKey(content), client, "got what nobody sent to it", message);
+        require(
+            known.contents.containsKey(content), client, "received a message that was not sent to its node", message);
         final Account account = account(client, message);
         final int copies = account.contents.merge(content, 1, Integer::sum);
-        require(copies <= known.contents.get(content), client, "got more copies than were sent", message);
+        require(copies <= known.contents.get(content), client, "received more copies than were sent", message);
         account.receivedCount++;
     }
 
@@ -108,19 +110,19 @@ public final class PointToPointLedger
         return new Way(firstIds.getOrDefault(from, from), firstIds.getOrDefault(to, to));
     }
 
-    /** A client was told that a node did not get some of its messages. */
+    /** Checks that a sender is not notified of more undeliverable messages than it sent. */
     void onUndeliverable(final SimulatedNode from, final long to)
     {
         final Offers known = offers.get(way(from.nodeId(), to));
         final long told = from.clients().stream().mapToLong((sender) -> sender.undeliverableCount(to)).sum();
         if (known != null && told > known.count)
         {
-            throw new AssertionError(from.address() + " was told that " + Long.toHexString(to) + " did not get " +
+            throw new AssertionError(from.address() + " reported that " + Long.toHexString(to) + " did not receive " +
                 told + " messages, but sent " + known.count);
         }
     }
 
-    /** The gap is in what a node sent to the client's node alone. */
+    /** Records a gap in the point-to-point stream to the client's node. */
     void onGap(final SimulatedClient client, final ReceivedGap gap)
     {
         accounts.computeIfAbsent(way(gap.origin(), client.node().nodeId()), (key) -> new HashMap<>())
@@ -128,8 +130,8 @@ public final class PointToPointLedger
     }
 
     /**
-     * The first thing that a running node owes to another one: a message that neither came nor was reported, to the
-     * client that sent it or to those that should have got it. Null if there is none.
+     * Describes the first point-to-point stream with messages that were neither delivered nor reported as lost to the
+     * sender or the receiver. Returns null if there is no such stream.
      */
     String owed(final List<SimulatedNode> nodes)
     {
@@ -159,8 +161,9 @@ public final class PointToPointLedger
                 final long arrived = account == null ? 0 : account.receivedCount + account.lostCount;
                 if (arrived + told < known.count)
                 {
-                    return to.address() + " got " + arrived + " of " + known.count + " messages that " +
-                        from.address() + " sent to it alone, which was told of " + told;
+                    return to.address() + " received " + arrived + " of " + known.count +
+                        " point-to-point messages from " +
+                        from.address() + ", and " + told + " were reported as undeliverable";
                 }
             }
         }
@@ -168,7 +171,7 @@ public final class PointToPointLedger
         return null;
     }
 
-    /** What a node was not told yet of messages that were for a node that had ended before. */
+    /** Describes the messages to a stopped node that have not been reported as undeliverable, or returns null. */
     private String untold(final SimulatedNode from)
     {
         for (final Map.Entry<Way, Offers> entry : offers.entrySet())
@@ -178,8 +181,8 @@ public final class PointToPointLedger
             if (entry.getKey().from == from.nodeId() && told < entry.getValue().vainCount &&
                 from.clients().stream().noneMatch(PointToPointLedger::mayMissReports))
             {
-                return from.address() + " was told of " + told + " of " + entry.getValue().vainCount +
-                    " messages to a node that had ended, " + Long.toHexString(to);
+                return from.address() + " reported only " + told + " of " + entry.getValue().vainCount +
+                    " undeliverable messages to the stopped node " + Long.toHexString(to);
             }
         }
 
@@ -197,22 +200,22 @@ public final class PointToPointLedger
     {
         if (!isTrue)
         {
-            throw new AssertionError("client " + client.id() + " of " + client.node().address() + " " + what + ": " +
+            throw new AssertionError("Client " + client.id() + " of " + client.node().address() + " " + what + ": " +
                 Long.toHexString(message.origin()) + "/" + (message.sequence() - Origin.MAX_SEQUENCE));
         }
     }
 
-    /** What was sent from one node to another. */
+    /** The point-to-point messages that one node offered to another. */
     private static final class Offers
     {
         private final Map<Content, Integer> contents = new HashMap<>();
         private long count;
         private long partCount;
-        /** Offered when the receiver had ended. */
+        /** The number of messages that were offered after the destination had stopped. */
         private long vainCount;
     }
 
-    /** What one client got of that. */
+    /** The point-to-point messages that one client received from one sender. */
     private static final class Account
     {
         private final Map<Content, Integer> contents = new HashMap<>();

@@ -18,16 +18,16 @@ import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Checks each receipt of one node's clients: a confirmed message is on every node that was live when it was published
- * and ever since. Reads sequences from the log and peers from the table of peers, and nothing of what the engine notes
- * about receipts. Where not all peers are asked, it checks nothing.
+ * Checks the delivery receipts of one node's clients: a confirmed message must be on every peer that has been live
+ * since the message was published. The oracle reads the message log and the peer table, but not the engine's receipt
+ * state. It checks only messages that are published in a full mesh.
  */
 final class ReceiptOracle
 {
     private final SimulatedNode node;
     private final Map<PublishingClient, ArrayDeque<Offer>> offered = new IdentityHashMap<>();
     private final Map<PublishingClient, ArrayDeque<Published>> published = new IdentityHashMap<>();
-    /** The peers that are live, with the look at them from which on each one was. */
+    /** Maps each live peer to the number of the peer table scan since which it has been continuously live. */
     private Map<Peer, Long> live = new IdentityHashMap<>();
     private long liveBits;
     private long look;
@@ -41,7 +41,7 @@ final class ReceiptOracle
         this.node = node;
     }
 
-    /** A client offered a reliable message. */
+    /** Records a reliable message that a client offered. */
     void onOffered(final PublishingClient client, final int topic, final byte[] payload)
     {
         final List<byte[]> parts = node.ledger().partsOf(payload);
@@ -69,7 +69,7 @@ final class ReceiptOracle
         publishedLook = look;
     }
 
-    /** Notes which peers are live. */
+    /** Updates the set of live peers from the peer table. */
     private void look()
     {
         look++;
@@ -146,7 +146,10 @@ final class ReceiptOracle
         published.values().removeIf(ArrayDeque::isEmpty);
     }
 
-    /** Sequences that were published in this cycle, by content; 0 if several messages have the same. */
+    /**
+     * Maps the content of each message published in this duty cycle to its sequence, or to 0 if the content is not
+     * unique.
+     */
     private Map<Content, Long> publishedNow()
     {
         final NodeComponents state = node.agent().state();
@@ -171,7 +174,8 @@ final class ReceiptOracle
             state.store.log().buffer().getBytes(entry + BatchFlyweight.ENTRY_HEADER_LENGTH, payload);
             if (BatchFlyweight.isFragment(state.store.log().buffer(), entry))
             {
-                // nobody knew the distance when it was offered
+                // The engine fills in the fragment's sequence distance after the offer, so the comparison ignores that
+                // field.
                 Arrays.fill(payload, FragmentFlyweight.DISTANCE_OFFSET, FragmentFlyweight.OFFSET_OFFSET, (byte)0);
             }
             if (BatchFlyweight.topic(state.store.log().buffer(), run) == BatchFlyweight.TABLE_TOPIC)
@@ -187,7 +191,7 @@ final class ReceiptOracle
         return sequences;
     }
 
-    /** The engine assigns the version and the writer of a table entry after it was offered. */
+    /** Clears the version and the writer of a table entry, which the engine assigns after the offer. */
     private static void clearVersion(final UnsafeBuffer payload, final boolean isPart)
     {
         if (!isPart || FragmentFlyweight.offsetInMessage(payload, 0) == 0)
@@ -206,9 +210,10 @@ final class ReceiptOracle
                 live.getOrDefault(peer, Long.MAX_VALUE) <= message.look;
             if (isOwed && lacks(other, message))
             {
-                throw new AssertionError("client " + client.id() + " of " + node.address() + " was told that all " +
-                    "have " + Long.toHexString(message.origin) + "/" + message.sequence + ", but " +
-                    other.address() + " lacks it");
+                throw new AssertionError(
+                    "Client " + client.id() + " of " + node.address() + " received a confirmation for " +
+                    Long.toHexString(message.origin) + "/" + message.sequence + ", but " +
+                    other.address() + " has not received that message.");
             }
         }
     }
@@ -221,7 +226,8 @@ final class ReceiptOracle
             state.store.origins().tombstone(message.origin) >= message.sequence :
             origin.window.nextMissing(message.sequence) > message.sequence;
         return !isAccepted || other.clients().stream()
-            .anyMatch((client) -> !client.isOrdered() && // that one may have skipped what others got
+            // An ordered client may skip a message that its node has received.
+            .anyMatch((client) -> !client.isOrdered() &&
                 other.ledger().isToldLost(client, message.origin, message.sequence));
     }
 
@@ -229,7 +235,7 @@ final class ReceiptOracle
     {
     }
 
-    /** A short message, or a part of a long one that ends at the position. */
+    /** An offered message or fragment. The position is the end of the complete message in the publication ring. */
     private record Offer(Content content, long position, boolean isPart)
     {
     }

@@ -5,29 +5,24 @@ import java.nio.charset.StandardCharsets;
 import io.hearsay.internal.core.origin.Origin;
 
 /**
- * A message that a {@link SimulatedClient} got.
+ * A message that a {@link SimulatedClient} received.
  *
- * @param origin      node id of its origin.
- * @param sequence    of it.
- * @param topic       of it.
- * @param publishedMs time of its publication, by the origin's clock.
- * @param payload     the bytes; not to be changed.
- * @param atNs        virtual time at which the client polled it.
+ * @param origin the ID of the publishing node.
+ * @param sequence the sequence in the origin's stream.
+ * @param topic the topic ID.
+ * @param publishedMs the publication time according to the origin's clock.
+ * @param payload the message content, which must not be modified.
+ * @param atNs the virtual time at which the client polled the message.
  */
 public record ReceivedMessage(
     long origin, long sequence, int topic, long publishedMs, byte[] payload, long atNs)
 {
-    /** Whether it is for this node alone. */
     public boolean isPointToPoint()
     {
         return sequence > Origin.MAX_SEQUENCE;
     }
 
-    /**
-     * The payload as text.
-     *
-     * @return the text.
-     */
+    /** Returns the payload decoded as UTF-8. */
     public String text()
     {
         return new String(payload, StandardCharsets.UTF_8);

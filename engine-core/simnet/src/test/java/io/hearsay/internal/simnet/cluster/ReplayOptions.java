@@ -11,15 +11,17 @@ import java.util.stream.Collectors;
 import io.hearsay.internal.simnet.SimulatedTrace;
 
 /**
- * How a simulated test is run again: with the seed that failed, and with a trace. Both are system properties, which a
- * build hands through.
+ * Reads the system properties that replay a failed simulation test with a given seed and a trace file.
  */
 final class ReplayOptions
 {
-    /** Seed that every {@link SimulatedCluster} takes, whatever its test says. */
+    /** The system property that overrides the seed of every {@link SimulatedCluster}. */
     static final String SEED_PROPERTY = "hearsay.sim.seed";
 
-    /** File for the trace of a test's first cluster; that of the second has <code>.2</code> behind its name. */
+    /**
+     * The system property with the path of the trace file. Further clusters append <code>.2</code>, <code>.3</code> and
+     * so on.
+     */
     static final String TRACE_PROPERTY = "hearsay.sim.trace";
 
     private static final AtomicInteger TRACES = new AtomicInteger();
@@ -28,19 +30,13 @@ final class ReplayOptions
     {
     }
 
-    /**
-     * The seed to take.
-     */
+    /** Returns the seed from the system property, or the test's seed if the property is not set. */
     static long seed(final long seed)
     {
         return Long.getLong(SEED_PROPERTY, seed);
     }
 
-    /**
-     * The trace that the properties ask for.
-     *
-     * @return null if they do not.
-     */
+    /** Opens the next trace file, or returns null if tracing is not enabled. */
     static SimulatedTrace trace()
     {
         final String file = System.getProperty(TRACE_PROPERTY, "");
@@ -60,9 +56,7 @@ final class ReplayOptions
         }
     }
 
-    /**
-     * The command that runs the test again that is running now.
-     */
+    /** Returns the Maven command that replays the current test with a given seed. */
     static String command(final long seed)
     {
         return "mvn test" + runningTest() + " -Dsurefire.failIfNoSpecifiedTests=false -D" + SEED_PROPERTY + "=" +

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import org.agrona.collections.LongLongConsumer;
 
 /**
- * A set of sequences, as ranges: what a client got of an origin is nearly always one.
+ * A set of sequences, stored as sorted ranges because received sequences are almost always contiguous.
  */
 final class SequenceSet
 {
@@ -14,27 +14,19 @@ final class SequenceSet
     private int count;
     private long total;
 
-    /**
-     * Number of sequences.
-     */
+    /** Returns the number of sequences in the set. */
     long total()
     {
         return total;
     }
 
-    /**
-     * The lowest one, or a value if there is none.
-     */
+    /** Returns the lowest sequence, or the default value if the set is empty. */
     long lowest(final long otherwise)
     {
         return count == 0 ? otherwise : firsts[0];
     }
 
-    /**
-     * Add a range.
-     *
-     * @return false if one of it is there already; then nothing is added.
-     */
+    /** Adds an inclusive range. Returns false and leaves the set unchanged if the range overlaps the set. */
     boolean add(final long first, final long last)
     {
         final int at = firstEndingFrom(first);
@@ -75,18 +67,14 @@ final class SequenceSet
         return at < count && firsts[at] <= sequence;
     }
 
-    /**
-     * Whether a range has one of these.
-     */
+    /** Returns true if the set contains any sequence of an inclusive range. */
     boolean overlaps(final long first, final long last)
     {
         final int at = firstEndingFrom(first);
         return at < count && firsts[at] <= last;
     }
 
-    /**
-     * The lowest sequence from here on that is not in this set.
-     */
+    /** Returns the lowest sequence, starting at <code>from</code>, that is not in this set. */
     long nextLacking(final long from)
     {
         final int at = firstEndingFrom(from);
@@ -113,9 +101,7 @@ final class SequenceSet
         return total() - shared[0];
     }
 
-    /**
-     * Tell all ranges, ascending.
-     */
+    /** Passes each range to the consumer in ascending order. */
     void forEach(final LongLongConsumer consumer)
     {
         for (int i = 0; i < count; i++)
@@ -138,7 +124,7 @@ final class SequenceSet
         count++;
     }
 
-    /** Index of the first range that ends at a sequence or above it. */
+    /** Returns the index of the first range that ends at or after a sequence. */
     private int firstEndingFrom(final long sequence)
     {
         if (count == 0 || lasts[count - 1] < sequence)

@@ -7,8 +7,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Proofs of origin with a weak hash in place of keys that two members share. Members are numbered in the order in which
- * they were added; the lowest byte of a node id is the number of its member.
+ * Simulates origin authentication with a fast, insecure hash instead of pairwise MACs. Members are numbered in the
+ * order in which they are added, and the lowest byte of a node ID is the member number.
  */
 public final class SimulatedAuthenticator implements OriginAuthenticator
 {
@@ -17,7 +17,7 @@ public final class SimulatedAuthenticator implements OriginAuthenticator
     private final int number;
     private final Members members;
 
-    /** The list of members, which all nodes share. */
+    /** The member count, which all nodes of a cluster share. */
     public static final class Members
     {
         private int count;
@@ -35,7 +35,7 @@ public final class SimulatedAuthenticator implements OriginAuthenticator
         members.count = Math.max(members.count, number + 1);
     }
 
-    /** A node id of this member. */
+    /** Returns a node ID that combines random bits with a member number. */
     public static long nodeId(final long random, final int number)
     {
         return random & ~0xFFL | number;
@@ -78,7 +78,8 @@ public final class SimulatedAuthenticator implements OriginAuthenticator
         final byte type = PacketFlyweight.type(packet, offset);
         final long header = (long)type << Integer.SIZE | packet.getInt(offset + PacketFlyweight.VERSION_OFFSET);
         final boolean hasRuns = PacketFlyweight.hasBatches(type);
-        final int end = hasRuns ? PacketFlyweight.BODY_OFFSET : length; // a Forger changes runs after this
+        // The packet MAC excludes message batches, so that forgery tests can modify them in transit.
+        final int end = hasRuns ? PacketFlyweight.BODY_OFFSET : length;
         hash.putLong(0, hash(header, packet, offset + sender, end - sender));
     }
 

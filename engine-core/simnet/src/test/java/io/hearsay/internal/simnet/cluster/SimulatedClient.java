@@ -27,8 +27,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 
 /**
- * An application on a {@link SimulatedNode}, over real rings: offers messages, polls at a rate that can be set, keeps
- * what it got and has the {@link DeliveryLedger} check it.
+ * An application that is attached to a {@link SimulatedNode} through real ring buffers. It offers messages, polls at a
+ * configurable rate, and passes each delivery to the {@link DeliveryLedger} for checking. All options except the rate
+ * must be set before the client is attached.
  * <pre>{@code
  * SimulatedClient client = new SimulatedClient().ordered(true).rate(10_000);
  * cluster.node(0).attach(client);
@@ -37,7 +38,7 @@ import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
  */
 public final class SimulatedClient implements PublishingClient
 {
-    /** Rate at which a client polls all that there is. */
+    /** The polling rate at which a client reads all available messages immediately. */
     public static final double UNLIMITED = Double.POSITIVE_INFINITY;
 
     private final MessageHandler recordHandler = this::onRecord;
@@ -47,7 +48,7 @@ public final class SimulatedClient implements PublishingClient
     private final MessageAssembler assembler = new MessageAssembler(
         MessageAssembler.MAX_CAPACITY, length -> true, () -> 0, (origin, first, last) ->
         {
-            throw new AssertionError("too many long messages at a time");
+            throw new AssertionError("Too many fragmented messages are being reassembled concurrently.");
         });
     private final Map<Long, TreeSet<Long>> incomplete = new HashMap<>();
     private int publicationLength = 64 * 1024;
@@ -77,13 +78,7 @@ public final class SimulatedClient implements PublishingClient
     private int closedReason;
     private int closedCount;
 
-    /**
-     * Set the sizes of the rings, before it is attached.
-     *
-     * @param publicationBytes of the publication ring, a power of two.
-     * @param deliveryBytes    of the delivery ring, a power of two.
-     * @return this.
-     */
+    /** Sets the capacities of the publication ring and the delivery ring in bytes. Both must be powers of two. */
     public SimulatedClient rings(final int publicationBytes, final int deliveryBytes)
     {
         publicationLength = publicationBytes;
@@ -91,36 +86,21 @@ public final class SimulatedClient implements PublishingClient
         return this;
     }
 
-    /**
-     * Ask for the order of each origin, before it is attached.
-     *
-     * @param isInOrder whether it does.
-     * @return this.
-     */
+    /** Sets whether each origin's messages are delivered in publication order. */
     public SimulatedClient ordered(final boolean isInOrder)
     {
         isOrdered = isInOrder;
         return this;
     }
 
-    /**
-     * Ask for messages of the same engine, before it is attached.
-     *
-     * @param wantsOwn whether it does.
-     * @return this.
-     */
+    /** Sets whether the client also receives messages that are published on the local node. */
     public SimulatedClient own(final boolean wantsOwn)
     {
         deliversOwn = wantsOwn;
         return this;
     }
 
-    /**
-     * Ask for what the log retains, before it is attached.
-     *
-     * @param wantsRetained whether it does.
-     * @return this.
-     */
+    /** Sets whether delivery starts with the oldest message that the node's log retains. */
     public SimulatedClient retained(final boolean wantsRetained)
     {
         fromRetained = wantsRetained;
@@ -128,10 +108,7 @@ public final class SimulatedClient implements PublishingClient
     }
 
     /**
-     * Let it only observe, before it is attached: the log does not wait for it.
-     *
-     * @param observes whether it does.
-     * @return this.
+     * Sets whether the client is an observer, which misses messages when it is slow instead of causing back pressure.
      */
     public SimulatedClient observer(final boolean observes)
     {
@@ -139,46 +116,27 @@ public final class SimulatedClient implements PublishingClient
         return this;
     }
 
-    /**
-     * Keep what it receives, or forget it once the ledger has checked it.
-     *
-     * @param isKept whether {@link #messages()} grows.
-     * @return this.
-     */
+    /** Sets whether received messages are stored for {@link #messages()} or discarded after they have been checked. */
     public SimulatedClient keepsMessages(final boolean isKept)
     {
         keepsMessages = isKept;
         return this;
     }
 
-    /**
-     * Number of messages that it received, kept or not. A long one counts as many times as it has parts.
-     *
-     * @return the number.
-     */
+    /** Returns the number of received messages, counting each fragment separately. */
     public long receivedCount()
     {
         return receivedCount;
     }
 
-    /**
-     * Choose topics, before it is attached.
-     *
-     * @param wanted topics; none of them for a client that only publishes.
-     * @return this.
-     */
+    /** Subscribes only to the given topics. Without any topic, the client only publishes. */
     public SimulatedClient onlyTopics(final int... wanted)
     {
         topics = wanted;
         return this;
     }
 
-    /**
-     * Set how fast it polls. Any time.
-     *
-     * @param perSecond messages per second of virtual time; 0 = not at all, {@link #UNLIMITED} = all that there is.
-     * @return this.
-     */
+    /** Sets the polling rate in messages per second of virtual time. A rate of 0 stops polling. */
     public SimulatedClient rate(final double perSecond)
     {
         messagesPerSecond = perSecond;
@@ -187,10 +145,7 @@ public final class SimulatedClient implements PublishingClient
         return this;
     }
 
-    /**
-     * Detach it, as an application does that closes its client: what it offered is still published. What the engine
-     * wrote into its ring up to then it still polls.
-     */
+    /** Detaches the client gracefully. Pending offers are still published, and pending deliveries are still polled. */
     public void detach()
     {
         node.agent().detach(id);
@@ -198,9 +153,9 @@ public final class SimulatedClient implements PublishingClient
     }
 
     /**
-     * Let its process die: it stops polling and offering, and the engine notices after a time.
+     * Simulates a crash of the client's process, which stops offering and polling.
      *
-     * @param afterNs until the engine notices; that is <code>clientLivenessTimeout</code> in a real one.
+     * @param afterNs the delay until the engine detects the crash, which models the client liveness timeout.
      */
     public void die(final long afterNs)
     {
@@ -209,24 +164,16 @@ public final class SimulatedClient implements PublishingClient
         node.network().schedule(afterNs, () -> node.agent().abandon(id));
     }
 
-    /**
-     * Offer a reliable message on topic 0.
-     *
-     * @param text of it.
-     * @return false if the publication ring is full.
-     */
+    /** Offers a reliable text message on topic 0. Returns false if the publication ring is full. */
     public boolean offer(final String text)
     {
         return offer(0, PublicationDescriptor.RELIABLE, text.getBytes(StandardCharsets.UTF_8));
     }
 
     /**
-     * Offer a message.
+     * Offers a broadcast message with flags from {@link PublicationDescriptor}.
      *
-     * @param topic   of it.
-     * @param flags   as in {@link PublicationDescriptor}.
-     * @param payload of it.
-     * @return false if the publication ring is full, its process died, or the engine told it that it closes it.
+     * @return false if the publication ring is full, the client has crashed, or the engine is closing the client.
      */
     public boolean offer(final int topic, final int flags, final byte[] payload)
     {
@@ -261,19 +208,17 @@ public final class SimulatedClient implements PublishingClient
     {
         if (length > Fragmenter.maxMessageLength(publication))
         {
-            throw new IllegalArgumentException(length + " bytes never fit into the publication ring");
+            throw new IllegalArgumentException(
+                "A message of " + length + " bytes is too long for the publication ring. Use a larger ring.");
         }
 
         return length;
     }
 
     /**
-     * Offer a message to one node.
+     * Offers a point-to-point message to the node with the given ID.
      *
-     * @param to      id of that node.
-     * @param topic   of it.
-     * @param payload of it.
-     * @return false if the publication ring is full, its process died, or the engine told it that it closes it.
+     * @return false if the publication ring is full, the client has crashed, or the engine is closing the client.
      */
     public boolean offerTo(final long to, final int topic, final byte[] payload)
     {
@@ -296,7 +241,7 @@ public final class SimulatedClient implements PublishingClient
         return isOffered;
     }
 
-    /** Like {@link #offerTo(long, int, byte[])}, on topic 0. */
+    /** Offers a point-to-point text message on topic 0. */
     public boolean offerTo(final SimulatedNode to, final String text)
     {
         return offerTo(to.nodeId(), 0, text.getBytes(StandardCharsets.UTF_8));
@@ -312,43 +257,31 @@ public final class SimulatedClient implements PublishingClient
         return publication.write(PublicationDescriptor.MESSAGE_TYPE_ID, scratch, 0, length);
     }
 
-    /** Number of its messages of which it was told that a node did not get them. */
+    /** Returns how many of this client's messages to a node were reported as undeliverable. */
     public long undeliverableCount(final long to)
     {
         return undeliverable.getOrDefault(to, 0L);
     }
 
-    /**
-     * What it got so far, long messages once they are whole.
-     *
-     * @return the messages, in the order in which it got them.
-     */
+    /** Returns the received messages in delivery order. A fragmented message appears after it has been reassembled. */
     public List<ReceivedMessage> messages()
     {
         return Collections.unmodifiableList(messages);
     }
 
-    /** Texts of the messages that it got, in the order in which it got them. */
+    /** Returns the payloads of the received messages as text, in delivery order. */
     public List<String> texts()
     {
         return messages.stream().map(ReceivedMessage::text).toList();
     }
 
-    /**
-     * What it was told to be lost.
-     *
-     * @return the gaps, in the order in which it got them.
-     */
+    /** Returns the received gap notifications in delivery order. */
     public List<ReceivedGap> gaps()
     {
         return Collections.unmodifiableList(gaps);
     }
 
-    /**
-     * What it was told of members.
-     *
-     * @return the events, in the order in which it got them.
-     */
+    /** Returns the received membership events in delivery order. */
     public List<MemberEvent> memberEvents()
     {
         return members.events();
@@ -360,83 +293,49 @@ public final class SimulatedClient implements PublishingClient
         return members.nameAtJoin(nodeId);
     }
 
-    /**
-     * Number of messages that it offered with success.
-     *
-     * @return the number.
-     */
+    /** Returns the number of successful offers. */
     public long offeredCount()
     {
         return offeredCount;
     }
 
-    /**
-     * Whether every live node has all that it offered.
-     *
-     * @return false if a message is under way, or was given up.
-     */
+    /** Returns true if the engine has confirmed the delivery of every message that this client offered. */
     public boolean isConfirmed()
     {
         return confirmedPosition == publication.producerPosition() && unconfirmedPosition == 0;
     }
 
-    /**
-     * End of the last message that every live node has, as the engine says.
-     *
-     * @return the position in its publication ring.
-     */
     @Override
     public long confirmedPosition()
     {
         return confirmedPosition;
     }
 
-    /**
-     * End of the last message that a live node may lack, as the engine says.
-     *
-     * @return the position in its publication ring.
-     */
     @Override
     public long unconfirmedPosition()
     {
         return unconfirmedPosition;
     }
 
-    /**
-     * Why the engine closed it.
-     *
-     * @return one of {@link ClientPort}'s reasons, or 0 if it did not.
-     */
+    /** Returns the close reason from {@link ClientPort}, or 0 if the engine has not closed this client. */
     public int closedReason()
     {
         return closedReason;
     }
 
-    /**
-     * Whether the engine closed it, for whatever reason.
-     *
-     * @return true if it did.
-     */
+    /** Returns true if the engine has closed this client for any reason. */
     public boolean isClosed()
     {
         return closedCount > 0;
     }
 
-    /**
-     * How often the engine said that it closed it.
-     *
-     * @return the number, which is never to be more than 1.
-     */
+    /** Returns the number of close notifications from the engine, which must never exceed 1. */
     public int closedCount()
     {
         return closedCount;
     }
 
-    /**
-     * The node that it is attached to.
-     *
-     * @return the node.
-     */
+    /** Returns the node to which this client is attached. */
     public SimulatedNode node()
     {
         return node;
@@ -495,9 +394,9 @@ public final class SimulatedClient implements PublishingClient
     {
         if (confirmed < confirmedPosition || givenUp < unconfirmedPosition)
         {
-            throw new AssertionError("a receipt was taken back");
+            throw new AssertionError("The confirmed or unconfirmed position moved backward.");
         }
-        node.note("client ", id + " is told of receipts up to " + confirmed + ", given up " + givenUp);
+        node.note("client ", id + " has confirmed position " + confirmed + ", unconfirmed position " + givenUp);
         confirmedPosition = confirmed;
         unconfirmedPosition = givenUp;
     }
@@ -520,7 +419,7 @@ public final class SimulatedClient implements PublishingClient
     {
         if (node != null)
         {
-            throw new IllegalStateException("attached before");
+            throw new IllegalStateException("The client is already attached to a node.");
         }
         node = itsNode;
         id = itsId;
@@ -535,9 +434,7 @@ public final class SimulatedClient implements PublishingClient
         return attachedNs;
     }
 
-    /**
-     * Poll all that there is, if it lives.
-     */
+    /** Removes the polling rate limit, unless the client has crashed. */
     void resume()
     {
         if (!isDead)
@@ -551,19 +448,13 @@ public final class SimulatedClient implements PublishingClient
         return isDead;
     }
 
-    /**
-     * Number of messages of which it was told that they are lost, or skipped.
-     */
+    /** Returns the number of messages covered by gap notifications with the given cause. */
     long lostCount(final int cause)
     {
         return lostCounts[cause];
     }
 
-    /**
-     * Poll as much as the rate allows.
-     *
-     * @return the number of messages and gaps polled.
-     */
+    /** Polls as much as the rate limit allows, and returns the number of messages and gap notifications read. */
     int poll(final long nowNs)
     {
         if (messagesPerSecond == UNLIMITED)
@@ -578,7 +469,7 @@ public final class SimulatedClient implements PublishingClient
         int polled = 0;
         while (budget >= 1)
         {
-            // a record is a run of messages: what it holds beyond the budget is a debt
+            // A record contains a whole batch of messages. Any excess is deducted from the next polling budget.
             final long before = receivedCount + gaps.size();
             if (delivery.read(recordHandler, 1) == 0)
             {
@@ -610,7 +501,7 @@ public final class SimulatedClient implements PublishingClient
                 buffer.getLong(offset + DeliveryDescriptor.GAP_LAST_OFFSET, ByteOrder.nativeOrder()),
                 buffer.getInt(offset + DeliveryDescriptor.GAP_CAUSE_OFFSET, ByteOrder.nativeOrder()),
                 node.network().nowNs());
-            node.note("client ", id + " is told of " + gap);
+            node.note("client ", id + " receives " + gap);
             gaps.add(gap);
             lostCounts[gap.cause()] += gap.last() - gap.first() + 1;
             if (gap.cause() == DeliveryDescriptor.GAP_CAUSE_UNDELIVERABLE)
@@ -630,7 +521,8 @@ public final class SimulatedClient implements PublishingClient
         }
         else
         {
-            throw new AssertionError("delivered a record of type " + typeId + " and length " + length);
+            throw new AssertionError(
+                "The engine delivered an unexpected record of type " + typeId + " and length " + length);
         }
     }
 
@@ -638,7 +530,7 @@ public final class SimulatedClient implements PublishingClient
     {
         if (PacketValidator.endOfBatch(buffer, offset, offset + length) != offset + length)
         {
-            throw new AssertionError("delivered what is no run");
+            throw new AssertionError("The engine delivered a malformed message batch.");
         }
 
         members.onMessage(BatchFlyweight.origin(buffer, offset));
@@ -646,7 +538,8 @@ public final class SimulatedClient implements PublishingClient
         if (node.network().trace() != null)
         {
             final long first = BatchFlyweight.firstSequence(buffer, offset);
-            node.note("client ", id + " gets " + Long.toHexString(BatchFlyweight.origin(buffer, offset)) + "/" + first +
+            node.note(
+                "client ", id + " receives " + Long.toHexString(BatchFlyweight.origin(buffer, offset)) + "/" + first +
                 "-" + (first + count - 1));
         }
         int at = offset + BatchFlyweight.HEADER_LENGTH;
@@ -691,7 +584,7 @@ public final class SimulatedClient implements PublishingClient
     private void onPart(final ReceivedMessage part, final MutableDirectBuffer buffer, final int payloadAt)
     {
         final long first = part.sequence() - FragmentFlyweight.distance(buffer, payloadAt);
-        // nobody knew the distance when it was offered
+        // The engine fills in the fragment's sequence distance after the offer, so the comparison ignores that field.
         Arrays.fill(part.payload(), FragmentFlyweight.DISTANCE_OFFSET, FragmentFlyweight.OFFSET_OFFSET, (byte)0);
         final TreeSet<Long> begun = incomplete.computeIfAbsent(part.origin(), (key) -> new TreeSet<>());
         if (!part.isPointToPoint())
@@ -721,7 +614,7 @@ public final class SimulatedClient implements PublishingClient
         }
     }
 
-    /** Sequences at which long messages of an origin began of which it lacks parts. */
+    /** Returns the first sequences of an origin's fragmented messages that are not yet fully reassembled. */
     Set<Long> incomplete(final long origin)
     {
         return incomplete.getOrDefault(origin, new TreeSet<>());

@@ -24,18 +24,18 @@ import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A whole cluster in virtual time, on one thread, from one seed. Nodes run the real agent; network and clocks are
- * simulated, and so is encryption unless {@link #protections} says otherwise. Everything that clients receive is
- * checked by a {@link DeliveryLedger}; whatever fails says the seed and the virtual time.
+ * A deterministic cluster that runs in virtual time on one thread. The nodes run the real gossip agent with a simulated
+ * network and clocks, and without encryption unless {@link #protections} is set. A {@link DeliveryLedger} checks every
+ * delivery. Failure messages include the seed and the virtual time.
  * <pre>{@code
  * SimulatedCluster cluster = new SimulatedCluster(42)
  *     .link(SimulatedLink.LAN.withLoss(0.05))
  *     .set(EngineOption.FANOUT, 3)
- *     .start(5);                                        // each with a client, all known to each other
+ *     .start(5);                                        // Each node has one client.
  * cluster.node(0).client().offer("hello");
- * cluster.runUntil(cluster::isComplete, 1_000_000_000); // every client has everything, or it fails
+ * cluster.runUntil(cluster::isComplete, 1_000_000_000); // Fails unless all clients receive the message.
  * cluster.crash(1);
- * cluster.restart(1);                                   // a new id at the same address
+ * cluster.restart(1);                                   // The node has a new ID and the same address.
  * cluster.run(5_000_000_000L);
  * }</pre>
  */
@@ -43,7 +43,7 @@ public final class SimulatedCluster
 {
     private static final long CHECK_INTERVAL_NS = 10_000;
     private static final long LAZY_CYCLE_NS = 1_000_000;
-    /** A node that is slow, or pauses, needs so much longer to leave. */
+    /** The time that a slow or paused node may need to leave, in addition to the close timeout. */
     private static final long LEAVE_NS = 60_000_000_000L;
     private static final String ALONE = "no other node ";
 
@@ -61,10 +61,8 @@ public final class SimulatedCluster
     private final UnsafeBuffer offerBuffer = new UnsafeBuffer(BufferUtil.allocateDirectAligned(1 << 17, 64));
 
     /**
-     * A cluster without nodes. The system property <code>hearsay.sim.seed</code> stands above the seed given here, and
-     * <code>hearsay.sim.trace</code> names a file that gets a {@link SimulatedTrace}.
-     *
-     * @param seed of all its randomness.
+     * Creates an empty cluster. The system property <code>hearsay.sim.seed</code> overrides the random seed, and
+     * <code>hearsay.sim.trace</code> writes a {@link SimulatedTrace} to a file.
      */
     public SimulatedCluster(final long seed)
     {
@@ -74,85 +72,49 @@ public final class SimulatedCluster
         random = new SplittableRandom(actualSeed ^ 0x5DEE_CE66DL);
     }
 
-    /**
-     * Set an option of all nodes that are started from now on.
-     *
-     * @param option to set.
-     * @param value  in the option's base unit.
-     * @return this.
-     */
+    /** Sets an option, in its base unit, for nodes that start after this call. */
     public SimulatedCluster set(final EngineOption option, final long value)
     {
         options.configurations.add((settings) -> settings.set(option, value));
         return this;
     }
 
-    /**
-     * Set the link between all nodes.
-     *
-     * @param link to use.
-     * @return this.
-     */
+    /** Sets the default link between all nodes. */
     public SimulatedCluster link(final SimulatedLink link)
     {
         network.defaultLink(link);
         return this;
     }
 
-    /**
-     * Change the sockets of all nodes that are started from now on.
-     *
-     * @param configuration to apply to each.
-     * @return this.
-     */
+    /** Configures the transports of nodes that start after this call. */
     public SimulatedCluster transports(final Consumer<SimulatedTransport> configuration)
     {
         options.transportConfiguration = configuration;
         return this;
     }
 
-    /**
-     * Set how often an idle node runs its duty cycle.
-     *
-     * @param intervalNs between two.
-     * @return this.
-     */
+    /** Sets the interval between the duty cycles of an idle node. */
     public SimulatedCluster dutyCycle(final long intervalNs)
     {
         options.dutyCycleNs = intervalNs;
         return this;
     }
 
-    /**
-     * Set how long a duty cycle that did some work takes.
-     *
-     * @param intervalNs until the next one.
-     * @return this.
-     */
+    /** Sets the virtual time that a duty cycle takes when it performs work. */
     public SimulatedCluster busyCycle(final long intervalNs)
     {
         options.busyCycleNs = intervalNs;
         return this;
     }
 
-    /**
-     * Set the key id of all nodes that are started from now on, as another cluster key would.
-     *
-     * @param id of the key.
-     * @return this.
-     */
+    /** Sets the key ID for nodes that start after this call, which simulates a different cluster key. */
     public SimulatedCluster key(final int id)
     {
         options.keyId = id;
         return this;
     }
 
-    /**
-     * Protect packets in another way than by {@link ClearProtection}, on all nodes that are started from now on.
-     *
-     * @param factory makes the protection of a node from its settings.
-     * @return this.
-     */
+    /** Replaces {@link ClearProtection}, for example with real encryption, for nodes that start after this call. */
     public SimulatedCluster protections(final Function<Settings, PacketProtection> factory)
     {
         options.protections = factory;
@@ -160,10 +122,8 @@ public final class SimulatedCluster
     }
 
     /**
-     * Start nodes without a client from now on: for clusters of which most nodes only relay. {@link #isComplete()} then
-     * says nothing of them; their counters do.
-     *
-     * @return this.
+     * Starts further nodes without a client. {@link #isComplete()} ignores such nodes, so tests must check their
+     * counters.
      */
     public SimulatedCluster withoutClients()
     {
@@ -172,12 +132,8 @@ public final class SimulatedCluster
     }
 
     /**
-     * Set the sizes of the rings of the clients that {@link #start} and {@link #restart} attach; 64 and 256 KiB unless
-     * set. What a client reads of one run at most is an eighth of its delivery ring.
-     *
-     * @param publicationBytes of the publication ring, a power of two.
-     * @param deliveryBytes    of the delivery ring, a power of two.
-     * @return this.
+     * Sets the ring capacities, as powers of two, for the clients that {@link #start} and {@link #restart} attach. The
+     * defaults are 64 KiB and 256 KiB. A delivered batch can use at most one eighth of the delivery ring.
      */
     public SimulatedCluster rings(final int publicationBytes, final int deliveryBytes)
     {
@@ -186,12 +142,7 @@ public final class SimulatedCluster
         return this;
     }
 
-    /**
-     * Let the clients that {@link #start} and {@link #restart} attach forget what they received once it is checked: for
-     * long streams.
-     *
-     * @return this.
-     */
+    /** Makes the clients of new nodes discard messages after checking them, which saves memory in long tests. */
     public SimulatedCluster forgetful()
     {
         options.keepsMessages = false;
@@ -199,10 +150,9 @@ public final class SimulatedCluster
     }
 
     /**
-     * Set where the logs of nodes stand, for clusters that are too large for memory of their own for each.
+     * Sets the allocator for message logs, so that a large cluster can use sparse memory.
      *
-     * @param memory gives zeroed memory of a length in bytes, aligned to 8; null for memory of the agent's own.
-     * @return this.
+     * @param memory returns a zeroed, 8-byte aligned buffer of the given length, or null to let the agent allocate it.
      */
     public SimulatedCluster logMemory(final IntFunction<UnsafeBuffer> memory)
     {
@@ -210,22 +160,14 @@ public final class SimulatedCluster
         return this;
     }
 
-    /**
-     * Give nodes that are started from now on a journal each, which the next life of a node finds again.
-     *
-     * @return this.
-     */
+    /** Gives each node that starts after this call a journal, which survives restarts. */
     public SimulatedCluster journals()
     {
         options.journals = this::journal;
         return this;
     }
 
-    /**
-     * Start nodes without a journal from now on.
-     *
-     * @return this.
-     */
+    /** Disables the journal for nodes that start after this call. */
     public SimulatedCluster withoutJournals()
     {
         options.journals = (index) -> null;
@@ -233,11 +175,9 @@ public final class SimulatedCluster
     }
 
     /**
-     * Let nodes that are started from now on accept only messages that prove where they come from.
+     * Enables simulated origin authentication for nodes that start after this call.
      *
-     * @param members that are known from the beginning: numbers 0 … members − 1. Each other node becomes one when it
-     *                starts first.
-     * @return this.
+     * @param members the number of initially trusted nodes. Any further node becomes trusted when it first starts.
      */
     public SimulatedCluster proofs(final int members)
     {
@@ -246,11 +186,10 @@ public final class SimulatedCluster
     }
 
     /**
-     * Let nodes that are started from now on accept only messages that prove where they come from.
+     * Enables origin authentication with custom authenticators for nodes that start after this call.
      *
-     * @param members that a proof is for.
-     * @param factory makes the proof of a node, right after its protection.
-     * @return this.
+     * @param members the number of members for which each authenticator contains a MAC.
+     * @param factory creates the authenticator for a node index, just after the node's packet protection is created.
      */
     public SimulatedCluster proofs(final int members, final IntFunction<OriginAuthenticator> factory)
     {
@@ -260,12 +199,7 @@ public final class SimulatedCluster
         return this;
     }
 
-    /**
-     * Journal of a node, in whatever life.
-     *
-     * @param index of the node.
-     * @return its journal, which is empty if that node never had one.
-     */
+    /** Returns the journal that all incarnations of a node share, creating an empty journal if necessary. */
     public SimulatedJournal journal(final int index)
     {
         while (journals.size() <= index)
@@ -277,11 +211,8 @@ public final class SimulatedCluster
     }
 
     /**
-     * Set how many peers and origins, and clients, each node shows in {@link SimulatedNode#status()}. Nodes that show
-     * none share their histograms.
-     *
-     * @param rows of each table; {@link SimulatedNode#STATUS_ROWS} unless set, 0 for large clusters.
-     * @return this.
+     * Sets the number of rows in each status table, {@link SimulatedNode#STATUS_ROWS} by default. Large clusters can
+     * use 0 to save memory, in which case the nodes also share their histograms.
      */
     public SimulatedCluster statusRows(final int rows)
     {
@@ -289,12 +220,7 @@ public final class SimulatedCluster
         return this;
     }
 
-    /**
-     * Start nodes, a client attached to each, and tell all nodes of the cluster all addresses.
-     *
-     * @param count of nodes to start.
-     * @return this.
-     */
+    /** Starts nodes with one client each, and gives every node the addresses of all nodes. */
     public SimulatedCluster start(final int count)
     {
         for (int i = 0; i < count; i++)
@@ -309,11 +235,7 @@ public final class SimulatedCluster
         return this;
     }
 
-    /**
-     * Start one more node, without a client and known to nobody.
-     *
-     * @return the node.
-     */
+    /** Starts one node without attaching a client or updating discovery. */
     public SimulatedNode add()
     {
         final int index = nodes.size();
@@ -322,19 +244,15 @@ public final class SimulatedCluster
         return node;
     }
 
-    /**
-     * Tell every running node the addresses of all nodes that did not leave discovery, its own among them.
-     */
+    /** Sends the current discovery result to every running node. The result includes the node's local address. */
     public void discoverAll()
     {
         discovery.tell(nodes);
     }
 
     /**
-     * Let discovery name other addresses besides those of nodes, and tell all nodes:
-     * <code>discoverOthers("10.9.9.9:1", "nonsense")</code> for one where nobody is and one that is none.
-     *
-     * @param addresses that are named from now on, in the place of those of an earlier call.
+     * Adds extra addresses, such as unreachable or malformed entries, to every node's discovery result. Replaces the
+     * addresses from any previous call.
      */
     public void discoverOthers(final String... addresses)
     {
@@ -342,33 +260,21 @@ public final class SimulatedCluster
         discovery.tell(nodes);
     }
 
-    /**
-     * Discovery no longer names a node, which all nodes are told; itself still hears of the others.
-     *
-     * @param index of the node.
-     */
+    /** Removes a node from the discovery result. The removed node still discovers the other nodes. */
     public void leaveDiscovery(final int index)
     {
         discovery.hide(index);
         discovery.tell(nodes);
     }
 
-    /**
-     * Discovery names a node again, which all nodes are told.
-     *
-     * @param index of the node.
-     */
+    /** Adds a previously removed node back to the discovery result. */
     public void joinDiscovery(final int index)
     {
         discovery.show(index);
         discovery.tell(nodes);
     }
 
-    /**
-     * Stop a node in an orderly way, and let time pass until it has left.
-     *
-     * @param index of the node.
-     */
+    /** Stops a node gracefully and advances virtual time until the node has left. */
     public void stop(final int index)
     {
         final SimulatedNode node = nodes.get(index);
@@ -379,32 +285,21 @@ public final class SimulatedCluster
         }
     }
 
-    /**
-     * Let a node begin to leave in an orderly way, while time passes: for what happens in events of the network.
-     *
-     * @param index of the node.
-     */
+    /** Starts a graceful shutdown without advancing virtual time, so that a scheduled event can call this method. */
     public void leave(final int index)
     {
         nodes.get(index).leave();
     }
 
-    /**
-     * Let a node vanish: it closes nothing and tells nobody.
-     *
-     * @param index of the node.
-     */
+    /** Stops a node abruptly, without notifying its peers or clients. */
     public void crash(final int index)
     {
         nodes.get(index).crash();
     }
 
     /**
-     * Start a node that was stopped or crashed again: with a new id, an empty memory and one new client, at the same
-     * address, and with the same discovery as all others.
-     *
-     * @param index of the node.
-     * @return its new life.
+     * Restarts a node at the same address with a new ID, empty state and a new client, and returns the new incarnation.
+     * A running node is first stopped gracefully.
      */
     public SimulatedNode restart(final int index)
     {
@@ -424,59 +319,36 @@ public final class SimulatedCluster
         return node;
     }
 
-    /**
-     * A node.
-     *
-     * @param index 0 … n - 1.
-     * @return its present life.
-     */
+    /** Returns the current incarnation of the node with a zero-based index. */
     public SimulatedNode node(final int index)
     {
         return nodes.get(index);
     }
 
-    /**
-     * All nodes.
-     *
-     * @return the present life of each.
-     */
+    /** Returns the current incarnation of every node, including stopped nodes. */
     public List<SimulatedNode> nodes()
     {
         return Collections.unmodifiableList(nodes);
     }
 
-    /**
-     * The network.
-     *
-     * @return the network.
-     */
     public SimulatedNetwork network()
     {
         return network;
     }
 
-    /**
-     * What was offered and received.
-     *
-     * @return the ledger.
-     */
+    /** Returns the record of offered and received broadcast messages. */
     public DeliveryLedger ledger()
     {
         return ledger;
     }
 
-    /** What was sent to single nodes. */
+    /** Returns the record of offered and received point-to-point messages. */
     public PointToPointLedger directedLedger()
     {
         return directedLedger;
     }
 
-    /**
-     * Sum of a counter over the present lives of all nodes.
-     *
-     * @param descriptor of the counter.
-     * @return the sum.
-     */
+    /** Returns the sum of a counter over the current incarnations of all nodes. */
     public long sum(final CounterDescriptor descriptor)
     {
         return nodes.stream().mapToLong((node) -> node.counter(descriptor)).sum();
@@ -518,14 +390,12 @@ public final class SimulatedCluster
     }
 
     /**
-     * Whether each client of each running node that was not closed has everything that was offered on the running
-     * nodes: on other nodes, and on its own if it asked for that. For clients that were there from the beginning.
-     *
-     * @return true if nothing is left on its way.
+     * Returns true if every open client on a running node has received all messages from running nodes that match its
+     * subscription. Assumes that the clients were attached before the first offer.
      */
     public boolean isComplete()
     {
-        // most looks end at the first debt of the last one
+        // The backlog found by the previous call usually still exists, which avoids a full scan.
         if (debt == null || debt.count() == 0)
         {
             debt = firstDebt();
@@ -533,19 +403,13 @@ public final class SimulatedCluster
         return debt == null;
     }
 
-    /**
-     * Let time pass.
-     *
-     * @param durationNs how much.
-     */
+    /** Advances virtual time by the given number of nanoseconds. */
     public void run(final long durationNs)
     {
         runUntilTime(() -> false, network.nowNs() + durationNs);
     }
 
-    /**
-     * Let time pass in which little happens, at a tenth of the cost: idle nodes look around less often.
-     */
+    /** Advances virtual time with longer idle duty cycles, which simulates a quiet period about ten times faster. */
     public void rest(final long durationNs)
     {
         final long dutyCycleNs = options.dutyCycleNs;
@@ -555,12 +419,12 @@ public final class SimulatedCluster
     }
 
     /**
-     * Let time pass until a condition holds.
+     * Advances virtual time until a condition holds.
      *
-     * @param condition     looked at every 10 µs of virtual time.
-     * @param maxDurationNs after which it fails.
-     * @return how long it took, in nanoseconds.
-     * @throws AssertionError if it does not hold in time.
+     * @param condition the condition, which is evaluated at most every 10 µs of virtual time.
+     * @param maxDurationNs the timeout in nanoseconds.
+     * @return the elapsed virtual time in nanoseconds.
+     * @throws AssertionError if the timeout expires.
      */
     public long runUntil(final BooleanSupplier condition, final long maxDurationNs)
     {
@@ -568,21 +432,20 @@ public final class SimulatedCluster
         if (!runUntilTime(condition, startNs + maxDurationNs))
         {
             final Debt owed = firstDebt();
-            throw failure("not reached in " + maxDurationNs / 1_000 + " µs; " +
-                (owed == null ? "every client has everything" : owed.describe()), null);
+            throw failure("The condition was not satisfied within " + maxDurationNs / 1_000 + " µs; " +
+                (owed == null ? "all clients have received all messages" : owed.describe()), null);
         }
 
         return network.nowNs() - startNs;
     }
 
     /**
-     * Let the cluster come to rest: heal what is blocked, end the filter, let all applications that live poll as fast
-     * as they can, and wait until nothing is owed to any client (each message came, or was reported lost) and all
-     * counters add up. Links stay as they are, whatever they lose.
+     * Removes all partitions, the datagram filter and the polling rate limits. Then waits until every message has been
+     * delivered or reported as lost, and the counters agree with the deliveries. Links keep their loss and delay.
      *
-     * @param maxDurationNs after which it fails: somebody waits for ever.
-     * @return how long it took, in nanoseconds.
-     * @throws AssertionError if something is owed after that time, or does not add up.
+     * @param maxDurationNs the timeout in nanoseconds.
+     * @return the elapsed virtual time in nanoseconds.
+     * @throws AssertionError if the cluster has not converged when the timeout expires.
      */
     public long settle(final long maxDurationNs)
     {
@@ -590,9 +453,9 @@ public final class SimulatedCluster
     }
 
     /**
-     * Fail if an agent told its error handler something, but for what a node counts that could not keep everything
-     * when it left, for a new id that it took, and for what the network does to long datagrams; and that it is alone,
-     * or hears damaged datagrams only, it may say once anything stood between nodes, or one stood still.
+     * Fails if a node reported an unexpected error. Reports of messages abandoned on close, a node ID change or a low
+     * path MTU are expected if the corresponding event was counted. Reports of isolation and rejected packets are
+     * expected after a partition or a pause.
      */
     public void assertNoErrors()
     {
@@ -617,23 +480,18 @@ public final class SimulatedCluster
     }
 
     /**
-     * An error that says how to get it again.
-     *
-     * @param message of it.
-     * @param cause   of it, or null.
-     * @return the error, to be thrown.
+     * Creates an AssertionError that includes the seed, the virtual time and the replay command. The cause may be null.
      */
     public AssertionError failure(final String message, final Throwable cause)
     {
         return new AssertionError(
             "seed=" + network.seed() + "L at " + network.nowNs() / 1_000 + " µs: " + message +
-                "\nrun it again with: " + ReplayOptions.command(network.seed()), cause);
+                "\nReplay with: " + ReplayOptions.command(network.seed()), cause);
     }
 
     /**
-     * Something stands between nodes, or a node stands still, for a time: so that one may miss all of an origin, and
-     * owes its clients less in {@link #settle}. Pauses and blocked ways say so themselves; to be called for what else
-     * does.
+     * Records a fault that can make a node miss the start of a stream, which relaxes the checks of {@link #settle}.
+     * Pauses and partitions are recorded automatically.
      */
     public void onDisturbed()
     {
@@ -657,9 +515,7 @@ public final class SimulatedCluster
         return options;
     }
 
-    /**
-     * Memory of the histograms of all nodes that show no rows.
-     */
+    /** Returns the histogram buffer that is shared by all nodes without status rows. */
     UnsafeBuffer sharedStatus()
     {
         return sharedStatus;
@@ -718,7 +574,7 @@ public final class SimulatedCluster
         return null;
     }
 
-    /** Messages of one node that a client of another one does not have yet. */
+    /** The messages from one origin that a client has not yet received. */
     private final class Debt
     {
         private final SimulatedClient client;
@@ -746,7 +602,7 @@ public final class SimulatedCluster
         {
             return "client " + client.id() + " of " + client.node().address() + " has " + received() + " of " +
                 ledger.wantedCount(client, origin.nodeId()) + " messages of " + origin.address() +
-                ", and was told of gaps: " + client.gaps();
+                " and these gap notifications: " + client.gaps();
         }
     }
 

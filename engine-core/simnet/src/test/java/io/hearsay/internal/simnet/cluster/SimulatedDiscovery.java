@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import org.agrona.collections.IntHashSet;
 
 /**
- * What the discovery of a {@link SimulatedCluster} tells its nodes: the addresses of all nodes that did not leave it,
- * in one array that all share, and others besides.
+ * Provides the discovery result of a {@link SimulatedCluster}: the addresses of all nodes that are not hidden, plus any
+ * extra addresses. All nodes share one result array.
  */
 final class SimulatedDiscovery
 {
@@ -32,9 +32,7 @@ final class SimulatedDiscovery
         others.addAll(Arrays.asList(addresses));
     }
 
-    /**
-     * Tell each running node what there is now.
-     */
+    /** Sends the current discovery result to every running node. */
     void tell(final List<SimulatedNode> nodes)
     {
         final String[] addresses = Stream.concat(

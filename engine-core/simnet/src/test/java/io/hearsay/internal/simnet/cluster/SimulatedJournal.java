@@ -12,8 +12,8 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A journal in memory, which outlives the node that writes it. It can be full, answer late, take few questions, and
- * let go of its oldest records. What is appended survives a crash.
+ * An in-memory journal that survives crashes and restarts of its node. Tests can simulate a full or failed journal,
+ * slow reads, a limit on pending reads, and the removal of old records.
  */
 public final class SimulatedJournal implements MessageJournal
 {
@@ -40,7 +40,7 @@ public final class SimulatedJournal implements MessageJournal
     {
     }
 
-    /** What is stored of one origin: all that was appended from the first sequence above all that left. */
+    /** The stored sequence range of one origin, which starts after the highest evicted sequence. */
     private static final class Stored
     {
         private long from = 1;
@@ -62,49 +62,31 @@ public final class SimulatedJournal implements MessageJournal
         this.clock = clock;
     }
 
-    /**
-     * Let it have no room from now on, or have some again.
-     *
-     * @param hasNoRoom whether it takes nothing.
-     */
+    /** Sets whether the journal is full and rejects all appends. */
     public void full(final boolean hasNoRoom)
     {
         isFull = hasNoRoom;
     }
 
-    /**
-     * Let it fail, until its node starts again: it takes nothing and answers nothing.
-     */
+    /** Makes the journal reject all appends and reads until its node restarts. */
     public void fail()
     {
         isFailed = true;
     }
 
-    /**
-     * Set how long an answer takes.
-     *
-     * @param ns from the question to the first run.
-     */
+    /** Sets the delay in nanoseconds between a read request and its first result. */
     public void answerAfter(final long ns)
     {
         answerNs = ns;
     }
 
-    /**
-     * Set how many questions may be open.
-     *
-     * @param count of questions.
-     */
+    /** Sets the maximum number of pending read requests. */
     public void maxQuestions(final int count)
     {
         maxQuestions = count;
     }
 
-    /**
-     * Forget what it was asked: these answers never end.
-     *
-     * @return whether it was asked anything.
-     */
+    /** Discards all pending read requests without completing them. Returns true if any request was pending. */
     public boolean forgetQuestions()
     {
         final boolean wasAsked = !questions.isEmpty();
@@ -112,22 +94,14 @@ public final class SimulatedJournal implements MessageJournal
         return wasAsked;
     }
 
-    /**
-     * Let the oldest records leave when there are more, now and from now on.
-     *
-     * @param length of all runs in bytes.
-     */
+    /** Limits the stored data to {@code length} bytes by evicting the oldest records, now and after each append. */
     public void retain(final long length)
     {
         maxLength = length;
         leave();
     }
 
-    /**
-     * Number of messages that were ever appended.
-     *
-     * @return the number.
-     */
+    /** Returns the number of appended application messages, including evicted messages. */
     public long appendedCount()
     {
         return appendedCount;
@@ -139,54 +113,35 @@ public final class SimulatedJournal implements MessageJournal
         return tableCount;
     }
 
-    /**
-     * Whether a message was appended, still stored or not.
-     *
-     * @param origin   node id.
-     * @param sequence of it.
-     * @return true if it was.
-     */
+    /** Returns true if a message was appended, even if it has since been evicted. */
     public boolean wasAppended(final long origin, final long sequence)
     {
         final SequenceSet known = accepted.get(origin);
         return known != null && known.contains(sequence);
     }
 
-    /**
-     * Number of messages that are stored.
-     *
-     * @return the number.
-     */
+    /** Returns the number of messages that are currently stored. */
     public long storedCount()
     {
         return storedCount;
     }
 
-    /**
-     * Number of own messages of whatever life that are stored.
-     *
-     * @return the number.
-     */
+    /** Returns the number of stored messages that any incarnation of this journal's node published. */
     public long ownCount()
     {
         return entries.subList(firstStored, entries.size()).stream()
             .filter(Entry::isOwn).mapToLong((entry) -> entry.last - entry.first + 1).sum();
     }
 
-    /**
-     * The gaps that were noted.
-     *
-     * @return the number of messages of each.
-     */
+    /** Returns the number of missing messages for each recorded gap. */
     public List<Long> gaps()
     {
         return gaps;
     }
 
     /**
-     * Another life of its node begins.
-     *
-     * @return origin, first and last sequence of each range that is known.
+     * Reopens the journal when its node starts. Returns the origin, first sequence and last sequence of each appended
+     * range.
      */
     List<long[]> open()
     {
@@ -219,7 +174,7 @@ public final class SimulatedJournal implements MessageJournal
         final long last = first + BatchFlyweight.count(buffer, offset) - 1;
         if (!accepted.computeIfAbsent(origin, (key) -> new SequenceSet()).add(first, last))
         {
-            throw new AssertionError("journaled twice: " + Long.toHexString(origin) + "/" + first);
+            throw new AssertionError("A message was journaled twice: " + Long.toHexString(origin) + "/" + first);
         }
 
         final Entry entry = new Entry(origin, first, last, isOwn, run);

@@ -29,13 +29,13 @@ import io.hearsay.internal.simnet.SimulatedTransport;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * One life of one node: a real {@link GossipAgent} on a simulated socket and simulated clocks. Its duty cycle runs when
- * a datagram arrives, when a client offers, soon again while there is work, and at the latest each
- * {@code dutyCycleNs}. After a restart there is another one at the same address.
+ * One incarnation of a node: a real {@link GossipAgent} with a simulated socket and clocks. The duty cycle runs when a
+ * datagram arrives or a client offers a message, repeats quickly while there is work, and otherwise runs periodically.
+ * A restart creates a new instance at the same address.
  */
 public final class SimulatedNode
 {
-    /** Rows of the tables of peers, origins and clients that a node shows, unless the cluster says otherwise. */
+    /** The default number of rows in the peer, origin and client status tables. */
     public static final int STATUS_ROWS = 64;
 
     private static final int LONG_DISCOVERY = 1_000;
@@ -122,109 +122,61 @@ public final class SimulatedNode
         note("starts as ", Long.toHexString(nodeId()));
     }
 
-    /**
-     * Number of the node in its cluster.
-     *
-     * @return 0 … n - 1.
-     */
+    /** Returns the zero-based index of this node in its cluster. */
     public int index()
     {
         return index;
     }
 
-    /**
-     * Address of the node.
-     *
-     * @return the address.
-     */
     public String address()
     {
         return transport.address();
     }
 
-    /**
-     * Id that this life of the node began with.
-     *
-     * @return the node id.
-     */
+    /** Returns the ID with which this node started, even if the agent has since changed its ID. */
     public long nodeId()
     {
         return nodeId;
     }
 
-    /**
-     * Its agent.
-     *
-     * @return the real one.
-     */
     public GossipAgent agent()
     {
         return agent;
     }
 
-    /**
-     * Its socket.
-     *
-     * @return the simulated one.
-     */
     public SimulatedTransport transport()
     {
         return transport;
     }
 
-    /**
-     * Its clocks.
-     *
-     * @return the simulated ones.
-     */
     public SimulatedClock clock()
     {
         return clock;
     }
 
-    /**
-     * Its protection.
-     *
-     * @return what the cluster made for it.
-     */
     public PacketProtection protection()
     {
         return protection;
     }
 
-    /**
-     * Memory of its tables and histograms, with {@link #STATUS_ROWS} rows each, or as many as
-     * {@link SimulatedCluster#statusRows} says; without rows it is that of all such nodes.
-     *
-     * @return the memory.
-     */
+    /** Returns the buffer with the node's status tables and histograms. Nodes without status rows share one buffer. */
     public UnsafeBuffer status()
     {
         return status;
     }
 
-    /**
-     * Its journal.
-     *
-     * @return null if it has none.
-     */
+    /** Returns the node's journal, or null if journaling is disabled. */
     public SimulatedJournal journal()
     {
         return journal;
     }
 
-    /**
-     * Value of one of its counters.
-     *
-     * @param descriptor of the counter.
-     * @return the value.
-     */
     public long counter(final CounterDescriptor descriptor)
     {
         return counters.get(descriptor);
     }
 
-    /** Returns a message counter without the share of table and member entries. */
+    /** Returns a message counter, excluding table and member entries. */
     public long messages(final CounterDescriptor descriptor)
     {
         return counter(descriptor) - switch (descriptor)
@@ -232,7 +184,7 @@ public final class SimulatedNode
             case JOURNAL_RESTORED -> restoredTableCount;
             case JOURNAL_APPENDED -> journal == null ? 0 : journal.tableCount() - restoredTableCount;
             case HISTORY_SKIPPED -> TableTraffic.skippedCount(agent.state().store.origins(), ledger());
-            // once they are settled
+            // This value is accurate only after all point-to-point table messages have been confirmed.
             case MESSAGES_CONFIRMED -> tableTraffic.count(CounterDescriptor.MESSAGES_POINT_TO_POINT);
             default -> tableTraffic.count(descriptor);
         };
@@ -251,69 +203,43 @@ public final class SimulatedNode
             .collect(Collectors.toMap(Function.identity(), this::counter));
     }
 
-    /**
-     * What its agent told the error handler.
-     *
-     * @return the errors so far.
-     */
+    /** Returns the errors that the agent has reported to its error handler. */
     public List<Throwable> errors()
     {
         return Collections.unmodifiableList(errors);
     }
 
-    /**
-     * Whether it lives: neither stopped nor crashed.
-     *
-     * @return true if it does.
-     */
+    /** Returns true if the node has neither stopped nor crashed. */
     public boolean isRunning()
     {
         return isRunning;
     }
 
-    /**
-     * Whether it is leaving: it runs, and will not for long.
-     *
-     * @return true if it is.
-     */
+    /** Returns true while a graceful shutdown is in progress. */
     public boolean isLeaving()
     {
         return isRunning && isLeaving;
     }
 
-    /**
-     * Its clients, those that were closed too.
-     *
-     * @return the clients in the order in which they were attached.
-     */
+    /** Returns all clients, including closed clients, in the order in which they were attached. */
     public List<SimulatedClient> clients()
     {
         return Collections.unmodifiableList(clients);
     }
 
-    /**
-     * Its first client.
-     *
-     * @return the client.
-     */
+    /** Returns the first client that was attached to this node. */
     public SimulatedClient client()
     {
         return clients.get(0);
     }
 
-    /**
-     * Attach a client.
-     *
-     * @param client that was never attached.
-     * @return the client.
-     * @throws AssertionError if the agent refuses it.
-     */
+    /** Attaches a new client and returns it. Throws an AssertionError if the agent rejects the client. */
     public SimulatedClient attach(final SimulatedClient client)
     {
         client.onAttach(this, nextClientId++);
         if (!agent.attach(client))
         {
-            throw new AssertionError(address() + " refuses a client");
+            throw new AssertionError(address() + " rejected a client.");
         }
         clients.add(client);
         restored.forEach((range) -> cluster.ledger().onRestored(client, range[0], range[1], range[2]));
@@ -322,11 +248,7 @@ public final class SimulatedNode
         return client;
     }
 
-    /**
-     * Stop the duty cycle for a while, as a long pause of the process does; the clients poll nothing either.
-     *
-     * @param durationNs of the pause.
-     */
+    /** Suspends the node's duty cycle and its clients for a duration, like a long garbage collection pause. */
     public void pause(final long durationNs)
     {
         isPaused = true;
@@ -342,44 +264,40 @@ public final class SimulatedNode
     }
 
     /**
-     * Slow it down from now on, as a machine does that has too much to do: its duty cycles take longer, and a datagram
-     * waits for the end of the one that runs.
-     *
-     * @param times as slow as the others, 1 or more; 1 = as before.
+     * Simulates an overloaded machine by multiplying the duration of each duty cycle by a factor of at least 1.
+     * Arriving datagrams wait until the current duty cycle ends.
      */
     public void slow(final double times)
     {
         if (!(times >= 1))
         {
-            throw new IllegalArgumentException("slower than the others: " + times);
+            throw new IllegalArgumentException("The slowdown factor must be at least 1, but is " + times);
         }
         slowness = times;
         note("is slower by ", times);
     }
 
-    /**
-     * Run a duty cycle at this time, because there is something to do.
-     */
+    /** Schedules a duty cycle at the current virtual time. */
     public void wake()
     {
         cycleAt(cluster.network().nowNs());
     }
 
     /**
-     * Tell it what its discovery says from now on; it looks at it in its next cycle, which is due now.
-     *
-     * @param addresses that may be anything; not to be changed afterwards.
+     * Passes a discovery result to the node and wakes it. The addresses may be malformed. The caller must not modify
+     * the array afterward.
      */
     public void discover(final String... addresses)
     {
-        note("is told of addresses: ", addresses.length);
+        note("discovers addresses: ", addresses.length);
         if (addresses.length < LONG_DISCOVERY)
         {
             agent.discovered(addresses);
         }
         else
         {
-            discovered = addresses; // the agent makes a copy of its own: thousands of them, but not all at a time
+            // Large discovery results are deferred to the next duty cycle to limit peak memory use.
+            discovered = addresses;
         }
         wake();
     }
@@ -394,9 +312,7 @@ public final class SimulatedNode
         return receipts;
     }
 
-    /**
-     * The other nodes of its cluster.
-     */
+    /** Returns all other nodes of the cluster. */
     List<SimulatedNode> others()
     {
         return cluster.nodes().stream().filter((node) -> node != this).toList();
@@ -407,17 +323,13 @@ public final class SimulatedNode
         return invariants;
     }
 
-    /**
-     * When it was started.
-     */
+    /** Returns the virtual time at which this node started. */
     long startNs()
     {
         return startNs;
     }
 
-    /**
-     * How many messages it had published at a time, or a few more.
-     */
+    /** Returns a close upper bound on the number of messages that this node had published by a given time. */
     long publishedBefore(final long timeNs)
     {
         int at = 0;
@@ -430,20 +342,15 @@ public final class SimulatedNode
     }
 
     /**
-     * Where its window of an origin begins at the latest, by what it was handed.
-     *
-     * @param origin    node id.
-     * @param otherwise what to answer if it heard nothing of that origin.
-     * @return a sequence; 1 if nobody can say.
+     * Returns the latest sequence at which the receive window for an origin may start, or the default value if the
+     * origin is unknown. Returns 1 if the packets are encrypted and cannot be inspected.
      */
     long windowBegin(final long origin, final long otherwise)
     {
         return baseEvidence == null ? 1 : baseEvidence.lowest(origin, otherwise);
     }
 
-    /**
-     * One of its clients was told of a loss.
-     */
+    /** Checks that a gap notification received by a client of this node is justified. */
     void onGap(final ReceivedGap gap, final boolean isPrompt)
     {
         if (evidence != null && gap.cause() == DeliveryDescriptor.GAP_CAUSE_LOST)
@@ -473,13 +380,13 @@ public final class SimulatedNode
         return cluster.directedLedger();
     }
 
-    /** Whether a node with an id runs in the cluster. */
+    /** Returns true if a running node of the cluster has used the given ID. */
     boolean isAnybody(final long id)
     {
         return cluster.nodes().stream().anyMatch((node) -> node.isRunning() && node.ids.contains(id));
     }
 
-    /** Ids that this life of the node had; mostly one. */
+    /** Returns all node IDs that this incarnation has used. There is usually only one. */
     List<Long> ids()
     {
         return ids;
@@ -500,9 +407,7 @@ public final class SimulatedNode
         }
     }
 
-    /**
-     * Let it leave in an orderly way: it runs on until what its clients offered is with others.
-     */
+    /** Starts a graceful shutdown. The node keeps running until its pending messages have reached its peers. */
     void leave()
     {
         if (isRunning && !agent.hasLeft())
@@ -544,7 +449,8 @@ public final class SimulatedNode
             return;
         }
 
-        nextCycleNs = Long.MAX_VALUE; // also of a cycle that falls into a pause: its end asks for another one
+        // Reset the schedule even during a pause, so that the end of the pause can schedule a new duty cycle.
+        nextCycleNs = Long.MAX_VALUE;
         if (isPaused)
         {
             return;
@@ -563,7 +469,7 @@ public final class SimulatedNode
         {
             onId(agent.nodeId());
             ledger().onRenewed(agent.nodeId(), nodeId, publishedBefore);
-            note("goes on as ", Long.toHexString(agent.nodeId()));
+            note("changes its ID to ", Long.toHexString(agent.nodeId()));
         }
         if (evidence != null)
         {
@@ -588,9 +494,7 @@ public final class SimulatedNode
         cycleAt(timeNs + (long)((work > 0 ? options.busyCycleNs : options.dutyCycleNs) * slowness));
     }
 
-    /**
-     * For the trace, if there is one.
-     */
+    /** Writes a node event to the trace if tracing is enabled. */
     void note(final String what, final Object detail)
     {
         final SimulatedTrace trace = cluster.network().trace();
@@ -609,7 +513,7 @@ public final class SimulatedNode
         }
     }
 
-    /** What was published, at intervals. */
+    /** Samples the number of published messages periodically for {@link #publishedBefore}. */
     private void notePublished(final long nowNs)
     {
         final long published = counter(CounterDescriptor.MESSAGES_PUBLISHED);
@@ -640,9 +544,7 @@ public final class SimulatedNode
         return polled;
     }
 
-    /**
-     * Memory for tables of some rows and for histograms.
-     */
+    /** Allocates a buffer for the histograms and for status tables with the given number of rows. */
     static UnsafeBuffer newStatus(final int rows)
     {
         return new UnsafeBuffer(ByteBuffer.allocateDirect(StatusDescriptor.length(rows, rows)));

@@ -16,7 +16,7 @@ import org.agrona.concurrent.ringbuffer.RingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
- * Client of a simulated node that puts and removes values, and sees what the table of its node holds.
+ * A client of a simulated node that writes to a replicated table and reads the node's replica.
  */
 public final class TableClient implements PublishingClient
 {
@@ -28,35 +28,23 @@ public final class TableClient implements PublishingClient
     private long confirmedPosition;
     private long failedPosition = -1;
 
-    /**
-     * Attach to a node.
-     *
-     * @param index of the node.
-     */
+    /** Creates a client and attaches it to the node with the given index. */
     public TableClient(final SimulatedCluster cluster, final int index)
     {
         node = cluster.node(index);
         if (!node.agent().attach(this))
         {
-            throw new AssertionError("refused");
+            throw new AssertionError(node.address() + " rejected the table client.");
         }
     }
 
-    /**
-     * Give a key a value.
-     *
-     * @return false if the publication ring is full.
-     */
+    /** Writes a table value. Returns false if the publication ring is full. */
     public boolean put(final String key, final String value)
     {
         return write(key, value, 0);
     }
 
-    /**
-     * Remove a key.
-     *
-     * @return false if the publication ring is full.
-     */
+    /** Removes a table key. Returns false if the publication ring is full. */
     public boolean remove(final String key)
     {
         return write(key, "", EntryFlyweight.REMOVED);
@@ -82,7 +70,7 @@ public final class TableClient implements PublishingClient
         return isWritten;
     }
 
-    /** All values that the node holds. */
+    /** Returns the keys and values in a node's table replica, excluding member entries and tombstones. */
     public static Map<String, String> values(final SimulatedNode node)
     {
         final Map<String, String> values = new TreeMap<>();

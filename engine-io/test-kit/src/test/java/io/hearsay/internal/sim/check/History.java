@@ -14,7 +14,9 @@ public final class History
     public static final long NEVER = Long.MAX_VALUE;
     public static final Duration REQUEST_TIMEOUT = ofSeconds(3);
 
-    /** No datagram passed between the island and the other nodes in at least one direction. */
+    /**
+     * A partition during which an isolated group and the other nodes could not communicate in at least one direction.
+     */
     public record Partition(Set<NodeHistory> island, Interval interval)
     {
     }
@@ -27,7 +29,7 @@ public final class History
     public final List<NodeHistory> nodes = new ArrayList<>();
     public final List<Operation> operations = new ArrayList<>();
     public final List<Partition> partitions = new ArrayList<>();
-    /** Measured on a fault-free network, first before the faults and then after them. */
+    /** The performance on a fault-free network, measured once before and once after the faults. */
     public final List<Performance> performance = new ArrayList<>();
 
     private long disruptedNs = NEVER;

@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 /** When the faults end, throughput and idle traffic return to their previous levels. Times are virtual. */
 record RecoveryChecker(History history, Consumer<Violation> report)
 {
-    /** Both measurements are short and depend on random peer selection. */
+    /** The tolerance is large because both performance measurements are short and depend on random peer selection. */
     private static final int FACTOR = 3;
     private static final long BURST_TOLERANCE_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long RAMP_UP_NS = TimeUnit.SECONDS.toNanos(2);

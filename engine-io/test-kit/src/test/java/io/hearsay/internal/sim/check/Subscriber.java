@@ -14,12 +14,12 @@ public final class Subscriber
     {
     }
 
-    /** The message is null if the payload is not exactly one that was published. */
+    /** A delivery to the subscriber. The message is null if the payload matches no published message. */
     public record Delivery(long timeNs, Operation message, long nodeId, boolean hasSender) implements Event
     {
     }
 
-    /** The node ID and the count are 0 if they are unknown. */
+    /** A gap notification. The publisher's node ID and the message count are 0 if they are unknown. */
     public record GapNotice(long timeNs, long nodeId, long count, GapCause cause) implements Event
     {
     }

@@ -41,12 +41,12 @@ import static java.time.Duration.ofSeconds;
  */
 final class Cluster implements AutoCloseable
 {
-    /** Longer than the peer, hold and gap timeouts in sequence. */
+    /** The recovery time exceeds the sum of the peer, delivery and gap timeouts. */
     private static final Duration SETTLING_TIME = ofSeconds(35);
     /** A full sender table keeps each entry until its packets are too old to be replayed. */
     private static final Duration SENDER_EXPIRY = ofMinutes(5);
     private static final Duration STEP = ofMillis(20);
-    /** Below the silence after which a client considers its engine dead. */
+    /** The coarse timer interval must be shorter than the timeout after which a client considers its engine dead. */
     private static final long COARSE_IDLE_NS = TimeUnit.MILLISECONDS.toNanos(400);
 
     private final Simulation simulation;

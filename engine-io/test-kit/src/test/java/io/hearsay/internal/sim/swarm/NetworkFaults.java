@@ -85,7 +85,7 @@ final class NetworkFaults
         drop(duration, (from, to, length) -> to == node);
     }
 
-    /** Drops what some nodes send to all others, but not what they receive. */
+    /** Drops the datagrams from some nodes to all other nodes, but not the datagrams in the opposite direction. */
     void partitionOutbound(final Duration duration, final int... slots)
     {
         final Set<NodeHistory> island = island("cannot send to the other nodes", duration, slots);
@@ -188,7 +188,8 @@ final class NetworkFaults
         if (event == NetworkEvent.ARRIVED)
         {
             receivedBytes += packet.length;
-            if (packet[PacketFlyweight.TYPE_OFFSET] != PacketFlyweight.KEY_EXCHANGE) // It does not prove liveness.
+            // This packet type does not show that its sender is alive.
+            if (packet[PacketFlyweight.TYPE_OFFSET] != PacketFlyweight.KEY_EXCHANGE)
             {
                 contacts.onDatagram(nodeByAddress.get(from), nodeByAddress.get(to), nowNs);
             }

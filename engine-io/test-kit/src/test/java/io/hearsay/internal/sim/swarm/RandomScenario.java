@@ -124,7 +124,7 @@ final class RandomScenario
             slot -> cluster.pause(slot, faultDuration()),
             cluster::kill,
             cluster::stop,
-            slot -> cluster.kill(0), // The original seed.
+            slot -> cluster.kill(0), // Node 0 is the original seed node.
             slot -> churn(),
             slot -> cluster.skewClock(slot, duration(10, 100_000).multipliedBy(chance(0.5) ? 1 : -1), faultDuration()),
             this::blockCallback,
