@@ -14,12 +14,12 @@ import java.util.stream.Collectors;
 
 import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.core.config.Settings;
-import io.hearsay.internal.crypto.Algorithm;
-import io.hearsay.internal.crypto.ClusterKey;
-import io.hearsay.internal.crypto.ClusterProtection;
-import io.hearsay.internal.crypto.Keyring;
-import io.hearsay.internal.crypto.Passphrase;
-import io.hearsay.internal.keys.KeyOrigin;
+import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.crypto.keys.ClusterKey;
+import io.hearsay.internal.crypto.keys.Passphrase;
+import io.hearsay.internal.crypto.protection.ClusterProtection;
+import io.hearsay.internal.crypto.protection.Keyring;
+import io.hearsay.internal.keys.InitialKeys;
 import io.hearsay.internal.keys.KeySource;
 import io.hearsay.internal.keys.NodeCredentials;
 
@@ -130,9 +130,9 @@ final class ClusterSecret
     }
 
     /** Files and ids of the keys; empty before {@link #protection}. */
-    KeyOrigin origin(final String clusterName)
+    InitialKeys origin(final String clusterName)
     {
-        return new KeyOrigin(clusterName, sources);
+        return new InitialKeys(clusterName, sources);
     }
 
     private void readKeys(final List<ClusterKey> keys, final String clusterName) throws IOException

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.internal.crypto.ClusterKey;
+import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.keys.KeyringCommandDescriptor;
 import io.hearsay.internal.keys.KeyringOperation;

@@ -21,7 +21,7 @@ import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.spi.PacketTransport;
-import io.hearsay.internal.crypto.Algorithm;
+import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.discovery.AddressSource;
 import io.hearsay.internal.discovery.Discoveries;
 import io.hearsay.internal.host.Host;

@@ -20,7 +20,7 @@ import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.spi.SenderKeys;
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.table.TableReader;
-import io.hearsay.internal.crypto.Keyring;
+import io.hearsay.internal.crypto.protection.Keyring;
 import io.hearsay.internal.engine.CounterReader;
 import io.hearsay.internal.engine.EngineAgent;
 import io.hearsay.internal.engine.EngineClock;

@@ -3,8 +3,8 @@ package io.hearsay;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.internal.crypto.ClusterKey;
-import io.hearsay.internal.crypto.KeyringEntry;
+import io.hearsay.internal.crypto.keys.ClusterKey;
+import io.hearsay.internal.crypto.protection.KeyringEntry;
 
 /**
  * A key with an algorithm in which an engine accepts packets. Contains no secrets.

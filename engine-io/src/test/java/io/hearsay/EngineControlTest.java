@@ -12,8 +12,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
 import io.hearsay.internal.core.testing.Seeded;
-import io.hearsay.internal.crypto.ClusterKey;
-import io.hearsay.internal.crypto.KeyFile;
+import io.hearsay.internal.crypto.keys.ClusterKey;
+import io.hearsay.internal.crypto.keys.KeyFile;
 import io.hearsay.internal.engine.FakeEngine;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.keys.KeyringResponse;

@@ -8,9 +8,9 @@ import java.util.stream.Stream;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.testing.Seeded;
-import io.hearsay.internal.crypto.Algorithm;
-import io.hearsay.internal.crypto.ClusterKey;
-import io.hearsay.internal.crypto.KeyFile;
+import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.crypto.keys.ClusterKey;
+import io.hearsay.internal.crypto.keys.KeyFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -1,10 +1,5 @@
 package io.hearsay.aeron;
 
-import static io.hearsay.aeron.BridgeRig.IPC;
-import static io.hearsay.aeron.BridgeRig.count;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.nio.file.Path;
 import java.util.List;
 
@@ -22,6 +17,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.hearsay.aeron.BridgeFixture.IPC;
+import static io.hearsay.aeron.BridgeFixture.count;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /**
  * What goes through a bridge, and what does not.
  */
@@ -37,12 +37,12 @@ class AeronBridgeTest
     @TempDir
     Path directory;
 
-    private BridgeRig rig;
+    private BridgeFixture rig;
 
     @BeforeEach
     void start()
     {
-        rig = new BridgeRig(directory);
+        rig = new BridgeFixture(directory);
         rig.startDriver();
     }
 
@@ -62,8 +62,8 @@ class AeronBridgeTest
     void shouldCarryMessagesOfAnyLengthBothWays(final boolean isUdp)
     {
         final int messages = 500;
-        final String outChannel = (isUdp ? BridgeRig.udp() : IPC).replace("=64k", "=1m");
-        final String inChannel = (isUdp ? BridgeRig.udp() : IPC).replace("=64k", "=1m");
+        final String outChannel = (isUdp ? BridgeFixture.udp() : IPC).replace("=64k", "=1m");
+        final String inChannel = (isUdp ? BridgeFixture.udp() : IPC).replace("=64k", "=1m");
         rig.startEngines(2);
         final AeronBridge bridge = rig.bridge(rig.context(0)
             .republish(OUT_TOPIC, outChannel, OUT_STREAM)

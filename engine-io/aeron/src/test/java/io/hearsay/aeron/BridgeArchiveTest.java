@@ -34,7 +34,7 @@ class BridgeArchiveTest
     @TempDir
     Path directory;
 
-    private ArchivingMediaDriver launchArchive(final BridgeRig rig)
+    private ArchivingMediaDriver launchArchive(final BridgeFixture rig)
     {
         return ArchivingMediaDriver.launch(
             new MediaDriver.Context()
@@ -58,12 +58,12 @@ class BridgeArchiveTest
     @Test
     void shouldReplayInAnotherProcessWhatAnArchiveRecorded()
     {
-        try (BridgeRig rig = new BridgeRig(directory);
+        try (BridgeFixture rig = new BridgeFixture(directory);
             ArchivingMediaDriver driver = launchArchive(rig))
         {
             rig.startEngines(2);
             final AeronBridge bridge = rig.bridge(rig.context(0)
-                .republish(TOPIC, BridgeRig.IPC, STREAM).awaitReaders(true));
+                .republish(TOPIC, BridgeFixture.IPC, STREAM).awaitReaders(true));
             rig.awaitBridges();
             try (AeronArchive archive = AeronArchive.connect(
                 ReplayProcess.context(driver.mediaDriver().aeronDirectoryName())))
@@ -71,7 +71,7 @@ class BridgeArchiveTest
                 archive.startRecording("aeron:ipc", STREAM, SourceLocation.LOCAL);
                 publish(rig);
                 rig.await(
-                    () -> BridgeRig.count(bridge, AeronBridgeCounter.REPUBLISHED) == MESSAGES, "all of it");
+                    () -> BridgeFixture.count(bridge, AeronBridgeCounter.REPUBLISHED) == MESSAGES, "all of it");
             }
 
             try (ChildJvm child = ChildJvm.start(
@@ -89,7 +89,7 @@ class BridgeArchiveTest
         }
     }
 
-    private static void publish(final BridgeRig rig)
+    private static void publish(final BridgeFixture rig)
     {
         final GossipClient client = rig.client(1, new ClientContext().publishOnly());
         final Exchange outgoing = new Exchange();

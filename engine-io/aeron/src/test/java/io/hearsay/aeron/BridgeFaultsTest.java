@@ -1,11 +1,5 @@
 package io.hearsay.aeron;
 
-import static io.hearsay.aeron.BridgeRig.IPC;
-import static io.hearsay.aeron.BridgeRig.count;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
@@ -35,6 +29,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.hearsay.aeron.BridgeFixture.IPC;
+import static io.hearsay.aeron.BridgeFixture.count;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /**
  * What a bridge does when the media driver, the engine or a stream goes.
  */
@@ -52,7 +52,7 @@ class BridgeFaultsTest
     @TempDir
     Path directory;
 
-    private BridgeRig rig;
+    private BridgeFixture rig;
     private AeronBridge bridge;
     private GossipClient client;
     private final Exchange outgoing = new Exchange();
@@ -62,7 +62,7 @@ class BridgeFaultsTest
     @BeforeEach
     void start()
     {
-        rig = new BridgeRig(directory);
+        rig = new BridgeFixture(directory);
     }
 
     @AfterEach

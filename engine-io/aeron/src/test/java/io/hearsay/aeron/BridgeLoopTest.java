@@ -1,11 +1,5 @@
 package io.hearsay.aeron;
 
-import static io.hearsay.aeron.BridgeRig.IPC;
-import static io.hearsay.aeron.BridgeRig.count;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,6 +17,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import static io.hearsay.aeron.BridgeFixture.IPC;
+import static io.hearsay.aeron.BridgeFixture.count;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /**
  * Nothing goes round.
  */
@@ -39,7 +39,7 @@ class BridgeLoopTest
     @Test
     void shouldCarryEachMessageOnceThoughTwoBridgesCloseACircle(@TempDir final Path directory)
     {
-        try (BridgeRig rig = new BridgeRig(directory))
+        try (BridgeFixture rig = new BridgeFixture(directory))
         {
             rig.startDriver();
             rig.startEngines(2);
@@ -94,7 +94,7 @@ class BridgeLoopTest
     @Test
     void shouldOfferWhatBearsNoMarkWhateverElseItBears(@TempDir final Path directory)
     {
-        try (BridgeRig rig = new BridgeRig(directory))
+        try (BridgeFixture rig = new BridgeFixture(directory))
         {
             rig.startDriver();
             rig.startEngines(1);

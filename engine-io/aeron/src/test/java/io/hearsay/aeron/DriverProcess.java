@@ -21,7 +21,7 @@ public final class DriverProcess
     public static void main(final String[] args)
     {
         ChildJvm.endWithParent();
-        MediaDriver.launch(BridgeRig.driverContext(args[0])
+        MediaDriver.launch(BridgeFixture.driverContext(args[0])
             .threadingMode(ThreadingMode.SHARED)
             .errorHandler((error) -> System.out.println("error " + error)));
         System.out.println("ready");

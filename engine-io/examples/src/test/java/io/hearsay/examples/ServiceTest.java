@@ -1,8 +1,5 @@
 package io.hearsay.examples;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,10 +13,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import io.hearsay.internal.core.testing.Await;
-import io.hearsay.internal.crypto.KeyFile;
+import io.hearsay.internal.crypto.keys.KeyFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Runs the example service from CLIENTS.md in two processes.

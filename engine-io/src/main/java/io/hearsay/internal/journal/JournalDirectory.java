@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.TreeMap;
 
-import io.hearsay.internal.crypto.PathCheck;
+import io.hearsay.internal.crypto.keys.PathCheck;
 import io.hearsay.internal.shm.DirectoryLock;
 import org.agrona.SystemUtil;
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
-import io.hearsay.internal.crypto.ClusterKey;
+import io.hearsay.internal.crypto.keys.ClusterKey;
 
 /**
  * Reads key files and derives keys from passphrases in a daemon thread, which ends when the load is done. One load at a

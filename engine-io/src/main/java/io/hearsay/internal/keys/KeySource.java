@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 
-import io.hearsay.internal.crypto.ClusterKey;
-import io.hearsay.internal.crypto.KeyFile;
+import io.hearsay.internal.crypto.keys.ClusterKey;
+import io.hearsay.internal.crypto.keys.KeyFile;
 import io.hearsay.internal.shm.FileFailure;
 
 /** An absolute path of a file with a key or a passphrase. */

@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-import io.hearsay.internal.crypto.Algorithm;
-import io.hearsay.internal.crypto.ClusterKey;
-import io.hearsay.internal.crypto.Keyring;
-import io.hearsay.internal.crypto.KeyringEntry;
+import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.crypto.keys.ClusterKey;
+import io.hearsay.internal.crypto.protection.Keyring;
+import io.hearsay.internal.crypto.protection.KeyringEntry;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.AtomicBuffer;
@@ -45,14 +45,14 @@ public final class KeyringCommands implements AutoCloseable
 
     /** The protocol closes the keyring. The error handler gets errors that have no sender. */
     public KeyringCommands(
-        final Keyring keyring, final KeyOrigin origin, final AtomicBuffer answers, final ErrorHandler errorHandler)
+        final Keyring keyring, final InitialKeys origin, final AtomicBuffer answers, final ErrorHandler errorHandler)
     {
         this(keyring, origin, answers, errorHandler, source -> source.read(origin.clusterName()));
     }
 
     KeyringCommands(
         final Keyring keyring,
-        final KeyOrigin origin,
+        final InitialKeys origin,
         final AtomicBuffer answers,
         final ErrorHandler errorHandler,
         final KeyLoader.KeyReader reader)

@@ -1,14 +1,14 @@
 package io.hearsay.internal.keys;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.ArrayList;
 import java.util.List;
 
-import io.hearsay.internal.crypto.Algorithm;
-import io.hearsay.internal.crypto.KeyringEntry;
+import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.crypto.protection.KeyringEntry;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * Answer to a command: the keyring's entries after it, or the reason of a refusal, else null. It is in the broadcast

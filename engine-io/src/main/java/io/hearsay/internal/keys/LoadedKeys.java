@@ -2,7 +2,7 @@ package io.hearsay.internal.keys;
 
 import java.util.List;
 
-import io.hearsay.internal.crypto.ClusterKey;
+import io.hearsay.internal.crypto.keys.ClusterKey;
 
 /** Result of a {@link KeyLoader}: a key or null for each source, or a failure. Closing it overwrites the keys. */
 record LoadedKeys(long correlationId, List<KeySource> sources, List<ClusterKey> keys, String failure)

@@ -10,12 +10,12 @@ import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.spi.SenderKeys;
-import io.hearsay.internal.crypto.NodeKeys;
 import io.hearsay.internal.crypto.identity.Handshakes;
 import io.hearsay.internal.crypto.identity.Identity;
 import io.hearsay.internal.crypto.identity.MacVector;
 import io.hearsay.internal.crypto.identity.TrustFile;
 import io.hearsay.internal.crypto.identity.TrustList;
+import io.hearsay.internal.crypto.protection.NodeKeys;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 import org.agrona.CloseHelper;

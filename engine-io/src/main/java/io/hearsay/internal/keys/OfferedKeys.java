@@ -3,7 +3,7 @@ package io.hearsay.internal.keys;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-import io.hearsay.internal.crypto.ClusterKey;
+import io.hearsay.internal.crypto.keys.ClusterKey;
 
 /** Keys that wait for the command that adds them, by its correlation id. Any thread; a taker closes its key. */
 public final class OfferedKeys implements AutoCloseable

@@ -1,7 +1,5 @@
 package io.hearsay.internal.keys;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -10,9 +8,11 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-import io.hearsay.internal.crypto.ClusterKey;
-import io.hearsay.internal.crypto.Passphrase;
-import io.hearsay.internal.crypto.SecretFile;
+import io.hearsay.internal.crypto.keys.ClusterKey;
+import io.hearsay.internal.crypto.keys.Passphrase;
+import io.hearsay.internal.crypto.keys.SecretFile;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * Reads a file whose first line is a passphrase, accessible by its owner only. No exception repeats its contents, and

@@ -1,7 +1,5 @@
 package io.hearsay.internal.shm;
 
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-import io.hearsay.internal.crypto.PathCheck;
+import io.hearsay.internal.crypto.keys.PathCheck;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 /** The directory of one live engine, locked until its agent ends. That of a dead engine is taken over at once. */
 public final class EngineDirectory implements AutoCloseable

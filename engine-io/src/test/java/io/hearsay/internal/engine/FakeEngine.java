@@ -13,11 +13,11 @@ import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.wire.BatchFlyweight;
-import io.hearsay.internal.crypto.Algorithm;
-import io.hearsay.internal.crypto.ClusterProtection;
-import io.hearsay.internal.crypto.Keyring;
+import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.crypto.protection.ClusterProtection;
+import io.hearsay.internal.crypto.protection.Keyring;
 import io.hearsay.internal.host.Host;
-import io.hearsay.internal.keys.KeyOrigin;
+import io.hearsay.internal.keys.InitialKeys;
 import io.hearsay.internal.keys.KeyringCommands;
 import io.hearsay.internal.keys.OfferedKeys;
 import io.hearsay.internal.shm.EngineDirectory;
@@ -92,7 +92,7 @@ public final class FakeEngine implements Agent
         final CounterReader counterReader = new CounterReader(counters, EngineStatus.of(file));
         final EngineErrors log = new EngineErrors(file.errorLog(), counterReader, errors::add);
         final KeyringCommands keys = new KeyringCommands(
-            keyring, new KeyOrigin("", Map.of()), file.responses(), log);
+            keyring, new InitialKeys("", Map.of()), file.responses(), log);
         offeredKeys = keys.offered();
         resources = new EngineResources(
             directory,

@@ -20,9 +20,9 @@ import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.testing.TestMembers;
-import io.hearsay.internal.crypto.ClusterKey;
-import io.hearsay.internal.crypto.ClusterProtection;
-import io.hearsay.internal.keys.KeyOrigin;
+import io.hearsay.internal.crypto.keys.ClusterKey;
+import io.hearsay.internal.crypto.protection.ClusterProtection;
+import io.hearsay.internal.keys.InitialKeys;
 import io.hearsay.internal.keys.KeyringCommands;
 import io.hearsay.internal.shm.ClientFile;
 import io.hearsay.internal.shm.ClientFileDescriptor;
@@ -80,7 +80,7 @@ final class FuzzedEngine
                 counters, log), TestMembers.LOCAL);
             final KeyringCommands keys = new KeyringCommands(
                 new ClusterProtection().key(ClusterKey.take(new byte[ClusterKey.LENGTH])).build(),
-                new KeyOrigin("", Map.of()), file.responses(), log);
+                new InitialKeys("", Map.of()), file.responses(), log);
             agent = new EngineAgent(
                 new EngineResources(
                     claimed, file, counters, counterReader, log, clock, null, null, null, 0),

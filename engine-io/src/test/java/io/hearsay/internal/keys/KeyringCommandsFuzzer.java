@@ -1,10 +1,5 @@
 package io.hearsay.internal.keys;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -13,16 +8,21 @@ import java.util.Map;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.hearsay.internal.core.testing.FuzzBytes;
-import io.hearsay.internal.crypto.Algorithm;
-import io.hearsay.internal.crypto.ClusterKey;
-import io.hearsay.internal.crypto.ClusterProtection;
-import io.hearsay.internal.crypto.Keyring;
-import io.hearsay.internal.crypto.KeyringEntry;
+import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.crypto.keys.ClusterKey;
+import io.hearsay.internal.crypto.protection.ClusterProtection;
+import io.hearsay.internal.crypto.protection.Keyring;
+import io.hearsay.internal.crypto.protection.KeyringEntry;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.broadcast.BroadcastBufferDescriptor;
 import org.agrona.concurrent.broadcast.BroadcastReceiver;
 import org.agrona.concurrent.broadcast.CopyBroadcastReceiver;
 import org.junit.jupiter.params.provider.MethodSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Arbitrary commands to the keyring: each that is long enough to name its sender is answered once, the ring always
@@ -46,7 +46,7 @@ class KeyringCommandsFuzzer
         final Keyring keyring =
             new ClusterProtection().key(ClusterKey.take(new byte[ClusterKey.LENGTH])).build();
         final KeyringCommands commands = new KeyringCommands(
-            keyring, new KeyOrigin("", Map.of()), BUFFER, errors::add);
+            keyring, new InitialKeys("", Map.of()), BUFFER, errors::add);
         final CopyBroadcastReceiver receiver =
             new CopyBroadcastReceiver(new BroadcastReceiver(BUFFER), KeyringResponse.MAX_LENGTH);
         answered = 0;

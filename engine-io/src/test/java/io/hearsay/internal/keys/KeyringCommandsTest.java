@@ -1,12 +1,5 @@
 package io.hearsay.internal.keys;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -21,11 +14,11 @@ import java.util.concurrent.CountDownLatch;
 
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.testing.Seeded;
-import io.hearsay.internal.crypto.Algorithm;
-import io.hearsay.internal.crypto.ClusterKey;
-import io.hearsay.internal.crypto.ClusterProtection;
-import io.hearsay.internal.crypto.Keyring;
-import io.hearsay.internal.crypto.KeyringEntry;
+import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.crypto.keys.ClusterKey;
+import io.hearsay.internal.crypto.protection.ClusterProtection;
+import io.hearsay.internal.crypto.protection.Keyring;
+import io.hearsay.internal.crypto.protection.KeyringEntry;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.broadcast.BroadcastBufferDescriptor;
 import org.agrona.concurrent.broadcast.BroadcastReceiver;
@@ -33,6 +26,13 @@ import org.agrona.concurrent.broadcast.CopyBroadcastReceiver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Timeout(60)
 class KeyringCommandsTest
@@ -84,7 +84,7 @@ class KeyringCommandsTest
     {
         return new KeyringCommands(
             ring,
-            new KeyOrigin("", Map.of(FIRST, id(1))),
+            new InitialKeys("", Map.of(FIRST, id(1))),
             buffer,
             errors::add,
             reader);

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.hearsay.internal.crypto.ClusterKey;
-import io.hearsay.internal.crypto.KeyFile;
+import io.hearsay.internal.crypto.keys.ClusterKey;
+import io.hearsay.internal.crypto.keys.KeyFile;
 import io.hearsay.internal.shm.FuzzedFile;
 import org.junit.jupiter.params.provider.MethodSource;
 

@@ -9,9 +9,9 @@ import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.testing.MemoryFootprint;
 import io.hearsay.internal.core.testing.MemoryGrowth;
 import io.hearsay.internal.core.wire.PacketFlyweight;
-import io.hearsay.internal.crypto.Algorithm;
-import io.hearsay.internal.crypto.ClusterKey;
-import io.hearsay.internal.crypto.ClusterProtection;
+import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.crypto.keys.ClusterKey;
+import io.hearsay.internal.crypto.protection.ClusterProtection;
 import io.hearsay.perf.rig.Results;
 import org.agrona.concurrent.UnsafeBuffer;
 

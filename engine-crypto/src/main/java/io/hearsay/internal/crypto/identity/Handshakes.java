@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
 import io.hearsay.internal.core.ids.SecretHash;
 import io.hearsay.internal.core.spi.SenderKeys;
 import io.hearsay.internal.core.wire.KeyFlyweight;
-import io.hearsay.internal.crypto.NodeKeys;
+import io.hearsay.internal.crypto.protection.NodeKeys;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 

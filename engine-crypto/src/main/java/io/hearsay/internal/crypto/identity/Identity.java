@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 
-import io.hearsay.internal.crypto.KeyFile;
+import io.hearsay.internal.crypto.keys.KeyFile;
 import org.bouncycastle.math.ec.rfc7748.X25519;
 
 /**
@@ -57,7 +57,7 @@ public final class Identity implements AutoCloseable
      * @throws InvalidKeyException   if the secret would be zero whatever the private key is.
      * @throws IllegalStateException if this is closed.
      */
-    public byte[] agree(final byte[] otherPublicKey) throws InvalidKeyException
+    byte[] agree(final byte[] otherPublicKey) throws InvalidKeyException
     {
         if (isClosed)
         {
@@ -69,7 +69,7 @@ public final class Identity implements AutoCloseable
     }
 
     /** As {@link #agree}, and remembers the secret, since handshakes and proofs need it again. */
-    public byte[] agreeWithMember(final byte[] memberKey) throws InvalidKeyException
+    byte[] agreeWithMember(final byte[] memberKey) throws InvalidKeyException
     {
         final byte[] secret = agree(memberKey);
         memberSecrets.putIfAbsent(ByteBuffer.wrap(memberKey.clone()), secret.clone());

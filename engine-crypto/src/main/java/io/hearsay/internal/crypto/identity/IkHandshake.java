@@ -20,12 +20,12 @@ import javax.crypto.Cipher;
  * </pre>
  * The responder compares {@link #remoteKey()} with its list before it answers.
  */
-public final class IkHandshake implements AutoCloseable
+final class IkHandshake implements AutoCloseable
 {
     /** By how much the first message is longer than its payload. */
-    public static final int REQUEST_OVERHEAD = 2 * Identity.KEY_LENGTH + 2 * SymmetricState.TAG_LENGTH;
+    static final int REQUEST_OVERHEAD = 2 * Identity.KEY_LENGTH + 2 * SymmetricState.TAG_LENGTH;
     /** By how much the second message is longer than its payload. */
-    public static final int RESPONSE_OVERHEAD = Identity.KEY_LENGTH + SymmetricState.TAG_LENGTH;
+    static final int RESPONSE_OVERHEAD = Identity.KEY_LENGTH + SymmetricState.TAG_LENGTH;
     private static final String PROTOCOL = "Noise_IKpsk2_25519_ChaChaPoly_SHA256";
 
     private final boolean isInitiator;
@@ -54,7 +54,7 @@ public final class IkHandshake implements AutoCloseable
     }
 
     /** @param prologue what both sides know already and must agree on. */
-    public static IkHandshake initiator(
+    static IkHandshake initiator(
         final Identity identity,
         final byte[] responderKey,
         final byte[] preSharedKey,
@@ -68,7 +68,7 @@ public final class IkHandshake implements AutoCloseable
     }
 
     /** @param prologue what both sides know already and must agree on. */
-    public static IkHandshake responder(
+    static IkHandshake responder(
         final Identity identity, final byte[] preSharedKey, final byte[] prologue, final RandomGenerator random)
     {
         return new IkHandshake(identity, identity.publicKey(), preSharedKey, prologue, random, false);
@@ -79,7 +79,7 @@ public final class IkHandshake implements AutoCloseable
      *
      * @throws IllegalArgumentException if the initiator was given a public key that nobody can own.
      */
-    public byte[] write(final byte[] payload)
+    byte[] write(final byte[] payload)
     {
         if (ephemeral != null || !isInitiator && remoteEphemeral == null)
         {
@@ -121,7 +121,7 @@ public final class IkHandshake implements AutoCloseable
      * Reads the other side's message and returns its payload, or null if it is not authentic. Such a message changes
      * nothing: the genuine one can still follow.
      */
-    public byte[] read(final byte[] message)
+    byte[] read(final byte[] message)
     {
         if (isInitiator ? ephemeral == null : remoteEphemeral != null)
         {
@@ -173,7 +173,7 @@ public final class IkHandshake implements AutoCloseable
     }
 
     /** Writes the initiator's first transport message, after it has read the answer. */
-    public byte[] writeLast(final byte[] payload)
+    byte[] writeLast(final byte[] payload)
     {
         try
         {
@@ -187,7 +187,7 @@ public final class IkHandshake implements AutoCloseable
     }
 
     /** Reads the initiator's first transport message, and returns null if it is not authentic: see {@link #read}. */
-    public byte[] readLast(final byte[] message)
+    byte[] readLast(final byte[] message)
     {
         final SymmetricState last = state.copy();
         try
@@ -220,7 +220,7 @@ public final class IkHandshake implements AutoCloseable
     }
 
     /** The other node's public key; at the responder null until it has read an authentic message. */
-    public byte[] remoteKey()
+    byte[] remoteKey()
     {
         return remoteKey == null ? null : remoteKey.clone();
     }

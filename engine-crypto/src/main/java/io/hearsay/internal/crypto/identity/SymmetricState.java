@@ -1,17 +1,16 @@
 package io.hearsay.internal.crypto.identity;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
-
 import javax.crypto.Cipher;
 import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-import io.hearsay.internal.crypto.HkdfSha256;
-import io.hearsay.internal.crypto.JdkCrypto;
+import io.hearsay.internal.crypto.cipher.HkdfSha256;
+import io.hearsay.internal.crypto.cipher.JdkCrypto;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
 
 /**
  * The SymmetricState of Noise (revision 34, §5.2) with SHA-256 and ChaCha20-Poly1305. Each key here seals one text, so

@@ -1,7 +1,5 @@
 package io.hearsay.internal.crypto.identity;
 
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -12,7 +10,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.text.ParseException;
 
-import io.hearsay.internal.crypto.PathCheck;
+import io.hearsay.internal.crypto.keys.PathCheck;
+
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
 /**
  * File with a {@link TrustList}. Everybody may read it, but a node takes its operator from it, so only this user and

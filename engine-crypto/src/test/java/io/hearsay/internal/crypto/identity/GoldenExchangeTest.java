@@ -1,10 +1,5 @@
 package io.hearsay.internal.crypto.identity;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -17,10 +12,15 @@ import java.util.random.RandomGenerator;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.wire.KeyFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
-import io.hearsay.internal.crypto.ClusterKey;
-import io.hearsay.internal.crypto.ClusterProtection;
+import io.hearsay.internal.crypto.keys.ClusterKey;
+import io.hearsay.internal.crypto.protection.ClusterProtection;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Two nodes exchange their keys by the same bytes as another implementation. */
 class GoldenExchangeTest
@@ -120,7 +120,7 @@ class GoldenExchangeTest
 
     private void read() throws IOException
     {
-        try (InputStream in = ClusterKey.class.getResourceAsStream("golden/exchange-1.txt"))
+        try (InputStream in = ClusterKey.class.getResourceAsStream("/io/hearsay/internal/crypto/golden/exchange-1.txt"))
         {
             String prefix = "";
             for (final String line : new String(in.readAllBytes(), US_ASCII).split("\n"))

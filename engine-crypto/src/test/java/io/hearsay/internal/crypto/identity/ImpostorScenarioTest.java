@@ -9,8 +9,8 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.wire.KeyFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
-import io.hearsay.internal.crypto.ClusterKey;
-import io.hearsay.internal.crypto.ClusterProtection;
+import io.hearsay.internal.crypto.keys.ClusterKey;
+import io.hearsay.internal.crypto.protection.ClusterProtection;
 import io.hearsay.internal.simnet.NetworkEvent;
 import io.hearsay.internal.simnet.SimulatedClock;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
@@ -29,12 +29,12 @@ class ImpostorScenarioTest
     private static final String THIEF = "10.9.9.9:9";
 
     private final Identity stranger = Identity.generate(new Random(7));
-    private final OperatorKey strangersOperator = new OperatorKey(MemberCluster.bytes(5));
+    private final OperatorKey strangersOperator = new OperatorKey(IdentityCluster.bytes(5));
 
     @Test
     void shouldNotHearANodeThatHasTheClustersKeyAlone()
     {
-        try (MemberCluster cluster = new MemberCluster(1, 3))
+        try (IdentityCluster cluster = new IdentityCluster(1, 3))
         {
             cluster.nodes.start(3).run(50 * MS_NS);
             TrustList forged = TrustList.create(strangersOperator);
@@ -49,7 +49,7 @@ class ImpostorScenarioTest
     @Test
     void shouldNotHearANodeThatClaimsTheNumberOfAnotherMember()
     {
-        try (MemberCluster cluster = new MemberCluster(2, 4))
+        try (IdentityCluster cluster = new IdentityCluster(2, 4))
         {
             cluster.nodes.start(3).run(50 * MS_NS);
             final TrustList forged = TrustList.create(strangersOperator)
@@ -61,7 +61,7 @@ class ImpostorScenarioTest
     }
 
     /** It gets nothing but key exchanges, which it cannot answer, and nobody notices. */
-    private static void assertSilence(final MemberCluster cluster, final SimulatedNode impostor)
+    private static void assertSilence(final IdentityCluster cluster, final SimulatedNode impostor)
     {
         final List<String> sentTo = new ArrayList<>();
         cluster.nodes.network().observer((nowNs, event, from, to, packet) ->
@@ -95,7 +95,7 @@ class ImpostorScenarioTest
     @Test
     void shouldTakeANewIdForAClonedMachine()
     {
-        try (MemberCluster cluster = new MemberCluster(3, 3))
+        try (IdentityCluster cluster = new IdentityCluster(3, 3))
         {
             cluster.nodes.start(3).run(50 * MS_NS);
             final long id = cluster.nodes.node(0).agent().nodeId();
@@ -111,7 +111,7 @@ class ImpostorScenarioTest
     @Test
     void shouldNotTakeBackAnOldList()
     {
-        try (MemberCluster cluster = new MemberCluster(4, 4))
+        try (IdentityCluster cluster = new IdentityCluster(4, 4))
         {
             final TrustList old = cluster.list;
             cluster.nodes.start(3).run(50 * MS_NS);
@@ -130,8 +130,8 @@ class ImpostorScenarioTest
     @Test
     void shouldNotTakeItsOwnQuestionForThatOfAClone()
     {
-        try (MemberCluster cluster = new MemberCluster(5, 2);
-            ClusterKey key = ClusterKey.take(MemberCluster.bytes(1));
+        try (IdentityCluster cluster = new IdentityCluster(5, 2);
+            ClusterKey key = ClusterKey.take(IdentityCluster.bytes(1));
             PacketProtection thief = new ClusterProtection().key(key).build())
         {
             cluster.nodes.start(2).run(50 * MS_NS);
@@ -171,7 +171,7 @@ class ImpostorScenarioTest
     }
 
     private static void inject(
-        final MemberCluster cluster,
+        final IdentityCluster cluster,
         final PacketProtection thief,
         final SimulatedNode victim,
         final UnsafeBuffer packet,
@@ -182,7 +182,7 @@ class ImpostorScenarioTest
     }
 
     private static void inject(
-        final MemberCluster cluster,
+        final IdentityCluster cluster,
         final PacketProtection thief,
         final String from,
         final long sender,
@@ -202,8 +202,8 @@ class ImpostorScenarioTest
     @Test
     void shouldGoOnWhateverAThiefSends()
     {
-        try (MemberCluster cluster = new MemberCluster(6, 4);
-            ClusterKey key = ClusterKey.take(MemberCluster.bytes(1));
+        try (IdentityCluster cluster = new IdentityCluster(6, 4);
+            ClusterKey key = ClusterKey.take(IdentityCluster.bytes(1));
             PacketProtection thief = new ClusterProtection().key(key).build())
         {
             cluster.nodes.start(3).run(50 * MS_NS);

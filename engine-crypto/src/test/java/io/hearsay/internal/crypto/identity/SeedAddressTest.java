@@ -15,7 +15,7 @@ class SeedAddressTest
     @Test
     void shouldJoinThroughASecondAddressAndListOnePeer()
     {
-        try (MemberCluster members = new MemberCluster(1, 2))
+        try (IdentityCluster members = new IdentityCluster(1, 2))
         {
             final SimulatedCluster cluster = members.nodes.dutyCycle(MS_NS).start(2);
             SecondAddress.assign(cluster.node(0));
@@ -32,7 +32,7 @@ class SeedAddressTest
     @Test
     void shouldConfirmWhenTheNodeIsItsOnlySeed()
     {
-        try (MemberCluster members = new MemberCluster(2, 2))
+        try (IdentityCluster members = new IdentityCluster(2, 2))
         {
             final SimulatedClient client = members.nodes.start(1).node(0).client();
 

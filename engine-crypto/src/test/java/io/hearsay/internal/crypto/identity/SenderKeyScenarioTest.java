@@ -20,7 +20,7 @@ class SenderKeyScenarioTest
     @Test
     void shouldMeetWithinAFewRoundTrips()
     {
-        try (MemberCluster cluster = new MemberCluster(1, 2))
+        try (IdentityCluster cluster = new IdentityCluster(1, 2))
         {
             cluster.nodes.start(2);
             final long tookNs = cluster.nodes.runUntil(
@@ -39,7 +39,7 @@ class SenderKeyScenarioTest
     {
         for (int seed = 1; seed <= 20; seed++)
         {
-            try (MemberCluster cluster = new MemberCluster(seed, 3))
+            try (IdentityCluster cluster = new IdentityCluster(seed, 3))
             {
                 cluster.nodes.link(SimulatedLink.LAN.withLoss(0.2)).start(3);
                 cluster.nodes.runUntil(
@@ -57,7 +57,7 @@ class SenderKeyScenarioTest
     @Test
     void shouldMeetByOneHandshakeForEachPairWhenManyStartAtOnce()
     {
-        try (MemberCluster cluster = new MemberCluster(1, 32))
+        try (IdentityCluster cluster = new IdentityCluster(1, 32))
         {
             final int[] stepCount = new int[1];
             cluster.workers = () -> new SlowWorker(cluster.nodes.network(), MS_NS, stepCount);
@@ -74,7 +74,7 @@ class SenderKeyScenarioTest
     @Test
     void shouldChangeKeysEachHourUnnoticed()
     {
-        try (MemberCluster cluster = new MemberCluster(1, 3))
+        try (IdentityCluster cluster = new IdentityCluster(1, 3))
         {
             cluster.nodes.dutyCycle(100 * MS_NS).start(3);
             cluster.nodes.run(3_599 * SECOND_NS);
@@ -99,7 +99,7 @@ class SenderKeyScenarioTest
     @Test
     void shouldRemoveAMemberUnnoticedByAllOthers()
     {
-        try (MemberCluster cluster = new MemberCluster(1, 5))
+        try (IdentityCluster cluster = new IdentityCluster(1, 5))
         {
             cluster.nodes.start(5);
             final String removed = cluster.nodes.node(4).address();

@@ -8,7 +8,7 @@ import java.time.ZoneId;
 import java.util.function.Function;
 
 import io.hearsay.History;
-import io.hearsay.internal.crypto.Algorithm;
+import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.shm.FileFailure;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

@@ -6,9 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 
-import io.hearsay.internal.crypto.KeyFile;
 import io.hearsay.internal.crypto.identity.Identity;
 import io.hearsay.internal.crypto.identity.TrustList;
+import io.hearsay.internal.crypto.keys.KeyFile;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;

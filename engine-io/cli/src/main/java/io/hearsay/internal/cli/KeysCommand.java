@@ -10,7 +10,7 @@ import java.util.concurrent.Callable;
 import io.hearsay.EngineControl;
 import io.hearsay.KeyStatus;
 import io.hearsay.internal.core.config.EngineProperty;
-import io.hearsay.internal.crypto.ClusterKey;
+import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.keys.KeySource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,15 +1,15 @@
 package io.hearsay.internal.cli;
 
+import java.util.List;
+
+import io.hearsay.KeyStatus;
+import io.hearsay.internal.crypto.cipher.Algorithm;
+import org.junit.jupiter.api.Test;
+
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import java.util.List;
-
-import io.hearsay.KeyStatus;
-import io.hearsay.internal.crypto.Algorithm;
-import org.junit.jupiter.api.Test;
 
 class KeyringViewTest
 {

@@ -11,7 +11,7 @@ import java.util.List;
 import io.hearsay.ChildJvm;
 import io.hearsay.EngineControl;
 import io.hearsay.GossipEngine;
-import io.hearsay.internal.crypto.KeyFile;
+import io.hearsay.internal.crypto.keys.KeyFile;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

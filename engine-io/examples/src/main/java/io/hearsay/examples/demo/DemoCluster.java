@@ -13,7 +13,7 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 import io.hearsay.GossipEngine;
-import io.hearsay.internal.crypto.KeyFile;
+import io.hearsay.internal.crypto.keys.KeyFile;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.BackoffIdleStrategy;

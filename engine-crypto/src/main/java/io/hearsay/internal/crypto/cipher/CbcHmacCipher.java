@@ -1,0 +1,180 @@
+package io.hearsay.internal.crypto.cipher;
+
+import java.util.Arrays;
+
+import org.agrona.MutableDirectBuffer;
+
+import static io.hearsay.internal.crypto.cipher.AesBlocks.BLOCK_LENGTH;
+
+/**
+ * AES-256-CBC with PKCS#7 padding (RFC 5652 §6.3), then HMAC-SHA-256 truncated to 128 bits over associated data and
+ * ciphertext (encrypt-then-MAC). A key is {@code K_enc ‖ K_mac ‖ K_iv}. The initialisation vector is
+ * {@code AES-ECB(K_iv, nonce ‖ 00000001)}, so it is unpredictable without the key, and is not sent. The tag covers it
+ * as long as the associated data contains the nonce, as a header does with its packet number.
+ * <p>
+ * The tag is verified before anything is deciphered, so there is no padding oracle: only a holder of the key can
+ * combine invalid padding with a valid tag.
+ * <p>
+ * A sealed body consists of at least one block of padding and the tag: at least 32 bytes, and at most 32 more than the
+ * clear body.
+ * <p>
+ * The JDK uses the processor's instructions; BouncyCastle in Java takes four times as long for 64 bytes and seven times
+ * for 1 400. Nothing here allocates ({@link CbcBlocks}, {@link HmacSha256}). Sealing takes twice as long as opening,
+ * since CBC cannot encipher blocks in parallel.
+ */
+final class CbcHmacCipher implements PacketCipher
+{
+    static final int TAG_LENGTH = 16;
+    private static final int AES_KEY_LENGTH = 32;
+    private static final int MAC_KEY_OFFSET = AES_KEY_LENGTH;
+    private static final int MAC_KEY_LENGTH = 32;
+    private static final int VECTOR_KEY_OFFSET = MAC_KEY_OFFSET + MAC_KEY_LENGTH;
+    private static final int KEY_LENGTH = VECTOR_KEY_OFFSET + AES_KEY_LENGTH;
+    private static final int VECTOR_COUNTER = 1;
+
+    private final byte[] source;
+    private final byte[] target;
+    private final boolean opens;
+    private final CbcBlocks blocks;
+    private final HmacSha256 mac = new HmacSha256();
+    private final AesBlocks vectors = AesBlocks.encipher();
+    private long vectorHigh;
+    private long vectorLow;
+
+    /** @param opens whether this cipher opens packets or seals them. It cannot do both. */
+    CbcHmacCipher(final PacketScratch scratch, final boolean opens)
+    {
+        this.source = scratch.source();
+        this.target = scratch.target();
+        this.opens = opens;
+        this.blocks = new CbcBlocks(opens);
+    }
+
+    @Override
+    public void init(final byte[] key)
+    {
+        blocks.init(key, AES_KEY_LENGTH);
+        mac.init(key, MAC_KEY_OFFSET, MAC_KEY_LENGTH);
+        final byte[] vectorKey = Arrays.copyOfRange(key, VECTOR_KEY_OFFSET, KEY_LENGTH);
+        vectors.init(vectorKey, AES_KEY_LENGTH);
+        Arrays.fill(vectorKey, (byte)0);
+    }
+
+    @Override
+    public void wipe()
+    {
+        init(new byte[KEY_LENGTH]);
+        mac.wipe();
+        vectorHigh = 0;
+        vectorLow = 0;
+    }
+
+    @Override
+    public int seal(
+        final int nonceHigh,
+        final long nonceLow,
+        final MutableDirectBuffer packet,
+        final int offset,
+        final int aadLength,
+        final int bodyLength)
+    {
+        if (opens)
+        {
+            throw new IllegalStateException("this cipher opens packets");
+        }
+
+        final int padding = BLOCK_LENGTH - bodyLength % BLOCK_LENGTH;
+        final int paddedLength = bodyLength + padding;
+        final int tagAt = aadLength + paddedLength;
+        initVector(nonceHigh, nonceLow, 0);
+        packet.getBytes(offset, target, 0, aadLength);
+        packet.getBytes(offset + aadLength, source, 0, bodyLength);
+        Arrays.fill(source, bodyLength, paddedLength, (byte)padding);
+
+        blocks.encipher(vectorHigh, vectorLow, source, 0, paddedLength, target, aadLength);
+        System.arraycopy(mac.compute(target, 0, tagAt), 0, target, tagAt, TAG_LENGTH);
+        packet.putBytes(offset + aadLength, target, aadLength, paddedLength + TAG_LENGTH);
+        return paddedLength + TAG_LENGTH;
+    }
+
+    @Override
+    public int open(
+        final int nonceHigh,
+        final long nonceLow,
+        final MutableDirectBuffer packet,
+        final int offset,
+        final int aadLength,
+        final int sealedLength)
+    {
+        if (!opens)
+        {
+            throw new IllegalStateException("this cipher seals packets");
+        }
+
+        final int paddedLength = sealedLength - TAG_LENGTH;
+        if (paddedLength < BLOCK_LENGTH || paddedLength % BLOCK_LENGTH != 0)
+        {
+            return NOT_AUTHENTIC;
+        }
+
+        final int tagAt = aadLength + paddedLength;
+        packet.getBytes(offset, source, 0, tagAt + TAG_LENGTH);
+        if (differs(mac.compute(source, 0, tagAt), source, tagAt))
+        {
+            return NOT_AUTHENTIC;
+        }
+
+        initVector(nonceHigh, nonceLow, tagAt);
+        blocks.decipher(vectorHigh, vectorLow, source, aadLength, paddedLength, target, 0);
+        final int bodyLength = unpaddedLength(paddedLength);
+        if (bodyLength < 0)
+        {
+            return NOT_AUTHENTIC;
+        }
+
+        packet.putBytes(offset + aadLength, target, 0, bodyLength);
+        return bodyLength;
+    }
+
+    /**
+     * Computes the initialisation vector.
+     *
+     * @param free offset of a block in the source that may be overwritten, like the first one of the target.
+     */
+    private void initVector(final int nonceHigh, final long nonceLow, final int free)
+    {
+        final long high = (long)nonceHigh << Integer.SIZE | nonceLow >>> Integer.SIZE;
+        final long low = nonceLow << Integer.SIZE | VECTOR_COUNTER;
+        Lanes.put(source, free, Long.reverseBytes(high), Long.reverseBytes(low));
+        vectors.transform(source, free, BLOCK_LENGTH, target, 0);
+        vectorHigh = Lanes.high(target, 0);
+        vectorLow = Lanes.low(target, 0);
+    }
+
+    /** Length of the body in the target without its padding, or {@link #NOT_AUTHENTIC} if that is invalid. */
+    private int unpaddedLength(final int paddedLength)
+    {
+        final int padding = target[paddedLength - 1];
+        if (padding < 1 || padding > BLOCK_LENGTH)
+        {
+            return NOT_AUTHENTIC;
+        }
+        for (int i = paddedLength - padding; i < paddedLength; i++)
+        {
+            if (target[i] != padding)
+            {
+                return NOT_AUTHENTIC;
+            }
+        }
+
+        return paddedLength - padding;
+    }
+
+    /** Compares all bits of two tags, in constant time. */
+    private static boolean differs(final byte[] computed, final byte[] received, final int at)
+    {
+        final long high = Lanes.high(computed, 0) ^ Lanes.high(received, at);
+        final long low = Lanes.low(computed, 0) ^ Lanes.low(received, at);
+        return (high | low) != 0;
+    }
+}

@@ -1,0 +1,72 @@
+package io.hearsay.internal.crypto.cipher;
+
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.Provider;
+import java.security.Security;
+import java.security.spec.AlgorithmParameterSpec;
+
+import javax.crypto.Cipher;
+
+/**
+ * Ciphers and digests of the JDK's own providers, if present, whatever else is installed in front of them: other
+ * providers may ignore the processor's instructions, allocate more, or return plaintext before its tag is verified.
+ */
+public final class JdkCrypto
+{
+    private static final Provider CIPHERS = Security.getProvider("SunJCE");
+    private static final Provider DIGESTS = Security.getProvider("SUN");
+
+    private JdkCrypto()
+    {
+    }
+
+    public static Cipher newCipher(final String transformation)
+    {
+        try
+        {
+            return CIPHERS == null ? Cipher.getInstance(transformation) : Cipher.getInstance(transformation, CIPHERS);
+        }
+        catch (final GeneralSecurityException ex)
+        {
+            throw new IllegalStateException("this JVM has no " + transformation, ex);
+        }
+    }
+
+    /** Initialises a cipher with an AES key, and leaves no other copy of the key. */
+    static void initAes(
+        final Cipher cipher,
+        final int mode,
+        final byte[] key,
+        final int length,
+        final AlgorithmParameterSpec params)
+    {
+        final WipeableKey secret = new WipeableKey("AES", length);
+        secret.set(key);
+        try
+        {
+            cipher.init(mode, secret, params);
+        }
+        catch (final GeneralSecurityException ex)
+        {
+            throw new IllegalStateException("this JVM refuses AES keys of " + length + " bytes", ex);
+        }
+        finally
+        {
+            secret.wipe();
+        }
+    }
+
+    public static MessageDigest newDigest(final String algorithm)
+    {
+        try
+        {
+            return DIGESTS == null ?
+                MessageDigest.getInstance(algorithm) : MessageDigest.getInstance(algorithm, DIGESTS);
+        }
+        catch (final GeneralSecurityException ex)
+        {
+            throw new IllegalStateException("this JVM has no " + algorithm, ex);
+        }
+    }
+}

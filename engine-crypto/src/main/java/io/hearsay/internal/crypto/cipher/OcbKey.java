@@ -1,0 +1,61 @@
+package io.hearsay.internal.crypto.cipher;
+
+import java.util.Arrays;
+
+/** Values that OCB precomputes for a key (RFC 7253 §4.1): L_*, L_$ and L_0 … L_11, each as two {@link Lanes lanes}. */
+final class OcbKey
+{
+    /** L_0 … L_11 cover 4 095 blocks (64 KiB), more than any datagram has. */
+    private static final int COUNT = 12;
+
+    private static final int REDUCTION = 0x87;
+
+    long starHigh;
+    long starLow;
+    long dollarHigh;
+    long dollarLow;
+
+    /** L_i: first lane at 2 i, second lane at 2 i + 1. */
+    final long[] table = new long[2 * COUNT];
+
+    /** Computes all values from the lanes of L_* = ENCIPHER(K, zeros). */
+    void init(final long high, final long low)
+    {
+        starHigh = high;
+        starLow = low;
+        // doubling is defined for big-endian numbers
+        long lastHigh = Long.reverseBytes(high);
+        long lastLow = Long.reverseBytes(low);
+        for (int i = -2; i < table.length; i += 2)
+        {
+            final long carry = lastHigh >> 63;
+            lastHigh = lastHigh << 1 | lastLow >>> 63;
+            lastLow = lastLow << 1 ^ (REDUCTION & carry);
+            if (i < 0)
+            {
+                dollarHigh = Long.reverseBytes(lastHigh);
+                dollarLow = Long.reverseBytes(lastLow);
+            }
+            else
+            {
+                table[i] = Long.reverseBytes(lastHigh);
+                table[i + 1] = Long.reverseBytes(lastLow);
+            }
+        }
+    }
+
+    void wipe()
+    {
+        starHigh = 0;
+        starLow = 0;
+        dollarHigh = 0;
+        dollarLow = 0;
+        Arrays.fill(table, 0);
+    }
+
+    /** Index in {@link #table} of L_ntz(i) for the i-th block, counted from 1. */
+    static int index(final int block)
+    {
+        return Integer.numberOfTrailingZeros(block) << 1;
+    }
+}

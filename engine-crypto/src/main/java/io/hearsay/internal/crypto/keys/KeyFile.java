@@ -1,0 +1,159 @@
+package io.hearsay.internal.crypto.keys;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Arrays;
+
+/**
+ * File with a secret of 32 bytes, such as a {@link ClusterKey}: 64 hexadecimal digits and a newline, readable by its
+ * owner only. Error messages never contain what a file holds.
+ */
+public final class KeyFile
+{
+    private static final int DIGITS = 2 * ClusterKey.LENGTH;
+    private static final int MAX_LENGTH = 4_096;
+    private static final byte[] DIGIT_OF = "0123456789abcdef".getBytes(US_ASCII);
+
+    private KeyFile()
+    {
+    }
+
+    public static ClusterKey read(final Path file) throws IOException
+    {
+        return ClusterKey.take(readBytes(file));
+    }
+
+    /** Reads the {@link ClusterKey#LENGTH} bytes of a key for another purpose. The caller overwrites them. */
+    public static byte[] readBytes(final Path file) throws IOException
+    {
+        final byte[] text = SecretFile.read(file, MAX_LENGTH, "key file");
+        final byte[] key = new byte[ClusterKey.LENGTH];
+        try
+        {
+            if (!parse(text, key))
+            {
+                Arrays.fill(key, (byte)0);
+                throw new FileSystemException(
+                    file.toString(),
+                    null,
+                    "is not a key file: it must contain " + DIGITS + " hexadecimal digits and a newline");
+            }
+            return key;
+        }
+        finally
+        {
+            Arrays.fill(text, (byte)0);
+        }
+    }
+
+    /**
+     * Writes a new random key to a new file. The file appears complete or not at all. An existing one is never changed.
+     */
+    public static void generate(final Path file) throws IOException
+    {
+        final byte[] key = new byte[ClusterKey.LENGTH];
+        new SecureRandom().nextBytes(key);
+        final byte[] text = format(key);
+        final Path draft = Files.createTempFile(
+            file.toAbsolutePath().getParent(), ".hearsay-key", null, PathCheck.ownerOnly(file, "rw-------"));
+        try
+        {
+            write(draft, text);
+            publish(draft, file, text);
+        }
+        finally
+        {
+            Files.deleteIfExists(draft);
+            Arrays.fill(text, (byte)0);
+            Arrays.fill(key, (byte)0);
+        }
+    }
+
+    private static void publish(final Path draft, final Path file, final byte[] text) throws IOException
+    {
+        try
+        {
+            // a second name for the finished file: unlike a move, this fails if the name exists
+            Files.createLink(file, draft);
+        }
+        catch (final FileAlreadyExistsException ignore)
+        {
+            throw alreadyExists(file);
+        }
+        catch (final UnsupportedOperationException | FileSystemException noLinks)
+        {
+            try
+            {
+                Files.createFile(file, PathCheck.ownerOnly(file, "rw-------"));
+            }
+            catch (final FileAlreadyExistsException ignore)
+            {
+                throw alreadyExists(file);
+            }
+            try
+            {
+                write(file, text);
+            }
+            catch (final IOException ex)
+            {
+                Files.deleteIfExists(file);
+                throw ex;
+            }
+        }
+    }
+
+    private static void write(final Path file, final byte[] text) throws IOException
+    {
+        try (FileChannel channel = FileChannel.open(file, WRITE))
+        {
+            final ByteBuffer source = ByteBuffer.wrap(text);
+            while (source.hasRemaining())
+            {
+                channel.write(source);
+            }
+            channel.force(true);
+        }
+    }
+
+    private static FileAlreadyExistsException alreadyExists(final Path file)
+    {
+        return new FileAlreadyExistsException(
+            file.toString(), null, "exists already, and a key is never overwritten: remove it or choose another name");
+    }
+
+    private static boolean parse(final byte[] text, final byte[] key)
+    {
+        final boolean isLine = text.length == DIGITS || text.length == DIGITS + 1 && text[DIGITS] == '\n';
+        boolean isHex = isLine;
+        for (int i = 0; isHex && i < key.length; i++)
+        {
+            final int high = Character.digit(text[2 * i], 16);
+            final int low = Character.digit(text[2 * i + 1], 16);
+            isHex = high >= 0 && low >= 0;
+            key[i] = (byte)(high << 4 | low);
+        }
+
+        return isHex;
+    }
+
+    private static byte[] format(final byte[] key)
+    {
+        final byte[] text = new byte[DIGITS + 1];
+        for (int i = 0; i < key.length; i++)
+        {
+            text[2 * i] = DIGIT_OF[key[i] >>> 4 & 0xf];
+            text[2 * i + 1] = DIGIT_OF[key[i] & 0xf];
+        }
+        text[DIGITS] = '\n';
+        return text;
+    }
+}

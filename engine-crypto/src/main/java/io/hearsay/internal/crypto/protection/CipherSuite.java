@@ -1,0 +1,128 @@
+package io.hearsay.internal.crypto.protection;
+
+import java.util.Arrays;
+
+import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.crypto.cipher.CipherFactory;
+import io.hearsay.internal.crypto.cipher.PacketCipher;
+import io.hearsay.internal.crypto.cipher.Sha256;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * One algorithm with one cluster key, or with a cluster name for NONE. Creates the ciphers for the packet keys of
+ * senders, and counts the packets that they opened. {@link #close()} wipes neither the keys, which other algorithms
+ * share, nor the ciphers in use.
+ */
+final class CipherSuite implements AutoCloseable
+{
+    private static final String NONE_PURPOSE = "hearsay none";
+
+    private final Algorithm algorithm;
+    private final int keyId;
+    private final PacketKeys keys;
+    private final CipherFactory ciphers;
+    private final byte[] packetKey;
+    private PacketCipher spare;
+    private boolean isClosed;
+    private long packetsOpened;
+    private long lastOpenedUs = KeyringEntry.NEVER;
+
+    private CipherSuite(
+        final Algorithm algorithm, final int keyId, final PacketKeys keys, final CipherFactory ciphers)
+    {
+        this.algorithm = algorithm;
+        this.keyId = keyId;
+        this.keys = keys;
+        this.ciphers = ciphers;
+        this.packetKey = new byte[algorithm.keyLength()];
+    }
+
+    /** Clear text. The name separates clusters as long as nobody forges packets. */
+    static CipherSuite clear(final String clusterName)
+    {
+        final int keyId = Sha256.prefix(NONE_PURPOSE, clusterName.getBytes(UTF_8));
+        return new CipherSuite(Algorithm.NONE, keyId, null, new CipherFactory(0));
+    }
+
+    static CipherSuite keyed(final Algorithm algorithm, final PacketKeys keys, final CipherFactory ciphers)
+    {
+        return new CipherSuite(algorithm, keys.keyId(), keys, ciphers);
+    }
+
+    Algorithm algorithm()
+    {
+        return algorithm;
+    }
+
+    int keyId()
+    {
+        return keyId;
+    }
+
+    /** Creates a cipher that seals the packets of this node in one epoch of packet numbers. */
+    PacketCipher newSealer(final long sender, final int epoch)
+    {
+        final PacketCipher cipher = ciphers.newCipher(algorithm, false);
+        init(cipher, sender, epoch);
+        return cipher;
+    }
+
+    /** Creates a cipher that opens a sender's packets. It goes to {@link #reuse} if it is not kept. */
+    PacketCipher newOpener(final long sender, final int epoch)
+    {
+        final PacketCipher cipher = spare == null ? ciphers.newCipher(algorithm, true) : spare;
+        spare = null;
+        init(cipher, sender, epoch);
+        return cipher;
+    }
+
+    /** Takes back an unused cipher, so that a flood of forged packets creates no garbage. */
+    void reuse(final PacketCipher opener)
+    {
+        spare = opener;
+    }
+
+    void opened(final long nowUs)
+    {
+        packetsOpened++;
+        lastOpenedUs = nowUs;
+    }
+
+    long packetsOpened()
+    {
+        return packetsOpened;
+    }
+
+    KeyringEntry entry(final boolean isSending)
+    {
+        return new KeyringEntry(keyId, algorithm, isSending, packetsOpened, lastOpenedUs);
+    }
+
+    /** Whether this suite is no longer accepted, so that its ciphers are to be wiped. */
+    boolean isClosed()
+    {
+        return isClosed;
+    }
+
+    @Override
+    public void close()
+    {
+        isClosed = true;
+        if (spare != null)
+        {
+            spare.wipe();
+            spare = null;
+        }
+    }
+
+    private void init(final PacketCipher cipher, final long sender, final int epoch)
+    {
+        if (keys != null)
+        {
+            keys.derive(algorithm, sender, epoch, packetKey);
+            cipher.init(packetKey);
+            Arrays.fill(packetKey, (byte)0);
+        }
+    }
+}

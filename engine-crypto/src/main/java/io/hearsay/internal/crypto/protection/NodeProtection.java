@@ -1,0 +1,150 @@
+package io.hearsay.internal.crypto.protection;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.spi.SenderKeys;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.crypto.keys.ClusterKey;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * Protection where nodes have identities: each seals under its own key. The cluster's key opens nothing but the
+ * datagrams by which nodes get these keys. These have no replay windows, which any holder of the cluster's key could
+ * spoil: they harm nobody if they come again.
+ */
+final class NodeProtection implements Keyring
+{
+    private static final long SWEEP_NS = TimeUnit.MILLISECONDS.toNanos(NodeKeys.SWEEP_MS);
+
+    private final SuiteRing ring;
+    private final SuiteProtection exchange;
+    private final SuiteProtection data;
+    private final NodeKeys nodeKeys;
+    private final SenderKeys senderKeys;
+    private boolean isOriginProven;
+    private long sweepNs;
+
+    NodeProtection(
+        final Settings settings, final SuiteRing ring, final NodeKeys nodeKeys, final SenderKeys senderKeys)
+    {
+        this.ring = ring;
+        this.nodeKeys = nodeKeys;
+        this.senderKeys = senderKeys;
+        exchange = new SuiteProtection(settings, ring, null, false);
+        data = new SuiteProtection(settings, ring, nodeKeys, true);
+    }
+
+    @Override
+    public SenderKeys senderKeys()
+    {
+        return senderKeys;
+    }
+
+    @Override
+    public int algorithm()
+    {
+        return data.algorithm();
+    }
+
+    @Override
+    public int overheadLength()
+    {
+        return data.overheadLength();
+    }
+
+    @Override
+    public void senderCheck(final SenderCheck check)
+    {
+        data.senderCheck(check);
+        isOriginProven = true;
+    }
+
+    @Override
+    public void onCycle(final long nowNs, final long nowUs)
+    {
+        if (nowNs - sweepNs >= SWEEP_NS)
+        {
+            sweepNs = nowNs;
+            if (nodeKeys.sweep())
+            {
+                data.forgetClosedSuites();
+            }
+        }
+        exchange.onCycle(nowNs, nowUs);
+        data.onCycle(nowNs, nowUs);
+    }
+
+    @Override
+    public int seal(final MutableDirectBuffer packet, final int offset, final int bodyLength)
+    {
+        nodeKeys.onSealed(PacketFlyweight.sender(packet, offset));
+        return protection(packet, offset).seal(packet, offset, bodyLength);
+    }
+
+    @Override
+    public int open(final MutableDirectBuffer packet, final int offset, final int length, final boolean discovered)
+    {
+        return protection(packet, offset).open(packet, offset, length, discovered);
+    }
+
+    @Override
+    public String explain(final int code, final DirectBuffer packet, final int offset)
+    {
+        final SuiteProtection protection = protection(packet, offset);
+        final boolean hasCodes = (PacketFlyweight.flags(packet, offset) & PacketFlyweight.HAS_MACS) != 0;
+        if (isOriginProven && code == NOT_AUTHENTIC && !hasCodes)
+        {
+            return "does not prove what it sends: set hearsay.originAuthentication to the same value on all nodes";
+        }
+        if (protection == exchange || code != UNKNOWN_KEY && code != ALGORITHM_NOT_ACCEPTED)
+        {
+            return protection.explain(code, packet, offset);
+        }
+
+        // it lacks a key for a moment only, unless the sender has none
+        return ring.hasKey(PacketFlyweight.keyId(packet, offset)) ?
+            "has no identity, and this node hears only members of the trust list: set hearsay.identity and " +
+                "hearsay.trust there" : null;
+    }
+
+    @Override
+    public void addKey(final ClusterKey key)
+    {
+        exchange.addKey(key);
+    }
+
+    @Override
+    public void useKey(final int keyId)
+    {
+        exchange.useKey(keyId);
+    }
+
+    @Override
+    public void removeKey(final int keyId)
+    {
+        exchange.removeKey(keyId);
+    }
+
+    @Override
+    public List<KeyringEntry> entries()
+    {
+        return exchange.entries();
+    }
+
+    @Override
+    public void close()
+    {
+        data.close();
+        exchange.close();
+        nodeKeys.close();
+        senderKeys.close();
+    }
+
+    private SuiteProtection protection(final DirectBuffer packet, final int offset)
+    {
+        return PacketFlyweight.type(packet, offset) == PacketFlyweight.KEY_EXCHANGE ? exchange : data;
+    }
+}

@@ -1,0 +1,80 @@
+package io.hearsay.internal.crypto.protection;
+
+import java.security.MessageDigest;
+import java.util.Arrays;
+
+import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.crypto.cipher.HkdfSha256;
+import io.hearsay.internal.crypto.keys.ClusterKey;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.nio.ByteOrder.BIG_ENDIAN;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+/**
+ * Derives the packet keys of all senders from one cluster key: HKDF-SHA-256(cluster key, no salt, {@code "hearsay 1" ‖
+ * algorithm (1) ‖ sender (8) ‖ epoch (4)}). Holds HKDF's pseudorandom key, not the cluster key.
+ */
+final class PacketKeys implements AutoCloseable
+{
+    private static final String HANDSHAKE_PURPOSE = "hearsay handshake";
+    private static final byte[] INFO_PURPOSE = {'h', 'e', 'a', 'r', 's', 'a', 'y', ' ', '1'};
+    private static final int INFO_ALGORITHM_OFFSET = INFO_PURPOSE.length;
+    private static final int INFO_SENDER_OFFSET = INFO_ALGORITHM_OFFSET + Byte.BYTES;
+    private static final int INFO_EPOCH_OFFSET = INFO_SENDER_OFFSET + Long.BYTES;
+    private static final int INFO_LENGTH = INFO_EPOCH_OFFSET + Integer.BYTES;
+
+    private final int keyId;
+    private final HkdfSha256 hkdf;
+    private final byte[] info = new byte[INFO_LENGTH];
+    private final UnsafeBuffer infoBuffer = new UnsafeBuffer(info);
+
+    PacketKeys(final ClusterKey clusterKey)
+    {
+        keyId = clusterKey.id();
+        hkdf = new HkdfSha256(clusterKey.bytes(), new byte[0]);
+        infoBuffer.putBytes(0, INFO_PURPOSE);
+    }
+
+    int keyId()
+    {
+        return keyId;
+    }
+
+    /** Writes a packet key to the target, which the caller wipes. */
+    void derive(final Algorithm algorithm, final long sender, final int epoch, final byte[] target)
+    {
+        infoBuffer.putByte(INFO_ALGORITHM_OFFSET, algorithm.number());
+        infoBuffer.putLong(INFO_SENDER_OFFSET, sender, BIG_ENDIAN);
+        infoBuffer.putInt(INFO_EPOCH_OFFSET, epoch, BIG_ENDIAN);
+        hkdf.expand(info, target, algorithm.keyLength());
+    }
+
+    /** Pre-shared key of handshakes: HKDF-SHA-256(cluster key, no salt, "hearsay handshake"). The caller wipes it. */
+    byte[] handshakeKey()
+    {
+        final byte[] key = new byte[ClusterKey.LENGTH];
+        hkdf.expand(HANDSHAKE_PURPOSE.getBytes(US_ASCII), key, key.length);
+        return key;
+    }
+
+    /** Whether both come from the same cluster key. The id of 32 bits cannot tell. */
+    boolean isSame(final PacketKeys other)
+    {
+        final Algorithm algorithm = Algorithm.AES_256_OCB;
+        final byte[] mine = new byte[algorithm.keyLength()];
+        final byte[] theirs = new byte[algorithm.keyLength()];
+        derive(algorithm, 0, 0, mine);
+        other.derive(algorithm, 0, 0, theirs);
+        final boolean isSame = MessageDigest.isEqual(mine, theirs);
+        Arrays.fill(mine, (byte)0);
+        Arrays.fill(theirs, (byte)0);
+        return isSame;
+    }
+
+    @Override
+    public void close()
+    {
+        hkdf.close();
+    }
+}

@@ -1,0 +1,369 @@
+package io.hearsay.internal.crypto.protection;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.crypto.cipher.PacketCipher;
+import io.hearsay.internal.crypto.keys.ClusterKey;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+import static io.hearsay.internal.core.wire.PacketFlyweight.BODY_OFFSET;
+import static io.hearsay.internal.core.wire.PacketFlyweight.LABEL_LENGTH;
+import static io.hearsay.internal.core.wire.PacketFlyweight.MAX_PACKET_LENGTH;
+
+/**
+ * The parts of packet protection that are the same for every algorithm, NONE included: freshness of unknown senders,
+ * replay windows, packet keys, and the limit on work for unknown senders. The checks of a received packet go from cheap
+ * to expensive. Until its tag is verified, a packet changes nothing but the {@link DerivationBudget}. Allocates only
+ * for a new sender or epoch. The caller counts the results ({@code rejected-…}).
+ */
+final class SuiteProtection implements Keyring
+{
+    private static final long NS_PER_US = 1_000;
+    private static final int NONCE_HIGH = 0;
+
+    /**
+     * How far the time of a known sender may be ahead of ours. A sender is remembered until its latest packet is no
+     * longer fresh, so a holder of the key could otherwise fill the table for ever with senders from the distant
+     * future.
+     */
+    private static final long MAX_AHEAD_US = TimeUnit.HOURS.toMicros(1);
+
+    private final SuiteRing ring;
+    /** Null if the cluster's key serves all nodes. */
+    private final NodeKeys nodeKeys;
+    private final boolean isStateful;
+    private final Sealer sealer;
+    private final SenderTable senders;
+    private final DerivationBudget derivations = new DerivationBudget();
+    private final long maxClockSkewUs;
+
+    private SenderCheck senderCheck = (packet, offset, bodyLength) -> true;
+    private long nowNs;
+    private long nowUs;
+    private boolean isClosed;
+
+    SuiteProtection(final Settings settings, final SuiteRing ring)
+    {
+        this(settings, ring, null, true);
+    }
+
+    /**
+     * @param nodeKeys   null if the cluster's key serves all nodes.
+     * @param isStateful whether packets have to be new. Otherwise their time alone is checked, for those that may come
+     *                   again, so that a holder of the key cannot use up the numbers of a sender.
+     */
+    SuiteProtection(
+        final Settings settings, final SuiteRing ring, final NodeKeys nodeKeys, final boolean isStateful)
+    {
+        this.isStateful = isStateful;
+        this.ring = ring;
+        this.nodeKeys = nodeKeys;
+        final int replayWindow = settings.getInt(EngineOption.REPLAY_WINDOW);
+        final long maxClockSkewNs = settings.get(EngineOption.MAX_CLOCK_SKEW);
+        maxClockSkewUs = maxClockSkewNs / NS_PER_US;
+        sealer = new Sealer(replayWindow);
+        final int maxSenders = isStateful ?
+            SenderTable.capacity(settings.getInt(EngineOption.MAX_SENDERS), Runtime.getRuntime().maxMemory()) : 2;
+        senders = new SenderTable(maxSenders, replayWindow, maxClockSkewNs);
+    }
+
+    @Override
+    public int algorithm()
+    {
+        return ring.sending().algorithm().number();
+    }
+
+    @Override
+    public int overheadLength()
+    {
+        return ring.sending().algorithm().overheadLength();
+    }
+
+    @Override
+    public void senderCheck(final SenderCheck check)
+    {
+        senderCheck = check;
+    }
+
+    @Override
+    public void onCycle(final long nowNs, final long nowUs)
+    {
+        this.nowNs = nowNs;
+        this.nowUs = nowUs;
+        derivations.onCycle(nowNs);
+        senders.onCycle(nowNs, nowUs);
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * @throws IllegalArgumentException if the sealed packet would be too long.
+     * @throws IllegalStateException    if this packet number was sealed before, or this is closed.
+     */
+    @Override
+    public int seal(final MutableDirectBuffer packet, final int offset, final int bodyLength)
+    {
+        requireOpen();
+        final CipherSuite sending = nodeKeys == null ? ring.sending() : nodeKeys.sending();
+        final Algorithm algorithm = sending.algorithm();
+        if (bodyLength < 0 || bodyLength > MAX_PACKET_LENGTH - BODY_OFFSET - algorithm.overheadLength())
+        {
+            throw new IllegalArgumentException("a body of " + bodyLength + " bytes does not fit a packet");
+        }
+
+        final long packetNumber = PacketFlyweight.packetNumber(packet, offset);
+        final PacketCipher cipher = sealer.cipher(sending, PacketFlyweight.sender(packet, offset), packetNumber);
+        final int length = BODY_OFFSET + algorithm.sealedLength(bodyLength);
+        PacketFlyweight.putProtection(packet, offset, algorithm.number(), length, sending.keyId());
+        return BODY_OFFSET + cipher.seal(NONCE_HIGH, packetNumber, packet, offset, BODY_OFFSET, bodyLength);
+    }
+
+    @Override
+    public int open(final MutableDirectBuffer packet, final int offset, final int length, final boolean discovered)
+    {
+        if (length < BODY_OFFSET || length > MAX_PACKET_LENGTH ||
+            PacketFlyweight.size(packet, offset) != length - LABEL_LENGTH)
+        {
+            return MALFORMED;
+        }
+        if (isClosed)
+        {
+            return UNKNOWN_KEY;
+        }
+
+        final int keyId = PacketFlyweight.keyId(packet, offset);
+        final int algorithm = PacketFlyweight.algorithm(packet, offset);
+        final CipherSuite suite = nodeKeys == null ?
+            ring.find(keyId, algorithm) : nodeKeys.find(PacketFlyweight.sender(packet, offset), keyId, algorithm);
+        if (suite == null)
+        {
+            return nodeKeys == null && ring.hasKey(keyId) ? ALGORITHM_NOT_ACCEPTED : UNKNOWN_KEY;
+        }
+
+        return open(suite, packet, offset, length - BODY_OFFSET, discovered);
+    }
+
+    @Override
+    public String explain(final int code, final DirectBuffer packet, final int offset)
+    {
+        return switch (code)
+        {
+            case UNKNOWN_KEY, ALGORITHM_NOT_ACCEPTED ->
+                ring.explain(PacketFlyweight.keyId(packet, offset), PacketFlyweight.algorithm(packet, offset));
+            case STALE ->
+            {
+                final long aheadMs = (PacketFlyweight.sentAtUs(packet, offset) - nowUs) / 1_000;
+                yield "has a clock that is " + Math.abs(aheadMs) + " ms " + (aheadMs > 0 ? "ahead of" : "behind") +
+                    " this node's, allowed are " + maxClockSkewUs / 1_000 +
+                    " (hearsay.maxClockSkew): set both clocks, best by NTP";
+            }
+            case SENDERS_FULL -> "is one node too many: there is no room for another sender";
+            default -> null;
+        };
+    }
+
+    @Override
+    public void addKey(final ClusterKey key)
+    {
+        requireOpen();
+        ring.addKey(key);
+    }
+
+    @Override
+    public void useKey(final int keyId)
+    {
+        requireOpen();
+        ring.useKey(keyId);
+        sealer.wipe();
+    }
+
+    @Override
+    public void removeKey(final int keyId)
+    {
+        requireOpen();
+        ring.removeKey(keyId);
+        senders.forgetClosedSuites();
+    }
+
+    @Override
+    public List<KeyringEntry> entries()
+    {
+        return ring.entries();
+    }
+
+    @Override
+    public void close()
+    {
+        if (!isClosed)
+        {
+            isClosed = true;
+            senders.close();
+            sealer.wipe();
+            ring.close();
+        }
+    }
+
+    /** Wipes the ciphers of suites that are no longer accepted, over the next duty cycles. */
+    void forgetClosedSuites()
+    {
+        senders.forgetClosedSuites();
+    }
+
+    int senderCount()
+    {
+        return senders.size();
+    }
+
+    private int open(
+        final CipherSuite suite,
+        final MutableDirectBuffer packet,
+        final int offset,
+        final int sealedLength,
+        final boolean discovered)
+    {
+        if (!suite.algorithm().isSealedLength(sealedLength))
+        {
+            return MALFORMED;
+        }
+
+        final long packetNumber = PacketFlyweight.packetNumber(packet, offset);
+        final Sender sender = senders.get(senderId(packet, offset));
+        final int refusal =
+            sender == null ? checkUnknown(packet, offset, discovered) : checkKnown(sender, packet, offset);
+        if (refusal < 0)
+        {
+            return refusal;
+        }
+
+        final int epoch = Sender.epoch(packetNumber);
+        final PacketCipher cipher = sender == null ? null : sender.cipher(suite, epoch);
+        if (cipher == null)
+        {
+            return openWithNewKey(suite, sender, packet, offset, sealedLength, discovered);
+        }
+
+        final int bodyLength = open(cipher, packetNumber, packet, offset, sealedLength);
+        if (bodyLength < 0)
+        {
+            return NOT_AUTHENTIC;
+        }
+
+        accept(suite, sender, discovered, packetNumber, PacketFlyweight.sentAtUs(packet, offset));
+        return bodyLength;
+    }
+
+    private int open(
+        final PacketCipher cipher,
+        final long packetNumber,
+        final MutableDirectBuffer packet,
+        final int offset,
+        final int sealedLength)
+    {
+        final int bodyLength = cipher.open(NONCE_HIGH, packetNumber, packet, offset, BODY_OFFSET, sealedLength);
+        return bodyLength >= 0 && senderCheck.isFromSender(packet, offset, bodyLength) ? bodyLength : NOT_AUTHENTIC;
+    }
+
+    /**
+     * Opens a packet of an unknown sender, or with an unknown packet key of a known one. Both become known only if it
+     * verifies.
+     */
+    private int openWithNewKey(
+        final CipherSuite suite,
+        final Sender known,
+        final MutableDirectBuffer packet,
+        final int offset,
+        final int sealedLength,
+        final boolean discovered)
+    {
+        if (suite.algorithm().isKeyed() && !derivations.tryTake(discovered))
+        {
+            return DERIVATIONS_EXHAUSTED;
+        }
+
+        final long id = PacketFlyweight.sender(packet, offset);
+        final long packetNumber = PacketFlyweight.packetNumber(packet, offset);
+        final int epoch = Sender.epoch(packetNumber);
+        final PacketCipher cipher = suite.newOpener(id, epoch);
+        final int bodyLength = open(cipher, packetNumber, packet, offset, sealedLength);
+        if (bodyLength < 0)
+        {
+            suite.reuse(cipher);
+            return NOT_AUTHENTIC;
+        }
+
+        if (suite.algorithm().isKeyed())
+        {
+            derivations.onVerified();
+        }
+        if (!isStateful)
+        {
+            suite.reuse(cipher);
+            suite.opened(nowUs);
+            return bodyLength;
+        }
+        final Sender sender = known == null ? senders.add(senderId(packet, offset), nowUs) : known;
+        sender.keep(suite, epoch, cipher);
+        accept(suite, sender, discovered, packetNumber, PacketFlyweight.sentAtUs(packet, offset));
+        return bodyLength;
+    }
+
+    /**
+     * Each key of a node counts as a sender: whoever was given one, and is no longer a member, may have used up the
+     * packet numbers under that. The lowest byte stays that of the member, so none can take the place of another.
+     */
+    private long senderId(final DirectBuffer packet, final int offset)
+    {
+        final long id = PacketFlyweight.sender(packet, offset);
+        return nodeKeys == null ? id : id ^ (long)PacketFlyweight.keyId(packet, offset) << Integer.SIZE;
+    }
+
+    private int checkUnknown(final MutableDirectBuffer packet, final int offset, final boolean discovered)
+    {
+        return !isFresh(packet, offset) ? STALE : senders.isFull(discovered) ? SENDERS_FULL : 0;
+    }
+
+    /**
+     * The window covers neither packets sent before the sender was met nor those accepted by an earlier life of this
+     * node, or before it forgot the sender. So the time decides.
+     */
+    private int checkKnown(final Sender sender, final MutableDirectBuffer packet, final int offset)
+    {
+        final int result = sender.window.check(PacketFlyweight.packetNumber(packet, offset));
+        final long sentAtUs = PacketFlyweight.sentAtUs(packet, offset);
+        final boolean isDoubtful = sentAtUs <= sender.metAtUs + maxClockSkewUs ||
+            sentAtUs > nowUs + (sender.isStranger ? maxClockSkewUs : MAX_AHEAD_US);
+        return result == 0 && isDoubtful && !isFresh(packet, offset) ? STALE : result;
+    }
+
+    private boolean isFresh(final MutableDirectBuffer packet, final int offset)
+    {
+        final long sentAtUs = PacketFlyweight.sentAtUs(packet, offset);
+        return sentAtUs >= nowUs - maxClockSkewUs && sentAtUs <= nowUs + maxClockSkewUs;
+    }
+
+    private void accept(
+        final CipherSuite suite,
+        final Sender sender,
+        final boolean discovered,
+        final long packetNumber,
+        final long sentAtUs)
+    {
+        sender.window.accept(packetNumber);
+        senders.heard(sender, discovered, sentAtUs, nowNs);
+        suite.opened(nowUs);
+    }
+
+    private void requireOpen()
+    {
+        if (isClosed)
+        {
+            throw new IllegalStateException("the protection is closed");
+        }
+    }
+}

@@ -1,0 +1,380 @@
+package io.hearsay.internal.crypto.identity;
+
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.spi.OriginAuthenticator;
+import io.hearsay.internal.core.spi.PacketProtection;
+import io.hearsay.internal.core.table.EntryFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.KeyFlyweight;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.core.wire.RangeFlyweight;
+import io.hearsay.internal.crypto.keys.ClusterKey;
+import io.hearsay.internal.crypto.protection.ClusterProtection;
+import io.hearsay.internal.simnet.NetworkEvent;
+import io.hearsay.internal.simnet.SimulatedClock;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+/** A member that was taken over, and then removed. It keeps all that it got, and wrote whatever it wanted before. */
+class CompromisedMemberScenarioTest
+{
+    private static final int FORMER = 3;
+
+    private final UnsafeBuffer packet = new UnsafeBuffer(new byte[PacketFlyweight.MAX_PACKET_LENGTH]);
+
+    private static PacketProtection under(final byte[] key)
+    {
+        try (ClusterKey taken = ClusterKey.take(Arrays.copyOf(key, ClusterKey.LENGTH)))
+        {
+            return new ClusterProtection().key(taken).build();
+        }
+    }
+
+    /**
+     * Sends a datagram from the former member's address, under a key and in the name of any node. Its code is genuine
+     * if that is the former member.
+     */
+    private void send(
+        final IdentityCluster cluster, final byte[] key, final long sender, final long number, final int type,
+        final int flags, final int bodyLength, final SimulatedNode to)
+    {
+        final UnsafeBuffer hash = new UnsafeBuffer(new byte[OriginAuthenticator.HASH_LENGTH]);
+        try (PacketProtection protection = under(key);
+            MacVector proof = new MacVector(cluster.identity(FORMER), cluster.firstList, ""))
+        {
+            PacketFlyweight.putHeader(
+                packet, 0, (byte)type, sender, number,
+                SimulatedClock.START_US + cluster.nodes.network().nowNs() / 1_000);
+            PacketFlyweight.flags(packet, 0, (byte)(flags | PacketFlyweight.HAS_MACS));
+            proof.hash(packet, 0, PacketFlyweight.BODY_OFFSET + bodyLength, hash);
+            final int length = protection.seal(packet, 0, bodyLength);
+            packet.putLong(length, proof.mac(to.agent().nodeId(), hash), ByteOrder.BIG_ENDIAN);
+            packet.putByte(length + Long.BYTES, (byte)1);
+            final byte[] datagram = new byte[length + Long.BYTES + 1];
+            PacketFlyweight.size(packet, 0, datagram.length - PacketFlyweight.LABEL_LENGTH);
+            packet.getBytes(0, datagram);
+            cluster.nodes.network().inject(cluster.nodes.node(FORMER).address(), to.address(), datagram);
+        }
+    }
+
+    /** Members kept the key of a node that died, and so did the former one. */
+    @Test
+    void shouldNotSpeakUnderTheKeyOfANodeThatDied()
+    {
+        try (IdentityCluster cluster = new IdentityCluster(1, 4))
+        {
+            cluster.nodes.start(4).run(50 * MS_NS);
+            final byte[] key = cluster.keys.get(1).ownKeys();
+            final long id = cluster.nodes.node(1).agent().nodeId();
+            cluster.nodes.crash(1);
+            cluster.nodes.run(SECOND_NS);
+            cluster.remove(FORMER, 0);
+            cluster.nodes.run(SECOND_NS);
+            cluster.nodes.crash(FORMER);
+            cluster.nodes.run(30 * SECOND_NS);
+            final SimulatedNode victim = cluster.nodes.node(0);
+            assertEquals(1, victim.counter(CounterDescriptor.PEERS_LIVE));
+            final int[] count = new int[1];
+            cluster.nodes.network().observer((nowNs, event, from, to, bytes) ->
+                count[0] += event == NetworkEvent.SENT && to.equals(cluster.nodes.node(FORMER).address()) ? 1 : 0);
+            for (int i = 0; i < 10; i++)
+            {
+                send(cluster, key, id, 1_000_000 + i, PacketFlyweight.PUSH_MESSAGE, 0, 0, victim);
+                cluster.nodes.run(SECOND_NS);
+            }
+
+            assertEquals(1, victim.counter(CounterDescriptor.PEERS_LIVE));
+            assertEquals(0, count[0]);
+        }
+    }
+
+    private void shouldHearAllAfter(final int seed, final Consumer<IdentityCluster> attack)
+    {
+        try (IdentityCluster cluster = new IdentityCluster(seed, 4))
+        {
+            cluster.nodes.start(4).run(50 * MS_NS);
+            attack.accept(cluster);
+            final SimulatedNode victim = cluster.nodes.node(0);
+            cluster.nodes.run(MS_NS);
+            assertEquals(1, victim.counter(CounterDescriptor.REJECTED_NOT_AUTHENTIC));
+            cluster.nodes.node(1).client().offer("it goes on");
+            cluster.nodes.run(MS_NS);
+            assertEquals(List.of("it goes on"), victim.client().texts());
+            assertEquals(3, victim.counter(CounterDescriptor.PEERS_LIVE));
+        }
+    }
+
+    @Test
+    void shouldHearAMemberWhosePacketNumbersSomebodyUsed()
+    {
+        shouldHearAllAfter(2, cluster -> send(
+            cluster, cluster.keys.get(1).ownKeys(), cluster.nodes.node(1).agent().nodeId(), 1L << 62,
+            PacketFlyweight.PUSH_MESSAGE, 0, 0, cluster.nodes.node(0)));
+    }
+
+    @Test
+    void shouldHearAMemberThatSeemedToLeave()
+    {
+        shouldHearAllAfter(3, cluster -> send(
+            cluster, cluster.keys.get(1).ownKeys(), cluster.nodes.node(1).agent().nodeId(), 1_000,
+            PacketFlyweight.PUSH_MESSAGE, PacketFlyweight.LEAVING, 0, cluster.nodes.node(0)));
+    }
+
+    /** Returns the end of the proof. */
+    private int prove(final IdentityCluster cluster, final long origin, final int run, final int end)
+    {
+        try (MacVector proof = new MacVector(cluster.identity(FORMER), cluster.list, ""))
+        {
+            BatchFlyweight.hasAuthenticator(packet, run, true);
+            BatchFlyweight.authenticatorLength(packet, end, proof.length());
+            final int proofAt = end + BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH;
+            proof.authenticate(origin, packet, run, proofAt - run);
+            return proofAt + proof.length();
+        }
+    }
+
+    /** What a member claims of another's messages must not keep the genuine ones away. */
+    @Test
+    void shouldDeliverWhatAMemberPublishesWhateverIsClaimedOfIt()
+    {
+        try (IdentityCluster cluster = new IdentityCluster(6, 4))
+        {
+            cluster.nodes.start(4).run(3 * SECOND_NS);
+            final long id = cluster.nodes.node(1).agent().nodeId();
+            final long[] claims = {1_000, 1 << 20, 1L << 40, (1L << 62) - 10};
+            for (int i = 0; i < claims.length; i++)
+            {
+                packet.putLong(PacketFlyweight.BODY_OFFSET, id, ByteOrder.BIG_ENDIAN);
+                packet.putLong(PacketFlyweight.BODY_OFFSET + 8, claims[i], ByteOrder.BIG_ENDIAN);
+                packet.putLong(PacketFlyweight.BODY_OFFSET + 16, claims[i] + 5, ByteOrder.BIG_ENDIAN);
+                send(cluster, cluster.keys.get(1).ownKeys(), id, 1_000 + i, PacketFlyweight.PULL_SYNC, 0, 24,
+                    cluster.nodes.node(0));
+                cluster.nodes.run(SECOND_NS);
+                final String text = "genuine " + i;
+                cluster.nodes.node(1).client().offer(text);
+                cluster.nodes.run(10 * SECOND_NS);
+            }
+            assertEquals(4, cluster.nodes.node(0).client().texts().size());
+        }
+    }
+
+    /** It has the keys under which others seal, so it could speak for them. */
+    @Test
+    void shouldNotAcknowledgeDenyOrLeaveInTheNameOfOthers()
+    {
+        try (IdentityCluster cluster = new IdentityCluster(9, 4))
+        {
+            cluster.nodes.start(4).run(3 * SECOND_NS);
+            final SimulatedNode publisher = cluster.nodes.node(1);
+            final SimulatedNode victim = cluster.nodes.node(0);
+            final long id = publisher.agent().nodeId();
+            final byte[] key = cluster.keys.get(1).ownKeys();
+            publisher.client().offer("heard");
+            cluster.nodes.run(SECOND_NS);
+            cluster.nodes.network().block(publisher.address(), victim.address());
+            publisher.client().offer("not heard yet");
+            publisher.client().offer("nor this");
+
+            for (int i = 0; i < 100; i++)
+            {
+                RangeFlyweight.put(packet, PacketFlyweight.BODY_OFFSET, id, 1, 1);
+                RangeFlyweight.put(packet, PacketFlyweight.BODY_OFFSET + RangeFlyweight.LENGTH, id, 4, 4);
+                RangeFlyweight.put(packet, PacketFlyweight.BODY_OFFSET + 2 * RangeFlyweight.LENGTH, id, 6, 6);
+                send(cluster, key, id, 1_000 + 2 * i, PacketFlyweight.PULL_SYNC, PacketFlyweight.LEAVING,
+                    3 * RangeFlyweight.LENGTH, victim);
+                send(cluster, key, id, 1_001 + 2 * i, PacketFlyweight.PUSH_MESSAGE, PacketFlyweight.LEAVING, 0, victim);
+                cluster.nodes.run(10 * MS_NS);
+            }
+            assertEquals(200, victim.counter(CounterDescriptor.REJECTED_NOT_AUTHENTIC));
+            assertEquals(3, victim.counter(CounterDescriptor.PEERS_LIVE));
+            cluster.nodes.network().heal();
+            cluster.nodes.run(5 * SECOND_NS);
+
+            assertEquals(List.of("heard", "not heard yet", "nor this"), victim.client().texts());
+            assertEquals(List.of(), victim.client().gaps());
+        }
+    }
+
+    /** No entry can be newer than one of the highest version. */
+    @Test
+    void shouldNotStopTheListByAnEntryOfTheHighestVersion()
+    {
+        try (IdentityCluster cluster = new IdentityCluster(4, 4))
+        {
+            cluster.nodes.start(4).run(3 * SECOND_NS);
+            final int run = PacketFlyweight.BODY_OFFSET;
+            final SimulatedNode former = cluster.nodes.node(FORMER);
+            final UnsafeBuffer name = new UnsafeBuffer("trust".getBytes());
+            for (int i = 0; i < 3; i++)
+            {
+                BatchFlyweight.putHeader(packet, run, former.agent().nodeId(), 1_000, BatchFlyweight.TABLE_TOPIC, 1, 1);
+                final int entry = run + BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH;
+                final int end = EntryFlyweight.put(packet, entry, 0, new byte[0], name, 0, name.capacity());
+                EntryFlyweight.stamp(packet, entry, EntryFlyweight.VERSION_LIMIT - 1, -1);
+                BatchFlyweight.entryLength(packet, run + BatchFlyweight.HEADER_LENGTH, end - entry);
+                send(cluster, cluster.keys.get(FORMER).ownKeys(), former.agent().nodeId(), 1_000_000,
+                    PacketFlyweight.PUSH_MESSAGE, 0, prove(cluster, former.agent().nodeId(), run, end) - run,
+                    cluster.nodes.node(i));
+            }
+            cluster.nodes.run(3 * SECOND_NS);
+            cluster.remove(FORMER, 0);
+            cluster.nodes.run(3 * SECOND_NS);
+            for (int i = 0; i < 3; i++)
+            {
+                assertEquals(cluster.list.serial(), cluster.handshakes.get(i).serial(), "node " + i);
+            }
+        }
+    }
+
+    /** The number of no member, from the address of one. */
+    @Test
+    void shouldMeetWhateverIsSaidInTheirNames()
+    {
+        shouldMeetWhileAThiefSendsAs(node -> 0xFF, SECOND_NS);
+    }
+
+    /** As if each of the two addresses were the receiver's own. */
+    @Test
+    void shouldMeetWhileAThiefReflectsWhatTheySent()
+    {
+        shouldMeetWhileAThiefSendsAs(node -> node.agent().nodeId(), 0);
+    }
+
+    private void shouldMeetWhileAThiefSendsAs(final ToLongFunction<SimulatedNode> sender, final long knownNs)
+    {
+        try (IdentityCluster cluster = new IdentityCluster(5, 4))
+        {
+            cluster.nodes.start(2).run(knownNs);
+            final String[] at = {cluster.nodes.node(0).address(), cluster.nodes.node(1).address()};
+            cluster.nodes.network().block(at[0], at[1]);
+            cluster.nodes.network().block(at[1], at[0]);
+            cluster.nodes.run(60 * SECOND_NS);
+            assertEquals(0, cluster.nodes.sum(CounterDescriptor.PEERS_LIVE));
+            try (PacketProtection thief = under(IdentityCluster.bytes(1)))
+            {
+                for (int i = 0; i < 2_400; i++)
+                {
+                    for (int to = 0; to < 2; to++)
+                    {
+                        final long id = sender.applyAsLong(cluster.nodes.node(to));
+                        final long number = id == 0xFF ? 2 * i + to : 0; // one that its owner used
+                        KeyFlyweight.put(packet, PacketFlyweight.BODY_OFFSET, 1, 0, KeyFlyweight.HAVE, null);
+                        PacketFlyweight.putHeader(
+                            packet, 0, PacketFlyweight.KEY_EXCHANGE, id, number,
+                            SimulatedClock.START_US + cluster.nodes.network().nowNs() / 1_000);
+                        final byte[] datagram = new byte[thief.seal(packet, 0, KeyFlyweight.LENGTH)];
+                        packet.getBytes(0, datagram);
+                        cluster.nodes.network().inject(
+                            cluster.nodes.node(1 - to).address(), cluster.nodes.node(to).address(), datagram);
+                    }
+                    cluster.nodes.run(50 * MS_NS);
+                    if (i == 0)
+                    {
+                        cluster.nodes.network().heal();
+                    }
+                }
+            }
+            assertEquals(2, cluster.nodes.sum(CounterDescriptor.PEERS_LIVE));
+        }
+    }
+
+    /** Keeps the worker busy, and forgets handshakes. */
+    private void flood(
+        final IdentityCluster cluster, final int kind, final long intervalNs, final long durationNs,
+        final boolean asMember)
+    {
+        final java.util.SplittableRandom random = new java.util.SplittableRandom(1);
+        final byte[] message = new byte[KeyFlyweight.MESSAGE_LENGTH];
+        try (PacketProtection thief = under(IdentityCluster.bytes(1)))
+        {
+            final long endNs = cluster.nodes.network().nowNs() + durationNs;
+            for (int i = 0; cluster.nodes.network().nowNs() < endNs; i++)
+            {
+                for (int to = 0; to < 2; to++)
+                {
+                    random.nextBytes(message);
+                    KeyFlyweight.put(packet, PacketFlyweight.BODY_OFFSET, 1, 0, kind, message);
+                    final long id = asMember ?
+                        cluster.nodes.node(1 - to).agent().nodeId() : random.nextLong() & ~0xFFL | 1 - to;
+                    PacketFlyweight.putHeader(
+                        packet, 0, PacketFlyweight.KEY_EXCHANGE, id, 2L * i + to,
+                        SimulatedClock.START_US + cluster.nodes.network().nowNs() / 1_000);
+                    final byte[] datagram = new byte[thief.seal(packet, 0, KeyFlyweight.LENGTH)];
+                    packet.getBytes(0, datagram);
+                    cluster.nodes.network().inject("10.9.9.9:9", cluster.nodes.node(to).address(), datagram);
+                }
+                cluster.nodes.run(intervalNs);
+            }
+        }
+    }
+
+    @Test
+    void shouldChangeKeysWhileAThiefAsksInTheNamesOfMembers()
+    {
+        try (IdentityCluster cluster = new IdentityCluster(7, 4))
+        {
+            cluster.workers = () -> new SlowWorker(cluster.nodes.network(), MS_NS / 5, new int[1]);
+            cluster.nodes.start(2).run(SECOND_NS);
+            cluster.nodes.network().open("10.9.9.9:9");
+            flood(cluster, KeyFlyweight.ASK, MS_NS / 10, SECOND_NS / 10, true);
+            cluster.remove(FORMER, 0);
+            flood(cluster, KeyFlyweight.ASK, MS_NS / 10, SECOND_NS, true);
+            cluster.nodes.node(1).client().offer("it goes on");
+            flood(cluster, KeyFlyweight.ASK, MS_NS / 10, SECOND_NS, true);
+            assertEquals(List.of("it goes on"), cluster.nodes.node(0).client().texts());
+        }
+    }
+
+    @Test
+    void shouldMeetFarAwayWhileAThiefSendsAnswersToNothing()
+    {
+        try (IdentityCluster cluster = new IdentityCluster(8, 4))
+        {
+            cluster.nodes.link(SimulatedLink.LAN.withDelay(50 * MS_NS, 51 * MS_NS)).start(2);
+            cluster.nodes.network().open("10.9.9.9:9");
+            flood(cluster, KeyFlyweight.GIVE, MS_NS / 40, SECOND_NS, false);
+            assertEquals(2, cluster.nodes.sum(CounterDescriptor.PEERS_LIVE));
+        }
+    }
+
+    /** Somebody else gets a push earlier, and answers in the place of a node that it has not reached yet. */
+    @Test
+    void shouldNotConfirmWhatAForgedPushKeptAway()
+    {
+        try (IdentityCluster cluster = new IdentityCluster(9, 4))
+        {
+            cluster.nodes.start(4).run(3 * SECOND_NS);
+            final SimulatedNode victim = cluster.nodes.node(0);
+            final SimulatedNode publisher = cluster.nodes.node(1);
+            cluster.nodes.network().link(
+                publisher.address(), victim.address(), SimulatedLink.LAN.withDelay(5 * MS_NS, 6 * MS_NS));
+            final long[] number = new long[1];
+            cluster.nodes.network().observer((nowNs, event, from, to, bytes) ->
+                number[0] = event == NetworkEvent.ARRIVED && from.equals(publisher.address()) ?
+                    PacketFlyweight.packetNumber(new UnsafeBuffer(bytes), 0) : number[0]);
+
+            publisher.client().offer("genuine");
+            cluster.nodes.run(MS_NS);
+            final int run = PacketFlyweight.BODY_OFFSET;
+            final int entry = run + BatchFlyweight.HEADER_LENGTH;
+            BatchFlyweight.putHeader(packet, run, victim.agent().nodeId(), 1, 0, 1, 1);
+            BatchFlyweight.entryLength(packet, entry, 0);
+            send(cluster, cluster.keys.get(1).ownKeys(), publisher.agent().nodeId(), number[0],
+                PacketFlyweight.PUSH_MESSAGE, 0, entry + BatchFlyweight.ENTRY_HEADER_LENGTH - run, victim);
+            cluster.nodes.runUntil(publisher.client()::isConfirmed, SECOND_NS);
+            assertEquals(List.of("genuine"), victim.client().texts());
+        }
+    }
+}

@@ -1,0 +1,206 @@
+package io.hearsay.internal.crypto.keys;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.FileSystemLoopException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class PathCheckTest
+{
+    private static final int ALICE = 5001;
+    private static final int MALLORY = 5002;
+    private static final PathCheck HOST = new PathCheck(ALICE, false);
+    private static final PathCheck POD = new PathCheck(ALICE, true);
+
+    @TempDir
+    Path parent;
+
+    private Path directory;
+
+    @BeforeEach
+    void setUp() throws IOException
+    {
+        directory = Files.createDirectory(parent.resolve("directory"));
+        chmod(directory, "rwx------");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // owner, mode, forbidden, on a host, in a pod
+        "5001, 040700, 0022,  0,   0",  // a directory of one's own
+        "5001, 040755, 0022,  0,   0",
+        "5001, 042770, 0022, 20,   0",  // after the kubelet gave its volume to fsGroup
+        "5001, 040777, 0022, 22,   2",
+        "   0, 040777, 0022, 22,   0",  // a host's /scratch, the root of a pod's emptyDir
+        "   0, 041777, 0022, 22,   0",  // anybody could add files to it
+        "   0, 041777, 1022,  0,   0",  // /tmp and /dev/shm on the way
+        "   0, 040777, 1022, 22,   0",
+        "5001, 120777, 1022,  0,   0",  // a link has no permissions
+        "5001, 100600, 0077,  0,   0",  // secrets
+        "5001, 100640, 0077, 40,   0",
+        "5001, 100644, 0077, 44,   4",
+        "   0, 100440, 0077,  0,   0",  // defaultMode with fsGroup, or root:hearsay on a host
+        "   0, 100460, 0077, 20,   0",
+        "   0, 100444, 0077,  4,   4",  // the default of defaultMode
+        "5001, 100644, 0022,  0,   0",  // segments of a journal
+        "5001, 100666, 0022, 22,   2"})
+    void shouldFindWhatOthersCanDo(
+        final String owner, final String mode, final String forbidden, final String onHost, final String inPod)
+    {
+        final int[] numbers = {Integer.parseInt(owner), Integer.parseInt(mode, 8), Integer.parseInt(forbidden, 8)};
+        assertEquals(onHost, Integer.toOctalString(HOST.excess(numbers[0], numbers[1], numbers[2])));
+        assertEquals(inPod, Integer.toOctalString(POD.excess(numbers[0], numbers[1], numbers[2])));
+    }
+
+    @Test
+    void shouldRefuseRootItsOwnSecretThatAGroupCanRead()
+    {
+        assertEquals(0040, new PathCheck(0, false).excess(0, 0100640, PathCheck.ANY_BY_OTHERS));
+        assertEquals(0, new PathCheck(0, true).excess(0, 0100440, PathCheck.ANY_BY_OTHERS));
+    }
+
+    @Test
+    void shouldNameAUserWithoutANameByItsId()
+    {
+        final String name = System.getProperty("user.name");
+        try
+        {
+            System.setProperty("user.name", "?");
+            assertEquals("5001", HOST.userName());
+            assertEquals("4294967294", new PathCheck(-2, false).userName());
+        }
+        finally
+        {
+            System.setProperty("user.name", name);
+        }
+    }
+
+    @Test
+    void shouldCreateDirectoriesForTheUserAlone() throws IOException
+    {
+        final Path path = directory.resolve("a").resolve("b");
+        PathCheck.ofProcess().createDirectory(path);
+        PathCheck.ofProcess().createDirectory(path);
+
+        assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(path)));
+        assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(path.getParent())));
+    }
+
+    @Test
+    void shouldCreateNothingWhereOthersCanChangeIt() throws IOException
+    {
+        chmod(directory, "rwxrwxrwx");
+
+        assertRefused(
+            "can be changed by others (mode 777): choose another place, or run chmod +t " + directory,
+            () -> PathCheck.ofProcess().createDirectory(directory.resolve("a").resolve("b")));
+        assertTrue(Files.notExists(directory.resolve("a")));
+    }
+
+    @Test
+    void shouldFollowLinksAsTheSystemDoes() throws IOException
+    {
+        final Path inner = Files.createDirectory(directory.resolve("inner"));
+        Files.createSymbolicLink(parent.resolve("relative"), Path.of("directory/../directory/./inner"));
+        Files.createSymbolicLink(inner.resolve("absolute"), directory);
+        Files.createSymbolicLink(parent.resolve("loop"), parent.resolve("loop"));
+        final PathCheck check = PathCheck.ofProcess();
+        check.requireDirectory(parent.resolve("relative/absolute/inner"));
+        assertThrows(FileSystemLoopException.class, () -> check.requireDirectory(parent.resolve("loop")));
+        assertThrows(
+            NotDirectoryException.class, () -> check.requireDirectory(Files.createFile(directory.resolve("file"))));
+
+        chmod(directory, "rwxrwx---");
+        assertRefused("mode 770", () -> check.requireDirectory(parent.resolve("relative")));
+    }
+
+    @Test
+    void shouldRefuseWhatLeadsThroughSomebodyElse() throws IOException
+    {
+        assumeRoot();
+        final PathCheck root = new PathCheck(0, false);
+        final Path link = Files.createSymbolicLink(parent.resolve("link"), directory);
+        final Path inner = Files.createDirectory(directory.resolve("inner"));
+        root.requireDirectory(link.resolve("inner"));
+
+        chown(link, MALLORY);
+        assertRefused(
+            "belongs to 5002, who can change it: choose another place, or run this as 5002",
+            () -> root.requireDirectory(link.resolve("inner")));
+        assertRefused("choose another place, or let root run chown", () -> HOST.requireDirectory(link));
+        assertRefused("set runAsUser: 5002", () -> POD.requireDirectory(link));
+
+        chown(directory, MALLORY);
+        assertRefused("belongs to 5002", () -> root.requireDirectory(inner));
+        assertRefused("belongs to 5002", () -> root.createDirectory(directory.resolve("new")));
+        assertTrue(Files.notExists(directory.resolve("new")));
+    }
+
+    @Test
+    void shouldReadTheSecretOfAPod() throws IOException
+    {
+        assumeRoot();
+        final Path version = Files.createDirectory(directory.resolve("..2026_12_21"));
+        final Path secret = Files.writeString(version.resolve("cluster.key"), "secret");
+        Files.createSymbolicLink(directory.resolve("..data"), version.getFileName());
+        final Path file = Files.createSymbolicLink(directory.resolve("cluster.key"), Path.of("..data/cluster.key"));
+        Files.setAttribute(directory, "unix:mode", 03777);
+
+        chmod(secret, "r--r-----");
+        POD.requireSecret(file);
+        HOST.requireSecret(file);
+
+        chmod(secret, "r--r--r--");
+        assertRefused("(mode 444): set defaultMode: 0440", () -> POD.requireSecret(file));
+        assertRefused("(mode 444): run chmod 600 " + secret, () -> HOST.requireSecret(file));
+    }
+
+    @Test
+    void shouldUseTheRootOfAPodsVolume() throws IOException
+    {
+        assumeRoot();
+        chmod(directory, "rwxrwxrwx");
+
+        POD.createDirectory(directory);
+        POD.createDirectory(directory.resolve("below"));
+        assertRefused("mode 777", () -> HOST.createDirectory(directory));
+        assertRefused("mode 777", () -> HOST.createDirectory(directory.resolve("below")));
+    }
+
+    private void assumeRoot() throws IOException
+    {
+        assumeTrue(Files.getAttribute(parent, "unix:uid").equals(0), "only root can give files away");
+    }
+
+    private static void assertRefused(final String message, final Executable check)
+    {
+        final Exception ex = assertThrows(FileSystemException.class, check);
+        assertTrue(ex.getMessage().contains(message), ex.getMessage());
+    }
+
+    private static void chmod(final Path path, final String permissions) throws IOException
+    {
+        Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(permissions));
+    }
+
+    private static void chown(final Path path, final int user) throws IOException
+    {
+        Files.setAttribute(path, "unix:uid", user, LinkOption.NOFOLLOW_LINKS);
+    }
+}

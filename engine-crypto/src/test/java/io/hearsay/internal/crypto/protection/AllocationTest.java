@@ -1,0 +1,124 @@
+package io.hearsay.internal.crypto.protection;
+
+import java.nio.ByteOrder;
+import java.util.Map;
+
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.spi.PacketProtection;
+import io.hearsay.internal.core.testing.Allocation;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.crypto.keys.ClusterKey;
+import io.hearsay.internal.crypto.testing.TestPacket;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+/**
+ * What seals and opens packets allocates nothing once it is warm, but for what the JDK's own GCM and ChaCha20-Poly1305
+ * do, which is bounded whatever the packet's length. The JIT compiler's work may show up as a few bytes once, so one of
+ * several batches must be clean: what a packet allocates would be in each.
+ */
+class AllocationTest
+{
+    private static final int SENDERS = 5;
+    private static final int WARM_UP_ROUNDS = 4_000;
+    private static final int BATCH_ROUNDS = 4_000;
+    private static final int BATCHES = 10;
+    private static final int[] BODY_LENGTHS = {0, 20, 64, 1_400, 8_000};
+
+    /**
+     * Bytes for one packet, sealed and opened, or refused. Measured on JDK 17 and 25: 2.3 and 2.0 KB, 3.6 and 4.5 KB.
+     */
+    private static final Map<Algorithm, Integer> LIMITS =
+        Map.of(Algorithm.AES_256_GCM, 3_000, Algorithm.CHACHA20_POLY1305, 6_000);
+
+    private final TestPacket packet = new TestPacket();
+    private long packetNumber;
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldNotAllocateOnceSendersAreKnown(final Algorithm algorithm)
+    {
+        try (ClusterKey key = TestPacket.key(3); PacketProtection receiver = protection(algorithm, key))
+        {
+            final PacketProtection[] senders = new PacketProtection[SENDERS];
+            for (int i = 0; i < SENDERS; i++)
+            {
+                senders[i] = protection(algorithm, key);
+            }
+            exchange(senders, receiver, WARM_UP_ROUNDS);
+            final long limit = (long)LIMITS.getOrDefault(algorithm, 0) * SENDERS * BATCH_ROUNDS;
+            Allocation.assertEndsAt(limit, BATCHES, () ->
+                assertEquals((long)SENDERS * BATCH_ROUNDS, exchange(senders, receiver, BATCH_ROUNDS)));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldNotAllocateForRefusedPackets(final Algorithm algorithm)
+    {
+        try (ClusterKey key = TestPacket.key(3); PacketProtection receiver = protection(algorithm, key))
+        {
+            exchange(new PacketProtection[]{protection(algorithm, key)}, receiver, 1);
+            refuse(receiver, WARM_UP_ROUNDS);
+            final long limit = (long)LIMITS.getOrDefault(algorithm, 0) * BATCH_ROUNDS;
+            Allocation.assertEndsAt(
+                limit, BATCHES, () -> assertEquals(BATCH_ROUNDS, refuse(receiver, BATCH_ROUNDS)));
+        }
+    }
+
+    private static PacketProtection protection(final Algorithm algorithm, final ClusterKey key)
+    {
+        return new ClusterProtection().algorithm(algorithm).key(key).settings(new Settings()).build();
+    }
+
+    private long exchange(final PacketProtection[] senders, final PacketProtection receiver, final int rounds)
+    {
+        long accepted = 0;
+        for (int round = 0; round < rounds; round++)
+        {
+            receiver.onCycle(round, TestPacket.NOW_US);
+            for (int i = 0; i < senders.length; i++)
+            {
+                final int bodyLength = BODY_LENGTHS[(round + i) % BODY_LENGTHS.length];
+                header(i);
+                packet.length = senders[i].seal(packet.buffer, TestPacket.OFFSET, bodyLength);
+                accepted += receiver.open(packet.buffer, TestPacket.OFFSET, packet.length, true) == bodyLength ? 1 : 0;
+            }
+            packetNumber++;
+        }
+        return accepted;
+    }
+
+    /**
+     * The last packet again, and (where there is a tag to break) one with the next number.
+     */
+    private long refuse(final PacketProtection receiver, final int rounds)
+    {
+        final boolean hasTag = receiver.overheadLength() > 0;
+        long refused = 0;
+        for (int round = 0; round < rounds; round++)
+        {
+            receiver.onCycle(round, TestPacket.NOW_US);
+            packet.buffer.putLong(
+                TestPacket.OFFSET + PacketFlyweight.PACKET_NUMBER_OFFSET,
+                hasTag && (round & 1) == 0 ? packetNumber : packetNumber - 1,
+                ByteOrder.BIG_ENDIAN);
+            refused += receiver.open(packet.buffer, TestPacket.OFFSET, packet.length, true) < 0 ? 1 : 0;
+        }
+        return refused;
+    }
+
+    private void header(final int sender)
+    {
+        PacketFlyweight.putHeader(
+            packet.buffer,
+            TestPacket.OFFSET,
+            PacketFlyweight.PUSH_MESSAGE,
+            sender,
+            packetNumber,
+            TestPacket.NOW_US);
+    }
+}

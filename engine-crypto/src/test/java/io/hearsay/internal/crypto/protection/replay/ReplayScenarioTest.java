@@ -1,0 +1,216 @@
+package io.hearsay.internal.crypto.protection.replay;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.crypto.testing.ProtectedCluster;
+import io.hearsay.internal.crypto.testing.TestProtection;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.EnumSource.Mode;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * What somebody without the key can do with recordings: nodes with real protection, in virtual time.
+ */
+class ReplayScenarioTest
+{
+    private static final int REPLAY_WINDOW = 1_024;
+
+    @ParameterizedTest
+    @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
+    void shouldRefuseAReplayAtOnceLateAndBeyondTheWindow(final Algorithm algorithm)
+    {
+        try (ProtectedCluster cluster =
+            new ProtectedCluster(1).set(EngineOption.REPLAY_WINDOW, REPLAY_WINDOW).start(2, algorithm))
+        {
+            final SimulatedNode victim = cluster.node(0);
+            final SimulatedNode peer = cluster.node(1);
+            cluster.takeHeard();
+            peer.client().offer("the one that is replayed");
+            cluster.run(MS_NS);
+            final byte[] recorded = toVictim(cluster, PacketFlyweight.PUSH_MESSAGE, victim).get(0);
+            assertEquals(List.of("the one that is replayed"), victim.client().texts());
+
+            expectRefused(cluster, recorded, CounterDescriptor.REJECTED_REPLAYED);
+            talk(cluster, REPLAY_WINDOW / 2);
+            expectRefused(cluster, recorded, CounterDescriptor.REJECTED_REPLAYED);
+            talk(cluster, 3 * REPLAY_WINDOW);
+            expectRefused(cluster, recorded, CounterDescriptor.REJECTED_TOO_OLD);
+
+            assertEquals(1, victim.client().texts().stream().filter((text) -> text.startsWith("the one")).count());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
+    void shouldRefuseOldRecordingsAfterARestart(final Algorithm algorithm)
+    {
+        try (ProtectedCluster cluster = new ProtectedCluster(2).start(2, algorithm))
+        {
+            final SimulatedNode first = cluster.node(0);
+            cluster.takeHeard();
+            for (int i = 0; i < 10; i++)
+            {
+                cluster.node(1).client().offer("old " + i);
+                first.client().offer("answer " + i);
+                cluster.run(10 * MS_NS);
+            }
+            final List<byte[]> recorded = toVictim(cluster, (byte)0, first);
+            assertTrue(recorded.size() > 15, "too little recorded");
+            cluster.crash(1);
+            cluster.run(61 * SECOND_NS, MS_NS);
+            cluster.crash(0);
+
+            final SimulatedNode reborn = cluster.restart(0);
+            cluster.run(10 * MS_NS);
+            recorded.forEach((datagram) -> cluster.inject(ProtectedCluster.STRANGER, reborn, datagram));
+            cluster.run(10 * MS_NS);
+
+            assertEquals(recorded.size(), reborn.counter(CounterDescriptor.REJECTED_STALE));
+            assertEquals(List.of(), reborn.client().texts());
+            assertEquals(0, reborn.counter(CounterDescriptor.PEERS_LIVE));
+        }
+    }
+
+    /**
+     * A recording that is young enough brings what a late joiner gets anyway, and each message once.
+     */
+    @ParameterizedTest
+    @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
+    void shouldGetNoMoreFromYoungRecordingsThanALateJoinerGets(final Algorithm algorithm)
+    {
+        try (ProtectedCluster cluster = new ProtectedCluster(4).start(3, algorithm))
+        {
+            final SimulatedNode first = cluster.node(0);
+            cluster.takeHeard();
+            for (int i = 0; i < 20; i++)
+            {
+                cluster.node(1 + i % 2).client().offer("message " + i);
+                cluster.run(MS_NS);
+            }
+            final List<byte[]> recorded = toVictim(cluster, (byte)0, first);
+            cluster.crash(0);
+            cluster.run(SECOND_NS);
+
+            final SimulatedNode reborn = cluster.restart(0);
+            for (int i = 0; i < 3; i++)
+            {
+                recorded.forEach((datagram) -> cluster.inject(ProtectedCluster.STRANGER, reborn, datagram));
+                cluster.run(SECOND_NS);
+            }
+            final SimulatedNode joiner =
+                cluster.add(TestProtection.build(algorithm, TestProtection.KEY, cluster.settings()));
+            cluster.run(5 * SECOND_NS, MS_NS);
+
+            final List<String> expected = new ArrayList<>(joiner.client().texts());
+            final List<String> actual = new ArrayList<>(reborn.client().texts());
+            expected.sort(null);
+            actual.sort(null);
+            assertEquals(20, expected.size(), "what a late joiner gets");
+            assertEquals(expected, actual);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
+    void shouldNotMoveAnAddressToWhereRecordingsComeFrom(final Algorithm algorithm)
+    {
+        try (ProtectedCluster cluster = new ProtectedCluster(5).start(3, algorithm))
+        {
+            final SimulatedNode victim = cluster.node(0);
+            final SimulatedNode peer = cluster.node(1);
+            cluster.takeHeard();
+            // What the peer sends is kept from the victim and comes from the attacker instead: not even a replay.
+            cluster.network().filter(
+                (from, to, packet) -> !from.equals(peer.address()) || !to.equals(victim.address()));
+            final List<byte[]> diverted = new ArrayList<>();
+            for (int i = 0; i < 30; i++)
+            {
+                peer.client().offer("diverted " + i);
+                cluster.run(20 * MS_NS);
+                for (final byte[] datagram : from(cluster, peer, victim))
+                {
+                    diverted.add(datagram);
+                    cluster.inject(ProtectedCluster.STRANGER, victim, datagram);
+                }
+            }
+            cluster.run(20 * MS_NS);
+            assertTrue(diverted.size() > 30, "too little diverted");
+            assertEquals(30, victim.client().texts().size(), "what is authentic is accepted from anywhere");
+            assertEquals(0, victim.counter(CounterDescriptor.PEERS_MOVED));
+
+            cluster.network().filter(null);
+            cluster.takeHeard();
+            diverted.forEach((datagram) -> cluster.inject(ProtectedCluster.STRANGER, victim, datagram));
+            victim.client().offer("for the peer alone");
+            cluster.run(200 * MS_NS);
+
+            final List<ProtectedCluster.Heard> sent =
+                cluster.takeHeard().stream().filter((heard) -> heard.from().equals(victim.address())).toList();
+            assertTrue(sent.stream().noneMatch((heard) -> heard.to().equals(ProtectedCluster.STRANGER)));
+            assertTrue(sent.stream().anyMatch((heard) -> heard.to().equals(peer.address())));
+            assertTrue(peer.client().texts().contains("for the peer alone"));
+            assertEquals(0, victim.counter(CounterDescriptor.PEERS_MOVED));
+            assertEquals(diverted.size(), victim.counter(CounterDescriptor.REJECTED_REPLAYED));
+        }
+    }
+
+    private static void talk(final ProtectedCluster cluster, final int packets)
+    {
+        for (int i = 0; i < packets; i++)
+        {
+            cluster.node(1).client().offer("talk");
+            cluster.run(100_000);
+        }
+        cluster.run(10 * MS_NS);
+        cluster.takeHeard();
+    }
+
+    private static void expectRefused(
+        final ProtectedCluster cluster, final byte[] datagram, final CounterDescriptor cause)
+    {
+        final SimulatedNode victim = cluster.node(0);
+        for (final String from : new String[]{ProtectedCluster.STRANGER, cluster.node(1).address()})
+        {
+            final long causeBefore = victim.counter(cause);
+            final long refusedBefore = ProtectedCluster.refusedCount(victim);
+            final int deliveredBefore = victim.client().texts().size();
+            cluster.inject(from, victim, datagram);
+            cluster.run(MS_NS);
+
+            assertEquals(causeBefore + 1, victim.counter(cause), cause.label() + " from " + from);
+            assertEquals(refusedBefore + 1, ProtectedCluster.refusedCount(victim));
+            assertEquals(deliveredBefore, victim.client().texts().size());
+        }
+    }
+
+    /** What was sent to the victim since the last call; of one type, or of all if that is 0. */
+    private static List<byte[]> toVictim(final ProtectedCluster cluster, final byte type, final SimulatedNode victim)
+    {
+        return select(cluster, (heard) -> heard.to().equals(victim.address()) && (type == 0 || heard.type() == type));
+    }
+
+    private static List<byte[]> from(
+        final ProtectedCluster cluster, final SimulatedNode sender, final SimulatedNode receiver)
+    {
+        return select(
+            cluster, (heard) -> heard.from().equals(sender.address()) && heard.to().equals(receiver.address()));
+    }
+
+    private static List<byte[]> select(
+        final ProtectedCluster cluster, final Predicate<ProtectedCluster.Heard> predicate)
+    {
+        return cluster.takeHeard().stream().filter(predicate).map(ProtectedCluster.Heard::datagram).toList();
+    }
+}

@@ -1,0 +1,47 @@
+package io.hearsay.internal.crypto.protection.tampering;
+
+import java.util.Arrays;
+
+import io.hearsay.internal.core.testing.PacketBuilder;
+import io.hearsay.internal.core.testing.PassThroughProtection;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+
+/**
+ * A clear body of each type, as a peer would send it.
+ */
+final class ValidBody
+{
+    private ValidBody()
+    {
+    }
+
+    static byte[] of(final byte type)
+    {
+        final PacketBuilder datagram = PacketBuilder.of(type, 0, 0, 0);
+        switch (type)
+        {
+            case PacketFlyweight.PUSH_ACK:
+                datagram.to(1_000).ack(7, 2).ack(8);
+                break;
+
+            case PacketFlyweight.PULL_SYNC:
+                datagram.range(7, 1, 5).range(8, 2, Long.MAX_VALUE);
+                break;
+
+            case PacketFlyweight.PULL_REQUEST:
+                datagram.to(1_000).range(7, 1, 5);
+                break;
+
+            default:
+                datagram.run(7, 1, 1, new byte[5], new byte[0]).run(8, 3, 0, new byte[20]);
+                break;
+        }
+        return of(datagram);
+    }
+
+    static byte[] of(final PacketBuilder datagram)
+    {
+        final byte[] bytes = datagram.bytes();
+        return Arrays.copyOfRange(bytes, PacketFlyweight.BODY_OFFSET, bytes.length - PassThroughProtection.TAG_LENGTH);
+    }
+}

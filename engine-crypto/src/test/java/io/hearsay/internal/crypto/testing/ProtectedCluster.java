@@ -1,0 +1,151 @@
+package io.hearsay.internal.crypto.testing;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.spi.PacketProtection;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.simnet.NetworkEvent;
+import io.hearsay.internal.simnet.SimulatedClock;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.SimulatedNetwork;
+import io.hearsay.internal.simnet.cluster.SimulatedClient;
+import io.hearsay.internal.simnet.cluster.SimulatedCluster;
+import io.hearsay.internal.simnet.cluster.SimulatedNode;
+
+import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
+
+/**
+ * A simulated cluster with real protection, and an attacker who hears every datagram.
+ */
+public final class ProtectedCluster implements AutoCloseable
+{
+    public static final String STRANGER = "10.9.9.9:9";
+
+    private static final long DUTY_CYCLE_NS = 50_000;
+
+    private final SimulatedCluster cluster;
+    private final Settings settings = new Settings().set(EngineOption.LOG_LENGTH, 1024 * 1024);
+    private final List<Heard> heard = new ArrayList<>();
+
+    /** A datagram that was sent. */
+    public record Heard(String from, String to, byte[] datagram)
+    {
+        public byte type()
+        {
+            return datagram[PacketFlyweight.TYPE_OFFSET];
+        }
+    }
+
+    public ProtectedCluster(final long seed)
+    {
+        cluster = new SimulatedCluster(seed).link(SimulatedLink.LAN);
+        network().open(STRANGER);
+        network().observer((nowNs, event, from, to, packet) ->
+        {
+            if (event == NetworkEvent.SENT)
+            {
+                heard.add(new Heard(from, to, packet.clone()));
+            }
+        });
+    }
+
+    public ProtectedCluster set(final EngineOption option, final long value)
+    {
+        settings.set(option, value);
+        cluster.set(option, value);
+        return this;
+    }
+
+    public Settings settings()
+    {
+        return settings.conclude();
+    }
+
+    /** Start nodes that know each other. */
+    public ProtectedCluster start(final int count, final Algorithm algorithm)
+    {
+        cluster.protections((options) -> TestProtection.build(algorithm, TestProtection.KEY, options)).start(count);
+        run(200 * MS_NS);
+        cluster.mark();
+        return this;
+    }
+
+    /** Start one more node, and tell all nodes of it. */
+    public SimulatedNode add(final PacketProtection protection)
+    {
+        final SimulatedNode node = cluster.protections((options) -> protection).add();
+        node.attach(new SimulatedClient());
+        cluster.discoverAll();
+        return node;
+    }
+
+    public SimulatedNode node(final int index)
+    {
+        return cluster.node(index);
+    }
+
+    public SimulatedNetwork network()
+    {
+        return cluster.network();
+    }
+
+    public void crash(final int index)
+    {
+        cluster.crash(index);
+    }
+
+    /** Start a node that crashed again, at the same address. */
+    public SimulatedNode restart(final int index)
+    {
+        return cluster.restart(index);
+    }
+
+    /** Take what was sent since the last call. */
+    public List<Heard> takeHeard()
+    {
+        final List<Heard> result = new ArrayList<>(heard);
+        heard.clear();
+        return result;
+    }
+
+    public void inject(final String from, final SimulatedNode to, final byte[] datagram)
+    {
+        network().inject(from, to.address(), datagram);
+    }
+
+    public long nowUs()
+    {
+        return SimulatedClock.START_US + network().nowNs() / 1_000;
+    }
+
+    public void run(final long durationNs)
+    {
+        run(durationNs, DUTY_CYCLE_NS);
+    }
+
+    /** Let time pass, with an interval between the duty cycles of an idle node. */
+    public void run(final long durationNs, final long dutyCycleNs)
+    {
+        cluster.dutyCycle(dutyCycleNs).run(durationNs);
+    }
+
+    /** Packets that a node refused before they had any effect, whatever the cause. */
+    public static long refusedCount(final SimulatedNode node)
+    {
+        return CounterDescriptor.of(CounterScope.ENGINE).stream()
+            .filter((counter) -> counter.label().startsWith("rejected-") || counter.label().startsWith("malformed-"))
+            .mapToLong(node::counter).sum();
+    }
+
+    @Override
+    public void close()
+    {
+        cluster.nodes().forEach((node) -> node.agent().onClose());
+    }
+}
