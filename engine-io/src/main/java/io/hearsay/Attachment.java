@@ -4,30 +4,34 @@ import io.hearsay.internal.host.Host;
 import org.agrona.DirectBuffer;
 
 /**
- * Connection of a client to its engine, and to the previous one until what that delivered is polled. Attaches to the
- * next engine if the client is to. Any thread offers, one polls, one keeps it alive, any closes.
+ * Manages a client's connection to its engine, and replaces a lost connection if reattachment is enabled. The previous
+ * connection stays open until its messages have been polled.
+ * <p>
+ * Any thread may offer or close. One thread at a time may poll, and one thread at a time may send heartbeats.
  */
 final class Attachment
 {
-    /** Null if the client stays with its first engine. */
+    /** The reconnector is null if reattachment is disabled. */
     private final Reconnector reconnector;
     private final Connector connector;
     private final boolean isPublishOnly;
-    /** Takes offers. Written under this object's lock, as is {@link #polled}. */
+    /** The connection used for offers. Writes to this field and to {@link #polled} are guarded by this object. */
     private volatile ClientConnection current;
-    /** The current connection, or the previous one until it is drained. */
+    /** The connection used for polling. After a reattachment, this is the old connection until it is drained. */
     private volatile ClientConnection polled;
     private volatile boolean isClosed;
-    /** Whether the application calls {@link #keepAlive()}, because no thread does. */
+    /**
+     * True if the application sends heartbeats by calling {@link #keepAlive()} instead of using a background thread.
+     */
     final boolean isManualKeepAlive;
     private final Host host;
     private long heartbeatDeadlineNs;
-    /** ID of the last request that may have used a previous connection. */
+    /** The ID of the last request that may have been sent over a previous connection. */
     private volatile long lastStaleRequestId;
-    /** The latest connection whose preceding gap was reported. Polling thread only. */
+    /** The connection for which the polling thread last reported a reattachment gap, to avoid duplicate reports. */
     private ClientConnection gapReportedFor;
 
-    /** Attach to the running engine, or throw the reason why not. */
+    /** Attaches to the running engine, and throws an {@link IllegalStateException} if that fails. */
     Attachment(final Connector connector)
     {
         this.connector = connector;
@@ -50,7 +54,10 @@ final class Attachment
         return polled;
     }
 
-    /** Begin to use the connection that takes offers, until its exit. Null if the client is closed. */
+    /**
+     * Acquires the current connection so that its memory stays mapped. The caller must call
+     * {@link ClientConnection#exit()} afterwards. Returns null if the client is closed.
+     */
     ClientConnection enter()
     {
         ClientConnection connection = current;
@@ -61,7 +68,7 @@ final class Attachment
             {
                 return null;
             }
-            connection = next; // the client was reattached at this moment
+            connection = next; // Another thread reattached the client concurrently.
         }
 
         return connection;
@@ -92,7 +99,7 @@ final class Attachment
         }
     }
 
-    /** Offer to one node. The header precedes the payload. */
+    /** Offers a point-to-point message that consists of the header followed by the payload. */
     long offerTo(
         final long nodeId,
         final DirectBuffer header,
@@ -103,8 +110,9 @@ final class Attachment
     {
         if (isPublishOnly)
         {
-            throw new IllegalStateException("a client with publishOnly() is not told what a node did not get: " +
-                "connect with topics(...) instead, and poll");
+            throw new IllegalStateException(
+                "A publishOnly() client cannot send point-to-point messages, because it cannot receive delivery " +
+                "failures. Connect with topics(...) instead, and poll the client.");
         }
 
         buffer.boundsCheck(offset, length);
@@ -124,7 +132,7 @@ final class Attachment
         }
     }
 
-    /** The claim exits when it is committed or aborted. */
+    /** Claims space in the publication ring. The ring stays mapped until the claim is committed or aborted. */
     long tryClaim(final int length, final int topic, final int flags, final MessageClaim claim)
     {
         final ClientConnection connection = enter();
@@ -156,7 +164,8 @@ final class Attachment
         final long position = connection.deliveryPosition();
         final int count = connection.reader.isCorrupt() ? 0 : connection.poll(handler, limit);
         final boolean isDrained = count == 0 && limit > 0 && !connection.reader.isAbortedByHandler() &&
-            connection.deliveryPosition() == position; // else gaps were read
+            // A poll that reads only gap records returns 0 but advances the position.
+            connection.deliveryPosition() == position;
         if (!isDrained || isClosed)
         {
             return count;
@@ -171,7 +180,10 @@ final class Attachment
         return poll(handler, limit);
     }
 
-    /** Reports the effects of a reattachment. If a handler throws, the next poll continues with the remainder. */
+    /**
+     * Reports the gap and fails the pending requests after a reattachment. If a handler throws, the next poll delivers
+     * the remaining notifications.
+     */
     private void reconcile(final ClientConnection previous, final ClientConnection next)
     {
         final ClientContext context = connector.context;
@@ -197,13 +209,13 @@ final class Attachment
         return polled == next;
     }
 
-    /** Keep the client alive if that is up to the application, and due. Returns 1 if it was, else 0. */
+    /** Sends a heartbeat if manual keep-alive is enabled and a heartbeat is due. Returns the number sent, 0 or 1. */
     int keepAlive()
     {
         return isManualKeepAlive ? maintainIfDue() : 0;
     }
 
-    /** A cycle of the host that keeps the client alive in the place of a thread. */
+    /** Runs one heartbeat duty cycle for a client that does not use the shared heartbeat thread. */
     int doWork()
     {
         return isClosed ? Host.ENDED : maintainIfDue();
@@ -222,7 +234,7 @@ final class Attachment
         return 1;
     }
 
-    /** Exchange heartbeats, and reattach if the engine is gone. */
+    /** Exchanges heartbeats with the engine, and attempts to reattach if the connection has been lost. */
     void maintain(final long nowNs)
     {
         final ClientConnection connection = current;
@@ -246,7 +258,7 @@ final class Attachment
         }
     }
 
-    /** The old connection stays open while it is polled. */
+    /** Switches offers to a new connection. The old connection stays open if it is still being polled. */
     private void replace(final ClientConnection old, final ClientConnection next)
     {
         final ClientConnection unused;
@@ -272,7 +284,7 @@ final class Attachment
         }
     }
 
-    /** Whether the client was closed, by itself or by the engine. */
+    /** Returns true if the application or the engine has closed the client. */
     boolean isClosed()
     {
         if (isClosed)
@@ -284,13 +296,13 @@ final class Attachment
         return connection.closeReason() != 0 || connection.isRejected();
     }
 
-    /** Whether the client is closed, or its engine gone for good. */
+    /** Returns true if the client is closed, or is disconnected and will not reattach. */
     boolean isTerminated()
     {
         return isClosed() || reconnector == null && !current.isConnected();
     }
 
-    /** Idempotent. */
+    /** Closes the current and the previous connection. Repeated calls have no effect. */
     void close()
     {
         synchronized (this)

@@ -2,17 +2,24 @@ package io.hearsay;
 
 import org.agrona.DirectBuffer;
 
-/** Takes current values and changes of a table: see {@link SharedTable#poll}. */
+/**
+ * Receives the current values of a replicated table and later changes, on the thread that calls
+ * {@link SharedTable#poll}.
+ */
 @FunctionalInterface
 public interface ChangeHandler
 {
-    /** Length of the value of a key that was removed. */
+    /** The value length that indicates a removed key. */
     int REMOVED = -1;
 
     /**
-     * A key has this value now. Do not keep the buffer, which is valid during the call only.
+     * Handles the latest value or the removal of a key.
      *
-     * @param valueLength {@link #REMOVED} if the key has no value any longer.
+     * @param buffer the buffer that contains the key and the value, valid only during this call.
+     * @param keyOffset the offset of the key in the buffer, in bytes.
+     * @param keyLength the key length in bytes.
+     * @param valueOffset the offset of the value in the buffer, in bytes.
+     * @param valueLength the value length in bytes, or {@link #REMOVED} if the key was removed.
      */
     void onChange(DirectBuffer buffer, int keyOffset, int keyLength, int valueOffset, int valueLength);
 }

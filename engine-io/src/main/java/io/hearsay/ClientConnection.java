@@ -22,12 +22,14 @@ import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RecordDescriptor;
 
 /**
- * A client's connection to one life of an engine, over the client's and the engine's mapped files. Any thread may
- * offer, one polls, one sends heartbeats, any may close it. The files are unmapped when the last call has left.
+ * A client's connection to one incarnation of an engine through memory-mapped files.
+ * <p>
+ * Any thread may offer or close. One thread at a time may poll, and one thread at a time may send heartbeats. After a
+ * close, the files are unmapped as soon as all calls in progress have returned.
  */
 final class ClientConnection
 {
-    /** Shortest silence after which an engine counts as dead: several heartbeats. */
+    /** The minimum time without a heartbeat before the engine is considered dead. */
     static final long MIN_ENGINE_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(500);
     static final int MAX_CLAIM_LENGTH = BatchFlyweight.MAX_PAYLOAD_LENGTH;
 
@@ -50,7 +52,7 @@ final class ClientConnection
     private volatile boolean isEngineAlive = true;
     private volatile int lastReason;
     private volatile long nodeId;
-    /** Positions of offers go on from those of the previous connection. */
+    /** The base added to ring positions, so that message positions keep increasing across reattachments. */
     private long firstPosition;
     private long confirmedBefore;
     private int engineGeneration;
@@ -86,7 +88,10 @@ final class ClientConnection
         return nodeId;
     }
 
-    /** Begin to use the memory, until {@link #exit()}. False if it is closed; then do not call exit. */
+    /**
+     * Keeps the shared memory mapped until {@link #exit()} is called. Returns false if the connection is closed, in
+     * which case the caller must not call {@link #exit()}.
+     */
     boolean enter()
     {
         return uses.enter();
@@ -97,7 +102,7 @@ final class ClientConnection
         uses.exit();
     }
 
-    /** Claim room for a message. Returns the record's index in the ring, or a code of {@link GossipClient}. */
+    /** Claims space in the publication ring. Returns the index of the record, or a negative result code. */
     long claim(final int length, final int topic, final int flags)
     {
         if (length > MAX_CLAIM_LENGTH)
@@ -127,10 +132,7 @@ final class ClientConnection
         return file.state() == ClientFileDescriptor.STATE_ATTACHED && isEngineAlive;
     }
 
-    /**
-     * Publish a message that is too long for a claim. Returns the position behind it, or a negative code of
-     * {@link GossipClient}.
-     */
+    /** Publishes a message as several fragments. Returns the position after it, or a negative result code. */
     long offerFragmented(
         final DirectBuffer buffer, final int offset, final int length, final int topic, final int flags)
     {
@@ -162,10 +164,9 @@ final class ClientConnection
     }
 
     /**
-     * Write a message to one node, with a header before its payload, and publish it. Returns the position behind it, or
-     * a negative code of {@link GossipClient}.
+     * Publishes a point-to-point message. Returns the position after the message, or a negative result code.
      *
-     * @param header of a request or an answer; may be empty.
+     * @param header the request or response header that precedes the payload. The header may be empty.
      */
     long offerTo(
         final long destinationId,
@@ -223,8 +224,8 @@ final class ClientConnection
     }
 
     /**
-     * Position behind a claimed message. Until its commit the engine cannot pass it, so the end of the ring is at most
-     * one lap ahead.
+     * Returns the stream position after a claimed message. The engine cannot read past an uncommitted claim, so the
+     * tail of the ring is at most one ring length ahead of the message.
      */
     long positionAfter(final int index, final int length)
     {
@@ -234,7 +235,7 @@ final class ClientConnection
         return firstPosition + tail - (tail - end & publication.capacity() - 1);
     }
 
-    /** Continue the positions of a connection to an engine that is gone, and with it perhaps some messages. */
+    /** Makes this connection's message positions start above every position of the lost connection. */
     void continueFrom(final ClientConnection previous)
     {
         engineGeneration = previous.engineGeneration + (nodeId == previous.nodeId ? 0 : 1);
@@ -249,20 +250,20 @@ final class ClientConnection
         return engineGeneration;
     }
 
-    /** Position up to which every live node has the client's messages; 0 if the connection is closed. */
+    /** Returns the position up to which every live node has acknowledged the client's messages. */
     long confirmedPosition()
     {
         final long confirmed = readField(ClientFile::confirmed, 0);
         return confirmed == 0 ? confirmedBefore : firstPosition + confirmed;
     }
 
-    /** Position up to which a live node may lack messages: at least all that went to previous engines. */
+    /** Returns the position up to which delivery is uncertain. This includes all messages from earlier connections. */
     long unconfirmedPosition()
     {
         return firstPosition + readField(ClientFile::givenUp, 0);
     }
 
-    /** Write a message to its claim and publish it. Returns the position behind it, or a negative code. */
+    /** Copies a message into a claim and commits it. Returns the position after it, or a negative result code. */
     long putAndCommit(final int index, final DirectBuffer buffer, final int offset, final int length)
     {
         publication.buffer().putBytes(index + PublicationDescriptor.PAYLOAD_OFFSET, buffer, offset, length);
@@ -271,8 +272,8 @@ final class ClientConnection
     }
 
     /**
-     * Commit or abort a claim. False if the engine closed this client in the meantime, or took it for dead and skipped
-     * the claim; in rare cases the message is published all the same.
+     * Commits or aborts a claim. Returns false if the engine has disconnected this client or skipped the claim after a
+     * heartbeat timeout. In rare cases, the message is published although the result is false.
      */
     private boolean release(final int index, final boolean isPublished)
     {
@@ -300,7 +301,7 @@ final class ClientConnection
         claim.wrap(this, publication.buffer(), index, PublicationDescriptor.PAYLOAD_OFFSET, length);
     }
 
-    /** Publish a claimed message and exit. */
+    /** Commits a claimed message and releases the claim's reference to the shared memory. */
     boolean commit(final int index, final long claimant)
     {
         final boolean isPublished = release(index, true);
@@ -314,7 +315,10 @@ final class ClientConnection
         uses.exit(claimant);
     }
 
-    /** Read messages until the handler stops. Polling thread only. */
+    /**
+     * Delivers messages until the limit is reached or the handler stops the poll. Only the polling thread may call this
+     * method.
+     */
     int poll(final ControlledMessageHandler handler, final int limit)
     {
         if (!enter())
@@ -332,7 +336,7 @@ final class ClientConnection
         }
     }
 
-    /** Position up to which the delivery ring was read, messages and gaps; -1 if the connection is closed. */
+    /** Returns the read position in the delivery ring, or -1 if the connection is closed. */
     long deliveryPosition()
     {
         return readField(mapped -> mapped.delivery().consumerPosition(), -1);
@@ -355,7 +359,7 @@ final class ClientConnection
         }
     }
 
-    /** Send a heartbeat to the engine and check the engine's. Keeping thread only. */
+    /** Sends a heartbeat and checks the engine's heartbeat. Only one thread at a time may call this method. */
     void heartbeat(final long nowNs)
     {
         if (!enter())
@@ -382,7 +386,9 @@ final class ClientConnection
         }
     }
 
-    /** State that the engine set, see {@link ClientFileDescriptor}; closed also if this connection is. */
+    /**
+     * Returns the client state that the engine has written to shared memory, or the closed state after a local close.
+     */
     int state()
     {
         return (int)readField(ClientFile::state, ClientFileDescriptor.STATE_CLOSED);
@@ -399,7 +405,7 @@ final class ClientConnection
         return state() == ClientFileDescriptor.STATE_REFUSED;
     }
 
-    /** Why the engine closed this client; 0 if it did not, or if the client reattaches. */
+    /** Returns the engine's reason for closing this client, or 0 if the client is open or will reattach. */
     int closeReason()
     {
         final boolean isClosedByEngine = uses.isClosed() || state() == ClientFileDescriptor.STATE_CLOSED;
@@ -423,19 +429,25 @@ final class ClientConnection
         return state() == ClientFileDescriptor.STATE_CLOSED && reason() != ClientPort.CLOSED_BY_ENGINE;
     }
 
-    /** Returns true if no message or gap is unread. The next engine reports the membership again. */
+    /**
+     * Returns true if all messages and gaps have been read. Unread membership events are ignored, because the next
+     * connection starts with a membership snapshot.
+     */
     boolean isDrained()
     {
         return readField(mapped -> DeliveryWalker.hasOnlyMemberEvents(mapped.delivery()) ? 0 : 1, 0) == 0;
     }
 
-    /** Detach from the engine. Idempotent, any thread. */
+    /** Detaches from the engine. Any thread may call this method, and repeated calls have no effect. */
     void close()
     {
         uses.close();
     }
 
-    /** Announce the detach and unmap. The engine deletes the file after its last message; without one, it goes here. */
+    /**
+     * Sends the detach command and unmaps the files. A running engine deletes the client file after publishing its
+     * remaining messages. Otherwise, this method deletes the file.
+     */
     private void free()
     {
         try

@@ -10,13 +10,16 @@ import io.hearsay.internal.shm.ClientFileDescriptor;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.AgentInvoker;
 
-/** Options of a client. Fluent, one thread; may be used for several clients. */
+/**
+ * Options for a {@link GossipClient}. A context may be used for several clients, and must not be modified once a client
+ * uses it. This class is not thread-safe.
+ */
 public final class ClientContext
 {
-    /** Those of requests and answers. */
+    /** Two slots in the topic filter are reserved for requests and responses. */
     private static final int RESERVED_TOPICS = 2;
 
-    /** Most topics that a client can choose. */
+    /** The maximum number of topics that can be passed to {@link #topics(int...)}. */
     public static final int MAX_TOPICS = ClientFileDescriptor.MAX_TOPICS - RESERVED_TOPICS;
 
     private static final long DEFAULT_CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
@@ -29,7 +32,7 @@ public final class ClientContext
     boolean reattaches;
     /** If false, the client reattaches only after a running engine has evicted it. */
     boolean followsEngineRestarts = true;
-    /** Null for none. */
+    /** The earlier messages to deliver first, or null to deliver only new messages. */
     History history;
     int[] topics;
     private int publicationRingLength;
@@ -42,16 +45,18 @@ public final class ClientContext
     ErrorHandler errorHandler = ErrorLogger.INSTANCE;
 
     /**
-     * By default a client gets the messages of all topics, those of each publisher in order, from now on, without own
-     * ones.
+     * Creates a context with the default options. The client receives new messages from other nodes on all topics, in
+     * the order in which each node published them.
      */
     public ClientContext()
     {
     }
 
     /**
-     * Deliver messages as they arrive. By default each publisher's messages are delivered in order, so that a lost one
-     * delays those behind it until it is repeated.
+     * Delivers messages in arrival order. By default, each publisher's messages are delivered in publication order, so
+     * a lost message delays later messages until it has been retransmitted.
+     *
+     * @return this context.
      */
     public ClientContext unordered()
     {
@@ -59,7 +64,13 @@ public final class ClientContext
         return this;
     }
 
-    /** Deliver what clients of the same engine publish, including this one. */
+    /**
+     * Sets whether the client also receives locally published messages.
+     *
+     * @param deliversLocal true to receive messages from all clients of the same engine, including this client. The
+     *     default is false.
+     * @return this context.
+     */
     public ClientContext deliverLocal(final boolean deliversLocal)
     {
         this.deliversLocal = deliversLocal;
@@ -67,17 +78,20 @@ public final class ClientContext
     }
 
     /**
-     * First deliver messages from before this client attached, marked by {@link MessageHeader#isHistory()}.
+     * Starts delivery with messages that the engine accepted before this client attached. These messages are marked by
+     * {@link MessageHeader#isHistory()}.
      * <p>
-     * A journal is read in this process and at its own pace, without a gap or a duplicate between it and what arrives.
-     * Its messages, and then those that arrive, come in the order in which the engine accepted them, so that they may
-     * be out of order. Own messages are those that any life of this engine published. While the client reads the
-     * journal, <code>poll</code> accesses files.
+     * The client reads a journal directly from its files during <code>poll</code>, and then switches to live messages
+     * without a gap or duplicate. Such a client receives all messages in the order in which the engine accepted them,
+     * which can differ from publication order. Messages published by earlier incarnations of the engine count as local.
      * <p>
-     * With a journal and {@link #reattach} the client keeps reading the files, and gets each message once, however many
-     * engines come and go: what was not journaled when an engine died, the next one gets from others. The engine never
-     * waits for such a client; if it is slower than the journal's retention, it gets a gap. It is refused if the next
-     * engine has another journal or none.
+     * If {@link #reattach} is also enabled, the client keeps reading the journal and receives each message once across
+     * engine restarts. A restarted engine fetches unjournaled messages from its peers. The engine never waits for such
+     * a client, so the client receives a gap if it falls behind the journal's retention. Reattachment fails if the new
+     * engine has a different journal or no journal.
+     *
+     * @param source the source and starting point of the earlier messages.
+     * @return this context.
      */
     public ClientContext history(final History source)
     {
@@ -86,10 +100,12 @@ public final class ClientContext
     }
 
     /**
-     * Never make anybody wait for this client, however slowly it polls: for tools, monitors and logs. What leaves the
-     * engine's log before the client got it becomes one gap with the number of missed messages, cause
-     * {@link GapCause#SLOW_CONSUMER}. Other clients miss nothing, but hold up the cluster's publishers while they do
-     * not poll, until they are cut off.
+     * Sets whether the client is an observer, which never applies back pressure. This mode suits monitoring tools.
+     * Messages that the engine evicts before an observer has read them are reported as a {@link GapCause#SLOW_CONSUMER}
+     * gap. In contrast, a slow regular client slows down the publishers until the engine disconnects that client.
+     *
+     * @param isObserver true to make the client an observer. The default is false.
+     * @return this context.
      */
     public ClientContext observer(final boolean isObserver)
     {
@@ -98,16 +114,21 @@ public final class ClientContext
     }
 
     /**
-     * Deliver only messages of these topics, 1 to {@link #MAX_TOPICS}. Gaps are reported for all topics, since the
-     * topic of a lost message is unknown.
+     * Restricts delivery to the given topics. Gaps are still reported for all topics, because the topic of a lost
+     * message is unknown.
+     *
+     * @param topicsToDeliver the topic numbers. Duplicates are ignored.
+     * @return this context.
+     * @throws IllegalArgumentException if there are no topics or more than {@link #MAX_TOPICS}.
      */
     public ClientContext topics(final int... topicsToDeliver)
     {
         final int[] distinct = Arrays.stream(topicsToDeliver).sorted().distinct().toArray();
         if (distinct.length == 0 || distinct.length > MAX_TOPICS)
         {
-            throw new IllegalArgumentException("topics: " + distinct.length + " is not in 1 … " + MAX_TOPICS +
-                "; publishOnly() is for clients that want no messages");
+            throw new IllegalArgumentException(
+                "A client requires 1 to " + MAX_TOPICS + " topics, but " + distinct.length +
+                " were given. Use publishOnly() to receive no messages.");
         }
 
         topics = distinct;
@@ -115,8 +136,11 @@ public final class ClientContext
     }
 
     /**
-     * Deliver neither messages nor gaps: <code>poll</code> always returns 0 and need not be called. The delivery ring
-     * has the smallest length.
+     * Disables the delivery of messages and gaps. The application does not need to call <code>poll</code>, which always
+     * returns 0. The client uses the smallest possible delivery ring, and cannot send point-to-point messages or
+     * requests.
+     *
+     * @return this context.
      */
     public ClientContext publishOnly()
     {
@@ -125,16 +149,23 @@ public final class ClientContext
     }
 
     /**
-     * When the engine dies or closes, attach to the next one in the same directory. Until then offers return
-     * {@link GossipClient#NOT_CONNECTED}. What the old engine had not published is lost with it; what it had delivered
-     * is polled first. A client that does not poll reattaches once, and again only after it has polled that.
+     * Sets whether the client reattaches automatically after losing its connection. Offers return
+     * {@link GossipClient#NOT_CONNECTED} until the client has reattached.
      * <p>
-     * The options of this context apply to the new engine too: without {@link #history} a client misses what arrives
-     * before it is attached; with that in memory it gets messages of other nodes again; with that in a journal neither.
+     * If the engine crashes or closes, the client attaches to the next engine in the same directory. Messages that the
+     * old engine had not sent are lost. Messages that it had already delivered are polled first. The client retains
+     * unread messages from only one previous connection, so it may have to poll before it can reattach again.
      * <p>
-     * A client that the engine disconnects as too slow, silent or corrupt attaches to the same engine again, without
-     * repeating its history. After any reattachment, pending requests end and a client that does not read a journal
-     * receives a gap with the cause {@link GapCause#DISCONNECTED}.
+     * The {@link #history} option also applies to the new engine. Without history, the client misses messages that
+     * arrive while it is detached. In-memory history can repeat messages from other nodes. Journal history avoids both
+     * problems.
+     * <p>
+     * A client that was disconnected for slow polling, a heartbeat timeout or corrupt memory reattaches to the same
+     * engine without repeating its history. After any reattachment, pending requests fail, and a client that does not
+     * read a journal receives a {@link GapCause#DISCONNECTED} gap.
+     *
+     * @param reattaches true to reattach. The default is false.
+     * @return this context.
      */
     public ClientContext reattach(final boolean reattaches)
     {
@@ -143,8 +174,11 @@ public final class ClientContext
     }
 
     /**
-     * Whether the application calls {@link GossipClient#keepAlive()}. Otherwise a daemon thread, one for all clients of
-     * the process, sends the heartbeats and reattaches.
+     * Sets whether the application sends the client's heartbeats. By default, one daemon thread sends heartbeats and
+     * performs reattachment for all clients in the process.
+     *
+     * @param isManual true if the application calls {@link GossipClient#keepAlive()} regularly.
+     * @return this context.
      */
     public ClientContext manualKeepAlive(final boolean isManual)
     {
@@ -153,8 +187,11 @@ public final class ClientContext
     }
 
     /**
-     * Handler of errors when a client cannot reattach or be kept alive, called once per reason by the thread that
-     * tries; {@link System.Logger} "io.hearsay" by default.
+     * Sets the handler for reattachment failures. The thread that sends heartbeats calls the handler, and suppresses
+     * consecutive identical failures. If there is no gap handler, the polling thread also reports disconnections here.
+     *
+     * @param handler the error handler. By default, errors go to the {@link System.Logger} named "io.hearsay".
+     * @return this context.
      */
     public ClientContext errorHandler(final ErrorHandler handler)
     {
@@ -163,7 +200,12 @@ public final class ClientContext
     }
 
     /**
-     * Capacity of the publication ring in bytes, instead of the engine's default: a power of two from 64 KiB to 1 GiB.
+     * Sets the capacity of the ring buffer that carries messages from the client to the engine. The default is the
+     * engine's <code>hearsay.publicationRingLength</code>.
+     *
+     * @param length the capacity in bytes.
+     * @return this context.
+     * @throws IllegalArgumentException if the length is not a power of two from 64 KiB to 1 GiB.
      */
     public ClientContext publicationRingLength(final int length)
     {
@@ -171,7 +213,14 @@ public final class ClientContext
         return this;
     }
 
-    /** Capacity of the delivery ring in bytes, instead of the engine's default: a power of two from 64 KiB to 1 GiB. */
+    /**
+     * Sets the capacity of the ring buffer that carries messages from the engine to the client. The default is the
+     * engine's <code>hearsay.deliveryRingLength</code>.
+     *
+     * @param length the capacity in bytes.
+     * @return this context.
+     * @throws IllegalArgumentException if the length is not a power of two from 64 KiB to 1 GiB.
+     */
     public ClientContext deliveryRingLength(final int length)
     {
         deliveryRingLength = requireRingLength("deliveryRingLength", length);
@@ -179,14 +228,18 @@ public final class ClientContext
     }
 
     /**
-     * Longest time that <code>connect</code> waits for the engine's answer, 5 s by default. With 0 it does not wait,
-     * and offers return NOT_CONNECTED until the answer has come.
+     * Sets how long <code>connect</code> waits for the engine to accept the client. The default is 5 seconds.
+     *
+     * @param timeoutNs the timeout in nanoseconds. With 0, <code>connect</code> does not wait, and offers return
+     *     {@link GossipClient#NOT_CONNECTED} until the engine has responded.
+     * @return this context.
+     * @throws IllegalArgumentException if the timeout is negative.
      */
     public ClientContext connectTimeoutNs(final long timeoutNs)
     {
         if (timeoutNs < 0)
         {
-            throw new IllegalArgumentException("connectTimeoutNs=" + timeoutNs + " is not in 0 … " + Long.MAX_VALUE);
+            throw new IllegalArgumentException("Invalid connectTimeoutNs=" + timeoutNs + ": must not be negative.");
         }
 
         connectTimeoutNs = timeoutNs;
@@ -194,8 +247,11 @@ public final class ClientContext
     }
 
     /**
-     * Invoker of {@link GossipEngine#agent()}, for a client in the thread that runs the engine: <code>connect</code>
-     * invokes it while it waits.
+     * Lets the client's blocking methods, including <code>connect</code>, run the engine while they wait. This is
+     * required if the same thread uses the client and runs the engine.
+     *
+     * @param invoker the invoker of {@link GossipEngine#agent()}, or null if another thread runs the engine.
+     * @return this context.
      */
     public ClientContext engineInvoker(final AgentInvoker invoker)
     {
@@ -203,7 +259,12 @@ public final class ClientContext
         return this;
     }
 
-    /** Handler of messages that are lost for this client. Called within <code>poll</code>. */
+    /**
+     * Sets the handler that is notified of lost messages.
+     *
+     * @param handler the handler, which is called from <code>poll</code>.
+     * @return this context.
+     */
     public ClientContext gapHandler(final GapHandler handler)
     {
         gapHandler = Objects.requireNonNull(handler, "handler");
@@ -211,8 +272,11 @@ public final class ClientContext
     }
 
     /**
-     * Handler of changes of the cluster's members: first the nodes that are there, then each change, in the order of
-     * that node's messages. After a reattachment, only the differences. Called within <code>poll</code>.
+     * Sets the handler for membership events. The handler first receives the current members, and then each change in
+     * order with that member's messages. After a reattachment, it receives only the differences.
+     *
+     * @param handler the handler, which is called from <code>poll</code>.
+     * @return this context.
      */
     public ClientContext memberHandler(final MemberHandler handler)
     {
@@ -221,9 +285,12 @@ public final class ClientContext
     }
 
     /**
-     * Handler of requests from clients of other nodes ({@link GossipClient#request}), to {@link GossipClient#respond}
-     * them. Called within <code>poll</code>, for requests on any topic. If the handler throws, the request fails.
-     * It should {@linkplain GossipClient#declineRequest decline} requests on topics that it does not serve.
+     * Sets the handler for incoming {@linkplain GossipClient#request requests} on all topics. The handler should
+     * {@linkplain GossipClient#respond respond} to each request, or {@linkplain GossipClient#declineRequest decline} it
+     * if it does not serve the topic. If the handler throws, the request fails.
+     *
+     * @param handler the handler, which is called from <code>poll</code>.
+     * @return this context.
      */
     public ClientContext requestHandler(final MessageHandler handler)
     {
@@ -231,7 +298,7 @@ public final class ClientContext
         return this;
     }
 
-    /** The chosen topics, and those of answers and of requests that this client handles; null for all. */
+    /** Returns the topic filter including the reserved request and response topics, or null to deliver all topics. */
     int[] topicsToDeliver()
     {
         if (topics == null || isPublishOnly())
@@ -248,8 +315,9 @@ public final class ClientContext
     {
         if (!ClientFileDescriptor.isRingLength(length))
         {
-            throw new IllegalArgumentException(name + "=" + length + " is not a power of two in " +
-                ClientFileDescriptor.MIN_RING_LENGTH + " … " + ClientFileDescriptor.MAX_RING_LENGTH);
+            throw new IllegalArgumentException(
+                "Invalid " + name + "=" + length + ": expected a power of two from " +
+                ClientFileDescriptor.MIN_RING_LENGTH + " to " + ClientFileDescriptor.MAX_RING_LENGTH + " bytes.");
         }
 
         return length;
@@ -274,23 +342,24 @@ public final class ClientContext
             deliveryRingLength != 0 ? "deliveryRingLength" : null;
         if (memberHandler != null && tailsJournal())
         {
-            throw new IllegalArgumentException("memberHandler does not go together with a journal and reattach: " +
-                "take another client for it");
+            throw new IllegalArgumentException(
+                "Option memberHandler cannot be combined with both journal history and reattach. Use a separate " +
+                "client for membership events.");
         }
         if (isPublishOnly() && ignored != null)
         {
             throw new IllegalArgumentException(
-                ignored + " does not go together with publishOnly, which receives nothing");
+                "Option " + ignored + " cannot be combined with publishOnly, which disables delivery.");
         }
     }
 
-    /** Whether the client keeps reading the journal, so that it gets the same messages across engines. */
+    /** Returns true if the client reads only from the journal, so that its stream continues across engine restarts. */
     boolean tailsJournal()
     {
         return replays() && reattaches;
     }
 
-    /** Whether the client reads the engine's journal first. */
+    /** Returns true if the client starts by replaying the engine's journal. */
     boolean replays()
     {
         return history != null && history.isInJournal();
@@ -301,7 +370,11 @@ public final class ClientContext
         return topics != null && topics.length == 0;
     }
 
-    /** Whether the application has to call {@link GossipClient#keepAlive()}, because no thread does. */
+    /**
+     * Returns the value of the {@link #manualKeepAlive} option.
+     *
+     * @return true if the application must call {@link GossipClient#keepAlive()}.
+     */
     public boolean isManualKeepAlive()
     {
         return isManualKeepAlive;

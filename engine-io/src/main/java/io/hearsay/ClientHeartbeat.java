@@ -5,7 +5,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Daemon thread that sends heartbeats and reattaches for all clients of this process. No error ends it. */
+/**
+ * The daemon thread that sends heartbeats and performs reattachment for all clients in this process. The thread
+ * continues after any error.
+ */
 final class ClientHeartbeat implements Runnable
 {
     private static final Object LOCK = new Object();
@@ -40,7 +43,7 @@ final class ClientHeartbeat implements Runnable
         }
     }
 
-    /** After the last client this waits a moment for the end of the thread. */
+    /** Unregisters a client. After the last client is removed, waits up to a second for the thread to terminate. */
     static void remove(final Attachment client)
     {
         final Thread stopping;
@@ -79,13 +82,13 @@ final class ClientHeartbeat implements Runnable
             {
                 intervalNs = Math.min(intervalNs, maintain(client));
             }
-            // An interrupted thread cannot park.
+            // Clear the interrupt flag, because an interrupted thread cannot park.
             Thread.interrupted();
             LockSupport.parkNanos(this, intervalNs);
         }
     }
 
-    /** Returns the time until the next call. */
+    /** Sends one client's heartbeat, and returns the time in nanoseconds until its next heartbeat is due. */
     private long maintain(final Attachment client)
     {
         try
@@ -100,7 +103,7 @@ final class ClientHeartbeat implements Runnable
         }
     }
 
-    /** The other clients need the thread, so whatever a client throws is reported as if it had ended the thread. */
+    /** Passes an error to the uncaught exception handler without terminating the thread, which other clients need. */
     private void report(final Throwable error)
     {
         try
@@ -109,7 +112,7 @@ final class ClientHeartbeat implements Runnable
         }
         catch (final Throwable ignore)
         {
-            // The JVM ignores it, too.
+            // Like the JVM, ignore exceptions from the uncaught exception handler.
         }
     }
 }

@@ -2,30 +2,37 @@ package io.hearsay;
 
 import io.hearsay.internal.core.spi.ClientPort;
 
-/** Why the engine closed a client. */
+/**
+ * The reason why the engine closed a client.
+ *
+ * @see GossipClient#closeReason()
+ */
 public enum CloseReason
 {
     /** The engine has not closed the client. */
     NONE(0, "the engine has not closed this client"),
 
-    /** Connect again, and read faster or as an {@link ClientContext#observer observer}. */
-    TOO_SLOW(ClientPort.CLOSED_TOO_SLOW, "the engine closed this client: it read too slowly"),
+    /** The client polled too slowly. Reconnect, and either poll faster or use {@link ClientContext#observer}. */
+    TOO_SLOW(ClientPort.CLOSED_TOO_SLOW, "the engine closed this client because it polled too slowly"),
 
-    /** This process wrote over the memory that it shares with the engine. */
-    CORRUPT(ClientPort.CLOSED_CORRUPT, "the engine closed this client: its shared memory was corrupt"),
+    /** The memory that the client shares with the engine was corrupt. */
+    CORRUPT(ClientPort.CLOSED_CORRUPT, "the engine closed this client because its shared memory was corrupt"),
 
-    /** Connect to the next engine, or let {@link ClientContext#reattach} do it. */
+    /** The engine was closed. Connect again after it restarts, or enable {@link ClientContext#reattach}. */
     ENGINE_CLOSED(ClientPort.CLOSED_BY_ENGINE, "the engine was closed"),
 
     /** The application closed the client. */
     CLIENT_CLOSED(ClientPort.CLOSED_BY_CLIENT, "this client was closed"),
 
-    /** This process stood still for longer than <code>clientLivenessTimeout</code>. Connect again. */
+    /**
+     * The client sent no heartbeat for <code>hearsay.clientLivenessTimeout</code>, for example because its process was
+     * paused. Connect again.
+     */
     HEARTBEAT_TIMEOUT(
-        ClientPort.CLOSED_TIMED_OUT, "the engine closed this client: it showed no sign of life for too long"),
+        ClientPort.CLOSED_TIMED_OUT, "the engine closed this client because its heartbeat timed out"),
 
-    /** The engine is of a later version. */
-    UNKNOWN(-1, "the engine closed this client for a reason that this version does not know");
+    /** A newer engine reported a reason that this client version does not recognize. */
+    UNKNOWN(-1, "the engine closed this client for a reason that this version does not recognize");
 
     private static final CloseReason[] VALUES = values();
 
@@ -38,7 +45,11 @@ public enum CloseReason
         this.explanation = explanation;
     }
 
-    /** What happened, as a sentence for people. */
+    /**
+     * Describes why the client was closed.
+     *
+     * @return a lowercase clause for use in a log or error message. The wording may change between releases.
+     */
     public String explanation()
     {
         return explanation;

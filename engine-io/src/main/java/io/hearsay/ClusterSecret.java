@@ -23,19 +23,22 @@ import io.hearsay.internal.keys.InitialKeys;
 import io.hearsay.internal.keys.KeySource;
 import io.hearsay.internal.keys.NodeCredentials;
 
-/** Source of a node's key, exactly one. A passphrase is overwritten as soon as the key is derived. */
+/**
+ * Holds the configured source of the cluster key: key files, a passphrase, a passphrase file or insecure mode. A
+ * passphrase is overwritten as soon as the key has been derived.
+ */
 final class ClusterSecret
 {
-    /** All keys are accepted; the first one is used for sending. */
+    /** The node accepts packets protected with any of these keys, and sends with the first key. */
     List<Path> keyFiles = List.of();
     Path passphraseFile;
     char[] passphrase;
     boolean isInsecure;
-    /** Null if whoever has the key is trusted. */
+    /** The node's identity and trust list, or null if every node with the cluster key is trusted. */
     NodeCredentials credentials;
     private final Map<KeySource, Integer> sources = new LinkedHashMap<>();
 
-    /** Makes a key file the only source. */
+    /** Replaces all configured key sources with the given key file. */
     void replaceWith(final Path keyFile)
     {
         keyFiles = List.of(keyFile);
@@ -44,47 +47,50 @@ final class ClusterSecret
         isInsecure = false;
     }
 
-    /** Number of sources that were set; it must be 1. */
+    /** Returns the number of configured key sources. A valid configuration has exactly one source. */
     int count()
     {
         return (keyFiles.isEmpty() ? 0 : 1) + (passphraseFile == null ? 0 : 1) + (passphrase == null ? 0 : 1) +
             (isInsecure ? 1 : 0);
     }
 
-    /** Check that source and algorithms go together; an IllegalArgumentException names the remedy. */
+    /** Throws an {@link IllegalArgumentException} if the key source is missing or conflicts with other options. */
     void validate(final Algorithm algorithm, final Set<Algorithm> accepted)
     {
         if (count() == 0)
         {
-            throw new IllegalArgumentException("no key: give the cluster's key file (--key-file, " +
-                EngineProperty.KEY_FILE.key() + "; 'keygen FILE' makes one) or passphrase (--passphrase-file, " +
-                EngineProperty.PASSPHRASE_FILE.key() + "), or say that everything is to be sent in clear text " +
-                "(--insecure, " + EngineProperty.INSECURE.key() + "=true)");
+            throw new IllegalArgumentException(
+                "No cluster key is configured. Provide a key file (--key-file, " + EngineProperty.KEY_FILE.key() +
+                "; create it with 'keygen FILE') or a passphrase (--passphrase-file, " +
+                EngineProperty.PASSPHRASE_FILE.key() + "), or disable encryption (--insecure, " +
+                EngineProperty.INSECURE.key() + "=true).");
         }
         if (count() > 1)
         {
             throw new IllegalArgumentException(
-                "give exactly one of key file, passphrase, passphrase file and insecure");
+                "Several key sources are configured. Set exactly one of keyFile, passphrase, passphraseFile and " +
+                "insecure.");
         }
         if (!algorithm.isKeyed() && !isInsecure)
         {
-            throw new IllegalArgumentException(EngineProperty.ALGORITHM.key() + "=" + algorithm.label() +
-                " uses no key, but one is given: leave out the key and say insecure, or choose another algorithm");
+            throw new IllegalArgumentException("Option " + EngineProperty.ALGORITHM.key() + "=" + algorithm.label() +
+                " uses no key, but a key is configured. Replace the key with insecure, or choose another algorithm.");
         }
         if (algorithm.isKeyed() && isInsecure)
         {
-            throw new IllegalArgumentException(EngineProperty.ALGORITHM.key() + "=" + algorithm.label() +
-                " needs a key, but insecure says that there is none: leave out one of the two");
+            throw new IllegalArgumentException("Option " + EngineProperty.ALGORITHM.key() + "=" + algorithm.label() +
+                " requires a key, but insecure is set. Remove one of the two options.");
         }
         if (keyFiles.size() > Keyring.MAX_KEYS)
         {
-            throw new IllegalArgumentException(EngineProperty.KEY_FILE.key() + " names " + keyFiles.size() +
-                " files, allowed are 1 … " + Keyring.MAX_KEYS);
+            throw new IllegalArgumentException("Option " + EngineProperty.KEY_FILE.key() + " lists " + keyFiles.size() +
+                " files, but at most " + Keyring.MAX_KEYS + " are allowed.");
         }
         if (accepted.contains(Algorithm.NONE) || isInsecure && !accepted.isEmpty())
         {
-            throw new IllegalArgumentException(EngineProperty.ACCEPTED_ALGORITHMS.key() + "=" + labels(accepted) +
-                ": clear text cannot be combined with another algorithm: anybody could send in it; allowed are " +
+            throw new IllegalArgumentException(
+                "Option " + EngineProperty.ACCEPTED_ALGORITHMS.key() + "=" + labels(accepted) +
+                " mixes clear text with another algorithm, which would allow forged packets. Allowed values: " +
                 labels(isInsecure ? Set.of() : EnumSet.complementOf(EnumSet.of(Algorithm.NONE))));
         }
     }
@@ -95,7 +101,7 @@ final class ClusterSecret
             "none" : algorithms.stream().map(Algorithm::label).collect(Collectors.joining(","));
     }
 
-    /** Build the protection of packets. With a key it sends in <code>algorithm</code> and also accepts the others. */
+    /** Loads the keys and builds the keyring that encrypts and authenticates packets. */
     Keyring protection(
         final Algorithm algorithm, final Set<Algorithm> accepted, final String clusterName, final Settings settings)
     {
@@ -129,7 +135,7 @@ final class ClusterSecret
         }
     }
 
-    /** Files and ids of the keys; empty before {@link #protection}. */
+    /** Returns the file and ID of each key that {@link #protection} has loaded. */
     InitialKeys origin(final String clusterName)
     {
         return new InitialKeys(clusterName, sources);

@@ -23,13 +23,16 @@ final class Conductor
     private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long TIMER_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** Time that the engine gets to start, and to stop after its close timeout. */
+    /** The time allowed for the engine to start, and the extra time allowed for it to stop after its close timeout. */
     private static final long ENGINE_GRACE_NS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Time that application code gets for each step of the shutdown. */
+    /** The maximum time that each shutdown step waits for application callbacks. */
     private static final long CALLBACK_GRACE_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Capacity of a stalled listener's backlog and of the read-ahead, as a multiple of the queue capacity. */
+    /**
+     * Limits the backlogs of blocked listeners and the message read-ahead to this multiple of the callback queue
+     * capacity.
+     */
     private static final int BACKLOG_FACTOR = 8;
 
     final GossipEngine engine;
@@ -52,7 +55,7 @@ final class Conductor
     private long timerDeadlineNs;
     private boolean hasFailedSinceTimer;
     private String lastFailure;
-    /** Set if a message, change or completion may have been lost, which stops the node. */
+    /** An out-of-memory error that may have caused an event to be lost. Setting this field stops the node. */
     private volatile OutOfMemoryError fatalError;
     private volatile boolean isCloseRequested;
     private volatile boolean areFuturesDone;
@@ -128,7 +131,7 @@ final class Conductor
             new Health(List.of(isCloseRequested ? "the node is closed" : "the engine has stopped")) : monitor.health();
     }
 
-    /** Requests the shutdown and waits for it. Any thread. */
+    /** Requests the node's shutdown and waits for it to finish. Any thread may call this method. */
     void close()
     {
         operations.stopAccepting();
@@ -142,7 +145,8 @@ final class Conductor
     /** Enqueues the attach command, which the engine executes before it receives its first packet. */
     private GossipClient attach(final EngineResources resources)
     {
-        resources.file().activityMs(host.time()); // after a slow startup the engine would appear to be dead
+        // Refresh the engine's heartbeat, or the client would consider it dead after a slow startup.
+        resources.file().activityMs(host.time());
         final ClientContext options = new ClientContext()
             .connectTimeoutNs(0)
             .reattach(true)
@@ -229,7 +233,10 @@ final class Conductor
         return work;
     }
 
-    /** Reads ahead while futures are pending: a callback may be waiting for a response that follows other messages. */
+    /**
+     * Returns true if more messages may be queued for callbacks. The limit is higher while futures are pending, because
+     * a callback may be waiting for a response that follows other messages.
+     */
     private boolean hasQueueCapacity()
     {
         final long length = dispatcher.queuedLength();
@@ -282,7 +289,7 @@ final class Conductor
         }
     }
 
-    /** Each step is idempotent, because the shutdown is repeated if it runs out of memory. */
+    /** Shuts the node down. Each step is idempotent, because the shutdown is retried if it runs out of memory. */
     private void shutDown()
     {
         operations.stopAccepting();

@@ -18,18 +18,23 @@ import io.hearsay.internal.shm.EngineInfo;
 import io.hearsay.internal.shm.FileFailure;
 import org.agrona.CloseHelper;
 
-/** Attaches a client to the engine in a directory, by a command and a file that both share. One thread at a time. */
+/**
+ * Attaches a client to an engine by creating a shared-memory file in the engine directory and sending an attach
+ * command. This class is not thread-safe.
+ */
 final class Connector
 {
-    private static final String NO_JOURNAL = "it has no journal to read";
+    private static final String NO_JOURNAL = "the engine has no journal to replay";
 
     final Path directory;
     final Host host;
     final ClientContext context;
     final Requests requests;
-    /** Outlives the connections. Null if the application has no handler. */
+    /**
+     * The membership handler that all of this client's connections share, or null if the application set no handler.
+     */
     final MemberHandler memberHandler;
-    /** The client's reader of the journal, kept across engines; null until the first attach. */
+    /** The client's journal reader, which is created on the first attach and reused after engine restarts. */
     private JournalReplay sharedReplay;
     private Path journalDirectory;
 
@@ -43,7 +48,11 @@ final class Connector
             new MemberView(context.memberHandler) : context.memberHandler;
     }
 
-    /** Attach to the running engine and wait for its answer, unless the timeout is 0. Throws the reason why not. */
+    /**
+     * Attaches to the running engine and waits for its response, unless the connect timeout is 0.
+     *
+     * @throws IllegalStateException if the engine is not running, does not respond or rejects the client.
+     */
     ClientConnection connect()
     {
         final EngineFile engine = openEngine();
@@ -52,7 +61,7 @@ final class Connector
             final long pid = engine.info().pid();
             engine.close();
             throw new IllegalStateException(
-                "the engine in " + directory + ", process id " + pid + ", is no longer running");
+                "The engine in " + directory + " (process ID " + pid + ") is no longer running. Restart it.");
         }
 
         final ClientConnection connection = create(engine, context.flags());
@@ -60,7 +69,8 @@ final class Connector
         {
             if (!connection.link.command(CommandDescriptor.ATTACH_TYPE_ID, context.engineInvoker))
             {
-                throw new IllegalStateException("the engine in " + directory + " does not take commands");
+                throw new IllegalStateException(
+                    "The engine in " + directory + " is not accepting commands. Check whether it is stalled.");
             }
 
             awaitResponse(connection);
@@ -96,13 +106,17 @@ final class Connector
         if (!connection.link.tryCommand(CommandDescriptor.ATTACH_TYPE_ID))
         {
             connection.close();
-            throw new IllegalStateException("the engine in " + directory + " does not take commands");
+            throw new IllegalStateException(
+                "The engine in " + directory + " is not accepting commands. Check whether it is stalled.");
         }
 
         return connection;
     }
 
-    /** The engine may publish from an evicted client until it deletes the file. New offers must not overtake those. */
+    /**
+     * Returns true once the engine has deleted an evicted client's file. Until then, the engine may still publish
+     * messages from that file, and a new connection could overtake them.
+     */
     private boolean isReleased(final ClientConnection old)
     {
         return old.isEvicted() && !Files.exists(directory.resolve(ClientFileDescriptor.fileName(old.id())));
@@ -117,13 +131,13 @@ final class Connector
         catch (final IOException ex)
         {
             throw new IllegalStateException(
-                "no engine to attach to in " + directory + ": " + FileFailure.describe(ex), ex);
+                "Cannot open the engine in " + directory + ": " + FileFailure.describe(ex), ex);
         }
     }
 
     private boolean isAlive(final EngineFile engine)
     {
-        // Without an earlier heartbeat to compare with, the engine's time is compared with this process's clock.
+        // No earlier heartbeat is known yet, so compare the engine's heartbeat timestamp with the system clock.
         final long activityMs = engine.activityMs();
         final long timeoutNs =
             Math.max(ClientConnection.MIN_ENGINE_TIMEOUT_NS, engine.info().livenessTimeoutNs());
@@ -146,7 +160,7 @@ final class Connector
             CloseHelper.close(replay);
             engine.close();
             throw new IllegalStateException(
-                "cannot attach to the engine in " + directory + ": " + FileFailure.describe(ex), ex);
+                "Cannot attach to the engine in " + directory + ": " + FileFailure.describe(ex), ex);
         }
         catch (final RuntimeException ex)
         {
@@ -177,7 +191,9 @@ final class Connector
         }
         if (!journal.equals(journalDirectory))
         {
-            throw new IOException("it has another journal, " + journal + ", than " + journalDirectory);
+            throw new IOException(
+                "the engine uses a different journal, " + journal + ", but this client was reading " +
+                journalDirectory);
         }
 
         return sharedReplay.retain();
@@ -200,7 +216,7 @@ final class Connector
             }
             catch (final FileAlreadyExistsException ignore)
             {
-                // A file that is not from a client of this engine has this number: take the next one.
+                // A leftover file already uses this client ID, so retry with the next ID.
             }
         }
     }
@@ -225,11 +241,10 @@ final class Connector
         }
     }
 
-    /** Error message for an engine that did not answer in time. */
     String timeoutMessage()
     {
-        return "the engine in " + directory + " did not answer in " +
-            TimeUnit.NANOSECONDS.toMillis(context.connectTimeoutNs) + " ms";
+        return "The engine in " + directory + " did not respond within " +
+            TimeUnit.NANOSECONDS.toMillis(context.connectTimeoutNs) + " ms. Check whether it is stalled.";
     }
 
     String rejectionMessage(final ClientConnection connection)
@@ -238,13 +253,13 @@ final class Connector
         final String cause = switch (reason)
         {
             case ClientFileDescriptor.REFUSED_TOO_MANY ->
-                "as many clients as hearsay.maxClients allows are attached";
+                "the client limit is reached. Increase hearsay.maxClients";
             case ClientFileDescriptor.REFUSED_INVALID ->
-                "the client's file is invalid; the engine's error log says why";
+                "the client file is invalid. See the engine's error log";
             case ClientFileDescriptor.REFUSED_NO_JOURNAL -> NO_JOURNAL;
-            case ClientFileDescriptor.REFUSED_CLOSING -> "it is closing";
-            default -> "reason " + reason;
+            case ClientFileDescriptor.REFUSED_CLOSING -> "the engine is closing";
+            default -> "unknown reason code " + reason;
         };
-        return "the engine in " + directory + " refused this client: " + cause;
+        return "The engine in " + directory + " rejected this client: " + cause;
     }
 }

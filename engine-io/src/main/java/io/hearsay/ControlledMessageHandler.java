@@ -3,28 +3,34 @@ package io.hearsay;
 import org.agrona.DirectBuffer;
 
 /**
- * Callee of {@link GossipClient#controlledPoll}, for applications that pass messages on to something that may have no
- * room.
+ * Receives messages on the thread that calls {@link GossipClient#controlledPoll}. The handler can leave a message
+ * unconsumed, for example when a downstream queue is full.
  */
 @FunctionalInterface
 public interface ControlledMessageHandler
 {
-    /** Next step of the poll. There is no COMMIT: an accepted message is never delivered again. */
+    /**
+     * Determines how the poll continues. Unlike Aeron, Hearsay needs no COMMIT action, because a consumed message is
+     * never delivered again.
+     */
     enum Action
     {
-        /** The message was accepted: continue with the next one. */
+        /** Consumes the message and continues the poll. */
         CONTINUE,
-        /** The message was accepted: end this poll. */
+        /** Consumes the message and stops the poll. */
         BREAK,
-        /** The message was refused: end this poll, and start the next one with the same message. */
+        /** Stops the poll without consuming the message, so that the next poll delivers it again. */
         ABORT
     }
 
     /**
-     * A message arrived. Buffer and header are valid during the call only.
+     * Handles a message. The buffer and the header are valid only during this call.
      *
-     * @param length in bytes; may be 0.
-     * @param header origin, sequence, topic and so on.
+     * @param buffer the buffer that contains the payload.
+     * @param offset the offset of the payload in the buffer, in bytes.
+     * @param length the payload length in bytes, which may be 0.
+     * @param header the message's metadata, such as its publisher and topic.
+     * @return whether to consume the message and whether to continue the poll.
      */
     Action onMessage(DirectBuffer buffer, int offset, int length, MessageHeader header);
 }

@@ -22,18 +22,18 @@ import static io.hearsay.internal.core.rings.DeliveryDescriptor.GAP_TYPE_ID;
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.isBatch;
 
 /**
- * Reads a delivery ring message by message, long ones once all their parts are there. If a poll ends within a run of
- * messages, the next one continues behind the last message that was not refused. Polling thread only; allocates
- * nothing, but buffers for long messages until there are enough.
+ * Reads message batches from a delivery ring, reassembles fragments and passes each complete message to a handler. If a
+ * poll stops within a batch, the next poll resumes at the first unconsumed message. Only the polling thread may use
+ * this class. Polling allocates only to grow the reassembly buffers and to decode membership events.
  */
 final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHandler
 {
     private final RingReader ring;
     private final GapHandler gapHandler;
-    /** Null if no requests arrive here. */
+    /** The handler for requests and responses, or null if the ring never contains them. */
     private final Requests requests;
     final MessageAssembler assembler;
-    /** Null if the journal is read here, which has no membership records. */
+    /** The receiver of membership records, or null when reading the journal, which has no such records. */
     private final MemberDirectory members;
     final MessageHeader header = new MessageHeader();
     private ControlledMessageHandler handler;
@@ -46,13 +46,16 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
     private int resumeOffset;
     private int resumeCount;
 
-    /** Creates a standalone walker without a heap budget or a clock, for tests. */
+    /** Creates a delivery ring reader for tests, without a reassembly memory limit or a clock. */
     DeliveryWalker(final RingBuffer ring, final GapHandler gapHandler)
     {
         this(ring, gapHandler, null, newAssembler(gapHandler, length -> true, () -> 0), null);
     }
 
-    /** Shares an assembler with another walker to continue the long messages that it began. */
+    /**
+     * Creates a reader with a shared fragment assembler, so that a message can start in the journal and finish in the
+     * delivery ring.
+     */
     DeliveryWalker(
         final RingBuffer ring,
         final GapHandler gapHandler,
@@ -98,24 +101,25 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         return true;
     }
 
-    /** Whether the last poll ended because the handler refused a message. */
+    /** Returns true if the message handler aborted the last poll. */
     boolean isAborted()
     {
         return isAborted;
     }
 
-    /** Returns true if a poll has found corrupt data. Any thread. */
+    /** Returns true if a poll has found corrupt data. Any thread may call this method. */
     boolean isCorrupt()
     {
         return isCorrupt;
     }
 
-    /** Read messages until the handler stops. Returns the number of messages read and not refused. */
+    /** Delivers messages until the limit is reached or the handler stops. Returns the number of messages consumed. */
     int poll(final ControlledMessageHandler messageHandler, final int limit)
     {
         if (isPolling)
         {
-            throw new IllegalStateException("poll was called within a handler of poll, or by two threads");
+            throw new IllegalStateException(
+                "A poll is already in progress. Do not call poll from a handler or from two threads concurrently.");
         }
 
         isPolling = true;
@@ -129,13 +133,13 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
             int read = ring.read(this, Integer.MAX_VALUE);
             if (remaining == limit && thrown == null && ring.position() != position)
             {
-                // There was only padding or gaps up to the ring's end: continue at its start.
+                // The read found no message before the end of the ring buffer, so continue after the wrap-around.
                 read = ring.read(this, Integer.MAX_VALUE);
             }
             if (read == RingReader.CORRUPT && remaining == limit && thrown == null)
             {
                 isCorrupt = true;
-                thrown = new IllegalStateException("the delivery ring is corrupt; the client must reattach");
+                thrown = new IllegalStateException("The delivery ring is corrupt. Reconnect the client.");
             }
         }
         finally
@@ -202,7 +206,7 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
             {
                 final int start = entryOffset;
                 final int payloadOffset = entryOffset + BatchFlyweight.ENTRY_HEADER_LENGTH;
-                // read once: the writer may change it after the check
+                // Read the length only once, because another process could change it after the bounds check.
                 final int payloadLength = payloadOffset > end ? -1 : BatchFlyweight.entryLength(buffer, entryOffset);
                 if (payloadLength < 0 || payloadLength > end - payloadOffset)
                 {
@@ -324,14 +328,15 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         catch (final Throwable ex)
         {
             thrown = ex;
-            return Action.ABORT; // the next poll completes the record without repeating the event
+            return Action.ABORT; // The next poll retries this membership record without notifying the handler twice.
         }
     }
 
     private Action corrupt()
     {
         isCorrupt = true;
-        thrown = new IllegalStateException("the delivery ring is corrupt: a record was skipped");
+        thrown =
+            new IllegalStateException("Skipped a record because the delivery ring is corrupt. Reconnect the client.");
         resumeCount = 0;
         resumeOffset = 0;
         return Action.BREAK;

@@ -4,23 +4,29 @@ import java.util.Collection;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds the cluster's nodes in a registry of your own. For lists, files and DNS there is
- * {@link GossipEngine.Context#discovery(String...)}. Called by one thread at a time, not the engine's; may block.
- * A call that blocks delays the launch by at most half a second and does not affect other sources. A call that throws
- * is retried within five seconds.
+ * Supplies node addresses from a custom source, such as a service registry. For static lists, files and DNS, use
+ * {@link GossipEngine.Context#discovery(String...)} instead.
+ * <p>
+ * Lookups run one at a time outside the engine's duty cycle, and may block. A blocked lookup delays the launch by at
+ * most half a second and does not affect other sources. A failed lookup is retried within five seconds.
  */
 @FunctionalInterface
 public interface Discovery
 {
     /**
-     * The addresses of the cluster, <code>host:port</code> or <code>[v6]:port</code> with a literal as host. This
-     * node's own may be among them; an invalid one is counted, reported once and skipped.
+     * Looks up the addresses of the cluster's nodes. The result may include the local node. An invalid address is
+     * counted, reported once and ignored.
      *
-     * @throws Exception if nothing could be found out: counts as a failure, is reported, and the last answer stands.
+     * @return IP address literals with ports, in the form <code>10.0.0.5:7400</code> or <code>[fd00::5]:7400</code>.
+     * @throws Exception if the lookup fails. The engine reports the failure and keeps using the previous result.
      */
     Collection<String> addresses() throws Exception;
 
-    /** How often to ask again, every second by default; 0 if the answer never changes. */
+    /**
+     * Returns the interval between lookups. The default is one second.
+     *
+     * @return the interval in nanoseconds, or 0 if the addresses never change.
+     */
     default long refreshIntervalNs()
     {
         return TimeUnit.SECONDS.toNanos(1);

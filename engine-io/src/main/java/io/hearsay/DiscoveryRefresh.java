@@ -15,8 +15,8 @@ import org.agrona.LangUtil;
 final class DiscoveryRefresh implements AutoCloseable
 {
     /**
-     * Interval at which an unchanged result is repeated, so that the engine retries addresses for which it had no
-     * capacity. Applying a result causes a long duty cycle.
+     * The interval at which an unchanged discovery result is passed to the engine again, so that the engine retries
+     * addresses for which it had no capacity. The interval is long because applying a result is expensive.
      */
     static final long REPEAT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
 
@@ -33,13 +33,16 @@ final class DiscoveryRefresh implements AutoCloseable
     private volatile boolean isClosed;
 
     /**
-     * @param seeds      distinct addresses from all seed sources, in configuration order.
-     * @param advertised addresses that the advertise option resolves to; empty if it is unset or unresolved.
+     * The combined result of all discovery sources.
+     *
+     * @param seeds the distinct addresses from all seed sources, in configuration order.
+     * @param advertised the addresses that the advertise option resolves to, or an empty list if it is unset or
+     *     unresolved.
      * @param isComplete whether the latest lookup of every seed source succeeded.
      */
     record Result(List<String> seeds, List<String> advertised, boolean isComplete)
     {
-        /** Avoids the generated equals method, through which JDK 17 keeps this class loader reachable. */
+        /** Compares two results. The generated equals method is avoided because it leaks the class loader on JDK 17. */
         boolean matches(final Result other)
         {
             return other != null && isComplete == other.isComplete && seeds.equals(other.seeds) &&

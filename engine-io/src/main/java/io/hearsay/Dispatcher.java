@@ -26,7 +26,7 @@ final class Dispatcher
     /** Consecutive progress checks for which a call must be queued before delivery counts as lagging. */
     private static final int LAG_CHECKS = 100;
 
-    /** Stalled listeners share the backlog capacity, but each can always use this fraction of it. */
+    /** Stalled listeners share one backlog limit, but each is guaranteed that limit divided by this number. */
     private static final int GUARANTEED_BACKLOG_DIVISOR = 64;
 
     /** Estimated heap usage of a call in bytes, without its payload. */
@@ -39,7 +39,7 @@ final class Dispatcher
     private final ArrayDeque<Call> queue = new ArrayDeque<>();
     private final List<Listener> stalled = new ArrayList<>();
     private final HeartbeatMonitor progress = new HeartbeatMonitor(STALL_TIMEOUT_NS, 0, 0);
-    /** The only worker that takes calls from the queue. Started on demand. */
+    /** The only worker that takes callbacks from the queue. The worker is started on demand. */
     private CallWorker active;
     private long callCount;
     private volatile long queuedLength;
@@ -51,7 +51,7 @@ final class Dispatcher
     {
     }
 
-    /** One registration of application code. */
+    /** A registered application listener, with the backlog of calls that accumulate while the listener is blocked. */
     final class Listener
     {
         private final String description;
@@ -64,7 +64,9 @@ final class Dispatcher
             this.description = description;
         }
 
-        /** Queues a callback that retains the given number of bytes. It may not run before the next flush. */
+        /**
+         * Queues a callback that retains the given number of bytes. The callback can be delayed until the next flush.
+         */
         void submit(final int length, final Runnable callback)
         {
             add(this, CALL_OVERHEAD + length, callback);
@@ -126,7 +128,10 @@ final class Dispatcher
         return stalled.isEmpty() ? List.of() : stalled.stream().map(listener -> listener.description).toList();
     }
 
-    /** Returns true if the oldest call has waited too long. Counting checks excludes a pause of the whole process. */
+    /**
+     * Returns true if the oldest queued callback has waited too long. The wait is measured in progress checks instead
+     * of elapsed time, so that a pause of the whole process does not count.
+     */
     synchronized boolean isLagging()
     {
         return !queue.isEmpty() && checkCount - queue.element().queuedAtCheck >= LAG_CHECKS;

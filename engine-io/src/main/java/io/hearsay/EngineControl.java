@@ -19,14 +19,16 @@ import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Changes the keys of a running engine, from its process or another one of the same user. A cluster
- * changes its key in three steps, each on every node before the next: add the new key, use it, remove the old one.
+ * Manages the cluster keys of a running engine, from the engine's process or from another process of the same user. To
+ * rotate a key, add the new key, switch to it, and remove the old key. Complete each step on every node before starting
+ * the next step.
  * <p>
- * Each call waits for the engine's answer and returns the resulting keys. An IllegalArgumentException has the reason
- * why the engine refused, and nothing has changed; after an IllegalStateException there was no answer in time: check
- * {@link #keys()}. No key goes through shared memory: the engine reads the files itself.
+ * Each call blocks until the engine responds. An {@link IllegalArgumentException} means that the engine rejected the
+ * command and changed nothing. After a timeout, which causes an {@link IllegalStateException}, use {@link #keys()} to
+ * check whether the command took effect. The engine reads key files itself, so keys never pass through shared memory.
  * <p>
- * Any thread but the one that runs the engine, unless its invoker is given; one call at a time.
+ * This class is thread-safe and executes one call at a time. The thread that runs the engine must supply its invoker
+ * when connecting.
  */
 public final class EngineControl implements AutoCloseable
 {
@@ -60,9 +62,11 @@ public final class EngineControl implements AutoCloseable
     }
 
     /**
-     * Connect to the running engine in a directory.
+     * Connects to a running engine.
      *
-     * @throws IllegalStateException if there is no live engine, or it belongs to another user.
+     * @param directory the engine directory.
+     * @return a new control, which the caller must close.
+     * @throws IllegalStateException if no engine is running in the directory, or the engine belongs to another user.
      */
     public static EngineControl connect(final Path directory)
     {
@@ -70,10 +74,13 @@ public final class EngineControl implements AutoCloseable
     }
 
     /**
-     * Connect to an engine whose agent the calling thread runs.
+     * Connects to an engine that may be running on the calling thread.
      *
-     * @param engineInvoker of its agent, invoked while a call waits; null if another thread runs it.
-     * @throws IllegalStateException if there is no live engine, or it belongs to another user.
+     * @param directory the engine directory.
+     * @param engineInvoker the invoker that runs the engine while a call waits, or null if another thread runs the
+     *     engine.
+     * @return a new control, which the caller must close.
+     * @throws IllegalStateException if no engine is running in the directory, or the engine belongs to another user.
      */
     public static EngineControl connect(final Path directory, final AgentInvoker engineInvoker)
     {
@@ -100,27 +107,43 @@ public final class EngineControl implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            throw new IllegalStateException("there is no engine in " + directory + ": " + FileFailure.describe(ex), ex);
+            throw new IllegalStateException(
+                "Cannot open the engine in " + directory + ": " + FileFailure.describe(ex), ex);
         }
     }
 
-    /** An entry for each accepted key with each accepted algorithm, keys in the order of their addition. */
+    /**
+     * Lists the keys that the engine accepts.
+     *
+     * @return one entry for each combination of key and algorithm, in the order in which the keys were added.
+     * @throws IllegalStateException if this control is closed, or the engine has stopped or does not respond.
+     */
     public List<KeyStatus> keys()
     {
         return execute(KeyringOperation.LIST, "");
     }
 
-    /** Also accept packets under the key in a file that only the engine's user can access. */
+    /**
+     * Adds a key from a file to the keys that the engine accepts.
+     *
+     * @param keyFile the key file, which must be accessible only to the engine's user.
+     * @return the keys that the engine accepts after the change.
+     * @throws IllegalArgumentException if the engine cannot read the file or add the key.
+     * @throws IllegalStateException if this control is closed, or the engine has stopped or does not respond.
+     */
     public List<KeyStatus> addKey(final Path keyFile)
     {
         return execute(KeyringOperation.ADD_KEY_FILE, absolute(keyFile));
     }
 
     /**
-     * Also accept packets under a key that is in no file, for example from a vault.
+     * Adds a key from memory, for example from a secret store, to the keys that the engine accepts.
      *
-     * @param key 32 bytes, overwritten with zeros.
-     * @throws IllegalStateException also if this control is not one of {@link GossipEngine#control()}.
+     * @param key the 32-byte key. This method overwrites the array with zeros.
+     * @return the keys that the engine accepts after the change.
+     * @throws IllegalArgumentException if the key has the wrong length or the engine cannot add it.
+     * @throws IllegalStateException if this control is closed or was not created by {@link GossipEngine#control()}, or
+     *     the engine has stopped or does not respond.
      */
     public List<KeyStatus> addKey(final byte[] key)
     {
@@ -129,15 +152,21 @@ public final class EngineControl implements AutoCloseable
         {
             clusterKey.close();
             throw new IllegalStateException(
-                "a key without a file can only be added in the engine's process: use GossipEngine.control()");
+                "An in-memory key can only be added from the engine's process. Use GossipEngine.control().");
         }
 
         return addOfferedKey(clusterKey);
     }
 
     /**
-     * Also accept packets under the key derived from a passphrase: the first line of a file that only the engine's user
-     * can access. The engine continues to work while it derives the key, which takes about a second.
+     * Derives a key from a passphrase and adds it to the keys that the engine accepts. The derivation takes about a
+     * second and does not block the engine.
+     *
+     * @param passphraseFile a file whose first line is the passphrase. The file must be accessible only to the engine's
+     *     user.
+     * @return the keys that the engine accepts after the change.
+     * @throws IllegalArgumentException if the engine cannot read the file or add the key.
+     * @throws IllegalStateException if this control is closed, or the engine has stopped or does not respond.
      */
     public List<KeyStatus> addPassphrase(final Path passphraseFile)
     {
@@ -145,27 +174,44 @@ public final class EngineControl implements AutoCloseable
     }
 
     /**
-     * Read all files of keys again, and accept the keys that are new in them. A removed key stays removed until its
-     * file holds another key or it is added again.
+     * Rereads all key files and adds any new keys. A key that was removed is not restored from its unchanged file.
+     *
+     * @return the keys that the engine accepts after the change.
+     * @throws IllegalArgumentException if the engine has no key files, or cannot read a file or add its key.
+     * @throws IllegalStateException if this control is closed, or the engine has stopped or does not respond.
      */
     public List<KeyStatus> reloadKeys()
     {
         return execute(KeyringOperation.RELOAD, "");
     }
 
-    /** Send under an accepted key from the next packet on. */
+    /**
+     * Selects the key that protects all subsequent outgoing packets.
+     *
+     * @param keyId the {@linkplain KeyStatus#keyId() ID} of a key that the engine already accepts.
+     * @return the keys that the engine accepts after the change.
+     * @throws IllegalArgumentException if the key is unknown.
+     * @throws IllegalStateException if this control is closed, or the engine has stopped or does not respond.
+     */
     public List<KeyStatus> useKey(final String keyId)
     {
         return execute(KeyringOperation.USE_KEY, keyId);
     }
 
-    /** No longer accept packets under a key, which must not be the one used for sending. */
+    /**
+     * Removes a key, so that the engine rejects packets protected with that key.
+     *
+     * @param keyId the {@linkplain KeyStatus#keyId() ID} of the key.
+     * @return the keys that the engine accepts after the change.
+     * @throws IllegalArgumentException if the engine cannot remove the key, for example because it is used for sending.
+     * @throws IllegalStateException if this control is closed, or the engine has stopped or does not respond.
+     */
     public List<KeyStatus> removeKey(final String keyId)
     {
         return execute(KeyringOperation.REMOVE_KEY, keyId);
     }
 
-    /** Release the engine's file; the engine continues. Idempotent. */
+    /** Disconnects from the engine, which keeps running. Repeated calls have no effect. */
     @Override
     public synchronized void close()
     {
@@ -213,7 +259,7 @@ public final class EngineControl implements AutoCloseable
     {
         if (isClosed)
         {
-            throw new IllegalStateException("this control is closed");
+            throw new IllegalStateException("This EngineControl is closed. Connect again.");
         }
 
         return engine.commands().nextCorrelationId();
@@ -231,9 +277,10 @@ public final class EngineControl implements AutoCloseable
             requireAlive();
             if (deadlineNs - host.nanoTime() < 0)
             {
-                throw new IllegalStateException("the engine in " + directory + " did not answer in " +
+                throw new IllegalStateException("The engine in " + directory + " did not respond within " +
                     TimeUnit.NANOSECONDS.toSeconds(timeoutNs) + " s" +
-                    (responses.missedCount() > missed ? ", or its answer was overwritten by others" : ""));
+                    (responses.missedCount() > missed ? ", or its response was overwritten" : "") +
+                    ". List the keys to check whether the command took effect.");
             }
             EngineLink.pause(host, invoker);
             response = responses.poll(correlationId);
@@ -254,7 +301,8 @@ public final class EngineControl implements AutoCloseable
             requireAlive();
             if (deadlineNs - host.nanoTime() < 0)
             {
-                throw new IllegalStateException("the engine in " + directory + " does not take commands");
+                throw new IllegalStateException(
+                    "The engine in " + directory + " is not accepting commands. Check whether it is stalled.");
             }
             EngineLink.pause(host, invoker);
         }
@@ -264,8 +312,8 @@ public final class EngineControl implements AutoCloseable
     {
         if (!engine.isAlive(host.time()))
         {
-            throw new IllegalStateException("the engine in " + directory + ", process id " + engine.info().pid() +
-                ", is no longer running");
+            throw new IllegalStateException("The engine in " + directory + " (process ID " + engine.info().pid() +
+                ") is no longer running. Restart it.");
         }
     }
 

@@ -38,7 +38,10 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SleepingIdleStrategy;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
-/** Options and parts of an engine. Each has the value of its system property until a setter replaces it. */
+/**
+ * Holds and validates the options and dependencies of an engine. Each option is initialized from its system property
+ * and can be overridden by a setter.
+ */
 final class EngineInputs
 {
     private static final Pattern NODE_NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,99}");
@@ -47,7 +50,7 @@ final class EngineInputs
     private static final long SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final int SPINS = 10;
     private static final int YIELDS = 5;
-    /** Limit of the origins whose accepted ranges a journal knows: more would take some hundred MB. */
+    /** The maximum number of publishers that the journal tracks. A higher limit could use hundreds of megabytes. */
     private static final int MAX_JOURNAL_ORIGINS = 1 << 18;
 
     final Host host = Host.CURRENT.get();
@@ -57,10 +60,10 @@ final class EngineInputs
     Set<Algorithm> accepted;
     String nodeName;
     Path directory;
-    /** Null if there is none. */
+    /** The journal options, or null if the journal is disabled. */
     JournalContext journal;
     NanoClock journalClock = host;
-    /** The application's own discovery, or null. */
+    /** The discovery source that the application supplied, or null. */
     Discovery customDiscovery;
     List<AddressSource> discovery;
     AddressSource advertised;
@@ -72,7 +75,7 @@ final class EngineInputs
     UnaryOperator<PacketTransport> transportDecorator = UnaryOperator.identity();
     Long seed;
     boolean isExternalAgent;
-    /** Only with an identity. */
+    /** Whether messages carry an authenticator from their publisher. This option requires a node identity. */
     boolean hasOriginAuthentication;
 
     private final Map<EngineProperty, String> texts = new EnumMap<>(EngineProperty.class);
@@ -92,7 +95,7 @@ final class EngineInputs
         }
     }
 
-    /** Set a text or numeric option to a text as its system property takes it. */
+    /** Sets an option from a string in the same format as its system property. */
     void set(final String key, final String text)
     {
         EngineProperty.requireKnown(key);
@@ -102,13 +105,14 @@ final class EngineInputs
             .filter(option -> option.key().equals(key)).forEach(option -> texts.put(option, text));
     }
 
-    /** Set a numeric option in its base unit. */
+    /** Sets a numeric option. Lengths are in bytes and durations are in nanoseconds. */
     void set(final String key, final long value)
     {
         EngineProperty.requireKnown(key);
         settings.set(
             Arrays.stream(EngineOption.values()).filter(option -> option.key().equals(key)).findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(key + "=" + value + ": this option takes a text")),
+                .orElseThrow(
+                    () -> new IllegalArgumentException("Invalid " + key + "=" + value + ": expected a string value.")),
             value);
     }
 
@@ -117,7 +121,7 @@ final class EngineInputs
         return texts.getOrDefault(option, option.defaultValue());
     }
 
-    /** Fill in what was not set, and check everything. Idempotent. */
+    /** Applies defaults and validates all options. Repeated calls have no effect. */
     void conclude()
     {
         if (isConcluded)
@@ -132,8 +136,8 @@ final class EngineInputs
         concludeSecret();
         if (isExternalAgent && (idleStrategy != null || threadFactory != null))
         {
-            throw new IllegalArgumentException((idleStrategy != null ? "idleStrategy" : "threadFactory") +
-                " is for the engine's own thread, and externalAgent says that it has none: leave out one");
+            throw new IllegalArgumentException("Option " + (idleStrategy != null ? "idleStrategy" : "threadFactory") +
+                " has no effect with externalAgent, which starts no engine thread. Remove one of the two options.");
         }
         threadFactory = threadFactory == null ? Thread::new : threadFactory;
         if (idleStrategy == null)
@@ -152,13 +156,16 @@ final class EngineInputs
         isConcluded = true;
     }
 
-    /** Conclude for the one engine that may use this: files, passphrase and idle strategy cannot be shared. */
+    /**
+     * Validates the options and marks them as used. Two engines cannot share a directory, a passphrase buffer or an
+     * idle strategy.
+     */
     void use()
     {
         conclude();
         if (isUsed)
         {
-            throw new IllegalStateException("this context launched an engine already: make another one");
+            throw new IllegalStateException("This context has already launched an engine. Create a new context.");
         }
 
         isUsed = true;
@@ -172,7 +179,7 @@ final class EngineInputs
         }
         catch (final IllegalArgumentException ex)
         {
-            throw new IllegalArgumentException(property.key() + "=" + text + ": " + ex.getMessage(), ex);
+            throw new IllegalArgumentException("Invalid " + property.key() + "=" + text + ": " + ex.getMessage(), ex);
         }
     }
 
@@ -185,7 +192,8 @@ final class EngineInputs
             case "yielding" -> YieldingIdleStrategy.INSTANCE;
             case "spinning" -> BusySpinIdleStrategy.INSTANCE;
             default -> throw new IllegalArgumentException(
-                EngineProperty.IDLE_STRATEGY.key() + "=" + name + " is none of backoff, sleeping, yielding, spinning");
+                "Invalid " + EngineProperty.IDLE_STRATEGY.key() + "=" + name +
+                ": expected backoff, sleeping, yielding or spinning.");
         };
     }
 
@@ -236,15 +244,16 @@ final class EngineInputs
         }
     }
 
-    /** Opens this node's membership, or returns null if whoever has the cluster's key is trusted. */
+    /** Loads this node's identity and trust list, or returns null if no identity is configured. */
     NodeCredentials openCredentials()
     {
         final String identity = get(EngineProperty.IDENTITY);
         final String trustList = get(EngineProperty.TRUST);
         if (identity.isEmpty() != trustList.isEmpty())
         {
-            throw new IllegalArgumentException(EngineProperty.IDENTITY.key() + " and " + EngineProperty.TRUST.key() +
-                " go together: give both or none");
+            throw new IllegalArgumentException(
+                "Options " + EngineProperty.IDENTITY.key() + " and " + EngineProperty.TRUST.key() +
+                " require each other. Set both or neither.");
         }
         if (identity.isEmpty())
         {
@@ -266,7 +275,7 @@ final class EngineInputs
         final String value = get(property);
         if (!"true".equals(value) && !"false".equals(value))
         {
-            throw new IllegalArgumentException(property.key() + "=" + value + " is neither true nor false");
+            throw new IllegalArgumentException("Invalid " + property.key() + "=" + value + ": expected true or false.");
         }
 
         return Boolean.parseBoolean(value);
@@ -278,8 +287,8 @@ final class EngineInputs
         nodeName = name.isEmpty() ? nameFromPort() : name;
         if (!NODE_NAME.matcher(nodeName).matches())
         {
-            throw new IllegalArgumentException(EngineProperty.NODE_NAME.key() + "=" + nodeName +
-                " is not 1 … 100 letters, digits, underscores, hyphens, and dots but for the first");
+            throw new IllegalArgumentException("Invalid " + EngineProperty.NODE_NAME.key() + "=" + nodeName +
+                ": expected 1 to 100 letters, digits, underscores, hyphens or dots, not starting with a dot.");
         }
 
         final String path = get(EngineProperty.DIRECTORY);
@@ -294,8 +303,9 @@ final class EngineInputs
             case "none" -> SyncPolicy.NONE;
             case "interval" -> SyncPolicy.INTERVAL;
             case "batch" -> SyncPolicy.EACH_BATCH;
-            default -> throw new IllegalArgumentException(EngineProperty.JOURNAL_SYNC.key() + "=" + journalSync +
-                " is none of none, interval, batch");
+            default -> throw new IllegalArgumentException(
+                "Invalid " + EngineProperty.JOURNAL_SYNC.key() + "=" + journalSync +
+                ": expected none, interval or batch.");
         };
         final String path = get(EngineProperty.JOURNAL);
         if (path.isEmpty())
@@ -327,8 +337,9 @@ final class EngineInputs
         }
         if (ignored != null)
         {
-            throw new IllegalArgumentException(ignored + " is set, but there is no journal: name its directory by " +
-                EngineProperty.JOURNAL.key() + " (--journal), or leave out " + ignored);
+            throw new IllegalArgumentException(
+                "Option " + ignored + " is set, but there is no journal. Set " + EngineProperty.JOURNAL.key() +
+                " (--journal) to a directory, or remove " + ignored + ".");
         }
     }
 

@@ -44,14 +44,22 @@ import io.hearsay.internal.status.EngineStatus;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.status.CountersManager;
 
-/** Assembles an engine; if a step fails, the previous ones are undone. Launching thread only. */
+/**
+ * Creates and connects the components of an engine. If a step fails, the launcher closes the resources from all
+ * previous steps. This class is not thread-safe.
+ */
 final class EngineLauncher
 {
     private final Deque<AutoCloseable> undo = new ArrayDeque<>();
     private final EngineInputs inputs;
     private final Consumer<EngineResources> beforeFirstCycle;
 
-    /** @param beforeFirstCycle may enqueue commands, which the engine executes before it receives any packet. */
+    /**
+     * Creates a launcher for one engine.
+     *
+     * @param beforeFirstCycle a hook that may enqueue commands, which the engine executes before it receives any
+     *     packet.
+     */
     EngineLauncher(final GossipEngine.Context context, final Consumer<EngineResources> beforeFirstCycle)
     {
         inputs = context.inputs();
@@ -69,7 +77,7 @@ final class EngineLauncher
         {
             undo();
             throw new UncheckedIOException(
-                "engine directory " + inputs.directory + ": " + FileFailure.describe(ex), ex);
+                "Cannot use engine directory " + inputs.directory + ": " + FileFailure.describe(ex), ex);
         }
         catch (final RuntimeException | Error ex)
         {
@@ -107,7 +115,7 @@ final class EngineLauncher
         catch (final IllegalArgumentException ex)
         {
             throw new IllegalArgumentException(
-                EngineProperty.MULTICAST.key() + "=" + group + ": " + ex.getMessage(), ex);
+                "Invalid " + EngineProperty.MULTICAST.key() + "=" + group + ": " + ex.getMessage(), ex);
         }
     }
 
@@ -192,12 +200,13 @@ final class EngineLauncher
     /** Creates the member entry of this node. {@link LocalMember} adds the address. */
     private MemberEntry newMemberEntry()
     {
-        final String name = inputs.get(EngineProperty.NODE_NAME); // one from the port says nothing on other machines
+        // Do not advertise the default name, node-PORT, because it is not unique across machines.
+        final String name = inputs.get(EngineProperty.NODE_NAME);
         // A simulation must send the same bytes whether it runs from a jar or from class files.
         final String version =
             inputs.host != Host.REAL ? null : GossipEngine.class.getPackage().getImplementationVersion();
         return new MemberEntry(
-            // Sorted, so that each run of a simulation has the same bytes.
+            // Sort the attributes so that their encoding is deterministic in simulations.
             new TreeMap<>(Map.of(
                 MemberEntry.NAME, name,
                 MemberEntry.ADDRESS, "",
@@ -225,7 +234,8 @@ final class EngineLauncher
             resources.errors(),
             inputs.host));
         discovery.start(agent.released());
-        if (inputs.host == Host.REAL) // the monitor checks real files, threads and interfaces
+        // The monitor checks real files, threads and network interfaces, so simulations omit it.
+        if (inputs.host == Host.REAL)
         {
             new EngineMonitor(resources, discovery, member).start(agent.released());
         }
@@ -243,7 +253,7 @@ final class EngineLauncher
         final EngineDirectory directory = undoable(EngineDirectory.claim(inputs.directory));
         if (inputs.journal != null)
         {
-            // Before the engine's file, by which clients find the engine.
+            // Record the journal location first, because clients can attach as soon as the engine file exists.
             directory.journal(inputs.journal.directory());
         }
         final EngineFile file = undoable(EngineFile.create(directory.path(), new EngineInfo(
@@ -293,7 +303,7 @@ final class EngineLauncher
         catch (final IOException ex)
         {
             throw new UncheckedIOException(
-                "journal " + inputs.journal.directory() + ": " + FileFailure.describe(ex), ex);
+                "Cannot open journal " + inputs.journal.directory() + ": " + FileFailure.describe(ex), ex);
         }
     }
 }

@@ -9,13 +9,15 @@ import io.hearsay.internal.shm.EngineFileDescriptor;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Sends a client's commands to its engine. Any thread. */
+/**
+ * Sends a client's attach and detach commands to its engine. Thread-safe.
+ */
 record EngineLink(Host host, EngineFile engine, long clientId)
 {
     private static final long COMMAND_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long PARK_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
-    /** Send a command if there is room for it now. */
+    /** Sends a command without waiting. Returns false if the command ring is full. */
     boolean tryCommand(final int typeId)
     {
         final UnsafeBuffer command = new UnsafeBuffer(new byte[CommandDescriptor.LENGTH]);
@@ -23,7 +25,7 @@ record EngineLink(Host host, EngineFile engine, long clientId)
         return engine.commands().write(typeId, command, 0, CommandDescriptor.LENGTH);
     }
 
-    /** Send a command, waiting a little for room. False if there was none, or the engine is closed. */
+    /** Sends a command, retrying while the command ring is full. Returns false on timeout or if the engine closes. */
     boolean command(final int typeId, final AgentInvoker invoker)
     {
         final long deadlineNs = host.nanoTime() + COMMAND_TIMEOUT_NS;
@@ -39,7 +41,7 @@ record EngineLink(Host host, EngineFile engine, long clientId)
         return true;
     }
 
-    /** Wait a moment, or run the engine if this thread has its invoker. */
+    /** Runs one engine duty cycle if an invoker is given, and otherwise parks the thread briefly. */
     static void pause(final Host host, final AgentInvoker invoker)
     {
         if (invoker != null)

@@ -13,15 +13,15 @@ import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * Thread of an engine that runs its own agent. It reports an exception and continues. An {@link Error} may leave the
- * protocol's state half changed, so it ends the thread and closes the agent, of which clients learn at once.
+ * Runs an engine on a dedicated thread. The thread reports exceptions and continues. An {@link Error} can leave the
+ * protocol state inconsistent, so it terminates the thread and closes the engine, which notifies clients immediately.
  */
 final class EngineThread implements AutoCloseable
 {
     private final EngineAgent agent;
     private final ErrorHandler errorHandler;
     private final Host host;
-    /** Null if the host runs the agent. */
+    /** The runner of the engine thread, or null if a simulated host runs the engine. */
     private final AgentRunner runner;
 
     EngineThread(
@@ -63,7 +63,7 @@ final class EngineThread implements AutoCloseable
         return agent.released().getCount() == 0;
     }
 
-    /** Whether this thread calls. */
+    /** Returns true if the caller is running on the engine thread. */
     boolean isCurrent()
     {
         return runner != null && agent.isCurrentThread();
@@ -78,7 +78,8 @@ final class EngineThread implements AutoCloseable
     private void onFailedCycle(final Throwable failure)
     {
         HeapExhaustion.awaitRecovery(failure);
-        if (!(failure instanceof Error)) // which the runner rethrows, and onEnded reports
+        // The runner rethrows an Error, which is then reported when the thread terminates.
+        if (!(failure instanceof Error))
         {
             errorHandler.onError(failure);
         }
@@ -96,7 +97,10 @@ final class EngineThread implements AutoCloseable
         }
     }
 
-    /** Stop the agent and wait for it. Synchronized, since the runner makes only its first caller wait. */
+    /**
+     * Stops the engine and waits for it to terminate. This method is synchronized because {@link AgentRunner} blocks
+     * only the first thread that closes it.
+     */
     @Override
     public synchronized void close()
     {

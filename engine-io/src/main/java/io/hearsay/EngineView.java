@@ -23,9 +23,9 @@ final class EngineView implements AutoCloseable
     private final EngineFile engine;
     private final UseCount uses;
     private final BooleanSupplier isConnected;
-    /** Created on first use. Guarded by this. */
+    /** The reader of the engine's counters, which is created on first use and guarded by this object. */
     private EngineStatus status;
-    /** Opened on first use. Guarded by this. */
+    /** The engine's table file, which is mapped on first use and guarded by this object. */
     private TableFile table;
 
     EngineView(final Path directory, final EngineFile engine, final UseCount uses, final BooleanSupplier isConnected)
@@ -36,7 +36,7 @@ final class EngineView implements AutoCloseable
         this.isConnected = isConnected;
     }
 
-    /** Another reader of the engine's table. Only while this is entered. */
+    /** Creates a reader for the engine's replicated table. The caller must keep the shared memory mapped. */
     synchronized TableReader newTableReader()
     {
         try
@@ -50,7 +50,7 @@ final class EngineView implements AutoCloseable
         catch (final IOException ex)
         {
             throw new IllegalStateException(
-                "cannot read the table of the engine in " + directory + ": " + FileFailure.describe(ex), ex);
+                "Cannot read the table of the engine in " + directory + ": " + FileFailure.describe(ex), ex);
         }
     }
 
@@ -60,7 +60,10 @@ final class EngineView implements AutoCloseable
         return readStatus(EngineStatus::get, descriptor, 0L);
     }
 
-    /** The member with a node id, or {@link MemberDirectory#ALL}; none if the engine is not connected. */
+    /**
+     * Returns the member with the given node ID, or all members for {@link MemberDirectory#ALL}. The list is empty if
+     * the engine is not connected.
+     */
     synchronized List<Member> members(final long nodeId)
     {
         return readStatus((current, id) -> Member.listOf(current.members(newTableReader(), id)), nodeId, List.of());

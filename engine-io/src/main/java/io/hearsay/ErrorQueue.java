@@ -25,7 +25,11 @@ final class ErrorQueue implements ErrorHandler
     private final AtomicLong discarded = new AtomicLong();
     private volatile boolean isClosed;
 
-    /** @param handler the application's handler, or null to use the defaults. */
+    /**
+     * Creates an empty error queue.
+     *
+     * @param handler the application's error handler, or null to log errors.
+     */
     ErrorQueue(final ErrorHandler handler, final Host host, final Workers workers)
     {
         this.handler = handler == null ? ErrorLogger.INSTANCE : handler;
@@ -35,7 +39,7 @@ final class ErrorQueue implements ErrorHandler
         logListener = dispatcher.newListener("the logger");
     }
 
-    /** Reports a problem of the node itself. */
+    /** Reports an error that originated in the node rather than in application code. */
     @Override
     public void onError(final Throwable error)
     {
@@ -65,7 +69,8 @@ final class ErrorQueue implements ErrorHandler
         }
         else if (!isClosed)
         {
-            callbackErrorHandler.onError(error); // a simulated host must record it before its test can end
+            // Report synchronously, so that a simulation records the error before the test finishes.
+            callbackErrorHandler.onError(error);
         }
     }
 

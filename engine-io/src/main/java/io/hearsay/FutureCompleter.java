@@ -19,7 +19,10 @@ final class FutureCompleter
 {
     private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** Larger pools grow only if no stage returns: more threads do not help stages that contend for a CPU or lock. */
+    /**
+     * Above this size, the thread pool grows only if all dependent stages are blocked. Additional threads do not help
+     * stages that contend for a CPU or lock.
+     */
     private static final int MAX_THREADS_FOR_SLOW_STAGES = 64;
 
     private final Workers workers;
@@ -49,7 +52,7 @@ final class FutureCompleter
             }
             catch (final Throwable ex)
             {
-                // Stages capture their exceptions, unless that fails too, as with a toString() that throws.
+                // CompletableFuture can leak a stage's failure, for example if the exception's toString() throws.
                 future.completeExceptionally(ex);
             }
         }
@@ -57,7 +60,7 @@ final class FutureCompleter
 
     private final class CompletionWorker extends Workers.Worker
     {
-        /** Guarded by the completer. */
+        /** The completion that this worker is running, or null. Guarded by the enclosing FutureCompleter. */
         private Completion<?> running;
         private boolean isRetired;
 

@@ -2,44 +2,65 @@ package io.hearsay;
 
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 
-/** Why messages will not come, as a {@link GapHandler} is told. */
+/**
+ * The reason why messages could not be delivered. Some causes change the meaning of the arguments of
+ * {@link GapHandler#onGap}, as described for each constant.
+ */
 public enum GapCause
 {
-    /** All nodes were asked in vain. */
-    LOST(DeliveryDescriptor.GAP_CAUSE_LOST, "no node holds the messages"),
-
-    /** Only for clients that want order. Others may get the messages. */
-    ORDER(DeliveryDescriptor.GAP_CAUSE_ORDER, "the messages were skipped: the log was full of later ones"),
-
-    /** The last sequence is the number of messages that are missing. Their origins are unknown: the origin is 0. */
-    JOURNAL_FULL(DeliveryDescriptor.GAP_CAUSE_JOURNAL_FULL, "the journal lacks messages: the disk was full"),
-
-    /** The origin is 0, and positions of the journal replace the sequences. */
-    JOURNAL_REMOVED(DeliveryDescriptor.GAP_CAUSE_JOURNAL_REMOVED, "this part of the journal is no longer kept"),
-
-    /** The origin is 0, and positions of the journal replace the sequences. */
-    JOURNAL_CORRUPT(DeliveryDescriptor.GAP_CAUSE_JOURNAL_CORRUPT, "this part of the journal is corrupt"),
-
-    /** Only for observers. The last sequence is the number of messages missed, from all origins: the origin is 0. */
-    SLOW_CONSUMER(DeliveryDescriptor.GAP_CAUSE_SLOW_CONSUMER, "messages arrived faster than this observer read them"),
-
-    /** The origin is the node that they were for, and the last sequence their number. */
-    UNDELIVERABLE(DeliveryDescriptor.GAP_CAUSE_UNDELIVERABLE, "the node that the messages were for did not get them"),
+    /** The engine requested the missing messages, but no peer could supply them. */
+    LOST(DeliveryDescriptor.GAP_CAUSE_LOST, "no peer could supply the messages"),
 
     /**
-     * This client dropped a fragmented message because of a memory limit, or because the fragments were inconsistent.
-     * First and last are the sequences of parts that arrived.
+     * An ordered client skipped missing messages because later messages had filled the engine's log. Unordered clients
+     * may still receive the skipped messages.
      */
-    INCOMPLETE(DeliveryDescriptor.GAP_CAUSE_INCOMPLETE, "parts of a long message did not arrive"),
+    ORDER(DeliveryDescriptor.GAP_CAUSE_ORDER, "the messages were skipped because later messages filled the log"),
+
+    /**
+     * Messages were not journaled because the disk was full. The gap handler receives 0 as the origin and the number of
+     * missing messages as the last sequence number.
+     */
+    JOURNAL_FULL(DeliveryDescriptor.GAP_CAUSE_JOURNAL_FULL, "messages were not journaled because the disk was full"),
+
+    /**
+     * The requested range has been deleted from the journal. The gap handler receives 0 as the origin, and journal
+     * positions instead of sequence numbers.
+     */
+    JOURNAL_REMOVED(DeliveryDescriptor.GAP_CAUSE_JOURNAL_REMOVED, "this part of the journal has been deleted"),
+
+    /**
+     * The requested range of the journal is corrupt. The gap handler receives 0 as the origin, and journal positions
+     * instead of sequence numbers.
+     */
+    JOURNAL_CORRUPT(DeliveryDescriptor.GAP_CAUSE_JOURNAL_CORRUPT, "this part of the journal is corrupt"),
+
+    /**
+     * An {@linkplain ClientContext#observer observer} polled too slowly. The gap handler receives 0 as the origin and
+     * the total number of missed messages as the last sequence number.
+     */
+    SLOW_CONSUMER(DeliveryDescriptor.GAP_CAUSE_SLOW_CONSUMER, "messages arrived faster than this observer read them"),
+
+    /**
+     * Point-to-point messages from this client were not acknowledged. The gap handler receives the destination node as
+     * the origin and the number of messages as the last sequence number.
+     */
+    UNDELIVERABLE(DeliveryDescriptor.GAP_CAUSE_UNDELIVERABLE, "the destination node did not acknowledge the messages"),
+
+    /**
+     * This client dropped a fragmented message because of a memory limit or inconsistent fragments. The gap handler
+     * receives the sequence range of the fragments that arrived.
+     */
+    INCOMPLETE(DeliveryDescriptor.GAP_CAUSE_INCOMPLETE, "a fragmented message could not be reassembled"),
 
     /** The client has reattached and may have missed messages from any origin. The origin and sequences are 0. */
     DISCONNECTED(-2, "the client was disconnected from the engine"),
 
-    /** Only for {@link Hearsay}: one listener missed messages because it was blocked. */
+    /** A {@link Hearsay} listener missed messages because it was blocked and its backlog was full. */
     LISTENER_OVERFLOW(-3, "the backlog of a blocked listener was full"),
 
-    /** The engine is of a later version. */
-    UNKNOWN(-1, "the messages will not come, for a reason that this version does not know");
+    /** A newer engine reported a cause that this client version does not recognize. */
+    UNKNOWN(-1, "the messages were lost for a reason that this version does not recognize");
 
     private static final GapCause[] VALUES = values();
 
@@ -52,7 +73,11 @@ public enum GapCause
         this.explanation = explanation;
     }
 
-    /** What happened, as a sentence for people. */
+    /**
+     * Describes why the messages were not delivered.
+     *
+     * @return a lowercase clause for use in a log or error message. The wording may change between releases.
+     */
     public String explanation()
     {
         return explanation;

@@ -1,13 +1,19 @@
 package io.hearsay;
 
-/** Callee of {@link GossipClient#poll} for lost messages. */
+/**
+ * Receives notifications of lost messages on the thread that calls {@link GossipClient#poll}.
+ */
 @FunctionalInterface
 public interface GapHandler
 {
     /**
-     * The messages from <code>first</code> to <code>last</code> of an origin are lost for this client.
+     * Handles a range of messages that this client will not receive.
      *
-     * @param origin node id of their publisher; 0 for a gap in the journal or of an observer, see the cause.
+     * @param origin the node ID of the publisher, or 0 if the gap is not specific to one publisher.
+     * @param first the first missing sequence number.
+     * @param last the last missing sequence number, inclusive.
+     * @param cause the reason for the gap. Some {@linkplain GapCause causes} give the other arguments a different
+     *     meaning.
      */
     void onGap(long origin, long first, long last, GapCause cause);
 }

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.agrona.ErrorHandler;
 
 /**
- * Notifies gap listeners of each gap, and reports a summary per cause to the error handler at most once per second.
- * Any thread may add listeners. All other methods are for the conductor.
+ * Notifies gap listeners of each gap, and reports a summary per cause to the error handler at most once per second. Any
+ * thread may add listeners. Only the {@link Conductor} thread may call the other methods.
  */
 final class GapListeners implements GapHandler
 {
@@ -28,7 +28,7 @@ final class GapListeners implements GapHandler
     {
         private final Dispatcher.Listener listener = dispatcher.newListener("a gap listener");
         private final Consumer<Gap> handler;
-        /** Covers the gaps that have not been submitted because the backlog is full. */
+        /** The merged gaps that are waiting for space in this listener's backlog, or null. */
         private Gap pending;
 
         Registration(final Consumer<Gap> handler)

@@ -11,52 +11,62 @@ import io.hearsay.internal.shm.JvmFlags;
 import org.agrona.DirectBuffer;
 
 /**
- * Publishes through an engine and receives what it delivers, over shared memory, in the engine's process or another.
+ * Publishes and receives messages through shared memory. The engine can run in the same process or in another process
+ * on the same machine.
  * <p>
- * Any number of threads may offer and claim, one at a time polls, any closes. None of these calls blocks, allocates or
- * reads a clock, but those with a timeout. One daemon thread sends heartbeats for all clients of the process, unless
- * the application calls {@link #keepAlive()}. Memory is bounded by the two rings of the client's file, twice while a
- * reattached client still polls what the previous engine delivered, and by a share of the heap for reassembling
- * fragmented messages. Reassembly reads the clock, and allocates until its pool has reached its working size.
+ * Any number of threads may offer and claim concurrently, and any thread may close the client. Only one thread at a
+ * time may poll. Offering, claiming and polling ordinary messages does not block, allocate or read a clock, except in
+ * methods with a timeout. Reassembling fragmented messages reads the clock, and allocates until the buffer pool has
+ * reached its working size.
  * <p>
- * Offers return the position behind the message, which is positive, or a negative code, with the values of Aeron's
- * where the meaning is the same; {@link OfferResult} explains them. An offer at the moment at which the engine closes
- * may be refused although it was published.
+ * One daemon thread sends heartbeats for all clients in the process. With {@link ClientContext#manualKeepAlive},
+ * blocking methods send heartbeats while they wait, so they must run on the thread that calls {@link #keepAlive()}.
+ * Waits for capacity, confirmation or members stop on an interrupt and preserve the interrupt flag.
+ * <p>
+ * A successful offer returns the position after the message in this client's stream, which is always positive. A failed
+ * offer returns a negative code that {@link OfferResult} describes. An offer that races with the engine's shutdown may
+ * report a failure although the message was published.
+ * <p>
+ * A client uses two ring buffers and a bounded share of the heap for reassembly. After a reattachment, it also retains
+ * the previous two ring buffers until their messages have been polled.
  */
 public final class GossipClient implements AutoCloseable
 {
-    /** Result of an offer: see {@link OfferResult#NOT_CONNECTED}. Value of Aeron's NOT_CONNECTED. */
+    /** The offer failed because the client is not connected to an engine. Aeron uses the same value. */
     public static final long NOT_CONNECTED = ResultCodes.NOT_CONNECTED;
 
-    /** Result of an offer: see {@link OfferResult#BACK_PRESSURED}. Value of Aeron's BACK_PRESSURED. */
+    /** The offer failed because of back pressure and can be retried. Aeron uses the same value. */
     public static final long BACK_PRESSURED = ResultCodes.BACK_PRESSURED;
 
-    /** Result of an offer: see {@link OfferResult#CLOSED}. Value of Aeron's CLOSED. */
+    /** The offer failed because the client is closed. Aeron uses the same value. */
     public static final long CLOSED = ResultCodes.CLOSED;
 
-    /** Result of an offer: see {@link OfferResult#DROPPED}. Aeron has no such code. */
+    /** A best-effort message was dropped because the publication ring is full. */
     public static final long DROPPED = ResultCodes.DROPPED;
 
-    /** Result of an offer: see {@link OfferResult#TOO_LONG}. Aeron throws an exception instead. */
+    /** The offer failed because the message, table key or table value exceeds its maximum length. */
     public static final long TOO_LONG = ResultCodes.TOO_LONG;
 
-    /** Result of {@link SharedTable#put}: see {@link OfferResult#TABLE_FULL}. Aeron has no such code. */
+    /** A call to {@link SharedTable#put} failed because the table is full. */
     public static final long TABLE_FULL = ResultCodes.TABLE_FULL;
 
-    /** Longest message in bytes that can be claimed and written in place. Longer ones are offered. */
+    /** The maximum payload length for {@link #tryClaim}, in bytes. Use {@link #offer} for larger payloads. */
     public static final int MAX_CLAIM_LENGTH = ClientConnection.MAX_CLAIM_LENGTH;
 
-    /** Flags of a message that waits for room and is held until enough nodes have it. */
+    /**
+     * The default delivery mode. The message is subject to back pressure, and is retained for retransmission until
+     * peers acknowledge it or <code>hearsay.deliveryTimeout</code> expires.
+     */
     public static final int RELIABLE = PublicationDescriptor.RELIABLE;
 
-    /** Flag of a message that is dropped and counted if there is no room for it. */
+    /** The delivery mode in which a message is dropped and counted instead of causing back pressure. */
     public static final int BEST_EFFORT = PublicationDescriptor.BEST_EFFORT;
 
     final Attachment attachment;
     final Requests requests;
     private final Wait wait;
     private final LongSupplier settledPosition = this::settledPosition;
-    /** The last handler of {@link #poll}, and the same as one that takes every message. */
+    /** The handler most recently passed to {@link #poll}, for which an adapter is cached. */
     private MessageHandler uncontrolled;
     private ControlledMessageHandler controlled;
 
@@ -69,16 +79,28 @@ public final class GossipClient implements AutoCloseable
         wait = new Wait(connector.host, connector.context.engineInvoker);
     }
 
-    /** As {@link #connect(Path, ClientContext)}, with the default options. */
+    /**
+     * Attaches a client with the default options to a running engine.
+     *
+     * @param directory the engine directory, as returned by {@link GossipEngine#directory()}.
+     * @return a new client, which the caller must close.
+     * @throws IllegalStateException if the engine is not running, does not respond or rejects the client, or a required
+     *     JVM flag is missing.
+     */
     public static GossipClient connect(final Path directory)
     {
         return connect(directory, new ClientContext());
     }
 
     /**
-     * Attach to the running engine in a directory.
+     * Attaches a client to a running engine.
      *
-     * @throws IllegalStateException if there is no engine, or it refuses this client.
+     * @param directory the engine directory, as returned by {@link GossipEngine#directory()}.
+     * @param context the client options.
+     * @return a new client, which the caller must close.
+     * @throws IllegalArgumentException if the options conflict with each other.
+     * @throws IllegalStateException if the engine is not running, does not respond or rejects the client, or a required
+     *     JVM flag is missing.
      */
     public static GossipClient connect(final Path directory, final ClientContext context)
     {
@@ -98,24 +120,45 @@ public final class GossipClient implements AutoCloseable
         return client;
     }
 
-    /** Publish a message on topic 0, reliable. Returns the position behind it or a negative code of this class. */
+    /**
+     * Publishes a reliable message on topic 0 without blocking.
+     *
+     * @param buffer the buffer that contains the payload.
+     * @param offset the offset of the payload in the buffer, in bytes.
+     * @param length the payload length in bytes, at most {@link #maxMessageLength()}.
+     * @return the position after the message, or a negative {@linkplain OfferResult result code}.
+     * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
+     */
     public long offer(final DirectBuffer buffer, final int offset, final int length)
     {
         return offer(buffer, offset, length, 0, RELIABLE);
     }
 
-    /** Publish a message on a topic, reliable. Returns the position behind it or a negative code of this class. */
+    /**
+     * Publishes a reliable message without blocking.
+     *
+     * @param buffer the buffer that contains the payload.
+     * @param offset the offset of the payload in the buffer, in bytes.
+     * @param length the payload length in bytes, at most {@link #maxMessageLength()}.
+     * @param topic the topic number.
+     * @return the position after the message, or a negative {@linkplain OfferResult result code}.
+     * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
+     */
     public long offer(final DirectBuffer buffer, final int offset, final int length, final int topic)
     {
         return offer(buffer, offset, length, topic, RELIABLE);
     }
 
     /**
-     * Publish a message.
+     * Publishes a message in the given delivery mode without blocking.
      *
-     * @param length in bytes, at most {@link #maxMessageLength()}.
+     * @param buffer the buffer that contains the payload.
+     * @param offset the offset of the payload in the buffer, in bytes.
+     * @param length the payload length in bytes, at most {@link #maxMessageLength()}.
+     * @param topic the topic number.
      * @param flags {@link #RELIABLE} or {@link #BEST_EFFORT}.
-     * @return the position behind the message, or a negative code of this class.
+     * @return the position after the message, or a negative {@linkplain OfferResult result code}.
+     * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
      */
     public long offer(final DirectBuffer buffer, final int offset, final int length, final int topic, final int flags)
     {
@@ -123,11 +166,17 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Publish a message, and wait while there is no room for it or no engine. If the application calls
-     * {@link #keepAlive()}, this is for the same thread, and does so while it waits.
+     * Publishes a message, retrying during back pressure and while the client is not connected.
      *
-     * @return as without a timeout; {@link #BACK_PRESSURED} or {@link #NOT_CONNECTED} after <code>timeoutNs</code>, or
-     * if the thread is interrupted, which it stays.
+     * @param buffer the buffer that contains the payload.
+     * @param offset the offset of the payload in the buffer, in bytes.
+     * @param length the payload length in bytes, at most {@link #maxMessageLength()}.
+     * @param topic the topic number.
+     * @param flags {@link #RELIABLE} or {@link #BEST_EFFORT}.
+     * @param timeoutNs the maximum time to wait, in nanoseconds.
+     * @return the position after the message, or a negative {@linkplain OfferResult result code}. After a timeout or
+     *     interrupt, the code is {@link #BACK_PRESSURED} or {@link #NOT_CONNECTED}.
+     * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
      */
     public long offer(
         final DirectBuffer buffer,
@@ -149,50 +198,60 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Longest message in bytes: half of the publication ring, at most 16 MiB. So with the default ring it is 1 MiB; see
-     * {@link ClientContext#publicationRingLength}.
+     * Returns the maximum payload length, which is half of the {@linkplain ClientContext#publicationRingLength
+     * publication ring} and at most 16 MiB.
+     *
+     * @return the length in bytes, which is 1 MiB by default.
      */
     public int maxMessageLength()
     {
         return attachment.current().maxMessageLength();
     }
 
-    /** Claim room for a message on topic 0, reliable, to write it in place. See the other method of this name. */
+    /**
+     * Claims space for a reliable message on topic 0, so that the payload can be written without a copy.
+     *
+     * @param length the payload length in bytes, at most {@link #MAX_CLAIM_LENGTH}.
+     * @param claim receives the claimed space. On success, the caller must commit or abort the claim.
+     * @return the position after the message, or a negative {@linkplain OfferResult result code}.
+     * @throws IllegalArgumentException if the length is negative.
+     */
     public long tryClaim(final int length, final MessageClaim claim)
     {
         return tryClaim(length, 0, RELIABLE, claim);
     }
 
     /**
-     * Claim room for a message, to write it in place.
+     * Claims space for a message, so that the payload can be written without a copy.
      *
-     * @param length in bytes, at most {@link #MAX_CLAIM_LENGTH}.
+     * @param length the payload length in bytes, at most {@link #MAX_CLAIM_LENGTH}.
+     * @param topic the topic number.
      * @param flags {@link #RELIABLE} or {@link #BEST_EFFORT}.
-     * @param claim gives access to the room; it must be committed or aborted.
-     * @return the position behind the message, or a negative code of this class if nothing is claimed.
+     * @param claim receives the claimed space. On success, the caller must commit or abort the claim.
+     * @return the position after the message, or a negative {@linkplain OfferResult result code}.
+     * @throws IllegalArgumentException if the length is negative.
      */
     public long tryClaim(final int length, final int topic, final int flags, final MessageClaim claim)
     {
         if (length < 0)
         {
-            throw new IllegalArgumentException("length=" + length + " is negative");
+            throw new IllegalArgumentException("The claim length must not be negative: " + length);
         }
 
         return attachment.tryClaim(length, topic, flags, claim);
     }
 
     /**
-     * Wait until every live node has all reliable messages that were offered up to a position, which an offer of this
-     * client returned. If the application calls {@link #keepAlive()}, this is for the same thread, and does so while it
-     * waits.
+     * Waits until every live node has acknowledged this client's reliable messages up to a position.
      * <p>
-     * Every live node: those that the engine heard from when it published the message, unless they died or left since.
-     * In clusters of more than <code>fullMeshMaxPeers</code> other nodes a message is confirmed by a majority of those
-     * that it was sent to, and reaches the others through them.
+     * The live nodes are the peers that were reachable when the message was published and have not failed or left
+     * since. With more than <code>hearsay.fullMeshMaxPeers</code> peers, confirmation requires ACKs only from a
+     * majority of the direct recipients, which relay the message to the other nodes.
      *
-     * @return false after <code>timeoutNs</code>; if a live node may lack one of them ({@link #unconfirmedPosition()}
-     *     is not less than the position); if the engine is gone or this client is closed; or if the thread is
-     *     interrupted, which it stays.
+     * @param position a position returned by an offer, claim or table write of this client.
+     * @param timeoutNs the maximum time to wait, in nanoseconds.
+     * @return true if the messages are confirmed. The result is false on timeout or interrupt, if the client is closed
+     *     or permanently disconnected, or if {@link #unconfirmedPosition()} has reached the position.
      */
     public boolean awaitConfirmed(final long position, final long timeoutNs)
     {
@@ -207,10 +266,12 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Position up to which every live node has the reliable messages of this client, except for those up to
-     * {@link #unconfirmedPosition()}: see {@link #awaitConfirmed}. So a message is confirmed if
-     * <code>confirmedPosition() &gt;= position &amp;&amp; unconfirmedPosition() &lt; position</code>, asked in this
-     * order. 0 once this client is closed.
+     * Returns the position up to which this client's reliable messages are confirmed, except for messages at or below
+     * {@link #unconfirmedPosition()}. To check a message without blocking, evaluate {@code confirmedPosition() >=
+     * position && unconfirmedPosition() < position} in that order.
+     *
+     * @return the confirmed position, which is meaningful only while the client is open.
+     * @see #awaitConfirmed
      */
     public long confirmedPosition()
     {
@@ -218,9 +279,11 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Position up to which a live node may lack messages of this client: no other node was there, or one did not
-     * confirm them within <code>deliveryTimeout</code>. After a reattachment, everything offered before. 0 if nothing
-     * was given up.
+     * Returns the position up to which the delivery of this client's messages is uncertain. This position advances if
+     * no expected peer was reachable or a peer did not acknowledge within <code>hearsay.deliveryTimeout</code>. After a
+     * reattachment, it covers all earlier offers.
+     *
+     * @return the unconfirmed position, or 0 if no confirmation has failed.
      */
     public long unconfirmedPosition()
     {
@@ -228,35 +291,52 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * A table of values that every node has. Each call returns another object, for another thread or another reader.
+     * Opens a key-value table that is replicated to every node.
      *
-     * @param name of the table, the same on all nodes; at most 255 bytes in UTF-8.
+     * @param name the table name, which identifies the table on all nodes.
+     * @return a new view with an independent read position, for use by one thread at a time.
+     * @throws IllegalArgumentException if the name is not 1 to 255 bytes long in UTF-8.
      */
     public SharedTable table(final String name)
     {
         return new SharedTable(attachment, name, wait);
     }
 
-    /** Publish a message for the clients of one node, on topic 0. See the other method of this name. */
+    /**
+     * Sends a reliable point-to-point message on topic 0.
+     *
+     * @param nodeId the ID of the destination node, from {@link Member#nodeId()} or {@link MessageHeader#origin()}.
+     * @param buffer the buffer that contains the payload.
+     * @param offset the offset of the payload in the buffer, in bytes.
+     * @param length the payload length in bytes, at most {@link #maxMessageLength()}.
+     * @return a positive value if the message was accepted, or a negative {@linkplain OfferResult result code}. The
+     *     value cannot be used with {@link #awaitConfirmed}.
+     * @throws IllegalStateException if this client is {@linkplain ClientContext#publishOnly() publish-only}.
+     * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
+     * @see #offerTo(long, DirectBuffer, int, int, int)
+     */
     public long offerTo(final long nodeId, final DirectBuffer buffer, final int offset, final int length)
     {
         return offerTo(nodeId, buffer, offset, length, 0);
     }
 
     /**
-     * Publish a message for the clients of one node alone: reliable, once, and in the order of all messages from
-     * this node to that one. It goes from engine to engine, so it costs no third node anything. But whoever has the
-     * cluster's key could read it on the wire.
+     * Sends a reliable point-to-point message to the clients of one node. Messages between two nodes are delivered once
+     * and in order, and are not relayed. Any party with the cluster key can still decrypt a captured packet.
      * <p>
-     * What that node does not get is reported to this client's gap handler, with the node's id and the number of
-     * messages (cause {@link GapCause#UNDELIVERABLE}): if it ended or left, or was never heard from, at once; if it
-     * does not respond, after <code>hearsay.deliveryTimeout</code>.
+     * Delivery failures are reported to this client's gap handler as {@link GapCause#UNDELIVERABLE}. The report is
+     * immediate if the destination has failed, has left or is unknown. If the destination is unresponsive, the report
+     * follows after <code>hearsay.deliveryTimeout</code>.
      *
-     * @param nodeId as in {@link #members()}, or the origin of a message.
-     * @param length in bytes, at most {@link #maxMessageLength()}.
-     * @return more than 0 if it is accepted, else a negative code of this class. Receipts do not cover it.
-     * @throws IllegalStateException with {@link ClientContext#publishOnly()}: nobody could be told what is not
-     * delivered.
+     * @param nodeId the ID of the destination node, from {@link Member#nodeId()} or {@link MessageHeader#origin()}.
+     * @param buffer the buffer that contains the payload.
+     * @param offset the offset of the payload in the buffer, in bytes.
+     * @param length the payload length in bytes, at most {@link #maxMessageLength()}.
+     * @param topic the topic number.
+     * @return a positive value if the message was accepted, or a negative {@linkplain OfferResult result code}. The
+     *     value cannot be used with {@link #awaitConfirmed}.
+     * @throws IllegalStateException if this client is {@linkplain ClientContext#publishOnly() publish-only}.
+     * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
      */
     public long offerTo(
         final long nodeId, final DirectBuffer buffer, final int offset, final int length, final int topic)
@@ -265,12 +345,20 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Ask a client of another node. {@link #poll} hands the answer to the handler, or tells it why none comes.
+     * Sends a request to the {@linkplain ClientContext#requestHandler request handlers} of one node without blocking. A
+     * later {@link #poll} delivers the response or the failure.
      *
-     * @param length    in bytes, 16 less than {@link #maxMessageLength()} at most.
-     * @param timeoutNs time for the answer.
-     * @param handler   called once if this call returns more than 0, else never.
-     * @return more than 0 if it is accepted, else a negative code of this class. Receipts do not cover it.
+     * @param nodeId the ID of the destination node, from {@link Member#nodeId()} or {@link MessageHeader#origin()}.
+     * @param buffer the buffer that contains the payload.
+     * @param offset the offset of the payload in the buffer, in bytes.
+     * @param length the payload length in bytes, at most {@link #maxMessageLength()} minus 16.
+     * @param topic the topic number.
+     * @param timeoutNs the time allowed for the response, in nanoseconds.
+     * @param handler the response handler, which is called once if the request is accepted, and otherwise never.
+     * @return a positive value if the message was accepted, or a negative {@linkplain OfferResult result code}. The
+     *     value cannot be used with {@link #awaitConfirmed}.
+     * @throws IllegalStateException if this client is {@linkplain ClientContext#publishOnly() publish-only}.
+     * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
      */
     public long request(
         final long nodeId,
@@ -299,12 +387,18 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Answer a request. All clients of this engine that handle requests get it, and the first answer counts.
+     * Sends the response to a request. Every request handler on this engine receives the request, and the requester
+     * uses the first response. To respond later or from another thread, copy the header first.
      *
-     * @param request as {@link ClientContext#requestHandler} got it; a {@linkplain MessageHeader#copy() copy} to answer
-     *                later, from any thread.
-     * @param length  in bytes, 9 less than {@link #maxMessageLength()} at most.
-     * @return more than 0 if it is accepted, else a negative code of this class. Receipts do not cover it.
+     * @param request the header that the request handler received, or a {@linkplain MessageHeader#copy() copy} of that
+     *     header.
+     * @param buffer the buffer that contains the payload.
+     * @param offset the offset of the payload in the buffer, in bytes.
+     * @param length the payload length in bytes, at most {@link #maxMessageLength()} minus 9.
+     * @return a positive value if the message was accepted, or a negative {@linkplain OfferResult result code}. The
+     *     value cannot be used with {@link #awaitConfirmed}.
+     * @throws IllegalArgumentException if the header does not belong to a request.
+     * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
      */
     public long respond(final MessageHeader request, final DirectBuffer buffer, final int offset, final int length)
     {
@@ -312,11 +406,14 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Ends a request with {@link ResponseHandler.Outcome#FAILED}.
+     * Fails a request, so that the requester receives {@link ResponseHandler.Outcome#FAILED}.
      *
-     * @param request as for {@link #respond}.
-     * @param reason  for the requester, truncated to 300 characters.
-     * @return as {@link #respond}.
+     * @param request the header that the request handler received, or a {@linkplain MessageHeader#copy() copy} of that
+     *     header.
+     * @param reason the explanation for the requester, which is truncated to 300 characters.
+     * @return a positive value if the message was accepted, or a negative {@linkplain OfferResult result code}. The
+     *     value cannot be used with {@link #awaitConfirmed}.
+     * @throws IllegalArgumentException if the header does not belong to a request.
      */
     public long failRequest(final MessageHeader request, final String reason)
     {
@@ -324,11 +421,14 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Reports that this client does not serve a request's topic. The request ends with
-     * {@link ResponseHandler.Outcome#NO_RESPONDER} once every request handler on this engine has declined it.
+     * Reports that this client does not serve a request's topic. The requester receives
+     * {@link ResponseHandler.Outcome#NO_RESPONDER} once every request handler on this engine has declined the request.
      *
-     * @param request as for {@link #respond}.
-     * @return as {@link #respond}.
+     * @param request the header that the request handler received, or a {@linkplain MessageHeader#copy() copy} of that
+     *     header.
+     * @return a positive value if the message was accepted, or a negative {@linkplain OfferResult result code}. The
+     *     value cannot be used with {@link #awaitConfirmed}.
+     * @throws IllegalArgumentException if the header does not belong to a request.
      */
     public long declineRequest(final MessageHeader request)
     {
@@ -336,16 +436,21 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Receive messages. One thread at a time. If the handler throws, this call throws the same, and the next one goes
-     * on with the next message. After a reattachment, what the previous engine delivered comes first.
+     * Delivers available messages without blocking, and runs the gap, member, request and response handlers. After a
+     * reattachment, messages from the previous connection are delivered first. An exception from a handler propagates
+     * to the caller, and the next poll continues with the next message.
      *
-     * @return the number of messages received; 0 also if the client is closed or only publishes.
+     * @param handler the message handler.
+     * @param limit the maximum number of messages to deliver.
+     * @return the number of messages delivered, which is 0 after {@link #close()} and for a publish-only client.
+     * @throws IllegalStateException if another poll is in progress or the delivery ring is corrupt.
+     * @throws java.io.UncheckedIOException if a journal that is being replayed cannot be read.
      */
     public int poll(final MessageHandler handler, final int limit)
     {
         if (handler != uncontrolled)
         {
-            // Once per handler, so that polls allocate nothing.
+            // Cache the adapter, so that repeated polls with the same handler do not allocate.
             uncontrolled = handler;
             controlled = acceptAll(handler);
         }
@@ -363,11 +468,15 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Receive messages until the handler stops. A message that it refuses with ABORT is the first one of the next poll.
-     * One thread at a time, also together with {@link #poll}. If the handler throws, this call throws the same, and the
-     * message counts as received.
+     * Delivers available messages like {@link #poll}, but lets the handler stop the poll. If the handler returns
+     * {@link ControlledMessageHandler.Action#ABORT}, the next poll delivers the same message again. If the handler
+     * throws, the exception propagates and the message counts as consumed.
      *
-     * @return the number of messages received and not refused; 0 also if the client is closed or only publishes.
+     * @param handler the message handler.
+     * @param limit the maximum number of messages to deliver.
+     * @return the number of messages consumed, which is 0 after {@link #close()} and for a publish-only client.
+     * @throws IllegalStateException if another poll is in progress or the delivery ring is corrupt.
+     * @throws java.io.UncheckedIOException if a journal that is being replayed cannot be read.
      */
     public int controlledPoll(final ControlledMessageHandler handler, final int limit)
     {
@@ -376,9 +485,11 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Position in the journal up to which a client that reads it has received everything, and perhaps some of the
-     * messages that were appended together behind it; where the engine's deliveries began once {@link #isReplaying()}
-     * is false; -1 without {@link History} in a journal. Polling thread only.
+     * Returns a journal position from which {@link History#inJournalFrom} can resume without missing a message.
+     * Resuming may repeat some messages. The position stops advancing once {@link #isReplaying()} is false. Only the
+     * polling thread may call this method.
+     *
+     * @return the journal position, or -1 if the client does not read a journal.
      */
     public long replayedPosition()
     {
@@ -386,8 +497,10 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Whether {@link #poll} reads the journal: always with {@link ClientContext#reattach}, else until the engine
-     * delivers what follows. Polling thread only.
+     * Returns whether {@link #poll} is reading from the journal. Only the polling thread may call this method.
+     *
+     * @return true until the replay has caught up with live delivery. With {@link ClientContext#reattach}, a replay
+     *     continues indefinitely.
      */
     public boolean isReplaying()
     {
@@ -395,26 +508,30 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Send a heartbeat to the engine, check the engine's, and reattach if that option is set. One thread at a time,
-     * several times per <code>hearsay.clientLivenessTimeout</code>, for example in a duty cycle: it acts at most ten
-     * times per timeout, and only reads a clock otherwise. It does not block, but creates a file to reattach. Returns 1
-     * if it acted, else 0.
+     * Sends a heartbeat if one is due, checks the engine's heartbeat, and reattaches if necessary and enabled. Call
+     * this method several times per <code>hearsay.clientLivenessTimeout</code>, from one thread at a time. It is cheap
+     * enough for a duty cycle, because it only reads the clock between heartbeats. It never waits for the engine, but
+     * reattaching creates a file.
      *
-     * @throws IllegalStateException without {@link ClientContext#manualKeepAlive}: a thread of this process does it.
+     * @return 1 if a heartbeat was due, otherwise 0.
+     * @throws IllegalStateException if {@link ClientContext#manualKeepAlive} is not enabled.
      */
     public int keepAlive()
     {
         if (!attachment.isManualKeepAlive)
         {
-            throw new IllegalStateException("this client is kept alive by a thread: set manualKeepAlive(true)");
+            throw new IllegalStateException(
+                "A background thread sends this client's heartbeats. Set manualKeepAlive(true) to call keepAlive().");
         }
 
         return attachment.keepAlive();
     }
 
     /**
-     * Whether the engine works and serves this client, so that offers can succeed. A close of the engine, or another
-     * one in its place, is noticed at once, its death after <code>hearsay.clientLivenessTimeout</code>.
+     * Returns whether the client is attached to a running engine. The client detects a closed or replaced engine
+     * immediately, and a crashed engine after <code>hearsay.clientLivenessTimeout</code>.
+     *
+     * @return true if offers can succeed.
      */
     public boolean isConnected()
     {
@@ -422,10 +539,12 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Wait until the cluster has so many members, the client's own node included; with {@link ClientContext#reattach},
-     * also for an engine. If the application calls {@link #keepAlive()}, this is for the same thread, and does so while
-     * it waits. False after <code>timeoutNs</code>, if this client is closed, or if the thread is interrupted, which it
-     * stays.
+     * Waits until the cluster has at least the given number of members. With {@link ClientContext#reattach}, the wait
+     * continues across an engine restart.
+     *
+     * @param count the minimum number of members, including the local node.
+     * @param timeoutNs the maximum time to wait, in nanoseconds.
+     * @return true if the count was reached, or false on timeout, interrupt or close.
      */
     public boolean awaitMembers(final int count, final long timeoutNs)
     {
@@ -439,8 +558,10 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * The nodes of the cluster, as the client's own node sees them: that one, the others, and those that are gone for
-     * less than an hour; at most <code>hearsay.statusRows</code>. None if there is no engine, or this client is closed.
+     * Lists the members known to the local node, including itself and members that departed within the last hour.
+     *
+     * @return a snapshot of at most <code>hearsay.statusRows</code> members, which is empty if the client is not
+     *     connected.
      */
     public List<Member> members()
     {
@@ -448,29 +569,42 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Whether this client was closed, by itself or by the engine. What the engine delivered before can still be polled.
-     * A client that is reattaching is not closed.
+     * Returns whether the application or the engine has closed this client. If the engine closed the client, messages
+     * that were already delivered can still be polled.
+     *
+     * @return true if the client is closed. A client that is reattaching is not closed.
      */
     public boolean isClosed()
     {
         return attachment.isClosed();
     }
 
-    /** Why the engine closed this client; {@link CloseReason#NONE} if it did not. */
+    /**
+     * Returns the reason why the engine closed this client.
+     *
+     * @return the reason, or {@link CloseReason#NONE} if the engine has not closed the client or the client will
+     *     reattach.
+     */
     public CloseReason closeReason()
     {
         return CloseReason.of(attachment.current().closeReason());
     }
 
-    /** Number of this client, unique in the life of its engine; another one after a reattachment. */
+    /**
+     * Returns the ID of this client, which can change on reattachment.
+     *
+     * @return an ID that is unique within one incarnation of the engine.
+     */
     public long id()
     {
         return attachment.current().id();
     }
 
     /**
-     * Id of the engine that offers go to. It changes with a reattachment: the new engine may deliver messages again
-     * that the previous one had delivered, but no engine delivers a message twice.
+     * Returns the node ID of the attached engine. The ID changes when the client reattaches to a restarted engine,
+     * which may redeliver messages that the previous engine had delivered.
+     *
+     * @return the node ID.
      */
     public long nodeId()
     {
@@ -478,8 +612,9 @@ public final class GossipClient implements AutoCloseable
     }
 
     /**
-     * Leave the engine; what was accepted is still published. Idempotent, any thread. Running calls of other threads
-     * end normally, and an open claim keeps the memory until it is committed or aborted.
+     * Detaches from the engine, which still publishes all accepted messages. Calls in progress on other threads finish
+     * normally, and an open claim stays valid until it is committed or aborted. Any thread may call this method, and
+     * repeated calls have no effect.
      */
     @Override
     public void close()

@@ -27,9 +27,11 @@ import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * One node: sockets, protocol and shared memory around one agent. It runs in a thread of its own, or, with
- * {@link Context#externalAgent(boolean)}, wherever the caller runs {@link #agent()}. Applications use it through
- * {@link GossipClient}. Any thread may call all methods, also after the close.
+ * A cluster node, consisting of the gossip protocol, its sockets and the memory that it shares with clients.
+ * Applications publish and receive messages through a {@link GossipClient}.
+ * <p>
+ * The engine runs on a dedicated thread by default. With {@link Context#externalAgent(boolean)}, the application runs
+ * {@link #agent()} instead. All methods are thread-safe, even after the engine has closed.
  */
 public final class GossipEngine implements AutoCloseable
 {
@@ -67,11 +69,15 @@ public final class GossipEngine implements AutoCloseable
     }
 
     /**
-     * Start a node. If that fails, nothing is left behind.
+     * Starts a node. A failed launch releases all resources that it had acquired.
      *
-     * @throws IllegalArgumentException if the context is invalid, naming property, value and range.
-     * @throws IllegalStateException if a live engine holds the directory, or the heap is too small for a passphrase.
-     * @throws java.io.UncheckedIOException if sockets or files cannot be opened, for example because the port is taken.
+     * @param context the options, which can be used for only one engine.
+     * @return the new engine, which the caller must close.
+     * @throws IllegalArgumentException if an option is invalid.
+     * @throws IllegalStateException if the context has already been used, another engine is running in the directory,
+     *     or the heap is too small to derive a key from a passphrase.
+     * @throws java.io.UncheckedIOException if a socket or file cannot be opened, for example because the port is in
+     *     use.
      */
     public static GossipEngine launch(final Context context)
     {
@@ -79,52 +85,73 @@ public final class GossipEngine implements AutoCloseable
     }
 
     /**
-     * The agent, to be run by the caller in an AgentRunner, AgentInvoker or CompositeAgent, which also closes it.
+     * Returns the agent that performs the engine's duty cycle.
      *
-     * @throws IllegalStateException if the engine has a thread of its own.
+     * @return the agent, which the caller must run and close, for example with an {@link AgentInvoker}.
+     * @throws IllegalStateException if {@link Context#externalAgent} is not enabled.
      */
     public Agent agent()
     {
         if (thread != null)
         {
-            throw new IllegalStateException("this engine runs in its own thread: set externalAgent(true) to run it");
+            throw new IllegalStateException(
+                "This engine runs on a dedicated thread. Set externalAgent(true) to run its agent yourself.");
         }
 
         return agent;
     }
 
-    /** As {@link #newClient(ClientContext)}, with the default options. */
+    /**
+     * Attaches a client with the default options.
+     *
+     * @return a new client, which the caller must close.
+     * @throws IllegalStateException if the engine is closed, does not respond or has reached
+     *     <code>hearsay.maxClients</code>.
+     */
     public GossipClient newClient()
     {
         return newClient(new ClientContext());
     }
 
     /**
-     * Attach a client. The caller closes it. A thread that runs the engine itself sets
-     * {@link ClientContext#engineInvoker}.
+     * Attaches a client. If the calling thread runs the engine, it must set {@link ClientContext#engineInvoker}.
      *
-     * @throws IllegalStateException if the engine is closed, or as many clients are attached as it takes.
+     * @param context the client options.
+     * @return a new client, which the caller must close.
+     * @throws IllegalArgumentException if the options conflict with each other.
+     * @throws IllegalStateException if the engine is closed, does not respond or has reached
+     *     <code>hearsay.maxClients</code>.
      */
     public GossipClient newClient(final ClientContext context)
     {
         return GossipClient.connect(directory, context, host);
     }
 
-    /** Directory that clients of other processes connect to. */
+    /**
+     * Returns the directory that contains the engine's shared-memory files.
+     *
+     * @return the path that other processes pass to {@link GossipClient#connect(Path)}.
+     */
     public Path directory()
     {
         return directory;
     }
 
-    /** Host and port that the node receives at, with the real port if 0 was requested. */
+    /**
+     * Returns the address to which the engine is bound.
+     *
+     * @return the address as <code>host:port</code>, with the assigned port if port 0 was requested.
+     */
     public String localAddress()
     {
         return localAddress;
     }
 
     /**
-     * Id of this incarnation of the node, the origin of what it publishes. The node takes another one if somebody else
-     * uses the same, or if the clock is set by more than a second.
+     * Returns the ID of this incarnation of the node. The engine selects a new ID if another node uses the same ID or
+     * the system clock jumps by more than a second.
+     *
+     * @return the node ID, which receivers see as {@link MessageHeader#origin()}.
      */
     public long nodeId()
     {
@@ -132,20 +159,24 @@ public final class GossipEngine implements AutoCloseable
     }
 
     /**
-     * Value of one of the {@linkplain #counters() counters}.
+     * Reads one engine counter.
      *
-     * @throws IllegalArgumentException if there is none with this name.
+     * @param name the counter name, as listed by {@link #counters()}.
+     * @return the current value.
+     * @throws IllegalArgumentException if the name is unknown.
      */
     public long counter(final String name)
     {
         return counters.get(CounterDescriptor.of(CounterScope.ENGINE).stream()
             .filter(descriptor -> descriptor.label().equals(name)).findFirst()
-            .orElseThrow(() -> new IllegalArgumentException("there is no counter " + name + ", see counters()")));
+            .orElseThrow(
+                () -> new IllegalArgumentException("Unknown counter " + name + ". Use counters() to list the names.")));
     }
 
     /**
-     * Counters of the engine by name, as <code>hearsay stat</code> shows them. They keep their last values after the
-     * close.
+     * Reads all engine counters. After the engine has closed, the counters keep their final values.
+     *
+     * @return a snapshot of the values, keyed by the names that <code>hearsay stat</code> prints.
      */
     public Map<String, Long> counters()
     {
@@ -159,9 +190,12 @@ public final class GossipEngine implements AutoCloseable
     }
 
     /**
-     * Wait until the cluster has so many members, this node included, at most <code>timeoutNs</code>. False on timeout,
-     * if the engine is closed, or if the thread is interrupted, which it stays. The thread that runs the engine calls
-     * {@link GossipClient#awaitMembers}.
+     * Waits until the cluster has at least the given number of members. The thread that runs the engine must use
+     * {@link GossipClient#awaitMembers} instead.
+     *
+     * @param count the minimum number of members, including this node.
+     * @param timeoutNs the maximum time to wait, in nanoseconds.
+     * @return true if the count was reached, or false on timeout, interrupt or close. The interrupt flag is preserved.
      */
     public boolean awaitMembers(final int count, final long timeoutNs)
     {
@@ -172,8 +206,9 @@ public final class GossipEngine implements AutoCloseable
     }
 
     /**
-     * The nodes of the cluster, this one and those that are gone for less than an hour included; at most
-     * <code>hearsay.statusRows</code>, and none once the engine is closed.
+     * Lists the members, including this node and members that departed within the last hour.
+     *
+     * @return a snapshot of at most <code>hearsay.statusRows</code> members, which is empty once the engine is closed.
      */
     public List<Member> members()
     {
@@ -181,10 +216,11 @@ public final class GossipEngine implements AutoCloseable
     }
 
     /**
-     * Change what other nodes see beside this one's name, see {@link Member#metadata()}: its role, its zone, where it
-     * serves. The option <code>hearsay.metadata</code> is what it begins with.
+     * Replaces the {@linkplain Member#metadata() metadata} that this node advertises, such as its role, zone or service
+     * address. The option <code>hearsay.metadata</code> sets the initial value.
      *
-     * @param text of up to 1 024 bytes in UTF-8.
+     * @param text the new metadata.
+     * @throws IllegalArgumentException if the text exceeds 1,024 bytes in UTF-8.
      */
     public void metadata(final String text)
     {
@@ -192,9 +228,11 @@ public final class GossipEngine implements AutoCloseable
     }
 
     /**
-     * Change keys from the engine's own process, also with keys that are in no file. Not for the thread
-     * that runs the engine. The caller closes the control.
+     * Opens a control for key management, which also supports in-memory keys. The thread that runs the engine must use
+     * {@link #control(AgentInvoker)} instead.
      *
+     *
+     * @return a new control, which the caller must close.
      * @throws IllegalStateException if the engine is closed.
      */
     public EngineControl control()
@@ -203,9 +241,12 @@ public final class GossipEngine implements AutoCloseable
     }
 
     /**
-     * Change keys from the thread that runs the engine, also with keys that are in no file.
+     * Opens a control for key management that can be used on the thread that runs the engine.
      *
-     * @param engineInvoker of {@link #agent()}, invoked while a call waits.
+     *
+@param engineInvoker the invoker of {@link #agent()}, which runs the engine while a call waits.
+     *
+@return a new control, which the caller must close.
      * @throws IllegalStateException if the engine is closed.
      */
     public EngineControl control(final AgentInvoker engineInvoker)
@@ -229,19 +270,24 @@ public final class GossipEngine implements AutoCloseable
         return isClosing;
     }
 
-    /** Whether the engine has ended, by {@link #close()} or by itself, and released all its memory and files. */
+    /**
+     * Returns whether the engine has terminated, either through {@link #close()} or because of a failure.
+     *
+     * @return true once the engine has released its memory and files.
+     */
     public boolean isClosed()
     {
         return agent.released().getCount() == 0;
     }
 
     /**
-     * Close the engine once enough peers have what its clients offered, or after <code>closeTimeout</code>; messages
-     * that are lost then are counted (<code>close-abandoned</code>) and reported. Open clients are notified first, and
-     * can offer nothing more. Idempotent, any thread.
+     * Leaves the cluster gracefully. The engine stops accepting offers, and waits up to
+     * <code>hearsay.closeTimeout</code> for peers to acknowledge the accepted messages. Remaining messages are counted
+     * in <code>close-abandoned</code> and reported to the error handler. Repeated calls have no further effect.
      * <p>
-     * An engine with its own thread is closed when this returns, unless that thread calls. Otherwise the agent leaves
-     * in its next duty cycles, or when its runner closes it, and this does not wait for it.
+     * If the engine has a dedicated thread, this method blocks until the engine has terminated, unless it is called on
+     * that thread. With an external agent, this method returns immediately, and the shutdown happens in later duty
+     * cycles or when the agent is closed.
      */
     @Override
     public void close()
@@ -266,18 +312,18 @@ public final class GossipEngine implements AutoCloseable
     }
 
     /**
-     * Options of an engine. A setter replaces the system property <code>hearsay.*</code> of the same option. Fluent,
-     * one thread; for one engine.
+     * Options for one engine. Each setter overrides the corresponding <code>hearsay.*</code> system property. This
+     * class is not thread-safe.
      */
     public static final class Context
     {
         private final EngineInputs inputs;
 
         /**
-         * Start with the system properties, and the defaults for all others.
+         * Creates a context from the <code>hearsay.*</code> system properties and the default values.
          *
-         * @throws IllegalArgumentException if a property is no option, or its value is out of range.
-         * @throws IllegalStateException if the JVM lacks a flag, naming it and where to put it.
+         * @throws IllegalArgumentException if a property is unknown or its value is out of range.
+         * @throws IllegalStateException if a required JVM flag is missing.
          */
         public Context()
         {
@@ -291,69 +337,116 @@ public final class GossipEngine implements AutoCloseable
             inputs = new EngineInputs(properties);
         }
 
-        /** Address to receive at, <code>host:port</code>; port 0 takes a free one. */
+        /**
+         * Sets the local UDP address.
+         *
+         * @param address the address as <code>host:port</code>. Port 0 selects a free port.
+         * @return this context.
+         */
         public Context bind(final String address)
         {
             return option(EngineProperty.BIND.key(), address);
         }
 
-        /** Directory for the engine's files, created for its owner only. */
+        /**
+         * Sets the directory for the engine's shared-memory files.
+         *
+         * @param path the directory, which the engine creates with owner-only permissions.
+         * @return this context.
+         */
         public Context directory(final Path path)
         {
             return option(EngineProperty.DIRECTORY.key(), path.toString());
         }
 
-        /** Name that others see, and that tools on this machine take: letters, digits, dot, underscore and hyphen. */
+        /**
+         * Sets the name that identifies this node in member lists and in command-line tools.
+         *
+         * @param name 1 to 100 letters, digits, underscores, hyphens or dots, not starting with a dot.
+         * @return this context.
+         */
         public Context nodeName(final String name)
         {
             return option(EngineProperty.NODE_NAME.key(), name);
         }
 
         /**
-         * Address at which others reach this node, if it does not bind to it (NAT, containers): <code>host:port</code>
-         * or <code>[v6]:port</code>, with a literal or a name as host. The discovery may list it, too.
+         * Sets the address at which other nodes reach this node, if NAT or a container makes it differ from the bind
+         * address. Discovery results may include this address.
+         *
+         * @param address a host name or IP address with a port, as <code>host:port</code> or <code>[v6]:port</code>.
+         * @return this context.
          */
         public Context advertise(final String address)
         {
             return option(EngineProperty.ADVERTISE.key(), address);
         }
 
-        /** Directory for a journal only: all messages are also kept in files there, and survive a restart. */
+        /**
+         * Enables the journal, which stores broadcast messages on disk so that they survive a restart.
+         *
+         * @param path a directory that is used only for this journal.
+         * @return this context.
+         */
         public Context journal(final Path path)
         {
             return option(EngineProperty.JOURNAL.key(), path.toString());
         }
 
         /**
-         * Where the other nodes are: <code>host:port</code>, <code>file:PATH</code>, <code>dns:NAME:PORT</code> or
-         * <code>dns:SERVICE</code>, any number of them.
+         * Sets the sources from which the node discovers other nodes.
+         *
+         * @param sources any number of entries in the form <code>host:port</code>, <code>file:PATH</code>,
+         *     <code>dns:NAME:PORT</code> or <code>dns:SERVICE</code>.
+         * @return this context.
          */
         public Context discovery(final String... sources)
         {
             return option(EngineProperty.DISCOVERY.key(), String.join(",", sources));
         }
 
-        /** A registry of your own that knows where the other nodes are, besides the places that are given as text. */
+        /**
+         * Sets a custom discovery source, which is used in addition to {@link #discovery(String...)}.
+         *
+         * @param discovery the source of node addresses.
+         * @return this context.
+         */
         public Context discovery(final Discovery discovery)
         {
             inputs.customDiscovery = Objects.requireNonNull(discovery, "registry");
             return this;
         }
 
-        /** Passphrase that all nodes of the cluster share. */
+        /**
+         * Sets the passphrase from which the cluster key is derived.
+         *
+         * @param passphrase the passphrase, which must be the same on all nodes.
+         * @return this context.
+         */
         public Context passphrase(final String passphrase)
         {
             return passphrase(passphrase.toCharArray());
         }
 
-        /** Passphrase that all nodes of the cluster share; copied, and the launch overwrites the copy. */
+        /**
+         * Sets the passphrase from which the cluster key is derived. The context copies the array and erases the copy
+         * during the launch.
+         *
+         * @param passphrase the passphrase, which must be the same on all nodes.
+         * @return this context.
+         */
         public Context passphrase(final char[] passphrase)
         {
             inputs.secret.passphrase = passphrase.clone();
             return this;
         }
 
-        /** File whose first line is the passphrase of the cluster, accessible by its owner only. */
+        /**
+         * Sets the file from which the cluster passphrase is read.
+         *
+         * @param file a file whose first line is the passphrase. The file must be accessible only to its owner.
+         * @return this context.
+         */
         public Context passphraseFile(final Path file)
         {
             inputs.secret.passphraseFile = file;
@@ -361,8 +454,11 @@ public final class GossipEngine implements AutoCloseable
         }
 
         /**
-         * File with the key of the cluster, as written by <code>keygen</code>, accessible by its owner only. Several
-         * while the cluster changes its key: all are accepted, the first one is used for sending.
+         * Sets the cluster key, or several keys during a key rotation. The node accepts all of the keys and sends with
+         * the first key.
+         *
+         * @param files key files created by <code>hearsay keygen</code>, which must be accessible only to their owner.
+         * @return this context.
          */
         public Context keyFile(final Path... files)
         {
@@ -371,11 +467,14 @@ public final class GossipEngine implements AutoCloseable
         }
 
         /**
-         * Take part as a member that the cluster's operator named, with a key of its own. Nodes with the cluster's key
-         * alone are no longer heard.
+         * Enables per-node identities. The node then rejects packets from nodes that are not on the trust list, even if
+         * they have the cluster key.
          *
-         * @param identity  file that <code>keygen --identity</code> wrote, accessible by its owner only.
-         * @param trustList file with the list of members. The engine follows changes of it, on whichever node.
+         * @param identity the file created by <code>hearsay keygen --identity</code>, which must be accessible only to
+         *     its owner.
+         * @param trustList the file with the signed list of trusted nodes. An update on any node propagates to the
+         *     whole cluster.
+         * @return this context.
          */
         public Context identity(final Path identity, final Path trustList)
         {
@@ -383,7 +482,12 @@ public final class GossipEngine implements AutoCloseable
                 .option(EngineProperty.TRUST.key(), trustList.toString());
         }
 
-        /** Send everything in clear text: anybody can read, forge and change messages. */
+        /**
+         * Disables encryption and authentication. Any host with network access can then read, forge and modify
+         * messages.
+         *
+         * @return this context.
+         */
         public Context insecure()
         {
             inputs.secret.isInsecure = true;
@@ -391,8 +495,11 @@ public final class GossipEngine implements AutoCloseable
         }
 
         /**
-         * Name of the cluster, empty by default. It is part of the key: nodes with different names do not hear each
-         * other, even with the same key file or passphrase.
+         * Sets the cluster name. The name is an input to key derivation, so nodes with different cluster names cannot
+         * communicate even if they share a key file or passphrase.
+         *
+         * @param name the cluster name, which is empty by default.
+         * @return this context.
          */
         public Context cluster(final String name)
         {
@@ -400,10 +507,12 @@ public final class GossipEngine implements AutoCloseable
         }
 
         /**
-         * Set an option by the name of its system property, for example <code>"hearsay.algorithm"</code>, to a text as
-         * that takes it.
+         * Sets any option from a string.
          *
-         * @throws IllegalArgumentException if there is no such option, or its value is out of range.
+         * @param key the name of the option's system property, for example <code>"hearsay.algorithm"</code>.
+         * @param text the value, in the same format as the system property.
+         * @return this context.
+         * @throws IllegalArgumentException if the option is unknown or the value is out of range.
          */
         public Context option(final String key, final String text)
         {
@@ -412,9 +521,12 @@ public final class GossipEngine implements AutoCloseable
         }
 
         /**
-         * Set a numeric option by the name of its system property, in its base unit: bytes, or nanoseconds for a time.
+         * Sets a numeric option.
          *
-         * @throws IllegalArgumentException if there is no such option, or its value is out of range.
+         * @param key the name of the option's system property, for example <code>"hearsay.peerTimeout"</code>.
+         * @param value the value. Lengths are in bytes and durations are in nanoseconds.
+         * @return this context.
+         * @throws IllegalArgumentException if the option is unknown or not numeric, or the value is out of range.
          */
         public Context option(final String key, final long value)
         {
@@ -422,32 +534,60 @@ public final class GossipEngine implements AutoCloseable
             return this;
         }
 
-        /** Number of peers that a push goes to; 3 by default. */
+        /**
+         * Sets the gossip fanout, which is the number of peers to which each message is pushed.
+         *
+         * @param peers the number of peers, which is 3 by default.
+         * @return this context.
+         * @throws IllegalArgumentException if the value is out of range.
+         */
         public Context fanout(final int peers)
         {
             return option(EngineOption.FANOUT.key(), peers);
         }
 
-        /** Length of the message log in bytes, a power of two. */
+        /**
+         * Sets the capacity of the in-memory log that retains messages for delivery and retransmission.
+         *
+         * @param bytes the capacity in bytes, which must be a power of two.
+         * @return this context.
+         * @throws IllegalArgumentException if the value is out of range.
+         */
         public Context logLength(final long bytes)
         {
             return option(EngineOption.LOG_LENGTH.key(), bytes);
         }
 
-        /** Longest datagram with several messages, in bytes; 0 = from the interface's MTU. */
+        /**
+         * Sets the maximum length of a datagram into which messages are batched.
+         *
+         * @param bytes the length in bytes, or 0 to derive it from the MTU of the network interface.
+         * @return this context.
+         * @throws IllegalArgumentException if the value is out of range.
+         */
         public Context maxDatagramLength(final int bytes)
         {
             return option(EngineOption.MAX_DATAGRAM_LENGTH.key(), bytes);
         }
 
-        /** Idle strategy of the engine's own thread, for this engine only. */
+        /**
+         * Sets the idle strategy of the engine thread. This option cannot be combined with {@link #externalAgent}.
+         *
+         * @param strategy the idle strategy, which must not be shared with another engine.
+         * @return this context.
+         */
         public Context idleStrategy(final IdleStrategy strategy)
         {
             inputs.idleStrategy = Objects.requireNonNull(strategy, "idleStrategy");
             return this;
         }
 
-        /** Factory of the engine's own thread. */
+        /**
+         * Sets the factory for the engine thread. This option cannot be combined with {@link #externalAgent}.
+         *
+         * @param factory the thread factory.
+         * @return this context.
+         */
         public Context threadFactory(final ThreadFactory factory)
         {
             inputs.threadFactory = Objects.requireNonNull(factory, "threadFactory");
@@ -455,8 +595,11 @@ public final class GossipEngine implements AutoCloseable
         }
 
         /**
-         * Handler of errors, called each time after the engine's error log, by any thread. By default
-         * {@link System.Logger} "io.hearsay" gets each distinct error once. Only with {@link Hearsay} may it block.
+         * Sets the handler that receives each error after it has been written to the engine's error log. By default,
+         * each distinct error is logged once to the {@link System.Logger} named "io.hearsay".
+         *
+         * @param handler a thread-safe handler. It must not block unless the node is started with {@link Hearsay#join}.
+         * @return this context.
          */
         public Context errorHandler(final ErrorHandler handler)
         {
@@ -464,21 +607,27 @@ public final class GossipEngine implements AutoCloseable
             return this;
         }
 
-        /** Insert a layer between engine and sockets, for tests. */
+        /** Wraps the engine's transport, so that tests can intercept socket operations. */
         Context transportDecorator(final UnaryOperator<PacketTransport> decorator)
         {
             inputs.transportDecorator = decorator;
             return this;
         }
 
-        /** Seed of the protocol's random choices, for tests; keys and ids do not depend on it. */
+        /** Seeds the protocol's random choices for tests. Keys and node IDs do not depend on this seed. */
         Context seed(final long value)
         {
             inputs.seed = value;
             return this;
         }
 
-        /** Whether the caller runs {@link GossipEngine#agent()}, so that launch starts no thread for it. */
+        /**
+         * Sets whether the application runs the engine's duty cycle.
+         *
+         * @param isExternal true if the application runs {@link GossipEngine#agent()}. The default is false, which
+         *     starts a dedicated thread.
+         * @return this context.
+         */
         public Context externalAgent(final boolean isExternal)
         {
             inputs.isExternalAgent = isExternal;
@@ -486,9 +635,11 @@ public final class GossipEngine implements AutoCloseable
         }
 
         /**
-         * Fill in what was not set, and check everything. Called by launch; further calls change nothing.
+         * Applies defaults and validates all options. {@link GossipEngine#launch} calls this method, and repeated calls
+         * have no effect.
          *
-         * @throws IllegalArgumentException naming the property, the value and what is allowed.
+         * @return this context.
+         * @throws IllegalArgumentException if an option is invalid or conflicts with another option.
          */
         public Context conclude()
         {

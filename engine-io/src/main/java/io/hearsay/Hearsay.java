@@ -124,7 +124,12 @@ public final class Hearsay implements AutoCloseable
     public CompletionStage<String> request(
         final String node, final String topic, final String text, final Duration timeout)
     {
-        final List<Member> members = members(); // read first, because a concurrent close empties the list
+        // Read the members before checking for a close, because a concurrent close empties the list.
+        // ~
+        //
+        // @throws RuntimeException as {@link GossipEngine#launch}. ==>
+        // @throws RuntimeException if the engine cannot start, as described for {@link GossipEngine#launch}.
+        final List<Member> members = members();
         if (members.isEmpty() || conductor.isClosing())
         {
             return conductor.operations.rejected(GossipClient.CLOSED);

@@ -4,12 +4,16 @@ import java.io.IOException;
 
 import io.hearsay.internal.journal.JournalReader;
 
-/** Messages from before a client attached that it gets first, see {@link ClientContext#history}. Immutable. */
+/**
+ * Selects the earlier messages that a newly attached client receives before live messages. Instances are immutable.
+ *
+ * @see ClientContext#history
+ */
 public final class History
 {
     private static final History IN_MEMORY = new History(null);
 
-    /** Null if the journal is not read. */
+    /** The starting point in the journal, or null for in-memory history. */
     private final Start start;
 
     private interface Start
@@ -22,39 +26,49 @@ public final class History
         this.start = start;
     }
 
-    /** What the engine still has in memory. */
+    /**
+     * Selects the messages that the engine still retains in memory.
+     *
+     * @return the history selection.
+     */
     public static History inMemory()
     {
         return IN_MEMORY;
     }
 
-    /** What the engine's journal has. */
+    /**
+     * Selects all messages in the engine's journal.
+     *
+     * @return the history selection.
+     */
     public static History inJournal()
     {
         return new History(reader -> reader.seekToBeginning());
     }
 
     /**
-     * What the engine's journal has from a position on, which {@link GossipClient#replayedPosition()} or
-     * <code>hearsay journal list</code> told. Messages that were removed are reported as a gap; a position behind the
-     * journal's end is refused when the client connects.
+     * Selects the messages in the engine's journal, starting at a position. Messages that have already been deleted are
+     * reported as a gap. Connecting fails if the position is beyond the end of the journal.
      *
-     * @throws IllegalArgumentException if it is negative.
+     * @param position a position from {@link GossipClient#replayedPosition()} or <code>hearsay journal list</code>.
+     * @return the history selection.
+     * @throws IllegalArgumentException if the position is negative.
      */
     public static History inJournalFrom(final long position)
     {
         if (position < 0)
         {
-            throw new IllegalArgumentException("position " + position + " is negative");
+            throw new IllegalArgumentException("The journal position must not be negative: " + position);
         }
 
         return new History(reader -> reader.seekWithin(position));
     }
 
     /**
-     * What the engine's journal has, from the first message on that the engine accepted at a time or later.
+     * Selects the messages in the engine's journal, starting with the first message accepted at or after a given time.
      *
-     * @param timeMs in milliseconds since the epoch.
+     * @param timeMs the time in milliseconds since the epoch.
+     * @return the history selection.
      */
     public static History inJournalSince(final long timeMs)
     {

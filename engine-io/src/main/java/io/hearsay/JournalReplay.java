@@ -22,19 +22,24 @@ import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
- * Reads the journal for a client, into a ring with the format of the delivery ring, so that {@link DeliveryWalker}
- * reads both. At its end it asks the engine to deliver, and reads up to the position from which the engine does. A
- * replay that follows the journal never ends, and serves one connection after the other. Polling thread only, unless a
- * comment says otherwise.
+ * Replays the journal to a client. Records are copied into a private ring in the delivery ring format, so that
+ * {@link DeliveryWalker} can decode them.
+ * <p>
+ * At the end of the journal, the replay requests live delivery, and then reads up to the position at which the engine
+ * starts delivering. A reattaching client instead tails the journal indefinitely and reuses the replay across
+ * connections. Only the polling thread may use this class, except where noted.
  */
 final class JournalReplay implements JournalHandler, AutoCloseable
 {
     private static final int RING_LENGTH = 1024 * 1024;
     private static final int RECORDS_PER_READ = 32;
-    /** Reads per poll while nothing matches the client's topics. */
+    /** Limits the work per poll when no journal record matches the client's topics. */
     private static final int MAX_READS_PER_POLL = 64;
     private static final long UNDECIDED = -1;
-    /** Each segment that is entered or left may add a gap. Records above this count as part of the last one. */
+    /**
+     * The number of records per read whose journal positions are tracked, including gaps at segment boundaries.
+     * Additional records share the last tracked position.
+     */
     private static final int MAX_WRITTEN = 2 * RECORDS_PER_READ;
 
     private final UnsafeBuffer gap = new UnsafeBuffer(new byte[DeliveryDescriptor.GAP_LENGTH]);
@@ -46,9 +51,9 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     private final int[] topics;
     private final boolean deliversLocal;
     final boolean isTailing;
-    /** End of the journal when the client connected. */
+    /** The end position of the journal when the client connected. Earlier messages are marked as history. */
     private final long historyEnd;
-    /** End in the ring, and position in the journal, of each record in the ring. */
+    /** These parallel arrays map each buffered record's end position in the ring to its position in the journal. */
     private final long[] ringEnds = new long[MAX_WRITTEN];
     private final long[] positions = new long[MAX_WRITTEN];
     private int writtenCount;
@@ -80,7 +85,10 @@ final class JournalReplay implements JournalHandler, AutoCloseable
         }
     }
 
-    /** Position up to which the client has received everything. Long messages that lack parts begin behind it. */
+    /**
+     * Returns the journal position from which a replay can safely resume. The position does not advance past the first
+     * fragment of a partially reassembled message.
+     */
     long position()
     {
         final long position = deliveredPosition();
@@ -101,7 +109,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
         return livePosition == UNDECIDED ? reader.position() : Math.min(reader.position(), livePosition);
     }
 
-    /** Read more once all is polled. False at the end of the replay: the delivery ring has what follows. */
+    /** Refills the ring from the journal if it is empty. Returns false once the client must switch to live delivery. */
     boolean read(final ClientFile file)
     {
         for (int i = 0; i < MAX_READS_PER_POLL && ring.consumerPosition() == ring.producerPosition(); i++)
@@ -132,7 +140,8 @@ final class JournalReplay implements JournalHandler, AutoCloseable
             }
         }
 
-        // Everything before the live position is written by now, so 0 means that it is read.
+        // All records before the start of live delivery are already written, so an empty read means that the replay has
+        // caught up.
         if (poll() == 0 || isLiveRequested && reader.position() >= livePosition)
         {
             isFinished = isLiveRequested;
@@ -146,7 +155,8 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     }
 
     /**
-     * Looking for another segment takes time and allocates, so that happens once per heartbeat while nothing arrives.
+     * Reads newly appended journal records. Scanning for a new segment file is slow and allocates, so an idle client
+     * scans only once per heartbeat.
      */
     private boolean tail()
     {
@@ -160,7 +170,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
         return isCatchingUp;
     }
 
-    /** A heartbeat was sent. Any thread. */
+    /** Schedules a scan for new journal segments. Any thread may call this method. */
     void onHeartbeat()
     {
         isScanDue = true;
@@ -174,7 +184,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
         }
         catch (final IOException ex)
         {
-            throw new UncheckedIOException("the journal cannot be read: " + FileFailure.describe(ex), ex);
+            throw new UncheckedIOException("Cannot read the journal: " + FileFailure.describe(ex), ex);
         }
     }
 
@@ -221,7 +231,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
         }
     }
 
-    /** Whether the engine delivers it. */
+    /** Returns true if the engine delivers the record at this position live, so the replay must skip it. */
     private boolean isDeliveredLive(final long position)
     {
         return livePosition != UNDECIDED && position >= livePosition;
@@ -241,8 +251,9 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     {
         if (!ring.write(typeId, buffer, offset, length))
         {
-            // it is large enough
-            throw new IllegalStateException("the ring has no room for " + RECORDS_PER_READ + " records");
+            // This should be unreachable, because the ring is sized for a full journal read.
+            throw new IllegalStateException(
+                "The journal replay buffer is too small for " + RECORDS_PER_READ + " records");
         }
 
         if (writtenCount == MAX_WRITTEN)
@@ -256,7 +267,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
         writtenCount++;
     }
 
-    /** Use it for one more connection, which also closes it; not after all others were closed. Any thread. */
+    /** Adds a reference for another connection, which must close the replay later. Any thread may call this method. */
     synchronized JournalReplay retain() throws IOException
     {
         if (referenceCount == 0)
@@ -268,7 +279,9 @@ final class JournalReplay implements JournalHandler, AutoCloseable
         return this;
     }
 
-    /** Release the files after the last connection. Any thread. */
+    /**
+     * Releases one reference, and closes the journal files after the last reference. Any thread may call this method.
+     */
     @Override
     public synchronized void close()
     {

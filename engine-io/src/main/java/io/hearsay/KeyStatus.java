@@ -7,13 +7,13 @@ import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.protection.KeyringEntry;
 
 /**
- * A key with an algorithm in which an engine accepts packets. Contains no secrets.
+ * An immutable snapshot of one combination of key and algorithm that an engine accepts. It contains no secrets.
  *
- * @param keyId id of the key, 8 hexadecimal digits; without a key, a number that stands for the cluster's name.
- * @param algorithm name of the algorithm, for example <code>AES-256-OCB</code>.
- * @param isSending whether the engine sends with both. True for exactly one.
- * @param acceptedCount packets accepted since key or algorithm were added.
- * @param lastAcceptedMs time of the last of them in milliseconds since the epoch; 0 = never.
+ * @param keyId the key ID as 8 hexadecimal digits. In insecure mode, the ID is derived from the cluster name.
+ * @param algorithm the algorithm name, for example <code>AES-256-OCB</code>.
+ * @param isSending whether the engine sends with this key and algorithm. This is true for exactly one entry.
+ * @param acceptedCount the number of packets accepted with this combination since the key was added.
+ * @param lastAcceptedMs the time of the last accepted packet in milliseconds since the epoch, or 0 if there was none.
  */
 public record KeyStatus(String keyId, String algorithm, boolean isSending, long acceptedCount, long lastAcceptedMs)
 {

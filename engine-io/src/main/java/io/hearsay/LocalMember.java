@@ -20,7 +20,11 @@ final class LocalMember
     private MemberEntry entry;
     private DiscoveryRefresh.Result discovered;
 
-    /** @param entry the initial entry, without an address. If its name is empty, the address serves as the name. */
+    /**
+     * Creates the local member's state.
+     *
+     * @param entry the initial member entry, without an address. If its name is empty, the address serves as the name.
+     */
     LocalMember(
         final MemberEntry entry,
         final Host.Port port,
@@ -50,7 +54,7 @@ final class LocalMember
             result.advertised().stream().map(LocalMember::parse).filter(Objects::nonNull).toList();
         final List<String> seeds = result.seeds().stream().filter(seed -> !advertised.contains(parse(seed))).toList();
 
-        // The engine interprets a list without other nodes as a single-node cluster.
+        // Withhold an incomplete result without other nodes, which the engine would treat as a single-node cluster.
         if (result.isComplete() || seeds.stream().anyMatch(seed -> !AdvertisedAddress.isLocal(port.address(), seed)))
         {
             seedListener.accept(seeds.toArray(String[]::new));
@@ -90,7 +94,8 @@ final class LocalMember
 
         final List<String> external = advertised.stream().filter(address -> !isLoopback(address)).toList();
         final String current = entry.get(MemberEntry.ADDRESS);
-        return external.contains(current) ? // DNS servers rotate their records
+        // Keep the current address if it is still listed, because DNS servers rotate their records.
+        return external.contains(current) ?
             current : AddressLiteral.format(parse((external.isEmpty() ? advertised : external).get(0)));
     }
 

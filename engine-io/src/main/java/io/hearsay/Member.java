@@ -8,20 +8,21 @@ import io.hearsay.internal.status.Amounts;
 import io.hearsay.internal.status.MemberStatus;
 
 /**
- * A node of the cluster, as it describes itself and as this node sees it. Each node judges for itself whether others
- * are there, so two nodes may disagree while the network between them is disturbed.
+ * An immutable snapshot of a cluster member. Each node runs an independent failure detector, so nodes may disagree
+ * about a member's state during a network fault.
  * <p>
- * If a publisher's description is unavailable, for example because it crashed right after its start, the name is its
- * {@link #id()}, the other texts are empty and the start time is 0.
+ * If a member's attributes are unavailable, for example because it crashed immediately after starting, the name is its
+ * {@link #id()}, the other strings are empty and the start time is 0.
  *
- * @param nodeId      id of this life of the node: the origin of its messages.
- * @param name        <code>hearsay.nodeName</code>; the address if that is not set.
- * @param address     host and port at which others reach it.
- * @param version     release of Hearsay that it runs; empty if that is not packaged.
- * @param metadata    whatever it says besides, see {@link GossipEngine#metadata}.
- * @param startedMs   time of its start in milliseconds since the epoch, by its clock.
- * @param state       whether it is there.
- * @param lastSeenMs time of its last packet in milliseconds since the epoch; 0 = never.
+ * @param nodeId the ID of this incarnation of the member, which is also the origin of its messages.
+ * @param name the member's <code>hearsay.nodeName</code>, or its address if that option is not set.
+ * @param address the advertised address as <code>host:port</code>.
+ * @param version the member's Hearsay version, or an empty string if it does not run from a packaged jar.
+ * @param metadata the application-defined text set with {@link GossipEngine#metadata}.
+ * @param startedMs the start time in milliseconds since the epoch, according to the member's clock.
+ * @param state the member's state according to the local node.
+ * @param lastSeenMs the time of the last packet from the member in milliseconds since the epoch, or 0 if there was
+ *     none.
  */
 public record Member(
     long nodeId,
@@ -33,49 +34,59 @@ public record Member(
     State state,
     long lastSeenMs)
 {
-    /** Whether a node is there. */
+    /** The state of a member according to the local failure detector. */
     public enum State
     {
-        /** It was heard from within a few seconds. */
+        /** The local node has recently received a packet from the member. */
         ALIVE,
 
-        /** It was not heard from for half of <code>hearsay.peerTimeout</code>, or not yet. It still counts. */
+        /**
+         * No packet has arrived from the member yet, or for half of <code>hearsay.peerTimeout</code>. A suspect member
+         * still counts as present.
+         */
         SUSPECT,
 
-        /** It closed in good order. */
+        /** The member has left the cluster gracefully. */
         LEFT,
 
-        /** It was not heard from for <code>hearsay.peerTimeout</code>, or another life took its place. */
+        /** The member was unreachable for <code>hearsay.peerTimeout</code>, or a new incarnation has replaced it. */
         FAILED
     }
 
-    /** What happened to a node. */
+    /** The kind of membership change that is reported to a {@link MemberHandler}. */
     public enum Event
     {
-        /** It is there: since now, or since before this client attached. */
+        /** The member has joined, or was already present when the client attached. */
         JOINED,
 
-        /** Its metadata or address changed, or its description arrived after it joined. */
+        /** The member's metadata or address changed, or its attributes arrived after the join event. */
         UPDATED,
 
-        /** It closed in good order. */
+        /** The member has left the cluster gracefully. */
         LEFT,
 
-        /** It is no longer heard. If it was only out of reach, it joins again. */
+        /** The member has become unreachable. If it becomes reachable again, another join event follows. */
         FAILED
     }
 
-    /** Whether it counts as a part of the cluster. */
+    /**
+     * Returns whether this member currently belongs to the cluster.
+     *
+     * @return true if the state is {@link State#ALIVE} or {@link State#SUSPECT}.
+     */
     public boolean isPresent()
     {
         return state == State.ALIVE || state == State.SUSPECT;
     }
 
     /**
-     * The member that a text means.
+     * Finds a {@linkplain #isPresent() present} member by name, address or node ID.
      *
-     * @param text a name, an address, or an id as 16 hexadecimal digits.
-     * @throws IllegalArgumentException that says which ones there are, unless exactly one that is there matches.
+     * @param text a name, an address, or a node ID as 16 hexadecimal digits.
+     * @param members the members to search.
+     * @return the only matching member.
+     * @throws IllegalArgumentException if no present member matches, or several members match. The message lists the
+     *     candidates.
      */
     public static Member find(final String text, final List<Member> members)
     {
@@ -84,8 +95,9 @@ public record Member(
             text.equals(member.name) || text.equals(member.address) || text.equals(member.id())).toList();
         if (matches.size() != 1)
         {
-            throw new IllegalArgumentException((matches.isEmpty() ? "no node is " : "several nodes are ") + text +
-                "; there is " + (matches.isEmpty() ? present : matches).stream()
+            throw new IllegalArgumentException(
+                (matches.isEmpty() ? "No member matches " : "Several members match ") + text +
+                ". Candidates: " + (matches.isEmpty() ? present : matches).stream()
                     .map(member -> member.name + ", " + member.id() + ", at " + member.address)
                     .collect(Collectors.joining("; ")));
         }
@@ -93,7 +105,11 @@ public record Member(
         return matches.get(0);
     }
 
-    /** The node id as tools show it: 16 hexadecimal digits. */
+    /**
+     * Formats the node ID in the same way as the command-line tools.
+     *
+     * @return the node ID as 16 hexadecimal digits.
+     */
     public String id()
     {
         return Amounts.nodeId(nodeId);

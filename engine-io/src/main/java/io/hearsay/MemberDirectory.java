@@ -17,20 +17,27 @@ import org.agrona.collections.Long2ObjectHashMap;
  */
 final class MemberDirectory
 {
-    /** In the place of a node id. */
+    /** A wildcard node ID that selects all members. */
     static final long ALL = 0;
 
-    /** Publishers from the journal that are cached. The oldest is reported as departed when another is needed. */
+    /**
+     * The maximum number of publishers cached during a journal replay. When the cache is full, the oldest publisher is
+     * evicted and reported as departed.
+     */
     static final int MAX_REPLAYED = 4_096;
 
-    /** Null if the application has none. */
+    /** The application's membership handler, or null if none is set. */
     private final MemberHandler handler;
     private final LongFunction<List<Member>> source;
     private final Long2ObjectHashMap<Member> memberById = new Long2ObjectHashMap<>();
     /** Members that are only known from the journal, oldest first, with the state that the lookup returned. */
     private final Map<Long, Member> replayed = new LinkedHashMap<>();
 
-    /** @param source looks up the publisher of a replayed message in the engine. */
+    /**
+     * Creates an empty member directory.
+     *
+     * @param source looks up the publisher of a replayed message in the engine.
+     */
     MemberDirectory(final MemberHandler handler, final LongFunction<List<Member>> source)
     {
         this.handler = handler;
@@ -43,7 +50,10 @@ final class MemberDirectory
         return memberById.get(nodeId);
     }
 
-    /** Introduces the publisher of messages from the journal. Can be repeated if the handler throws. */
+    /**
+     * Registers the publisher of a replayed message and reports its join. The call can be retried if the handler
+     * throws.
+     */
     void onReplayed(final long nodeId)
     {
         if (memberById.containsKey(nodeId))

@@ -1,6 +1,11 @@
 package io.hearsay;
 
-/** Takes changes of the cluster's members: see {@link ClientContext#memberHandler}. */
+/**
+ * Receives membership events. A {@link GossipClient} calls the handler on its polling thread, and a {@link Hearsay}
+ * node calls it on its callback thread.
+ *
+ * @see ClientContext#memberHandler
+ */
 @FunctionalInterface
 public interface MemberHandler
 {

@@ -46,7 +46,7 @@ final class MemberListeners implements MemberHandler
         for (final Registration registration : registrations)
         {
             registration.isStale |= registration.listener.isBacklogFull();
-            // Departures are never skipped, because the size of the view limits their number.
+            // Departures are queued even if the backlog is full, because each known member can depart only once.
             if (!registration.isStale || !member.isPresent())
             {
                 registration.view.onMember(event, member);
@@ -54,7 +54,7 @@ final class MemberListeners implements MemberHandler
         }
     }
 
-    /** Updates the listeners that are new or have skipped events. */
+    /** Sends the current membership to listeners that are new or have skipped events. */
     synchronized void reconcile()
     {
         for (final Registration registration : registrations)

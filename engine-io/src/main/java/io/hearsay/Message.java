@@ -6,13 +6,13 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A text that {@link Hearsay} hands over.
+ * An immutable text message or request received by a {@link Hearsay} node.
  *
- * @param topic       that it was published on.
- * @param text        in UTF-8 on the wire.
- * @param nodeId      of the node that published it.
- * @param sender      that node; null if it does not say who it is.
- * @param publishedMs time in milliseconds since the epoch, by the sender's clock.
+ * @param topic the topic name.
+ * @param text the payload, decoded from UTF-8.
+ * @param nodeId the node ID of the publisher.
+ * @param sender the member that published the message.
+ * @param publishedMs the publication time in milliseconds since the epoch, according to the publisher's clock.
  */
 public record Message(String topic, String text, long nodeId, Member sender, long publishedMs)
 {

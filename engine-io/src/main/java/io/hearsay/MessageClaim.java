@@ -4,9 +4,9 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Room for one message, claimed by {@link GossipClient#tryClaim}. Write the payload in place, then {@link #commit()} or
- * {@link #abort()} soon: later messages of other threads wait behind it. Until then the memory stays valid, even if the
- * client is closed meanwhile. Reusable; one thread at a time.
+ * Space for one message in the publication ring, reserved by {@link GossipClient#tryClaim}. Write the payload and then
+ * call {@link #commit()} or {@link #abort()} promptly, because an open claim delays all later messages from the client.
+ * The memory stays valid until then, even if the client is closed. Instances are reusable but not thread-safe.
  */
 public final class MessageClaim
 {
@@ -15,7 +15,7 @@ public final class MessageClaim
     private int index;
     private long claimant;
 
-    /** Start with nothing claimed. */
+    /** Creates an empty claim to pass to {@link GossipClient#tryClaim}. */
     public MessageClaim()
     {
     }
@@ -29,20 +29,33 @@ public final class MessageClaim
         buffer.wrap(ring, claimIndex + offset, length);
     }
 
-    /** Memory of the payload, from 0 to the claimed length. Do not access it after commit or abort. */
+    /**
+     * Returns the buffer for the payload. The buffer must not be used after a commit or abort.
+     *
+     * @return a buffer that starts at offset 0 and has the claimed length.
+     */
     public MutableDirectBuffer buffer()
     {
         return buffer;
     }
 
-    /** Publish the message. False if it may not be published, because the engine has closed this client. */
+    /**
+     * Publishes the claimed message.
+     *
+     * @return true on success, or false if the engine has disconnected the client and may not publish the message.
+     * @throws IllegalStateException if no claim is open.
+     */
     public boolean commit()
     {
         final ClientConnection owner = release();
         return owner.commit(index, claimant);
     }
 
-    /** Release the room; nothing is published. */
+    /**
+     * Releases the claimed space without publishing a message.
+     *
+     * @throws IllegalStateException if no claim is open.
+     */
     public void abort()
     {
         final ClientConnection owner = release();
@@ -54,7 +67,8 @@ public final class MessageClaim
         final ClientConnection owner = connection;
         if (owner == null)
         {
-            throw new IllegalStateException("nothing is claimed");
+            throw new IllegalStateException(
+                "No claim is open. Commit or abort only once after each successful tryClaim.");
         }
 
         connection = null;

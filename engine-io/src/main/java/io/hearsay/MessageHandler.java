@@ -2,15 +2,19 @@ package io.hearsay;
 
 import org.agrona.DirectBuffer;
 
-/** Callee of {@link GossipClient#poll}. */
+/**
+ * Receives messages or requests on the thread that calls {@link GossipClient#poll}.
+ */
 @FunctionalInterface
 public interface MessageHandler
 {
     /**
-     * A message arrived. Buffer and header are valid during the call only.
+     * Handles a message. The buffer and the header are valid only during this call.
      *
-     * @param length in bytes; may be 0.
-     * @param header origin, sequence, topic and so on.
+     * @param buffer the buffer that contains the payload.
+     * @param offset the offset of the payload in the buffer, in bytes.
+     * @param length the payload length in bytes, which may be 0.
+     * @param header the message's metadata, such as its publisher and topic.
      */
     void onMessage(DirectBuffer buffer, int offset, int length, MessageHeader header);
 }

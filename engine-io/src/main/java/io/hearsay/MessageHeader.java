@@ -3,8 +3,8 @@ package io.hearsay;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 
 /**
- * Origin and circumstances of a message that {@link GossipClient#poll} hands over. Reused for the next message: valid
- * during the call of the handler, unless it is {@linkplain #copy() copied}.
+ * The metadata of a message delivered by {@link GossipClient#poll}. The client reuses the header, so it is valid only
+ * during the handler call. Use {@link #copy()} to retain it or pass it to another thread.
  */
 public final class MessageHeader
 {
@@ -17,20 +17,26 @@ public final class MessageHeader
     int hops;
     boolean isHistory;
     boolean isLocal;
-    /** Number of a request, unique for the client that asks; {@link #NO_REQUEST} for other messages. */
+    /** The request ID, which is unique per requesting client, or {@link #NO_REQUEST} for an ordinary message. */
     long requestId;
-    /** The time for which the requester was still going to wait when it sent the request. */
+    /** The remaining timeout of the request at the time it was sent. */
     long requestTimeoutMs;
-    /** Null if nobody knows members here. */
+    /** The directory used to look up the publisher, or null in a copied or test header. */
     MemberDirectory members;
-    /** Of a copy. */
+    /** The publisher, which is stored here only in a copied header. */
     private Member member;
 
     MessageHeader()
     {
     }
 
-    /** Create a header to test a handler with. */
+    /**
+     * Creates a header for unit tests of message handlers.
+     *
+     * @param origin the node ID of the publisher.
+     * @param sequence the sequence number.
+     * @param topic the topic number.
+     */
     public MessageHeader(final long origin, final long sequence, final int topic)
     {
         this.origin = origin;
@@ -38,15 +44,21 @@ public final class MessageHeader
         this.topic = topic;
     }
 
-    /** Node id of the publisher. */
+    /**
+     * Identifies the node that published the message.
+     *
+     * @return the node ID of the publisher.
+     */
     public long origin()
     {
         return origin;
     }
 
     /**
-     * Returns the publisher, which is never null for a message from {@link GossipClient#poll}. Call this on the polling
-     * thread, or on a {@linkplain #copy() copy}.
+     * Looks up the member that published the message. Call this method on the polling thread or on a
+     * {@linkplain #copy() copy}.
+     *
+     * @return the publisher, which is never null for a message from {@link GossipClient#poll}.
      */
     public Member member()
     {
@@ -54,58 +66,84 @@ public final class MessageHeader
     }
 
     /**
-     * Number of the message among those of its origin, in ascending order. Some numbers are of other things that nodes
-     * tell each other: parts of long messages, and values of tables. Messages to one node are counted apart, from a
-     * number above those of all others.
+     * Returns the message's sequence number within its publisher's stream. The numbers increase but are not contiguous,
+     * because fragments and table updates also use them. Point-to-point messages use a separate, higher range.
+     *
+     * @return the sequence number.
      */
     public long sequence()
     {
         return sequence;
     }
 
-    /** Topic that it was published on. */
+    /**
+     * Returns the topic on which the message was published.
+     *
+     * @return the topic number.
+     */
     public int topic()
     {
         return topic;
     }
 
     /**
-     * Time at which it was published, in milliseconds since the epoch, by the clock of its publisher's node. The same
-     * at every node, and after a replay.
+     * Returns the publication time according to the publisher's clock. The value is the same on every node and in a
+     * replay.
+     *
+     * @return the time in milliseconds since the epoch.
      */
     public long publishedMs()
     {
         return publishedMs;
     }
 
-    /** Number of hops that it made between nodes: 0 for the engine's own, 1 if its publisher's node sent it here. */
+    /**
+     * Returns the number of node-to-node hops that the message has traveled.
+     *
+     * @return 0 for a local message, 1 for a message received directly from its publisher, or more for a relayed
+     *     message.
+     */
     public int hops()
     {
         return hops;
     }
 
-    /** Whether the engine had it before this client attached, see {@link ClientContext#history}. */
+    /**
+     * Returns whether the message belongs to the requested {@linkplain ClientContext#history history}.
+     *
+     * @return true if the engine accepted the message before this client attached.
+     */
     public boolean isHistory()
     {
         return isHistory;
     }
 
     /**
-     * Whether a client of the same engine published it: in this life of the engine, or in any earlier one if the
-     * message comes from the journal.
+     * Returns whether the message was published locally. In a journal replay, this includes messages from earlier
+     * incarnations of the engine.
+     *
+     * @return true if a client of the same engine published the message.
      */
     public boolean isLocal()
     {
         return isLocal;
     }
 
-    /** Whether it is for the clients of this node alone, see {@link GossipClient#offerTo}. */
+    /**
+     * Returns whether the message was addressed only to this node, for example by {@link GossipClient#offerTo}.
+     *
+     * @return true for a point-to-point message, or false for a broadcast.
+     */
     public boolean isPointToPoint()
     {
         return BatchFlyweight.isPointToPoint(sequence);
     }
 
-    /** A copy that stays valid, for example to {@linkplain GossipClient#respond answer} a request later. */
+    /**
+     * Copies this header, for example to {@linkplain GossipClient#respond respond} to a request later.
+     *
+     * @return a copy that stays valid after the handler returns.
+     */
     public MessageHeader copy()
     {
         final MessageHeader copy = new MessageHeader();

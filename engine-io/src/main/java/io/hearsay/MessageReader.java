@@ -16,7 +16,7 @@ final class MessageReader implements AutoCloseable
     private final ClientFile file;
     private final DeliveryWalker deliveryWalker;
     private final ReassemblyBudget reassemblyBudget = new ReassemblyBudget();
-    /** Null if the client does not read the journal. */
+    /** The journal replay, or null if the client does not read the journal. */
     private final JournalReplay replay;
     private DeliveryWalker walker;
 
@@ -43,7 +43,8 @@ final class MessageReader implements AutoCloseable
     {
         if (replay != null && replay.isTailing)
         {
-            deliveryWalker.poll(NO_MESSAGES, 1); // gaps
+            // Messages come from the journal, but the delivery ring can still contain gap notifications.
+            deliveryWalker.poll(NO_MESSAGES, 1);
         }
         if (replay != null && walker == replay.walker && !replay.read(file))
         {
@@ -53,19 +54,19 @@ final class MessageReader implements AutoCloseable
         return walker;
     }
 
-    /** Position in the journal, or -1 if the client does not read it. Polling thread only. */
+    /** Returns the read position in the journal, or -1 if the client does not read the journal. */
     long replayedPosition()
     {
         return replay == null ? -1 : replay.position();
     }
 
-    /** Whether messages come from the journal and not from the engine. Polling thread only. */
+    /** Returns true while messages are read from the journal instead of the delivery ring. */
     boolean isReplaying()
     {
         return walker != deliveryWalker;
     }
 
-    /** Whether the last poll ended because the handler refused a message. Polling thread only. */
+    /** Returns true if the message handler aborted the last poll. */
     boolean isAbortedByHandler()
     {
         return walker.isAborted();

@@ -1,28 +1,37 @@
 package io.hearsay;
 
-/** Explains what {@link GossipClient#offer} returned. */
+/**
+ * Describes the numeric results of {@link GossipClient#offer}, {@link GossipClient#tryClaim} and table writes.
+ */
 public enum OfferResult
 {
-    /** The result is the position behind the message. */
+    /** The message was accepted, and the numeric result is the position after the message. */
     ACCEPTED(1, "the message will be published"),
 
-    /** With {@link ClientContext#reattach} try again; else close the client and connect again. */
-    NOT_CONNECTED(ResultCodes.NOT_CONNECTED, "the engine has not answered yet, or it is gone"),
+    /**
+     * The client is not connected to an engine. Retry if {@link ClientContext#reattach} is enabled, and otherwise close
+     * the client and connect again.
+     */
+    NOT_CONNECTED(ResultCodes.NOT_CONNECTED, "the client is not connected to a running engine"),
 
-    /** Try again, after polling or an idle strategy, or offer with a timeout. */
+    /**
+     * The message was not accepted because of back pressure. Retry after polling or idling, or offer with a timeout.
+     */
     BACK_PRESSURED(
-        ResultCodes.BACK_PRESSURED, "the publication ring is full: the engine or other nodes are slower than this"),
+        ResultCodes.BACK_PRESSURED, "the publication ring is full because the engine or its peers cannot keep up"),
 
-    /** See {@link GossipClient#closeReason()}. */
+    /** The client is closed. If the engine closed it, {@link GossipClient#closeReason()} returns the reason. */
     CLOSED(ResultCodes.CLOSED, "the client is closed"),
 
-    /** Only for best-effort messages. */
-    DROPPED(ResultCodes.DROPPED, "the publication ring is full, and the message was dropped: it is best effort"),
+    /** A best-effort message was dropped because the publication ring is full. */
+    DROPPED(ResultCodes.DROPPED, "the best-effort message was dropped because the publication ring is full"),
 
-    /** Nothing was published. See {@link GossipClient#maxMessageLength()}. */
+    /** The message was rejected because it exceeds a length limit, such as {@link GossipClient#maxMessageLength()}. */
     TOO_LONG(ResultCodes.TOO_LONG, "the message is longer than this client can send"),
 
-    /** Nothing was published. Values that are not longer than those they replace, and removals, are still accepted. */
+    /**
+     * The write was rejected because the table is full. Removals and updates that do not grow a value still succeed.
+     */
     TABLE_FULL(ResultCodes.TABLE_FULL,
         "the table is full: remove keys, or set a larger hearsay.tableLength on all nodes");
 
@@ -37,16 +46,22 @@ public enum OfferResult
         this.explanation = explanation;
     }
 
-    /** What happened, as a sentence for people. */
+    /**
+     * Describes the outcome of the offer.
+     *
+     * @return a lowercase clause for use in a log or error message. The wording may change between releases.
+     */
     public String explanation()
     {
         return explanation;
     }
 
     /**
-     * Name a result.
+     * Converts the numeric result of an offer to its enum constant.
      *
-     * @throws IllegalArgumentException if no offer returns it.
+     * @param result the value returned by an offer, claim or table write.
+     * @return {@link #ACCEPTED} for a positive value, or the constant for a negative code.
+     * @throws IllegalArgumentException if the value is not a valid result.
      */
     public static OfferResult of(final long result)
     {
@@ -62,6 +77,6 @@ public enum OfferResult
             }
         }
 
-        throw new IllegalArgumentException("no result of an offer: " + result);
+        throw new IllegalArgumentException("Unknown offer result code: " + result);
     }
 }

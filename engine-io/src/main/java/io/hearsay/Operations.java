@@ -14,24 +14,25 @@ import org.agrona.DirectBuffer;
 
 /**
  * Starts a node's publications, table writes and requests, and tracks their futures. Any thread may start operations.
- * The conductor resolves them.
+ * The {@link Conductor} thread determines their results.
  */
 final class Operations
 {
     /** Maximum time for which a caller waits during back pressure or a reattachment. */
     private static final long OFFER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Allowance for the time in the publication ring, before the engine's timeouts start. */
+    /** The time that a message may wait in the publication ring, which is added to the engine's delivery timeouts. */
     private static final long QUEUEING_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
-    private static final String CLOSED = "not confirmed: the node closed before every member acknowledged it";
+    private static final String CLOSED =
+        "Delivery was not confirmed: the node closed before every member acknowledged the message.";
 
     private final Host host;
     private final Wait wait;
     private final GossipClient client;
     private final FutureCompleter completer;
     private final long receiptTimeoutNs;
-    /** Concurrent publishers can add receipts in any order, so the conductor sorts them by position. */
+    /** New pending confirmations. Concurrent publishers add them in any order, so they are later sorted by position. */
     private final Queue<Receipt> added = new ConcurrentLinkedQueue<>();
     private final ArrayDeque<Receipt> receipts = new ArrayDeque<>();
     private final ArrayDeque<Receipt> displaced = new ArrayDeque<>();
@@ -52,7 +53,7 @@ final class Operations
             settings.get(EngineOption.DELIVERY_TIMEOUT) + settings.get(EngineOption.GAP_TIMEOUT) + QUEUEING_TIMEOUT_NS;
     }
 
-    /** Offers a message or table write, and returns the future of its receipt. */
+    /** Offers a message or table write, and returns a future that completes when delivery is confirmed. */
     CompletableFuture<Void> publish(final LongSupplier action)
     {
         final long startNs = host.nanoTime();
@@ -64,7 +65,7 @@ final class Operations
 
         final Receipt receipt = new Receipt(position, startNs + receiptTimeoutNs, host.newFuture());
         added.add(receipt);
-        if (isClosed) // the conductor's final poll may have missed the receipt
+        if (isClosed) // A concurrent close may have missed this future, so fail it here.
         {
             receipt.future.completeExceptionally(new IllegalStateException(CLOSED));
         }
@@ -102,7 +103,7 @@ final class Operations
     {
         final CompletableFuture<T> future = host.newFuture();
         future.completeExceptionally(
-            new IllegalStateException("not accepted: " + OfferResult.of(result).explanation()));
+            new IllegalStateException("The message was not accepted: " + OfferResult.of(result).explanation()));
         return future;
     }
 
@@ -117,7 +118,7 @@ final class Operations
         return !receipts.isEmpty() || client.requests.hasPending();
     }
 
-    /** Resolves the receipts that are confirmed, unconfirmed or expired. */
+    /** Completes the futures of messages whose delivery confirmation has succeeded, failed or timed out. */
     int pollReceipts(final long nowNs)
     {
         for (Receipt receipt = added.poll(); receipt != null; receipt = added.poll())
@@ -129,16 +130,18 @@ final class Operations
             return 0;
         }
 
-        final long confirmed = client.confirmedPosition(); // must be read first
+        // Read the confirmed position first, so that a concurrent delivery failure is not mistaken for success.
+        final long confirmed = client.confirmedPosition();
         final long unconfirmed = client.unconfirmedPosition();
         int work = 0;
         for (Receipt receipt = receipts.peek(); receipt != null; receipt = receipts.peek())
         {
             if (receipt.position <= unconfirmed)
             {
-                completer.fail(receipt.future, "not confirmed: no other member was reachable, a member did not " +
-                    "acknowledge it in time, the table rejected a write, " +
-                    "or the client was disconnected from the engine");
+                completer.fail(
+                    receipt.future,
+                    "Delivery was not confirmed: no other member was reachable, a member did not acknowledge the " +
+                    "message in time, the table rejected a write, or the client was disconnected from the engine.");
             }
             else if (receipt.position <= confirmed)
             {
@@ -146,8 +149,8 @@ final class Operations
             }
             else if (nowNs - receipt.deadlineNs >= 0)
             {
-                completer.fail(receipt.future, "not confirmed within " +
-                    TimeUnit.NANOSECONDS.toMillis(receiptTimeoutNs) + " ms; it may still be delivered");
+                completer.fail(receipt.future, "Delivery was not confirmed within " +
+                    TimeUnit.NANOSECONDS.toMillis(receiptTimeoutNs) + " ms. The message may still be delivered.");
             }
             else
             {
@@ -160,7 +163,7 @@ final class Operations
         return work;
     }
 
-    /** Rejects all further operations. Any thread. */
+    /** Rejects all further operations. Any thread may call this method. */
     void stopAccepting()
     {
         isAccepting = false;
@@ -173,7 +176,7 @@ final class Operations
         try
         {
             pollReceipts(host.nanoTime());
-            // A request is registered before it is offered, so none can be accepted after this without being seen.
+            // Close the client before failing the pending requests, so that no request can be accepted afterwards.
             client.close();
         }
         finally
@@ -186,7 +189,7 @@ final class Operations
         }
     }
 
-    /** Inserts from the tail, because nearly all receipts are already in order. */
+    /** Inserts a pending confirmation by position. The search starts at the tail, because most arrive in order. */
     private void insertSorted(final Receipt receipt)
     {
         while (!receipts.isEmpty() && receipts.getLast().position > receipt.position)

@@ -26,7 +26,9 @@ final class PendingWrites
         length.addAndGet(storedLength);
     }
 
-    /** Resets the estimate if the engine has caught up, and returns it in bytes. */
+    /**
+     * Returns the estimated bytes of pending table writes, after resetting the estimate if the engine has read them.
+     */
     long update()
     {
         if (publication.consumerPosition() >= endPosition)

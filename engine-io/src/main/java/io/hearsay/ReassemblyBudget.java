@@ -10,7 +10,10 @@ import io.hearsay.internal.core.rings.MessageAssembler;
  */
 final class ReassemblyBudget implements AutoCloseable
 {
-    /** Not charged to the common budget, so that every client can receive a message of the default maximum length. */
+    /**
+     * Each client may use this many bytes outside the process-wide reassembly budget, so that it can always receive a
+     * message of the default maximum length.
+     */
     static final int GUARANTEED_LENGTH = 5 * 512 * 1024;
 
     private static final long HEAP_LENGTH = Runtime.getRuntime().maxMemory();

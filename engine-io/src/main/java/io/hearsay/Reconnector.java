@@ -7,8 +7,8 @@ import io.hearsay.internal.shm.ClientFileDescriptor;
 import org.agrona.ErrorHandler;
 
 /**
- * Attaches a client that lost its connection to the engine in its directory, in steps that never wait. Holds at most
- * one connection that awaits the engine's answer. The keeping thread calls {@link #step}, any thread closes.
+ * Reattaches a disconnected client in non-blocking steps, with at most one attempt in progress. The heartbeat thread
+ * calls {@link #step}, and any thread may call {@link #close}.
  */
 final class Reconnector
 {
@@ -30,7 +30,7 @@ final class Reconnector
         errorHandler = connector.context.errorHandler;
     }
 
-    /** Takes the next step to replace a lost connection. Null until there is an attached connection. */
+    /** Advances the reattachment. Returns the new connection once the engine has accepted it, and null until then. */
     ClientConnection step(final ClientConnection old, final long nowNs)
     {
         final ClientConnection candidate = pending();
@@ -89,7 +89,8 @@ final class Reconnector
                 final boolean isClosing = candidate.reason() == ClientFileDescriptor.REFUSED_CLOSING;
                 final String message = connector.rejectionMessage(candidate);
                 drop();
-                if (!isClosing) // else wait for the next engine
+                // A rejection by a closing engine is expected, and the client waits for the engine to restart.
+                if (!isClosing)
                 {
                     report(new IllegalStateException(message));
                 }
@@ -100,7 +101,7 @@ final class Reconnector
         return null;
     }
 
-    /** Each failure once, until another one follows or the client is attached. */
+    /** Reports a reattachment failure unless it is identical to the previous failure. */
     private void report(final RuntimeException ex)
     {
         final boolean isNew = !Objects.equals(lastFailure, ex.getMessage());
@@ -129,7 +130,7 @@ final class Reconnector
         return connection;
     }
 
-    /** Close the connection that awaits its answer, if there is one. */
+    /** Cancels the connection attempt in progress, if there is one. */
     void drop()
     {
         final ClientConnection connection = take();
@@ -139,7 +140,7 @@ final class Reconnector
         }
     }
 
-    /** Drop the pending connection and create no other. Idempotent. */
+    /** Cancels the current connection attempt and prevents further attempts. Repeated calls have no effect. */
     void close()
     {
         synchronized (this)

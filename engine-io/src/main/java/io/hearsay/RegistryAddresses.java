@@ -3,7 +3,9 @@ package io.hearsay;
 import io.hearsay.internal.discovery.AddressSource;
 import org.agrona.ErrorHandler;
 
-/** Addresses from the application's own discovery. */
+/**
+ * Adapts an application's {@link Discovery} to the internal {@link AddressSource} interface.
+ */
 final class RegistryAddresses implements AddressSource
 {
     private final Discovery registry;
@@ -26,7 +28,8 @@ final class RegistryAddresses implements AddressSource
         }
         catch (final Exception ex)
         {
-            throw new IllegalStateException("the discovery failed, its last answer stands: " + ex, ex);
+            throw new IllegalStateException(
+                "Custom discovery failed, so the previous addresses remain in use: " + ex, ex);
         }
     }
 

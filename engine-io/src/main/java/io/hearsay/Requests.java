@@ -16,9 +16,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
 /**
- * Requests of one client and their answers: messages to one node on two reserved topics, which begin with the number of
- * the request. The engine knows nothing of them. Any thread asks and answers; handlers are called within
- * <code>poll</code>.
+ * Implements requests and responses for one client, as point-to-point messages on two reserved topics. The engine
+ * treats them as ordinary messages. Any thread may send requests and responses, and handlers run on the polling thread.
+ * Field lengths are in bytes:
  * <pre>
  *  request:   id (8)  topic (4)  timeout in ms (4, unsigned)  payload      big-endian
  *  response:  id (8)  status (1)  payload
@@ -45,11 +45,11 @@ final class Requests
 
     static final DirectBuffer EMPTY = new UnsafeBuffer(0, 0);
 
-    /** Null if this client answers no requests. */
+    /** The application's request handler, or null if this client does not serve requests. */
     private final MessageHandler handler;
     private final Host host;
     private final Map<Long, PendingRequest> pending = new ConcurrentHashMap<>();
-    /** Other clients of the engine get the answers too, so the numbers of two clients must differ. */
+    /** Request IDs start at a random value to avoid collisions, because all clients of an engine see each response. */
     private final AtomicLong lastId;
     private Sender sender;
     private LongSupplier handlerCount;
@@ -73,7 +73,7 @@ final class Requests
         lastId = new AtomicLong(host.random());
     }
 
-    /** Sets the path for responses and the source of the engine's request handler count, before the first poll. */
+    /** Supplies the response sender and the engine's request handler count. Call this method before the first poll. */
     void bind(final Sender responseSender, final LongSupplier engineHandlerCount)
     {
         sender = responseSender;
@@ -90,7 +90,7 @@ final class Requests
         return !pending.isEmpty();
     }
 
-    /** Expect an answer, before the request is offered. Returns the request's number. */
+    /** Registers a pending request before it is sent, and returns the request ID. */
     long register(final long destinationId, final long timeoutNs, final ResponseHandler responseHandler)
     {
         final long id = lastId.incrementAndGet();
@@ -116,7 +116,8 @@ final class Requests
         if (request.requestId == MessageHeader.NO_REQUEST)
         {
             throw new IllegalArgumentException(
-                "this is the header of no request: copy() the one that the request handler got to answer later");
+                "The header does not belong to a request. To respond after the request handler returns, copy() its " +
+                "header first.");
         }
 
         final UnsafeBuffer header = new UnsafeBuffer(new byte[RESPONSE_HEADER_LENGTH]);
@@ -144,7 +145,7 @@ final class Requests
         {
             return "the responder threw " + failure;
         }
-        catch (final Throwable ignore) // toString() is application code too
+        catch (final Throwable ignore) // An application exception can also throw from toString().
         {
             return "the responder threw " + failure.getClass().getName();
         }
@@ -155,19 +156,19 @@ final class Requests
         return (int)handlerCount.getAsLong();
     }
 
-    /** The request was not accepted. */
+    /** Removes a pending request that could not be sent, without calling its handler. */
     void cancel(final long id)
     {
         pending.remove(id);
     }
 
-    /** Whether a message is a request or an answer, and not for the application's handler. */
+    /** Returns true if the message is a request or response, which bypasses the ordinary message handler. */
     static boolean isReserved(final MessageHeader header)
     {
         return header.topic <= RESPONSE_TOPIC && header.isPointToPoint();
     }
 
-    /** A request or an answer arrived. What is too short, or answers nothing that is open, is ignored. */
+    /** Dispatches a request or response. Truncated messages and responses to unknown requests are ignored. */
     void onMessage(final DirectBuffer payload, final int offset, final int length, final MessageHeader header)
     {
         if (header.topic == REQUEST_TOPIC && length >= REQUEST_HEADER_LENGTH &&
@@ -230,23 +231,24 @@ final class Requests
         finally
         {
             header.requestId = MessageHeader.NO_REQUEST;
-            header.topic = REQUEST_TOPIC; // the next message may be of the same run
+            // Restore the topic, because the next message in the batch reuses this header.
+            header.topic = REQUEST_TOPIC;
         }
     }
 
-    /** A node did not get some messages of this client. Which ones is not known, so all requests to it end. */
+    /** Fails all pending requests to a node, because a delivery failure does not identify the affected messages. */
     void onUndeliverable(final long destinationId)
     {
         completeMatching(ResponseHandler.Outcome.UNDELIVERABLE, (request) -> request.destinationId == destinationId);
     }
 
-    /** Ends the requests up to an ID, because their responses may have been lost with a connection. */
+    /** Fails the pending requests up to an ID, because their responses may have been lost in a disconnection. */
     void onDisconnected(final long lastAffectedId)
     {
         completeMatching(ResponseHandler.Outcome.DISCONNECTED, (request) -> request.id - lastAffectedId <= 0);
     }
 
-    /** End requests whose time is over. */
+    /** Fails the pending requests whose timeout has expired. */
     void onPoll()
     {
         if (!pending.isEmpty())

@@ -12,12 +12,12 @@ import io.hearsay.internal.host.Host;
 import org.agrona.DirectBuffer;
 
 /**
- * Submits requests to their responders, and sends either the response or the reason why there is none. Any thread may
- * set responders. All other methods are for the conductor.
+ * Passes incoming requests to the application's responders, and sends each response or failure to the requester. Any
+ * thread may set responders. Only the {@link Conductor} thread may call the other methods.
  */
 final class Responders implements MessageHandler
 {
-    /** If more failure responses are waiting for the publication ring, the additional requests time out. */
+    /** The maximum number of queued failure responses. Further failures are dropped, so their requests time out. */
     private static final int MAX_UNSENT_FAILURES = 4096;
 
     private final Host host;
@@ -109,7 +109,8 @@ final class Responders implements MessageHandler
             return;
         }
 
-        Thread.interrupted(); // an interrupt flag left by the responder would end the wait for capacity
+        // Clear any interrupt left by the responder, which would prevent retries during back pressure.
+        Thread.interrupted();
         final DirectBuffer bytes = Message.encode(response);
         final long result = operations.offer(() -> client.respond(request, bytes, 0, bytes.capacity()));
         if (result < 0)

@@ -2,18 +2,21 @@ package io.hearsay;
 
 import org.agrona.DirectBuffer;
 
-/** Callee of {@link GossipClient#poll} for the end of a request, see {@link GossipClient#request}. */
+/**
+ * Receives the result of a {@linkplain GossipClient#request request} on the thread that calls
+ * {@link GossipClient#poll}.
+ */
 @FunctionalInterface
 public interface ResponseHandler
 {
-    /** How a request ended. */
+    /** The result of a request. */
     enum Outcome
     {
-        /** The other node answered. */
+        /** The destination node responded, and the payload contains the response. */
         OK,
-        /** No answer came in time. The other node may have got the request. */
+        /** No response arrived within the timeout. The destination node may have processed the request. */
         TIMED_OUT,
-        /** The other node is gone or does not respond. It may have got the request before. */
+        /** The destination node has left, has failed or is unreachable. It may have processed the request. */
         UNDELIVERABLE,
         /** No client of the other node serves the topic. The request was not processed. */
         NO_RESPONDER,
@@ -24,10 +27,13 @@ public interface ResponseHandler
     }
 
     /**
-     * A request ended. Called once for each.
+     * Handles the result of a request. This method is called once per accepted request.
      *
-     * @param payload the response or the reason for {@link Outcome#FAILED}, else empty. Valid only during the call.
-     * @param length  in bytes.
+     * @param outcome the result of the request.
+     * @param payload the response for {@link Outcome#OK}, the reason for {@link Outcome#FAILED}, and otherwise an empty
+     *     buffer. The buffer is valid only during this call.
+     * @param offset the offset of the payload in the buffer, in bytes.
+     * @param length the payload length in bytes.
      */
     void onResponse(Outcome outcome, DirectBuffer payload, int offset, int length);
 }

@@ -6,7 +6,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.broadcast.BroadcastBufferDescriptor;
 import org.agrona.concurrent.broadcast.BroadcastReceiver;
 
-/** Finds the answer to a command in the engine's broadcasts, copied before the engine overwrites it. One thread. */
+/**
+ * Reads responses to key management commands from the engine's broadcast buffer. Each response is copied before it is
+ * decoded, because the engine can overwrite it. This class is not thread-safe.
+ */
 final class ResponseReceiver
 {
     private static final int LIMIT = 256;
@@ -21,7 +24,7 @@ final class ResponseReceiver
         capacity = buffer.capacity() - BroadcastBufferDescriptor.TRAILER_LENGTH;
     }
 
-    /** The answer to a command, or null if there is none yet. */
+    /** Returns the response with the given correlation ID, or null if it has not arrived yet. */
     KeyringResponse poll(final long correlationId)
     {
         KeyringResponse found = null;
@@ -33,7 +36,7 @@ final class ResponseReceiver
         return found;
     }
 
-    /** How often answers were overwritten before they were read. */
+    /** Returns the number of times that the engine has overwritten unread responses. */
     long missedCount()
     {
         return receiver.lappedCount();

@@ -14,22 +14,24 @@ import org.agrona.concurrent.UnsafeBuffer;
 import static io.hearsay.internal.core.table.EntryFlyweight.HEADER_LENGTH;
 
 /**
- * Values that every node has, even one that starts tomorrow: see {@link GossipClient#table}. One thread at a time; each
- * thread can have a table of its own. Only {@link #awaitInitialSync} blocks, and calls with buffers allocate nothing.
+ * A key-value table that is replicated to every node, including nodes that join later.
  * <p>
- * The last writer wins, by the nodes' clocks. If two nodes put a value for one key at the same time, all nodes end up
- * with the same one of them, and the other is gone. So this is no place for counters, locks, or anything else that two
- * nodes change depending on what they read.
+ * Conflicts are resolved by last-writer-wins, based on the nodes' clocks. If two nodes write the same key concurrently,
+ * all nodes converge on one value and discard the other. The table is therefore unsuitable for counters, locks and
+ * other read-modify-write operations.
+ * <p>
+ * This class is not thread-safe, so obtain a separate instance for each thread from {@link GossipClient#table}. Only
+ * {@link #awaitInitialSync} blocks. The methods that take buffers do not allocate in the steady state.
  */
 public final class SharedTable
 {
-    /** Result of {@link #get}: the key has no value. */
+    /** The result of {@link #get(DirectBuffer, int, int, MutableDirectBuffer, int)} if the key is absent. */
     public static final int NO_VALUE = TableReader.NO_VALUE;
 
-    /** Longest key in bytes. */
+    /** The maximum key length in bytes. */
     public static final int MAX_KEY_LENGTH = EntryFlyweight.MAX_KEY_LENGTH;
 
-    /** Longest value in bytes, if <code>hearsay.tableLength</code> is at least 4 MiB. */
+    /** The maximum value length in bytes. The limit is lower if <code>hearsay.tableLength</code> is less than 4 MiB. */
     public static final int MAX_VALUE_LENGTH = EntryFlyweight.MAX_VALUE_LENGTH;
 
     private final Attachment attachment;
@@ -38,7 +40,7 @@ public final class SharedTable
     private final ExpandableArrayBuffer entry = new ExpandableArrayBuffer(1_024);
     private final TableReader.EntryHandler entryHandler = this::onEntry;
 
-    /** Whose table the reader reads. */
+    /** The connection for which the table reader was created. A reattachment requires a new reader. */
     private ClientConnection connection;
     private TableReader reader;
     private ChangeHandler handler;
@@ -52,15 +54,23 @@ public final class SharedTable
         if (this.name.length == 0 || this.name.length > EntryFlyweight.MAX_NAME_LENGTH)
         {
             throw new IllegalArgumentException(
-                "name of a table with " + this.name.length + " bytes: 1 to " + EntryFlyweight.MAX_NAME_LENGTH);
+                "A table name must have 1 to " + EntryFlyweight.MAX_NAME_LENGTH + " bytes in UTF-8, but has " +
+                this.name.length + ".");
         }
     }
 
     /**
-     * Give a key a value, on all nodes. This node's clients see it after the engine's next duty cycle.
+     * Sets the value of a key on all nodes. The write is asynchronous, and becomes visible locally once the engine has
+     * processed it.
      *
-     * @return the position behind it, for {@link GossipClient#awaitConfirmed}, or a negative code of
-     * {@link GossipClient}.
+     * @param key the buffer that contains the key.
+     * @param keyOffset the offset of the key in its buffer, in bytes.
+     * @param keyLength the key length in bytes, at most {@link #MAX_KEY_LENGTH}.
+     * @param value the buffer that contains the value.
+     * @param valueOffset the offset of the value in its buffer, in bytes.
+     * @param valueLength the value length in bytes, at most {@link #MAX_VALUE_LENGTH}.
+     * @return the position after the write, for use with {@link GossipClient#awaitConfirmed}, or a negative
+     *     {@linkplain OfferResult result code}.
      */
     public long put(
         final DirectBuffer key,
@@ -80,7 +90,15 @@ public final class SharedTable
         return offer(valueAt + valueLength);
     }
 
-    /** Remove a key and its value, on all nodes. Returns as {@link #put}. */
+    /**
+     * Removes a key on all nodes asynchronously.
+     *
+     * @param key the buffer that contains the key.
+     * @param keyOffset the offset of the key in its buffer, in bytes.
+     * @param keyLength the key length in bytes, at most {@link #MAX_KEY_LENGTH}.
+     * @return the position after the write, for use with {@link GossipClient#awaitConfirmed}, or a negative
+     *     {@linkplain OfferResult result code}.
+     */
     public long remove(final DirectBuffer key, final int keyOffset, final int keyLength)
     {
         return keyLength > MAX_KEY_LENGTH ? ResultCodes.TOO_LONG :
@@ -124,9 +142,14 @@ public final class SharedTable
     }
 
     /**
-     * Copy the value of a key, as this node has it.
+     * Copies the value of a key from the local replica.
      *
-     * @return its length, or {@link #NO_VALUE}, also if the client is closed.
+     * @param key the buffer that contains the key.
+     * @param keyOffset the offset of the key in its buffer, in bytes.
+     * @param keyLength the key length in bytes, at most {@link #MAX_KEY_LENGTH}.
+     * @param value the destination buffer, which must be expandable or large enough for the value.
+     * @param valueOffset the offset in the destination buffer, in bytes.
+     * @return the value length in bytes, or {@link #NO_VALUE} if the key is absent or the client is closed.
      */
     public int get(
         final DirectBuffer key,
@@ -152,12 +175,15 @@ public final class SharedTable
     }
 
     /**
-     * Read the table: first all current values, then each change. Values that were replaced before this reader came to
-     * them are left out, so a slow one sees fewer values, never old ones, and holds nobody up. It may be told of a
-     * value twice, and of removals of keys that it never saw; with a new engine, of all values again. The first call
-     * that returns less than the limit has come to the end of the current values.
+     * Delivers all current values and then each change. The current values have all been delivered when a call first
+     * returns less than the limit.
+     * <p>
+     * A slow reader skips overwritten values and never causes back pressure. The handler may receive a value twice, or
+     * the removal of a key that it has not seen. After an engine restart, it receives all values again.
      *
-     * @return the number of values and removals; 0 if there is nothing new, or the client is closed.
+     * @param changeHandler the handler for values and removals.
+     * @param limit the maximum number of changes to deliver.
+     * @return the number of changes delivered, which is 0 if the client is closed.
      */
     public int poll(final ChangeHandler changeHandler, final int limit)
     {
@@ -205,10 +231,13 @@ public final class SharedTable
     }
 
     /**
-     * Wait until this node has the table: nothing that others had when it started is missing, or nobody else is there.
-     * That usually takes less than a second. Before, {@link #get} may return nothing for a key that has a value. With 0
-     * it just looks. False after <code>timeoutNs</code>, for example if no node that discovery names answers, if the
-     * client is closed, or if the thread is interrupted, which it stays.
+     * Waits until the local replica contains the entries that other nodes had when this node started, or the node has
+     * determined that it is the only member. This usually takes less than a second, but cannot finish while all
+     * discovered nodes are unreachable. Until then, {@link #get} may miss existing keys.
+     *
+     * @param timeoutNs the maximum time to wait in nanoseconds, or 0 to check without waiting.
+     * @return true if the initial sync has finished, or false on timeout, interrupt or close. The interrupt flag is
+     *     preserved.
      */
     public boolean awaitInitialSync(final long timeoutNs)
     {
@@ -233,7 +262,14 @@ public final class SharedTable
         }
     }
 
-    /** Give a key a value, as text. Returns as the other method of this name. */
+    /**
+     * Sets the value of a key on all nodes asynchronously.
+     *
+     * @param key the key, at most {@link #MAX_KEY_LENGTH} bytes in UTF-8.
+     * @param value the value, at most {@link #MAX_VALUE_LENGTH} bytes in UTF-8.
+     * @return the position after the write, for use with {@link GossipClient#awaitConfirmed}, or a negative
+     *     {@linkplain OfferResult result code}.
+     */
     public long put(final String key, final String value)
     {
         final DirectBuffer keyBytes = bytes(key);
@@ -241,14 +277,25 @@ public final class SharedTable
         return put(keyBytes, 0, keyBytes.capacity(), valueBytes, 0, valueBytes.capacity());
     }
 
-    /** Remove a key and its value. Returns as {@link #put}. */
+    /**
+     * Removes a key on all nodes asynchronously.
+     *
+     * @param key the key, at most {@link #MAX_KEY_LENGTH} bytes in UTF-8.
+     * @return the position after the write, for use with {@link GossipClient#awaitConfirmed}, or a negative
+     *     {@linkplain OfferResult result code}.
+     */
     public long remove(final String key)
     {
         final DirectBuffer keyBytes = bytes(key);
         return remove(keyBytes, 0, keyBytes.capacity());
     }
 
-    /** The value of a key as text; null if it has none. */
+    /**
+     * Reads the value of a key from the local replica.
+     *
+     * @param key the key, which is encoded in UTF-8.
+     * @return the value decoded from UTF-8, or null if the key is absent or the client is closed.
+     */
     public String get(final String key)
     {
         final DirectBuffer keyBytes = bytes(key);
@@ -262,7 +309,10 @@ public final class SharedTable
         return new UnsafeBuffer(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Begin to read the table of the engine that the client is attached to, until the connection's exit. */
+    /**
+     * Acquires the current connection, and replaces the table reader after a reattachment. If the result is true, the
+     * caller must call {@link ClientConnection#exit()}.
+     */
     private boolean enter()
     {
         final ClientConnection current = attachment.enter();

@@ -23,7 +23,7 @@ final class SourcePoller
     /** Maximum delay before a failed lookup is retried. */
     static final long RETRY_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Time after which an unfinished lookup is reported. */
+    /** The time after which an unfinished address lookup is reported as stalled. */
     static final long STALL_THRESHOLD_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final AddressSource source;
@@ -119,7 +119,7 @@ final class SourcePoller
         return poll() ? 1 : Host.ENDED;
     }
 
-    /** Performs a lookup and schedules the next. Returns false if the result is final. */
+    /** Performs an address lookup and schedules the next lookup. Returns false if no further lookup is needed. */
     private boolean poll()
     {
         try
@@ -197,7 +197,7 @@ final class SourcePoller
 
     private void report(final Throwable error)
     {
-        if (!isClosed) // closing interrupts the lookup, which is not a failure
+        if (!isClosed) // Closing interrupts the lookup, and the resulting exception is not a real failure.
         {
             errorHandler.onError(error);
         }

@@ -13,7 +13,7 @@ import org.agrona.DirectBuffer;
 
 /**
  * Copies messages and table changes from shared memory and submits them to their listeners. Any thread may add
- * listeners. All other methods are for the conductor.
+ * listeners. Only the {@link Conductor} thread may call the other methods.
  */
 final class Subscriptions implements MessageHandler
 {

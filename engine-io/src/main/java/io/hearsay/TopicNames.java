@@ -33,7 +33,7 @@ final class TopicNames
         if (other != null && !other.equals(name))
         {
             throw new IllegalArgumentException(
-                "topic " + name + " has the same number as " + other + ": take another name");
+                "Topic " + name + " has the same hash as topic " + other + ". Choose a different name.");
         }
         if (stored == null)
         {

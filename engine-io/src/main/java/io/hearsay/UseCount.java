@@ -8,20 +8,25 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Delays the release of memory until its last user has left, after a close by any thread. No locks.
+ * A reference count that keeps shared memory mapped until it has been closed and no thread is using it. Entering and
+ * exiting are lock-free.
  * <p>
- * Each offer pays for this, so a thread that enters often owns one of {@value #SLOTS} slots, counts in it with plain
- * stores, and then checks whether the memory is closed. Such a store may become visible some nanoseconds after that
- * check, so the close waits {@link #GRACE_NS} before it trusts the slots. All other uses are counted atomically.
+ * Every offer updates the count, so atomic instructions are avoided where possible. A thread that owns one of the
+ * {@value #SLOTS} slots increments its slot with a release store and then checks the closed flag. That store can become
+ * visible shortly after the check, so a close waits for {@link #GRACE_NS} before reading the slots. Threads without a
+ * slot use a shared atomic counter.
  */
 final class UseCount
 {
     private static final int SLOTS = 16;
-    private static final int SLOT_LENGTH = 32; // longs: two pairs of cache lines
+    private static final int SLOT_LENGTH = 32; // Each slot spans 32 longs, or four cache lines, to avoid false sharing.
     private static final long GRACE_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final VarHandle LONGS = MethodHandles.arrayElementVarHandle(long[].class);
 
-    /** For each slot: its thread's id, or 0; that thread's uses; and, negative, those that other threads ended. */
+    /**
+     * Each slot contains the owning thread's ID or 0, that thread's reference count, and the negated number of its
+     * references that other threads have released.
+     */
     private final long[] slots = new long[(SLOTS + 1) * SLOT_LENGTH];
     private final AtomicInteger shared = new AtomicInteger();
     private final AtomicBoolean isFreed = new AtomicBoolean();
@@ -34,7 +39,7 @@ final class UseCount
         this.free = free;
     }
 
-    /** Begin to use the memory. False if it is closed; then do not call {@link #exit()}. */
+    /** Acquires a reference. Returns false after a close, in which case the caller must not call {@link #exit()}. */
     boolean enter()
     {
         final long id = Thread.currentThread().getId();
@@ -46,7 +51,7 @@ final class UseCount
         else
         {
             LONGS.setRelease(slots, slot + 1, slots[slot + 1] + 1);
-            // No instruction on x86, but it keeps the compiler from reading isClosed first.
+            // The fence emits no instruction on x86, but keeps the compiler from reading isClosed before the store.
             VarHandle.acquireFence();
         }
         if (!isClosed)
@@ -58,13 +63,13 @@ final class UseCount
         return false;
     }
 
-    /** End a use that this thread began. */
+    /** Releases a reference that the calling thread acquired. */
     void exit()
     {
         exit(Thread.currentThread().getId());
     }
 
-    /** End a use in any thread, by the id of the thread that began it. */
+    /** Releases a reference that the given thread acquired. Any thread may call this method. */
     void exit(final long enteringThreadId)
     {
         final int slot = slot(enteringThreadId);
@@ -87,7 +92,7 @@ final class UseCount
         }
     }
 
-    /** Admit no more uses. Idempotent. */
+    /** Rejects new references, and frees the memory once all references are released. Repeated calls have no effect. */
     void close()
     {
         synchronized (isFreed)
@@ -134,7 +139,7 @@ final class UseCount
 
         for (int i = 0; i < SLOTS; i++)
         {
-            // No use begins any longer, so both numbers only fall, and their sum is 0 only after the last exit.
+            // After a close, both counts can only decrease, so their sum is 0 only when all references are released.
             if ((long)LONGS.getVolatile(slots, slot(i) + 1) + (long)LONGS.getVolatile(slots, slot(i) + 2) != 0)
             {
                 return;

@@ -7,20 +7,21 @@ import io.hearsay.internal.host.Host;
 import org.agrona.concurrent.AgentInvoker;
 
 /**
- * Waits for what an engine does: awake for a moment, then in pauses that are short compared with the whole wait.
+ * Waits for the engine to make progress, first by spinning and then by parking for increasing intervals.
  *
- * @param engineInvoker invoked meanwhile, if the waiting thread runs the engine; null if another one does.
+ * @param host the source of time and pauses.
+ * @param engineInvoker the invoker that runs the engine during the wait, or null if another thread runs the engine.
  */
 record Wait(Host host, AgentInvoker engineInvoker)
 {
-    /** Instead of a value: the engine or the client is closed. */
+    /** A sentinel value that stops a wait because the engine or client is closed. */
     static final long CLOSED = -1;
 
     private static final long SPIN_NS = TimeUnit.MICROSECONDS.toNanos(20);
     private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final int PARKS_PER_WAIT = 8;
 
-    /** Wait until a value reaches a target, unless it is {@link #CLOSED}. False on timeout, close, or interrupt. */
+    /** Waits until the supplied value reaches the target. Returns false on timeout, interrupt or {@link #CLOSED}. */
     boolean await(final long target, final long timeoutNs, final LongSupplier value)
     {
         final long startNs = host.nanoTime();
@@ -33,7 +34,7 @@ record Wait(Host host, AgentInvoker engineInvoker)
         return now != CLOSED && now >= target;
     }
 
-    /** Wait a moment, or run the engine if this thread has its invoker. False on timeout or interrupt. */
+    /** Runs the engine if an invoker is set, and pauses briefly if idle. Returns false on timeout or interrupt. */
     boolean pause(final long startNs, final long timeoutNs)
     {
         final long elapsedNs = host.nanoTime() - startNs;

@@ -1,9 +1,12 @@
 /**
- * The API of Hearsay: {@link GossipEngine} is a node, {@link GossipClient} publishes and receives through one, in its
- * process or another, and {@link EngineControl} changes an engine's keys.
+ * The public API of Hearsay.
  * <p>
- * An engine is launched by any thread, runs in one of its own or in the caller's runner, and is closed by any. Any
- * thread offers on a client, one polls, any closes. May use everything below it (files, agent, keys, sockets, crypto,
- * core), which does not know it. The command line and the demo are built on it.
+ * {@link Hearsay} is a cluster node with text messages, callbacks and futures, and suits most applications. For lower
+ * latency, launch a {@link GossipEngine} and attach a {@link GossipClient}, which publishes and polls buffers through
+ * shared memory from the same process or another process. {@link SharedTable} provides replicated key-value tables, and
+ * {@link EngineControl} rotates the keys of a running engine.
+ * <p>
+ * Each type documents its thread safety. Arguments must not be null unless stated otherwise. Packages under
+ * <code>io.hearsay.internal</code> are not part of the API.
  */
 package io.hearsay;

@@ -18,7 +18,9 @@ import io.hearsay.internal.metrics.StatusPage;
 import org.agrona.LangUtil;
 import org.junit.jupiter.api.Test;
 
-/** Application code cannot stop timeouts, futures or later deliveries. */
+/**
+ * Verifies that failing or blocked application callbacks cannot stop timeouts, futures or later deliveries.
+ */
 class CallbackIsolationTest extends HearsayFixture
 {
     @Test
@@ -71,7 +73,7 @@ class CallbackIsolationTest extends HearsayFixture
 
         a.publish("slow", "1");
         a.publish("slow", "2");
-        for (int i = 0; i < 300; i++) // more than the log and the delivery ring hold
+        for (int i = 0; i < 300; i++) // Publish more data than the message log and the delivery ring can hold.
         {
             get(a.publish("prices", "x".repeat(100_000)));
         }

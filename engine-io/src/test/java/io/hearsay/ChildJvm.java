@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Child process of a test: a JVM that starts fast, and ends when the test's JVM does.
+ * A child JVM for tests, configured for fast startup.
  */
 public final class ChildJvm implements AutoCloseable
 {
@@ -40,7 +40,7 @@ public final class ChildJvm implements AutoCloseable
         return command;
     }
 
-    /** Module flags of this JVM, as declared by the build. */
+    /** Returns the module flags, such as --add-exports, with which this JVM was started. */
     public static List<String> moduleFlags()
     {
         return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
@@ -65,7 +65,7 @@ public final class ChildJvm implements AutoCloseable
         }
     }
 
-    /** Called in the child: end when the parent does. */
+    /** Halts the calling child JVM when its parent process exits and thereby closes the child's standard input. */
     public static void endWithParent()
     {
         final Thread thread = new Thread(() ->
@@ -74,12 +74,12 @@ public final class ChildJvm implements AutoCloseable
             {
                 while (System.in.read() >= 0)
                 {
-                    // until it ends
+                    // Discard the input until the parent closes the pipe.
                 }
             }
             catch (final IOException ignore)
             {
-                // the same
+                // A read error also means that the parent has exited.
             }
             Runtime.getRuntime().halt(3);
         });
@@ -121,14 +121,14 @@ public final class ChildJvm implements AutoCloseable
         }
     }
 
-    /** SIGKILL, and wait for the end. */
+    /** Sends SIGKILL and waits for the process to exit. */
     public void kill()
     {
         beginKill();
         exitCode();
     }
 
-    /** SIGKILL, without waiting: see {@link #isAlive()}. */
+    /** Sends SIGKILL without waiting for the process to exit. */
     void beginKill()
     {
         process.destroyForcibly();
@@ -142,7 +142,7 @@ public final class ChildJvm implements AutoCloseable
                 new ProcessBuilder("kill", "-" + name, Long.toString(pid())).inheritIO().start().waitFor();
             if (result != 0)
             {
-                throw new IllegalStateException("kill -" + name + " gave " + result);
+                throw new IllegalStateException("Command kill -" + name + " exited with code " + result);
             }
         }
         catch (final IOException | InterruptedException ex)

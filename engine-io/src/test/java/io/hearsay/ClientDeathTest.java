@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Client processes are killed in various states, while an observer counts what the engine publishes of them.
+ * Kills client processes in various states, and verifies that the engine publishes each accepted message once.
  */
 @Timeout(120)
 class ClientDeathTest
@@ -91,7 +91,7 @@ class ClientDeathTest
     {
         message.putInt(ClientProcess.TAG_OFFSET, OWN_TAG);
         message.putLong(ClientProcess.INDEX_OFFSET, offered + 1);
-        // whoever is stuck in a handler must not be cut off for being slow, so it hears of no more than it takes
+        // Stop sending to the polling child once its handler blocks, so that it is not disconnected as a slow client.
         final boolean isFed = fed != null && offered % 64 == 0 && !fed.isReady();
         if (!isQuiet && publisher.offer(message, 0, message.capacity(), isFed ? ClientProcess.POLL_TOPIC : 0) > 0)
         {
@@ -111,7 +111,7 @@ class ClientDeathTest
                 final long expected = last.getOrDefault(source, 0L) + 1;
                 if (index != expected)
                 {
-                    wrong.add(source + ": " + index + " came instead of " + expected);
+                    wrong.add(source + ": " + index + " arrived instead of " + expected);
                 }
                 last.put(source, index);
             },
@@ -152,8 +152,8 @@ class ClientDeathTest
     {
         await(
             () -> counter(CounterDescriptor.CLIENTS) == 2,
-            "the dead clients to be let go of");
-        await(() -> clientFiles() == 2, "the files of the dead clients to vanish");
+            "the dead clients to be removed");
+        await(() -> clientFiles() == 2, "the files of the dead clients to be deleted");
         assertEquals(silentBefore + count, counter(CounterDescriptor.CLIENT_TIMEOUTS));
     }
 
@@ -195,22 +195,24 @@ class ClientDeathTest
         }
         final List<ChildJvm> dying = children.subList(children.size() - modes.length, children.size());
         dying.forEach(ChildJvm::beginKill);
-        // a log that fills up would cut them off for being slow as soon as they count as silent
+        // Pause publishing, because a full log would disconnect the killed clients as slow instead of timed out.
         isQuiet = true;
-        // who waited for them and did not poll meanwhile would be cut off for being slow
-        await(() -> dying.stream().noneMatch(ChildJvm::isAlive), "the killed to be dead");
+        // Keep polling during the wait, so that the observer is not disconnected as a slow client.
+        await(() -> dying.stream().noneMatch(ChildJvm::isAlive), "the killed processes to exit");
         awaitGone(silentBefore, modes.length);
         isQuiet = false;
         fed = null;
         step();
         checkPublished(firstTag, own);
-        assertTrue(counter(CounterDescriptor.PUBLICATIONS_ABANDONED) > abandonedBefore, "the claim was not passed");
+        assertTrue(
+            counter(CounterDescriptor.PUBLICATIONS_ABANDONED) > abandonedBefore,
+            "The engine did not skip the abandoned claim");
     }
 
     private void checkPublished(final int firstTag, final List<ClientLedger> own)
     {
         final long offeredNow = offered;
-        await(() -> last.getOrDefault(OWN_TAG + "/0", 0L) >= offeredNow, "messages of the client that lives");
+        await(() -> last.getOrDefault(OWN_TAG + "/0", 0L) >= offeredNow, "the surviving client's messages");
         for (int i = 0; i < own.size(); i++)
         {
             for (int thread = 0; thread < ClientLedger.THREADS; thread++)
@@ -220,7 +222,9 @@ class ClientDeathTest
                 assertTrue(published == accepted || published == accepted + 1,
                     "accepted " + accepted + ", published " + published + " of tag " + (firstTag + i) + "/" + thread);
             }
-            assertFalse(last.containsKey(firstTag + i + "/" + ClientProcess.CLAIM_THREAD), "an open claim");
+            assertFalse(
+                last.containsKey(firstTag + i + "/" + ClientProcess.CLAIM_THREAD),
+                "An uncommitted claim was published");
         }
         assertEquals(List.of(), wrong);
     }

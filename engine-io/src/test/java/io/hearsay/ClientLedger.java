@@ -14,8 +14,8 @@ import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Progress of a process that will be killed: how many messages of each of its threads were accepted. Mapped from a
- * file, so that it outlives the process.
+ * Records how many messages each thread of a child process has successfully offered. The counts are in a memory-mapped
+ * file, so the test can read them after killing the process.
  */
 final class ClientLedger implements AutoCloseable
 {

@@ -9,22 +9,22 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Main class of a process that attaches to an engine and is killed in the state that its arguments name.
+ * A child process that attaches to an engine, enters the requested state and waits to be killed.
  */
 public final class ClientProcess
 {
-    /** State in which it is killed. */
+    /** The activity of the client process at the time it is killed. */
     enum Mode
     {
-        /** Idle. */
+        /** The client is attached but neither publishes nor polls. */
         IDLE,
-        /** One thread holds a claim; the others have published before and behind it. */
+        /** One thread holds an uncommitted claim, and other threads have published before and after that claim. */
         CLAIM,
-        /** In the handler of a poll. */
+        /** The client is blocked in its message handler. */
         POLL,
-        /** All threads publish, and one polls. */
+        /** Two threads publish continuously while another thread polls. */
         TRAFFIC,
-        /** It offers until it is closed, and prints the reason. */
+        /** The client offers messages until the engine closes it, and then prints the close reason. */
         REPORT
     }
 
@@ -58,9 +58,10 @@ public final class ClientProcess
     }
 
     /**
-     * Run.
+     * Runs the client until the process is killed.
      *
-     * @param args engine's directory, ledger, mode, tag of its messages, and when the state is reached.
+     * @param args the engine directory, the ledger file, the mode, the message tag, and the message count after which
+     *     the client reports that it is ready.
      */
     public static void main(final String[] args) throws InterruptedException
     {
@@ -86,7 +87,7 @@ public final class ClientProcess
             case REPORT -> report();
             default ->
             {
-                // it only polls
+                // The POLL mode needs no setup.
             }
         }
 

@@ -24,8 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Concurrent closes: any thread may call any close at any time and repeatedly, each call that returns leaves the object
- * closed, and the work is done once.
+ * Verifies that engines and clients can be closed concurrently and repeatedly, and are closed when any call returns.
  */
 @Timeout(120)
 class CloseTest
@@ -42,7 +41,7 @@ class CloseTest
     void leaveNothing()
     {
         assertEquals(List.of(), failures);
-        Await.until(() -> !TestEngines.hasThreads(), "the end of all threads");
+        Await.until(() -> !TestEngines.hasThreads(), "all threads to terminate");
         TestEngines.assertNoLeaks(parent);
     }
 
@@ -60,7 +59,7 @@ class CloseTest
                 engine.close();
             }));
 
-            assertEquals(CLOSERS, closedCount.get(), "calls that returned and left it closed");
+            assertEquals(CLOSERS, closedCount.get(), "The engine must be closed when any close() returns");
             assertFalse(Files.exists(Path.of(engine.directory().toString())));
         }
     }
@@ -94,7 +93,8 @@ class CloseTest
             expected += accepted.get();
             final long published = expected;
             Await.until(() ->
-                count(engine, CounterDescriptor.MESSAGES_PUBLISHED) == published + TestEngines.STARTUP_MESSAGES, "all");
+                count(engine, CounterDescriptor.MESSAGES_PUBLISHED) == published + TestEngines.STARTUP_MESSAGES,
+                    "all accepted messages to be published");
             Await.until(() -> count(engine, CounterDescriptor.CLIENTS) == 0, "the detach");
             assertEquals(GossipClient.CLOSED, client.offer(new UnsafeBuffer(new byte[8]), 0, 8));
             assertEquals(0, client.poll((payload, at, length, header) -> {}, 10));
@@ -142,7 +142,7 @@ class CloseTest
             TestEngines.context(parent.resolve(name)).nodeName(name).seed(1).errorHandler(failures::add));
     }
 
-    /** Run all tasks at the same time, each on a thread of its own, and wait for their end. */
+    /** Runs the tasks concurrently on separate threads, and waits for all of them to finish. */
     private void together(final List<Runnable> actions)
     {
         final CyclicBarrier start = new CyclicBarrier(actions.size());

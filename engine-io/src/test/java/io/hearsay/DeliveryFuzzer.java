@@ -20,9 +20,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * A {@link DeliveryWalker} on a corrupt ring. It delivers only what lies inside the ring, each poll ends, and the only
- * exception is that for a corrupt ring. As long as the ring is valid, each message arrives once and in order, whatever
- * the limits and however often the handler throws. An input is a sequence of steps, see {@link #step}.
+ * Fuzzes {@link DeliveryWalker} with writes, polls and memory corruption. Every poll must terminate, stay within the
+ * ring and throw only the corruption exception. While the ring is intact, each message must arrive once and in order,
+ * regardless of poll limits and handler exceptions. {@link #step} decodes the input.
  */
 class DeliveryFuzzer
 {
@@ -58,9 +58,9 @@ class DeliveryFuzzer
         {
             while (poll(1_000, 0) > 0)
             {
-                // the rest
+                // Drain the remaining messages.
             }
-            assertEquals(0, expected.size(), "messages are left");
+            assertEquals(0, expected.size(), "Some messages were not delivered");
         }
         RING.assertIntact();
     }

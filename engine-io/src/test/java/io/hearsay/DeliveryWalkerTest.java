@@ -81,7 +81,7 @@ class DeliveryWalkerTest
         {
             final IllegalStateException thrown =
                 assertThrows(IllegalStateException.class, () -> poll(this::recordAndThrow, 10));
-            assertEquals("on purpose", thrown.getMessage());
+            assertEquals("Injected failure", thrown.getMessage());
             assertEquals(i, received.size());
         }
 
@@ -158,7 +158,7 @@ class DeliveryWalkerTest
             () -> walker.poll(
                 (payload, at, length, header) ->
                 {
-                    throw new IllegalStateException("on purpose");
+                    throw new IllegalStateException("Injected failure");
                 },
                 10));
         assertEquals(1, walker.poll(refusing(""), 10));
@@ -201,11 +201,12 @@ class DeliveryWalkerTest
         part(5, 7, 300, text);
         run(10, 0, "next");
 
-        assertEquals(0, walker.poll((payload, at, length, header) -> Action.ABORT, 100), "refused");
+        assertEquals(
+            0, walker.poll((payload, at, length, header) -> Action.ABORT, 100), "An aborted message must not count");
         assertThrows(ArithmeticException.class, () -> poll((payload, at, length, header) ->
         {
             record(payload, at, length, header);
-            throw new ArithmeticException("taken all the same");
+            throw new ArithmeticException("Injected failure");
         }, 100));
         assertEquals(1, poll(this::record, 100));
         assertEquals(List.of("7/6/0/short", "7/9/0/" + text, "7/10/0/next"), received);
@@ -255,7 +256,7 @@ class DeliveryWalkerTest
         assertTrue(ring.write(DeliveryDescriptor.BATCH_TYPE_ID, scratch, 0, at));
     }
 
-    /** A part of a message that is cut at 300 and 600. */
+    /** Writes one fragment of a message that is split at byte offsets 300 and 600. */
     private void part(final long first, final long sequence, final int offset, final String message)
     {
         final String bytes = message.substring(offset, offset < 600 ? offset + 300 : message.length());
@@ -304,6 +305,6 @@ class DeliveryWalkerTest
         final DirectBuffer payload, final int offset, final int length, final MessageHeader header)
     {
         record(payload, offset, length, header);
-        throw new IllegalStateException("on purpose");
+        throw new IllegalStateException("Injected failure");
     }
 }

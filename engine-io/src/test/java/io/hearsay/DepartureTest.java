@@ -22,8 +22,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Messages that are accepted right before an engine closes arrive, over real sockets, with any runner and any order of
- * closes. The timeouts are an hour, so nothing here ends by one.
+ * Verifies over real sockets that messages accepted just before a shutdown are delivered, for each way of closing an
+ * engine. The timeouts are set to one hour so that a shutdown cannot finish by timing out.
  */
 @Timeout(60)
 class DepartureTest
@@ -37,9 +37,6 @@ class DepartureTest
     private final List<Throwable> errors = new CopyOnWriteArrayList<>();
     private final List<GossipEngine> engines = new ArrayList<>();
 
-    /**
-     * How an engine is closed.
-     */
     enum Way
     {
         CLIENT_FIRST, ENGINE_ALONE, RUNNER, INTERRUPTED_RUNNER
@@ -68,7 +65,7 @@ class DepartureTest
 
                 assertTrue(a.isClosed());
                 assertEquals(0, a.counter("close-abandoned"));
-                Await.until(() -> b.counter("peers-live") == 1, "the news that it left");
+                Await.until(() -> b.counter("peers-live") == 1, "the peer to detect the departure");
                 awaitMessages(atB, count);
                 awaitMessages(atC, count);
             }
@@ -94,7 +91,7 @@ class DepartureTest
         final UnsafeBuffer message = new UnsafeBuffer(new byte[32]);
         for (int i = 0; i < count; i++)
         {
-            Await.until(() -> client.offer(message, 0, message.capacity()) > 0, "room");
+            Await.until(() -> client.offer(message, 0, message.capacity()) > 0, "free capacity");
         }
 
         if (way == Way.CLIENT_FIRST)

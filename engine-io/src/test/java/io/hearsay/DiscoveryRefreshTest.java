@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The discovery's thread, when the engine ends first and when the discovery fails.
+ * Tests how the discovery thread handles lookup failures and the shutdown of the engine.
  */
 @Timeout(60)
 class DiscoveryRefreshTest
@@ -63,50 +63,50 @@ class DiscoveryRefreshTest
         assertThrows(IllegalStateException.class, engine::discover);
         assertEquals(1, engine.counter("discovery-failures"));
 
-        // whoever runs the agent closes it, and with it all memory; the engine is closed later
+        // Closing the invoker unmaps the counters before GossipEngine.close() is called.
         invoker.close();
         assertTrue(engine.isClosed());
         for (int i = 0; i < 1_000; i++)
         {
             assertThrows(IllegalStateException.class, engine::discover);
         }
-        assertEquals(1, engine.counter("discovery-failures"), "the last value stands");
+        assertEquals(1, engine.counter("discovery-failures"), "The counter must keep its final value");
     }
 
     @Test
     void shouldEndWithTheAgent()
     {
         launch();
-        Await.until(() -> asking.get() != null, "the discovery's thread");
+        Await.until(() -> asking.get() != null, "the discovery thread to start");
         failure.set(new IllegalStateException("failures are counted"));
         Await.until(() -> !errors.isEmpty(), "a failure");
         invoker.close();
-        Await.until(() -> !asking.get().isAlive(), "the end of the discovery's thread");
+        Await.until(() -> !asking.get().isAlive(), "the discovery thread to terminate");
     }
 
     @Test
     void shouldAskAgainWhateverWasThrown()
     {
         launch();
-        final Error error = new NoClassDefFoundError("a library that is not there");
+        final Error error = new NoClassDefFoundError("missing/Library");
         failure.set(error);
         Await.until(() -> errors.contains(error), "the error");
-        Await.until(() -> engine.counter("discovery-failures") > 0, "it to be counted");
+        Await.until(() -> engine.counter("discovery-failures") > 0, "the failure to be counted");
         failure.set(null);
         final int count = askedCount.get();
-        Await.until(() -> askedCount.get() > count + 1, "another question");
+        Await.until(() -> askedCount.get() > count + 1, "another lookup");
     }
 
     @Test
     void shouldEndWhenTheAnswerWillNotChangeAnyMore()
     {
         launch();
-        Await.until(() -> asking.get() != null, "the discovery's thread");
+        Await.until(() -> asking.get() != null, "the discovery thread to start");
         intervalNs = 0;
-        Await.until(() -> !asking.get().isAlive(), "the end of the discovery's thread");
+        Await.until(() -> !asking.get().isAlive(), "the discovery thread to terminate");
     }
 
-    /** Fails on request, and records the calling threads. */
+    /** A discovery source that throws an injected failure and records the calling thread. */
     private final class Misbehaving implements Discovery
     {
         @Override

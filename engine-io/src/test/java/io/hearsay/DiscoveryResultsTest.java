@@ -186,7 +186,7 @@ class DiscoveryResultsTest
         services.removeIf(service -> service.getAsInt() == Host.ENDED);
     }
 
-    /** Fails until it has addresses, and whenever it is called from another thread. */
+    /** An address source that fails if no addresses are set or if it is called outside the test thread. */
     private static final class Source implements AddressSource
     {
         private final Thread testThread = Thread.currentThread();

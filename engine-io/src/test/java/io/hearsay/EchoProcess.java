@@ -7,7 +7,7 @@ import io.hearsay.internal.core.testing.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Main class of a process that attaches to an engine, answers one message in capitals, and detaches.
+ * A child process that attaches to an engine, republishes one message in uppercase and detaches.
  */
 public final class EchoProcess
 {
@@ -16,9 +16,9 @@ public final class EchoProcess
     }
 
     /**
-     * Run.
+     * Echoes one message and exits.
      *
-     * @param args the engine's directory.
+     * @param args the engine directory.
      */
     public static void main(final String[] args)
     {

@@ -52,10 +52,10 @@ class EngineContextTest
     @Test
     void shouldRefuseToBeWithoutKeyUnlessToldSo()
     {
-        assertRefused(context(Map.of()), "no key", "--key-file", "--insecure", "hearsay.keyFile");
+        assertRefused(context(Map.of()), "No cluster key", "--key-file", "--insecure", "hearsay.keyFile");
         assertNotNull(context(Map.of()).insecure().conclude());
         assertNotNull(context(Map.of("hearsay.insecure", "true")).conclude());
-        assertRefused(context(Map.of("hearsay.insecure", "maybe")), "hearsay.insecure=maybe", "true nor false");
+        assertRefused(context(Map.of("hearsay.insecure", "maybe")), "hearsay.insecure=maybe", "true or false");
     }
 
     @Test
@@ -148,7 +148,7 @@ class EngineContextTest
             }
         }
         assertRefused(
-            context(Map.of("hearsay.keyFile", "1,2,3,4,5,6,7,8,9")), "hearsay.keyFile", "9 files", "1 … 8");
+            context(Map.of("hearsay.keyFile", "1,2,3,4,5,6,7,8,9")), "hearsay.keyFile", "9 files", "at most 8");
     }
 
     @Test
@@ -172,7 +172,7 @@ class EngineContextTest
             "hearsay.acceptedAlgorithms=NONE", "clear text", "AES-256-OCB");
         assertRefused(
             context(Map.of()).insecure().option("hearsay.acceptedAlgorithms", "AES-256-OCB"),
-            "hearsay.acceptedAlgorithms=AES-256-OCB", "are none");
+            "hearsay.acceptedAlgorithms=AES-256-OCB", "Allowed values: none");
     }
 
     @Test

@@ -199,7 +199,8 @@ class EngineControlTest
             final int before = cycles[0];
             final List<KeyStatus> entries = control.addPassphrase(file);
 
-            // One cycle takes the command and one hands the key over, if it were not for the time between them.
+            // A blocking key derivation would take only two duty cycles, so more cycles show that the engine kept
+            // running.
             assertTrue(cycles[0] - before > 10, (cycles[0] - before) + " cycles");
             assertEquals(2, entries.size());
             assertEquals(ids(connect(other).keys()).get(0), entries.get(1).keyId());
@@ -368,7 +369,7 @@ class EngineControlTest
         }
     }
 
-    /** Performs one action per cycle. */
+    /** An agent that runs the given action in each duty cycle. */
     private record StepAgent(Runnable step) implements Agent
     {
         @Override
@@ -385,7 +386,7 @@ class EngineControlTest
         }
     }
 
-    /** Counts the cycles of another agent. */
+    /** An agent wrapper that counts duty cycles. */
     private record CountingAgent(Agent agent, int[] cycles) implements Agent
     {
         @Override

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The process of an engine is killed under full load, and another one takes its place.
+ * Kills and restarts an engine process under load, and verifies that its clients reattach.
  */
 @Timeout(120)
 class EngineDeathTest
@@ -49,9 +49,9 @@ class EngineDeathTest
     void stop()
     {
         TestEngines.closeAll(closeables);
-        // the directory of the engine that was killed is taken over once more, and then it is gone
+        // Start and close one more engine to clean up the directory of the killed engine.
         engine("engine").close();
-        // each time that the only other engine is killed, the peer says once that nobody confirms what it publishes
+        // The surviving node is expected to report unconfirmed messages whenever its only peer is killed.
         assertEquals(List.of(), errors.stream()
             .filter((error) -> !String.valueOf(error.getMessage()).startsWith("no other node confirmed")).toList());
         TestEngines.assertNoLeaks(parent);
@@ -143,8 +143,8 @@ class EngineDeathTest
             engine[0] = startEngine();
             final long next = nodeId(engine[0]);
             assertNotEquals(nodeId[0], next);
-            await(() -> offering.isConnected() && offering.nodeId() == next, "the offering client to come back");
-            await(() -> polling.isConnected() && polling.nodeId() == next, "the polling client to come back");
+            await(() -> offering.isConnected() && offering.nodeId() == next, "the offering client to reattach");
+            await(() -> polling.isConnected() && polling.nodeId() == next, "the polling client to reattach");
             nodeId[0] = next;
         });
 
@@ -152,7 +152,7 @@ class EngineDeathTest
         assertFalse(staying.isConnected());
         assertEquals(GossipClient.NOT_CONNECTED, staying.offer(message, 0, 1));
         assertEquals(List.of(), twice);
-        // while the other engine is there to confirm what the peer published
+        // Close the peer while the other engine can still acknowledge its messages.
         peer.close();
     }
 
@@ -168,7 +168,7 @@ class EngineDeathTest
         awaitTraffic(nodeId, 1 << random.nextInt(13));
         engine.kill();
         await(() -> offering.offer(message, 0, 64) == GossipClient.NOT_CONNECTED, "NOT_CONNECTED");
-        await(() -> !polling.isConnected() && !staying.isConnected(), "all to know it");
+        await(() -> !polling.isConnected() && !staying.isConnected(), "all clients to detect the crash");
         assertFalse(offering.isClosed() || polling.isClosed() || staying.isClosed());
         assertEquals(List.of(), twice);
     }

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import io.hearsay.internal.core.config.EngineOption;
 
 /**
- * Main class of a process that runs an engine until it is killed, or until its standard input ends.
+ * A child process that runs an engine until it is killed or its standard input is closed.
  */
 public final class EngineProcess
 {
@@ -14,9 +14,9 @@ public final class EngineProcess
     }
 
     /**
-     * Run.
+     * Launches the engine and prints its node ID.
      *
-     * @param args directory, liveness timeout of clients in ns, addresses of peers.
+     * @param args the engine directory, the client liveness timeout in nanoseconds, and the peer addresses.
      */
     public static void main(final String[] args)
     {

@@ -48,7 +48,7 @@ class EngineThreadTest
     void shouldEndInGoodOrderAfterAnError()
     {
         final EngineThread runner = run(new FaultyIdleStrategy(new StackOverflowError(), Integer.MAX_VALUE));
-        Await.until(() -> !thread.get().isAlive(), "the end of the thread");
+        Await.until(() -> !thread.get().isAlive(), "the engine thread to terminate");
         assertEquals(1, engine.errors.size());
         assertEquals(1, engine.closeCount);
         assertFalse(Files.exists(directory));
@@ -61,7 +61,7 @@ class EngineThreadTest
     {
         final EngineThread runner = run(new YieldingIdleStrategy());
         thread.get().interrupt();
-        Await.until(() -> !thread.get().isAlive(), "the end of the thread");
+        Await.until(() -> !thread.get().isAlive(), "the engine thread to terminate");
         assertEquals(1, engine.closeCount);
         assertFalse(Files.exists(directory));
         runner.close();

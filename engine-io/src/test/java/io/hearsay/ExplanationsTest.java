@@ -11,7 +11,7 @@ import io.hearsay.internal.core.spi.ClientPort;
 import org.junit.jupiter.api.Test;
 
 /**
- * Each code that an application may get has a name of its own.
+ * Verifies that every close reason, gap cause and offer result code maps to a distinct enum constant.
  */
 class ExplanationsTest
 {

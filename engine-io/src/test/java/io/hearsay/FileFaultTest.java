@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * File systems without room, in processes of their own.
+ * Tests startup in child processes that have a file size limit or no temporary directory.
  */
 @Timeout(60)
 class FileFaultTest
@@ -65,7 +65,7 @@ class FileFaultTest
             final String line = engine.line();
             assertTrue(line.startsWith("failed ") && line.contains("are free there: File too large"), line);
             assertEquals(1, engine.exitCode());
-            assertFalse(Files.exists(parent.resolve("engine")), "files are left behind");
+            assertFalse(Files.exists(parent.resolve("engine")), "The engine directory was not deleted");
         }
     }
 

@@ -6,7 +6,7 @@ import java.util.List;
 import io.hearsay.internal.status.EngineStatus;
 
 /**
- * Prints the errors of a JVM without the required flags, at each entrance of the API.
+ * Calls each API entry point in a JVM without the required flags, and prints the resulting errors.
  */
 final class FlaglessProcess
 {
@@ -33,7 +33,7 @@ final class FlaglessProcess
             try
             {
                 door.open();
-                System.out.println("nothing is missing");
+                System.out.println("No exception was thrown");
             }
             catch (final Throwable ex)
             {

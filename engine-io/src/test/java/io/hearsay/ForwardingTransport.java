@@ -5,7 +5,7 @@ import io.hearsay.internal.core.spi.PacketTransport;
 import org.agrona.DirectBuffer;
 
 /**
- * Calls a test whenever the agent polls.
+ * A transport wrapper that runs a test hook whenever the engine polls for packets.
  */
 abstract class ForwardingTransport implements PacketTransport
 {

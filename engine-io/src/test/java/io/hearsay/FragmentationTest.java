@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Messages of up to 16 MiB, over sockets and through the journal. */
+/**
+ * Tests fragmented messages of up to 16 MiB over sockets and in journal replays.
+ */
 @Timeout(120)
 class FragmentationTest
 {
@@ -64,7 +66,7 @@ class FragmentationTest
         assertEquals(position, from.confirmedPosition());
     }
 
-    /** Also while the client changes from the journal to the engine in the middle of a message. */
+    /** Covers the switch from journal replay to live delivery in the middle of a fragmented message. */
     @Test
     void shouldReplayLongMessages()
     {
@@ -96,7 +98,7 @@ class FragmentationTest
             offer(publisher, MIB / 2, publisher);
         }
         Await.until(
-            () -> engine.counter("journal-appended") >= 10 * MIB / 2 / 640, "all is journaled");
+            () -> engine.counter("journal-appended") >= 10 * MIB / 2 / 640, "all messages to be journaled");
 
         long position = 0;
         for (int i = 0; i < 100 && received.size() < 10; i++)
@@ -106,7 +108,7 @@ class FragmentationTest
             {
                 for (int polls = 0; polls < 10 + i && client.poll(this::onMessage, 1) == 0; polls++)
                 {
-                    // a few records at a time
+                    // Each poll reads only a few journal records, so the client can stop in the middle of a message.
                 }
                 position = client.replayedPosition();
             }
@@ -144,7 +146,7 @@ class FragmentationTest
             poll(polled);
             position = client.offer(buffer, 0, length);
             return position > 0;
-        }, "room for " + length + " bytes");
+        }, "capacity for " + length + " bytes");
         offered.add(checksum(buffer, 0, length));
     }
 

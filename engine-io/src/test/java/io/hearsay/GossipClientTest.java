@@ -62,7 +62,7 @@ class GossipClientTest
     void stop()
     {
         invoker.close();
-        assertFalse(Files.exists(directory), "files are left behind");
+        assertFalse(Files.exists(directory), "The engine directory was not deleted");
         assertEquals(List.of(), engine.errors);
     }
 
@@ -298,7 +298,7 @@ class GossipClientTest
 
             engine.file.activityMs(1);
             client.attachment.maintain(0);
-            assertTrue(client.isConnected(), "it moves again");
+            assertTrue(client.isConnected(), "The client must recover when the engine's heartbeat resumes");
             final IllegalStateException refusal =
                 assertThrows(IllegalStateException.class, () -> GossipClient.connect(directory));
             assertTrue(refusal.getMessage().contains("is no longer running"), refusal.getMessage());
@@ -309,7 +309,7 @@ class GossipClientTest
     {
         for (long nowNs = 0; client.isConnected(); nowNs += TIMEOUT_NS / 10)
         {
-            assertTrue(nowNs <= 2 * TIMEOUT_NS, "it lives for ever");
+            assertTrue(nowNs <= 2 * TIMEOUT_NS, "The client did not detect the dead engine");
             client.attachment.maintain(nowNs);
         }
     }
@@ -410,7 +410,7 @@ class GossipClientTest
         {
             final String message =
                 assertThrows(IllegalArgumentException.class, () -> connect(context)).getMessage();
-            assertTrue(message.endsWith(" does not go together with publishOnly, which receives nothing"), message);
+            assertTrue(message.endsWith(" cannot be combined with publishOnly, which disables delivery."), message);
         }
     }
 
@@ -443,7 +443,7 @@ class GossipClientTest
         final IllegalStateException noAnswer = assertThrows(
             IllegalStateException.class,
             () -> GossipClient.connect(directory, new ClientContext().connectTimeoutNs(1)));
-        assertTrue(noAnswer.getMessage().contains("did not answer"), noAnswer.getMessage());
+        assertTrue(noAnswer.getMessage().contains("did not respond"), noAnswer.getMessage());
 
         engine.maxClients = 0;
         final IllegalStateException tooMany =
@@ -491,7 +491,8 @@ class GossipClientTest
         final MessageHandler handler = (payload, at, length, header) -> {};
         try (GossipClient client = connect(new ClientContext()))
         {
-            // what the JVM allocates while it compiles ends after some batches; what this code allocates does not
+            // JIT compilation can allocate in early batches, whereas an allocation in the client would affect every
+            // batch.
             long allocated = Long.MAX_VALUE;
             for (int batch = 0; batch < 20 && allocated != 0; batch++)
             {

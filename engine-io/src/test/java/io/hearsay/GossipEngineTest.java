@@ -73,7 +73,7 @@ class GossipEngineTest
                 step.run();
                 return condition.getAsBoolean();
             },
-            "what this test expects");
+            "the test condition");
     }
 
     private int poll(final GossipClient client)
@@ -131,7 +131,7 @@ class GossipEngineTest
                 await(() -> received.size() == 6, () -> List.of(sender, late, unordered).forEach(client -> client.poll(
                     (payload, at, length, header) -> received.add(
                         payload.getStringWithoutLengthAscii(at, length) + header.hops() +
-                            (header.isLocal() ? " own" : "") + (header.isHistory() ? " history" : "") +
+                            (header.isLocal() ? " local" : "") + (header.isHistory() ? " history" : "") +
                             (header.origin() == here.nodeId() ? " from here" : "")),
                     64)));
             }
@@ -139,8 +139,8 @@ class GossipEngineTest
 
         assertEquals(
             List.of(
-                "new0 own from here", "new1 from here", "new1 from here",
-                "old0 own from here", "old1 history from here", "old1 history from here"),
+                "new0 local from here", "new1 from here", "new1 from here",
+                "old0 local from here", "old1 history from here", "old1 history from here"),
             received.stream().sorted().toList());
     }
 
@@ -158,7 +158,7 @@ class GossipEngineTest
             clients.add(GossipClient.connect(launch(context).directory()));
         }
 
-        offer(clients.get(0), "for prod alone");
+        offer(clients.get(0), "only for prod");
         await(
             () -> engines.stream().allMatch(
                 (engine) -> engine.counter("rejected-unknown-key") > 0),
@@ -284,7 +284,8 @@ class GossipEngineTest
 
             a.close();
             assertFalse(a.isClosed());
-            await(a::isClosed, invoker::invoke); // b is told that it leaves
+            // Engine a needs further duty cycles to notify engine b of its departure.
+            await(a::isClosed, invoker::invoke);
             invoker.invoke();
             assertFalse(b.isClosed());
             assertTrue(invoker.isRunning());
@@ -407,7 +408,7 @@ class GossipEngineTest
         final ClientContext context = new ClientContext().engineInvoker(closer);
         final IllegalStateException ex = assertThrows(
             IllegalStateException.class, () -> GossipClient.connect(engine.directory(), context));
-        assertTrue(ex.getMessage().endsWith(": it is closing"), ex.getMessage());
+        assertTrue(ex.getMessage().endsWith(": the engine is closing"), ex.getMessage());
     }
 
     @Test
@@ -455,7 +456,7 @@ class GossipEngineTest
             {
                 if (calls[0]++ == 2)
                 {
-                    throw new IllegalStateException("no answer");
+                    throw new IllegalStateException("Lookup failed");
                 }
                 return List.of();
             }
@@ -468,7 +469,7 @@ class GossipEngineTest
         })));
 
         await(() -> !errors.isEmpty(), () -> {});
-        assertEquals("no answer", errors.get(0).getMessage());
+        assertEquals("Lookup failed", errors.get(0).getMessage());
         engines.forEach(GossipEngine::close);
         await(
             () -> !TestEngines.hasThreads(),

@@ -25,7 +25,7 @@ abstract class HearsayFixture
 {
     static final Duration LONG = Duration.ofSeconds(30);
 
-    /** Exceeds the test timeout, so a request with this timeout must end for another reason. */
+    /** This duration exceeds the test timeout, so a request that uses it cannot complete by timing out. */
     static final Duration NEVER = Duration.ofDays(1);
 
     @TempDir
@@ -66,7 +66,7 @@ abstract class HearsayFixture
         return node;
     }
 
-    /** Makes the engine thread block from {@link #isFrozen} until the release. */
+    /** Makes the engine thread block once {@link #isFrozen} is set, until the {@link #release} latch opens. */
     GossipEngine.Context freezable(final GossipEngine.Context context)
     {
         return onEngineCycle(context, () ->
@@ -101,7 +101,7 @@ abstract class HearsayFixture
         return context.option("hearsay.deliveryRingLength", "64k");
     }
 
-    /** Blocks until the release or an interrupt. */
+    /** Blocks until the {@link #release} latch opens or the thread is interrupted. */
     String block()
     {
         blocked.incrementAndGet();

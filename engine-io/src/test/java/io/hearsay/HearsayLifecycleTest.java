@@ -25,7 +25,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Startup, gaps, reattachment, health and shutdown of a {@link Hearsay} node. */
+/**
+ * Tests the startup, gap reporting, reattachment, health and shutdown of a {@link Hearsay} node.
+ */
 class HearsayLifecycleTest extends HearsayFixture
 {
     @Test
@@ -93,7 +95,7 @@ class HearsayLifecycleTest extends HearsayFixture
         assertEquals("gap", events.take());
         do
         {
-            a.publish("invalidate", "later"); // may fall into another gap while the log is full
+            a.publish("invalidate", "later"); // Retry, because this message can also be lost while the log is full.
         }
         while (!"later".equals(events.take()));
         awaitError("Delivery gap");
@@ -117,7 +119,8 @@ class HearsayLifecycleTest extends HearsayFixture
         events.clear();
         final CompletionStage<String> request = b.request("a", "limit", "", NEVER);
 
-        synchronized (b.engine().counters) // suspends the conductor at its next health update
+        // Holding this lock blocks the node's polling thread at its next health update, which stops its heartbeats.
+        synchronized (b.engine().counters)
         {
             Await.until(() -> b.engine().counter("client-timeouts") == 1, "the disconnection");
             awaitProblem(b, "HEARTBEAT_TIMEOUT");

@@ -79,7 +79,7 @@ class HearsayTest
         assertThrows(IllegalArgumentException.class, () -> b.request("c", "square", "7", LONG));
         assertThrows(
             CompletionException.class,
-            () -> b.request("a", "nobody answers", "7", Duration.ofMillis(50)).toCompletableFuture().join());
+            () -> b.request("a", "no-responder", "7", Duration.ofMillis(50)).toCompletableFuture().join());
     }
 
     @Test
@@ -131,8 +131,9 @@ class HearsayTest
     @Test
     void shouldRefuseATopicWithTheNumberOfAnother()
     {
-        a.publish("plumless", "1").toCompletableFuture().join(); // these two have the same CRC-32
-        Await.until(() -> b.table("topics").get("1306201125") != null, "the name is known everywhere");
+        // The strings "plumless" and "buckeroo" have the same CRC-32.
+        a.publish("plumless", "1").toCompletableFuture().join();
+        Await.until(() -> b.table("topics").get("1306201125") != null, "the topic name to be replicated");
 
         assertTrue(assertThrows(IllegalArgumentException.class, () -> b.publish("buckeroo", "1"))
             .getMessage().contains("plumless"));

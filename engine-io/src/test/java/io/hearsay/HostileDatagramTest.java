@@ -30,8 +30,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Attacks on a real node over a real socket: each datagram increments the counter of its cause only, and gets no
- * answer.
+ * Sends invalid datagrams to a node over a real socket. Each datagram must increment exactly one rejection counter and
+ * must not trigger a response.
  */
 @Timeout(120)
 class HostileDatagramTest
@@ -148,7 +148,7 @@ class HostileDatagramTest
         assertNoAnswer();
     }
 
-    /** Send one datagram, and run the victim until it is counted. */
+    /** Sends one datagram, and runs the target engine until it has counted the datagram. */
     private void send(final byte[] datagram) throws IOException
     {
         final long before = seen();
@@ -175,7 +175,7 @@ class HostileDatagramTest
         {
             victimAgent.invoke();
         }
-        assertNull(attacker.receive(ByteBuffer.allocate(9_000)), "the victim answered");
+        assertNull(attacker.receive(ByteBuffer.allocate(9_000)), "The node responded to an invalid datagram");
         assertEquals(0, victim.counter("messages-by-push"));
     }
 
@@ -195,7 +195,7 @@ class HostileDatagramTest
                     throw new UncheckedIOException(ex);
                 }
             },
-            "the genuine datagram is answered");
+            "a response to the valid datagram");
         while (attacker.receive(answer.clear()) != null)
         {
             victimAgent.invoke();
@@ -228,7 +228,7 @@ class HostileDatagramTest
         return refusals;
     }
 
-    /** A genuine datagram of another node: its probe of an address that discovery names. */
+    /** Starts another node and captures a valid probe datagram from it. */
     private byte[] capture(final String key, final Algorithm algorithm) throws IOException
     {
         final DatagramChannel tap = DatagramChannel.open().bind(new InetSocketAddress("127.0.0.1", 0));
@@ -236,7 +236,7 @@ class HostileDatagramTest
         open.add(tap);
         final String tapAddress = "127.0.0.1:" + ((InetSocketAddress)tap.getLocalAddress()).getPort();
         final GossipEngine speaker =
-            launch("speaker-" + open.size(), algorithm == Algorithm.NONE ? null : key, new String[]{tapAddress});
+            launch("sender-" + open.size(), algorithm == Algorithm.NONE ? null : key, new String[]{tapAddress});
         final AgentInvoker invoker = invoker(speaker);
         final ByteBuffer packet = ByteBuffer.allocate(9_000);
         Await.until(
@@ -252,7 +252,7 @@ class HostileDatagramTest
                     throw new UncheckedIOException(ex);
                 }
             },
-            "the speaker sends a probe");
+            "a probe from the sender");
         packet.flip();
         assertTrue(packet.remaining() >= HEADER_END);
         final byte[] datagram = new byte[packet.remaining()];

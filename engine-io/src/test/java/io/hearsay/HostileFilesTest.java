@@ -31,7 +31,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Client files with arbitrary contents, against a whole engine that serves another client meanwhile.
+ * Verifies that an engine keeps serving a valid client while other clients' shared-memory files are corrupted.
  */
 @Timeout(60)
 class HostileFilesTest
@@ -109,11 +109,11 @@ class HostileFilesTest
                 step();
                 return received >= target[0];
             },
-            "messages after the nonsense");
+            "messages after the corruption");
         assertEquals(1, engine.counter("clients"));
         final long refused = engine.counter("clients-rejected");
         final long corrupt = engine.counter("clients-corrupt");
-        assertTrue(refused > 10 && corrupt > 10, refused + " refused, " + corrupt + " corrupt");
+        assertTrue(refused > 10 && corrupt > 10, refused + " rejected, " + corrupt + " corrupt");
         assertTrue(client.isConnected());
         for (final Throwable error : errors)
         {
@@ -147,11 +147,11 @@ class HostileFilesTest
                 () ->
                 {
                     step();
-                    // whoever scribbles over what is read next might make the engine wait for a claim that never ends
+                    // Keep corrupting the file, because random bytes can resemble an open claim that delays the detach.
                     scribble(id, random, false);
                     return engine.counter("clients") == 1;
                 },
-                "client " + id + " to be let go of");
+                "client " + id + " to be removed");
             file.delete();
         }
         catch (final IOException ex)

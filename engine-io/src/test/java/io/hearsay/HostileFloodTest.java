@@ -31,7 +31,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Two real nodes on real sockets, and an attacker with a socket and a recording, but without the key.
+ * Tests two nodes on real sockets against an attacker that has captured a datagram but does not have the key.
  */
 @Timeout(120)
 class HostileFloodTest
@@ -72,7 +72,7 @@ class HostileFloodTest
         final byte[] recorded = record();
         final GossipClient from = connect(b, 1);
         final GossipClient to = connect(a, 0);
-        Await.until(() -> work() && a.counter("peers-live") == 1, "the nodes meet");
+        Await.until(() -> work() && a.counter("peers-live") == 1, "the nodes to connect");
 
         final UnsafeBuffer payload = new UnsafeBuffer("genuine".getBytes(UTF_8));
         final MutableInteger received = new MutableInteger();
@@ -84,7 +84,7 @@ class HostileFloodTest
             }
             if (round % (ROUNDS / MESSAGES) == 0)
             {
-                Await.until(() -> work() && from.offer(payload, 0, payload.capacity()) > 0, "the offer is taken");
+                Await.until(() -> work() && from.offer(payload, 0, payload.capacity()) > 0, "the offer to be accepted");
             }
             work();
             received.value += to.poll((buffer, at, length, header) -> {}, 100);
@@ -101,13 +101,13 @@ class HostileFloodTest
         assertTrue(a.counter("rejected-derivations") > 0);
         assertEquals(1, a.counter("peers-live"));
         assertEquals(MESSAGES, a.counter("messages-delivered"));
-        assertNull(attacker.receive(ByteBuffer.allocate(9_000)), "a forgery was answered");
+        assertNull(attacker.receive(ByteBuffer.allocate(9_000)), "The node responded to a forged datagram");
         assertEquals(List.of(), errors);
     }
 
     /**
-     * A new genuine datagram from an address that is not its sender's is accepted, since identity comes from the
-     * header. But no more bytes go to that address than came from there.
+     * Verifies the anti-amplification limit. A valid datagram is accepted from any source address, because its header
+     * identifies the sender. The node must not send more bytes to that address than it has received from it.
      */
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
@@ -116,7 +116,7 @@ class HostileFloodTest
         final GossipEngine a = launch("a", algorithm);
         launch("b", algorithm, address(tap));
         final byte[] recorded = record();
-        agents.remove(1); // the sender of the recording itself is silent
+        agents.remove(1); // Stop running the node whose datagram was captured.
 
         for (int i = 0; i < 5; i++)
         {

@@ -27,7 +27,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * The process of a journal is killed while it appends, finds a full disk, or meets another journal.
+ * Tests a journal in a child process that is killed while appending, runs out of disk space, or competes with another
+ * process for the journal directory.
  */
 @Timeout(180)
 class JournalDeathTest
@@ -135,7 +136,7 @@ class JournalDeathTest
                 }
             });
         }
-        // many of segments ago
+        // Retention must have deleted many segments by now.
         assertTrue(removed[0] > 10_000, () -> "stored from " + removed[0]);
         final JournalInspector inspector = new JournalInspector(journal(), errors::add);
         inspector.verify();
@@ -163,7 +164,10 @@ class JournalDeathTest
         }
     }
 
-    /** Only the record that was being written at the kill may also be there. */
+    /**
+     * Recovers the journal and appends one record. The journal must contain all accepted records, and may also contain
+     * the record that was being written when the process was killed.
+     */
     private long recoverAndAppend(final long accepted, final long position)
     {
         try (Journal journal = Journal.open(JournalProcess.context(journal()).errorHandler(errors::add)))
@@ -180,7 +184,7 @@ class JournalDeathTest
             assertEquals(1, journal.storedFrom(JournalProcess.ORIGIN));
             final long sequence = last[0] + 1;
             Await.until(
-                () -> journal.append(run, 0, JournalProcess.putRun(run, sequence), true, 0) > 0, "room");
+                () -> journal.append(run, 0, JournalProcess.putRun(run, sequence), true, 0) > 0, "free capacity");
             return sequence + 1;
         }
         catch (final IOException ex)
@@ -189,7 +193,7 @@ class JournalDeathTest
         }
     }
 
-    /** From a sequence on, every message is there once and intact. */
+    /** Verifies that the messages from a sequence number onward are contiguous and intact. Returns the next number. */
     private long read(final JournalReader reader, final long first)
     {
         final long[] next = {first};
@@ -228,7 +232,7 @@ class JournalDeathTest
         {
             while (reader.poll(handler, 1_000) > 0)
             {
-                // to the end
+                // Read to the end of the journal.
             }
         }
         catch (final IOException ex)
@@ -247,7 +251,7 @@ class JournalDeathTest
         try (JournalReader reader = reader())
         {
             final long[] next = {1};
-            Await.until(() -> (next[0] = read(reader, next[0])) > 20_000, "all of it");
+            Await.until(() -> (next[0] = read(reader, next[0])) > 20_000, "all records to be read");
         }
         assertEquals("done", child.line());
         assertEquals(0, child.exitCode());
@@ -290,7 +294,7 @@ class JournalDeathTest
     @Test
     void shouldSayThatTheDiskIsFullAndGoOnWithWhatThereIs()
     {
-        // a real limit of the operating system: no file gets longer than half a segment
+        // Simulate a full disk by limiting the file size to half a segment.
         final List<String> command = new ArrayList<>(List.of(
             "bash", "-c", "ulimit -f 512; exec \"$@\"", "bash"));
         command.addAll(JournalProcess.command(

@@ -12,7 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * An engine without a journal loads none of its classes, and needs none of its flags.
+ * Verifies that the Chronicle library and its JVM flags are required only when a journal is enabled.
  */
 @Timeout(60)
 class JournalLoadingTest

@@ -12,9 +12,8 @@ import io.hearsay.internal.journal.SyncPolicy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Main class of a process that appends to a journal until it is killed, and writes its progress to a ledger. Arguments:
- * directory, ledger, first sequence, last sequence, optionally the retained length. Each message's length and bytes
- * follow from its sequence.
+ * A child process that appends to a journal and records its progress in a ledger file. Each message's length and
+ * contents are derived from its sequence number.
  */
 public final class JournalProcess
 {
@@ -50,9 +49,10 @@ public final class JournalProcess
     }
 
     /**
-     * Run.
+     * Appends messages until the last sequence number is reached or the process is killed.
      *
-     * @param args see above.
+     * @param args the journal directory, the ledger file, the first and last sequence numbers, and optionally the
+     *     retained length in bytes.
      */
     public static void main(final String[] args)
     {

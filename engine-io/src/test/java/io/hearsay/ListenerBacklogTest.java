@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Behavior of blocked listeners whose backlog is full. The watchdog runs in virtual time. */
+/**
+ * Tests blocked listeners whose backlog is full. Stall detection runs in virtual time.
+ */
 class ListenerBacklogTest extends HearsayFixture
 {
     private final Workers workers = new Workers(Host.REAL);

@@ -24,7 +24,7 @@ public final class ManualHost implements Host
         this.keyFile = keyFile;
     }
 
-    /** Returns the result of a factory, whose engines and clients then run on this host. */
+    /** Calls a factory so that the engines and clients that it creates run on this host. */
     public <T> T create(final Supplier<T> factory)
     {
         CURRENT.set(this);
@@ -44,7 +44,7 @@ public final class ManualHost implements Host
         services.removeIf(service -> service.getAsInt() == ENDED);
     }
 
-    /** Advances both clocks. */
+    /** Advances the monotonic clock and the wall clock. */
     public void advance(final long durationNs)
     {
         nowNs += durationNs;

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
- * A peer that publishes under ever new node ids fills the journal's disk, but not the heap: with 64 MiB the journal
- * continues, and starts again.
+ * Verifies that a peer that keeps changing its node ID cannot exhaust the heap through the journal. The journal must
+ * keep appending and restart successfully with a 64 MiB heap.
  */
 @Timeout(120)
 class ManyOriginsTest
@@ -41,9 +41,9 @@ class ManyOriginsTest
     }
 
     /**
-     * One empty message under each of many origins.
+     * Appends one empty message for each of many publishers.
      *
-     * @param args directory of the journal, first origin.
+     * @param args the journal directory and the first publisher's node ID.
      */
     public static void main(final String[] args) throws Exception
     {
@@ -68,7 +68,7 @@ class ManyOriginsTest
             }
             while (journal.keeper().doWork() > 0)
             {
-                // until all is taken in
+                // Run journal maintenance until it has processed all appended records.
             }
             System.out.println("all appended, the last one is " +
                 (journal.storedFrom(first + ORIGINS - 1) == 1 ? "stored" : "lost"));

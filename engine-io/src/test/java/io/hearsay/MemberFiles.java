@@ -16,8 +16,8 @@ import io.hearsay.internal.crypto.identity.TrustFile;
 import io.hearsay.internal.crypto.identity.TrustList;
 
 /**
- * Identities for a cluster, and a copy of the signed list for each. Keys are the same in all processes, and secret to
- * nobody.
+ * Creates an identity file and a copy of the signed trust list for each test node. The keys are deterministic and
+ * therefore not secret.
  */
 public final class MemberFiles
 {
@@ -87,7 +87,7 @@ public final class MemberFiles
         return directory.resolve("trust-" + number);
     }
 
-    /** The operator removes a member by the file of one node. Returns the serial of the new list. */
+    /** Removes a member from one node's trust list file, and returns the serial number of the new list. */
     long remove(final int number, final int at) throws IOException
     {
         list = list.remove("node-" + number, operator);

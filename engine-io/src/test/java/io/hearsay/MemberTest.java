@@ -36,11 +36,11 @@ class MemberTest
         for (final String unknown : List.of("0000000000000005", "abc", "../x", ""))
         {
             assertEquals(
-                "no node is " + unknown + "; there is pricing-3, 0000000000000abc, at 10.0.0.5:7400",
+                "No member matches " + unknown + ". Candidates: pricing-3, 0000000000000abc, at 10.0.0.5:7400",
                 failure(unknown, members.subList(0, 2)));
         }
         assertEquals(
-            "several nodes are twin; there is twin, 0000000000000007, at 10.0.0.7:7400; " +
+            "Several members match twin. Candidates: twin, 0000000000000007, at 10.0.0.7:7400; " +
                 "twin, 0000000000000008, at 10.0.0.8:7400",
             failure("twin", members));
     }

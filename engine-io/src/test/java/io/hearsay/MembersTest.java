@@ -32,7 +32,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Who is there, as an engine and its clients see it, over real sockets.
+ * Tests the member lists and membership events of engines and clients over real sockets.
  */
 @Timeout(60)
 class MembersTest
@@ -70,7 +70,7 @@ class MembersTest
         return opened(GossipClient.connect(engine.directory(), context));
     }
 
-    /** An address with a socket that never answers. */
+    /** Returns the address of a bound socket that never responds. */
     private String silentAddress() throws IOException
     {
         final DatagramSocket socket = opened(new DatagramSocket(0, InetAddress.getLoopbackAddress()));
@@ -93,11 +93,11 @@ class MembersTest
         assertEquals(Member.State.ALIVE, find(a.members(), a.nodeId()).state());
         assertTrue(client.awaitMembers(2, EVER_NS));
         assertEquals(2, client.members().size());
-        assertFalse(a.awaitMembers(3, MS_NS), "there are two alone");
+        assertFalse(a.awaitMembers(3, MS_NS), "The cluster has only two members");
 
         b.close();
-        Await.until(() -> !a.awaitMembers(2, 0) && !client.awaitMembers(2, 0), "nobody else is left");
-        Await.until(() -> find(a.members(), b.nodeId()).state() == Member.State.LEFT, "it is shown as gone");
+        Await.until(() -> !a.awaitMembers(2, 0) && !client.awaitMembers(2, 0), "the member count to drop");
+        Await.until(() -> find(a.members(), b.nodeId()).state() == Member.State.LEFT, "the LEFT state");
         assertFalse(b.awaitMembers(0, EVER_NS), "a closed engine has no members");
         assertEquals(List.of(), b.members());
     }
@@ -115,7 +115,7 @@ class MembersTest
         final GossipClient client = connect(a, new ClientContext().memberHandler(
             (event, member) -> told.add(event + " " + member.name() + " " + member.metadata())));
         final MessageHandler handler = (buffer, offset, length, header) ->
-            told.add(header.member().name() + " says " + buffer.getStringWithoutLengthAscii(offset, length));
+            told.add(header.member().name() + " sent " + buffer.getStringWithoutLengthAscii(offset, length));
 
         final GossipEngine b = launch("b", false, a.localAddress());
         publish(b, "1");
@@ -124,10 +124,10 @@ class MembersTest
         Await.until(() -> client.poll(handler, 10) == 0 && told.size() == 4, "the change");
         publish(b, "2");
         b.close();
-        Await.until(() -> client.poll(handler, 10) == 0 && told.size() == 6, "the end");
+        Await.until(() -> client.poll(handler, 10) == 0 && told.size() == 6, "the LEFT event");
 
         assertEquals(
-            List.of("JOINED a ", "JOINED b ", "b says 1", "UPDATED b zone=b", "b says 2", "LEFT b zone=b"), told);
+            List.of("JOINED a ", "JOINED b ", "b sent 1", "UPDATED b zone=b", "b sent 2", "LEFT b zone=b"), told);
     }
 
     private void publish(final GossipEngine engine, final String text)
@@ -162,7 +162,7 @@ class MembersTest
             List.of(launch("b", false, seed.localAddress()), launch("c", false, seed.localAddress()));
 
         others.forEach((engine) -> assertTrue(engine.awaitMembers(3, EVER_NS)));
-        others.forEach((engine) -> Await.until(() -> engine.counter("peers-live") == 2, "each hears each"));
+        others.forEach((engine) -> Await.until(() -> engine.counter("peers-live") == 2, "a full mesh"));
     }
 
     @Test
@@ -178,7 +178,7 @@ class MembersTest
             assertFalse(engine.awaitMembers(2, 200 * MS_NS));
             assertFalse(client.awaitMembers(2, 200 * MS_NS));
         });
-        assertTrue(allocated < 1_024, "bytes allocated by looking some hundred times: " + allocated);
+        assertTrue(allocated < 1_024, "Bytes allocated while waiting: " + allocated);
         assertEquals(List.of("a"), engine.members().stream().map(Member::name).toList());
     }
 
@@ -188,7 +188,8 @@ class MembersTest
         final GossipEngine engine = launch("a", false);
         assertThrows(IllegalArgumentException.class, () -> engine.metadata("x".repeat(1_025)));
         engine.metadata("x".repeat(1_024));
-        Await.until(() -> engine.members().stream().anyMatch((one) -> one.metadata().length() == 1_024), "all");
+        Await.until(
+            () -> engine.members().stream().anyMatch((one) -> one.metadata().length() == 1_024), "the metadata update");
     }
 
     @Test
@@ -216,7 +217,7 @@ class MembersTest
         final GossipEngine engine = launch("a", false);
         Thread.currentThread().interrupt();
         assertFalse(engine.awaitMembers(2, EVER_NS));
-        assertTrue(Thread.interrupted(), "it stays interrupted");
+        assertTrue(Thread.interrupted(), "The interrupt flag must be preserved");
     }
 
     @Test
@@ -231,7 +232,7 @@ class MembersTest
         assertTrue(client.awaitMembers(2, EVER_NS));
     }
 
-    /** Wait in a thread of its own. */
+    /** Runs a blocking call on a separate thread. */
     private static final class Waiter
     {
         private final CompletableFuture<Boolean> result;

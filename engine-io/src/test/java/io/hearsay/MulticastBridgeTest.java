@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Hosts in network namespaces of their own, behind a bridge that stops carrying multicast to some of them. The test's
- * clients attach over shared memory. Linux only, and only for root.
+ * Runs nodes in separate network namespaces, connected by a bridge that stops forwarding multicast to some of them. The
+ * test's clients attach through shared memory. This test requires Linux and root privileges.
  */
 @Tag("long")
 @Timeout(300)
@@ -45,7 +45,7 @@ class MulticastBridgeTest
     private long receivedCount;
     private long lostCount;
 
-    /** A node's process: all options are system properties. */
+    /** Runs a node in a child process, configured through system properties. */
     public static void main(final String[] args)
     {
         ChildJvm.endWithParent();
@@ -131,14 +131,17 @@ class MulticastBridgeTest
         assertEquals("ready", nodes.get(host).line());
     }
 
-    /** Publish without a pause until so many other nodes hear the first one in the group, and all have everything. */
+    /**
+     * Publishes continuously until the given number of peers is reachable by multicast, and then verifies that every
+     * node has received all messages.
+     */
     private void floodUntilHeardBy(final int count)
     {
         Await.until(() ->
         {
             flood();
             return hearingCount() == count;
-        }, count + " nodes that hear the group");
+        }, count + " peers to be reachable by multicast");
         Await.until(() -> poll() == publishedCount * (HOSTS - 1), "all messages");
         assertEquals(0, lostCount);
     }
@@ -176,7 +179,7 @@ class MulticastBridgeTest
 
     private void carryMulticast(final int host, final boolean isCarried)
     {
-        // what a snooping switch does that forgot who listens
+        // Simulate an IGMP snooping switch that has lost a port's group membership.
         require("ip", "-n", PREFIX, "link", "set", "bridge", "type", "bridge", "mcast_snooping", "0");
         require("bridge", "-n", PREFIX, "link", "set", "dev", "port" + host, "mcast_flood", isCarried ? "on" : "off");
     }

@@ -25,7 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Engines that hear a multicast group, over real sockets.
+ * Tests multicast delivery between engines over real sockets.
  */
 @Timeout(60)
 class MulticastTest
@@ -47,7 +47,8 @@ class MulticastTest
         CloseHelper.closeAll(clients);
         CloseHelper.closeAll(engines);
         final List<Throwable> errorsBeforeClose = List.copyOf(errors);
-        CloseHelper.closeAll(invokers); // Each engine leaves while the others are not running, which it may report.
+        // Ignore shutdown errors, because each engine leaves while its peers are not being run.
+        CloseHelper.closeAll(invokers);
         assertEquals(List.of(), errorsBeforeClose);
     }
 
@@ -61,12 +62,12 @@ class MulticastTest
         }
         engines.forEach(GossipEngine::discover);
 
-        // connected channels come with traffic, the proof with the next probe
+        // Multicast is used only after probes have verified that it reaches the peers.
         final UnsafeBuffer message = new UnsafeBuffer(new byte[100]);
-        // and on a busy machine, an engine that answers late gets its own copies for a while
+        // Retry each message, because a peer that acknowledges late temporarily receives unicast copies.
         for (int i = 0; i < 1_000; i++)
         {
-            Await.until(() -> pushesFor(message) == 1, "one datagram for all");
+            Await.until(() -> pushesFor(message) == 1, "delivery with a single multicast datagram");
         }
     }
 
@@ -82,7 +83,8 @@ class MulticastTest
             .option(EngineProperty.MULTICAST.key(), group).option(EngineProperty.MULTICAST_INTERFACE.key(), "nowhere");
         final String message =
             assertThrows(IllegalArgumentException.class, () -> GossipEngine.launch(context)).getMessage();
-        assertTrue(message.startsWith("hearsay.multicast=" + group + ": ") && message.contains(reason), message);
+        assertTrue(
+            message.startsWith("Invalid hearsay.multicast=" + group + ": ") && message.contains(reason), message);
     }
 
     private static int freePort() throws SocketException
@@ -115,7 +117,7 @@ class MulticastTest
         clients.add(GossipClient.connect(engine.directory(), new ClientContext().engineInvoker(invoker)));
     }
 
-    /** Publish a message, wait until all others have it, and count the datagrams that took it there. */
+    /** Publishes a message, waits until all peers have received it, and returns the number of datagrams sent. */
     private long pushesFor(final UnsafeBuffer message)
     {
         final long before = engines.get(0).counter("pushes-sent");
@@ -124,7 +126,7 @@ class MulticastTest
         {
             cycle();
             return clients.get(0).offer(message, 0, message.capacity()) > 0;
-        }, "room");
+        }, "free capacity");
         Await.until(() ->
         {
             cycle();

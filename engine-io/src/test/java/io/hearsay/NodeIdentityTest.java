@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Engines with identities over real sockets, each with a copy of the trust list. */
+/**
+ * Tests engines with per-node identities over real sockets. Each engine has a separate copy of the trust list.
+ */
 @Timeout(60)
 class NodeIdentityTest
 {
@@ -72,14 +74,16 @@ class NodeIdentityTest
         assertHears(removed, second);
 
         final long serial = members.remove(2, 0);
-        Await.until(() -> liveCount(removed) == 0 && liveCount(first) == 1 && liveCount(second) == 1, "it is alone");
-        Await.until(() -> serial(members.trust(1)) == serial, "the list is on the other node");
+        Await.until(
+            () -> liveCount(removed) == 0 && liveCount(first) == 1 && liveCount(second) == 1,
+            "the removed node to be isolated");
+        Await.until(() -> serial(members.trust(1)) == serial, "the trust list to propagate");
         assertHears(first, second);
-        Await.until(() -> stateOf("node-2", second) == Member.State.LEFT, "it counts as gone, not as failed");
+        Await.until(() -> stateOf("node-2", second) == Member.State.LEFT, "the removed node to be listed as LEFT");
 
         final TrustList old = TrustFile.read(members.trust(2));
         TrustFile.write(members.trust(1), old);
-        Await.until(() -> serial(members.trust(1)) == serial, "the old list did not come back");
+        Await.until(() -> serial(members.trust(1)) == serial, "the newer trust list to be restored");
         assertEquals(List.of(), errors);
     }
 
@@ -91,8 +95,8 @@ class NodeIdentityTest
         {
             assertTrue(sender.offer(new UnsafeBuffer(message), 0, message.length) > 0);
             Await.until(
-                () -> receiver.poll((buffer, offset, length, header) -> count[0]++, 10) > 0, "it hears a message");
-            Await.until(() -> sender.confirmedPosition() > 0, "it is told so");
+                () -> receiver.poll((buffer, offset, length, header) -> count[0]++, 10) > 0, "the message to arrive");
+            Await.until(() -> sender.confirmedPosition() > 0, "the delivery confirmation");
         }
         assertEquals(1, count[0]);
     }
@@ -134,9 +138,10 @@ class NodeIdentityTest
         final GossipEngine member = launch(new MemberFiles(parent, 1), 0);
         final GossipEngine thief =
             launch("thief", context -> context.keyFile(TestEngines.keyFile(parent, "cluster.key")));
-        Await.until(() -> member.counter("rejected-unknown-key") > 2, "it was tried");
+        Await.until(() -> member.counter("rejected-unknown-key") > 2, "packets to be rejected");
         Await.until(
-            () -> errors.stream().anyMatch(error -> error.getMessage().contains("has no identity")), "it says why");
+            () -> errors.stream().anyMatch(error -> error.getMessage().contains("has no identity")),
+            "the rejection to be reported");
         assertEquals(0, liveCount(member));
         assertEquals(0, liveCount(thief));
     }

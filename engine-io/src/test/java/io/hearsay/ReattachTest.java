@@ -67,7 +67,7 @@ class ReattachTest
     void stop() throws IOException
     {
         endEngine();
-        assertFalse(Files.exists(directory), "files are left behind");
+        assertFalse(Files.exists(directory), "The engine directory was not deleted");
         TestEngines.assertNoMapping(parent);
     }
 
@@ -211,7 +211,7 @@ class ReattachTest
             }
             assertEquals(GossipClient.NOT_CONNECTED, offer(client, "a"));
             invoker.invoke();
-            assertEquals(1, engine.ports.size(), "it attached to the same engine once more");
+            assertEquals(1, engine.ports.size(), "The client must not attach to the same engine twice");
 
             engine.file.activityMs(engine.file.activityMs() + 1);
             keep(client);
@@ -232,7 +232,7 @@ class ReattachTest
     {
         while (poll(client) > 0)
         {
-            // one by one
+            // Each poll delivers one message.
         }
     }
 
@@ -291,7 +291,7 @@ class ReattachTest
             };
             while (client.controlledPoll(taking, 10) > 0)
             {
-                // all of it
+                // Drain the messages from both engines.
             }
             assertEquals(List.of("1/a", "2/b"), received);
         }
@@ -314,7 +314,7 @@ class ReattachTest
             assertEquals(GossipClient.NOT_CONNECTED, offer(client, "b"));
             assertEquals(1, poll(client));
             keep(client);
-            assertEquals(2, client.nodeId(), "it cannot know that this was all");
+            assertEquals(2, client.nodeId(), "The client must not reattach before it has drained the old connection");
             assertEquals(1, poll(client));
             keep(client);
             assertEquals(lastNodeId, client.nodeId());
@@ -339,7 +339,7 @@ class ReattachTest
             }
             final long files = Files.readString(Path.of("/proc/self/maps")).lines()
                 .filter(line -> line.contains(parent + "/engine/engine.dat")).count();
-            assertEquals(3, files, "the engine's own mapping, and of each of two attachments one");
+            assertEquals(3, files, "Expected one mapping for the engine and two for the client's connections");
         }
         invoker.invoke();
         assertEquals(List.of(), failures);
@@ -381,7 +381,8 @@ class ReattachTest
             claim.commit();
             invoker.invoke();
             assertEquals(0, engine.published.size());
-            assertTrue(Files.exists(directory.resolve("client-1.dat")), "the file of the new client is removed");
+            assertTrue(
+                Files.exists(directory.resolve("client-1.dat")), "The new connection's file must not be deleted");
         }
         invoker.invoke();
     }

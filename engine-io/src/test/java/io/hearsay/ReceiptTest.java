@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Positions and receipts of clients, over shared memory and real sockets.
+ * Tests message positions and delivery confirmation over shared memory and real sockets.
  */
 @Timeout(60)
 class ReceiptTest
@@ -123,7 +123,7 @@ class ReceiptTest
 
         assertFalse(isConfirmed.join());
         assertEquals(CloseReason.ENGINE_CLOSED, client.closeReason());
-        assertEquals(1, errors.size(), "it says that a message may be lost");
+        assertEquals(1, errors.size(), "The engine must report the unconfirmed message");
     }
 
     @Test
@@ -139,7 +139,7 @@ class ReceiptTest
         Await.until(client::isConnected, "the next engine");
 
         assertEquals(before, client.confirmedPosition());
-        assertTrue(client.unconfirmedPosition() >= before, "the first engine may have taken messages with it");
+        assertTrue(client.unconfirmedPosition() >= before, "Offers to the previous engine must be unconfirmed");
         final long after = offer(client, 100);
         assertTrue(after > client.unconfirmedPosition());
         assertTrue(client.awaitConfirmed(after, EVER_NS));

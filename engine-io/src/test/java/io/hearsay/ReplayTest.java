@@ -26,7 +26,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Clients that read the journal first.
+ * Tests clients that replay the journal before receiving live messages.
  */
 @Timeout(120)
 class ReplayTest
@@ -50,7 +50,7 @@ class ReplayTest
     {
         TestEngines.closeAll(open);
         assertEquals(List.of(), errors);
-        Await.until(() -> mappings().isEmpty(), "the last mapping to go");
+        Await.until(() -> mappings().isEmpty(), "all files to be unmapped");
     }
 
     @Test
@@ -94,7 +94,8 @@ class ReplayTest
         launch();
         publish(COUNT);
         Await.until(
-            () -> engine.counter("journal-appended") == COUNT + TestEngines.STARTUP_MESSAGES, "all is journaled");
+            () -> engine.counter("journal-appended") == COUNT + TestEngines.STARTUP_MESSAGES,
+            "all messages to be journaled");
         engine.close();
         launch();
         publish(COUNT);
@@ -111,7 +112,8 @@ class ReplayTest
         final GossipClient first = connect(new ClientContext().history(History.inJournal()).deliverLocal(true));
         receive(first, COUNT);
         Await.until(
-            () -> first.poll(this::onMessage, 1) == 0 && first.replayedPosition() == position(), "all is replayed");
+            () -> first.poll(this::onMessage, 1) == 0 && first.replayedPosition() == position(),
+            "the replay to catch up");
         publish(COUNT);
         receive(first, 2 * COUNT);
 
@@ -125,7 +127,8 @@ class ReplayTest
         final GossipClient last = connect(
             new ClientContext().history(History.inJournalSince(Long.MAX_VALUE)).deliverLocal(true));
         Await.until(
-            () -> last.poll(this::onMessage, 1) == 0 && last.replayedPosition() == position(), "nothing is newer");
+            () -> last.poll(this::onMessage, 1) == 0 && last.replayedPosition() == position(),
+            "the replay to reach the end");
         publish(COUNT);
         receive(last, 3 * COUNT);
     }
@@ -139,7 +142,8 @@ class ReplayTest
         final GossipClient topic =
             connect(new ClientContext().history(History.inJournal()).deliverLocal(true).topics(7));
         Await.until(
-            () -> others.poll(this::onMessage, 1) == 0 && others.replayedPosition() == position(), "all is read");
+            () -> others.poll(this::onMessage, 1) == 0 && others.replayedPosition() == position(),
+            "the replay to catch up");
         final UnsafeBuffer message = message(0);
         assertTrue(others.offer(message, 0, Long.BYTES, 7) > 0);
         receive(topic, 1);
@@ -163,11 +167,12 @@ class ReplayTest
             () -> client.poll(
                 (buffer, offset, length, header) -> sequences.add(header.sequence()), 1) == 0 &&
                 client.replayedPosition() == position(),
-            "all is replayed");
+            "the replay to catch up");
         assertEquals(List.of(GapCause.JOURNAL_REMOVED), gaps);
         assertTrue(sequences.get(0) > 1);
         assertEquals(
-            LongStream.rangeClosed(sequences.get(0), COUNT).boxed().toList(), sequences, "all that is there");
+            LongStream.rangeClosed(sequences.get(0), COUNT).boxed().toList(), sequences,
+            "All retained messages must be replayed");
     }
 
     @Test
@@ -178,7 +183,7 @@ class ReplayTest
         final String message = assertThrows(
             IllegalStateException.class, () -> connect(new ClientContext().history(History.inJournal())))
             .getMessage();
-        assertTrue(message.endsWith("it has no journal to read"), message);
+        assertTrue(message.endsWith("the engine has no journal to replay"), message);
         assertThrows(
             IllegalArgumentException.class,
             () -> connect(new ClientContext().history(History.inJournal()).publishOnly()));
@@ -193,7 +198,7 @@ class ReplayTest
         publish(COUNT);
         awaitJournaled(COUNT);
         final GossipClient client = connect(new ClientContext().history(History.inJournal()).deliverLocal(true));
-        Await.until(() -> client.poll(this::onMessage, 100) == 0 && !client.isReplaying(), "live");
+        Await.until(() -> client.poll(this::onMessage, 100) == 0 && !client.isReplaying(), "live delivery");
         final long end = client.replayedPosition();
         connect(new ClientContext().history(History.inJournalFrom(end)));
         final String message = assertThrows(
@@ -203,7 +208,7 @@ class ReplayTest
             message.endsWith(", " + end), message);
     }
 
-    /** A client that continues at its last position misses nothing. */
+    /** Verifies that a client resuming from any reported replay position misses no message. */
     @Test
     void shouldSayWhereItIsWhateverTheLimitOfAPoll()
     {
@@ -230,7 +235,7 @@ class ReplayTest
             }
             assertTrue(values.isEmpty() ? received == COUNT : values.get(0) <= received, values + " after " + received);
         }
-        Await.until(() -> client.poll(this::onMessage, 7) == 0 && !client.isReplaying(), "live");
+        Await.until(() -> client.poll(this::onMessage, 7) == 0 && !client.isReplaying(), "live delivery");
     }
 
     @Test
@@ -256,13 +261,13 @@ class ReplayTest
         }
         receive(client, published.get());
         assertTrue(client.isReplaying());
-        Await.until(() -> client.replayedPosition() == position(), "all is read");
+        Await.until(() -> client.replayedPosition() == position(), "the replay to catch up");
         client.poll(this::onMessage, 1);
-        assertEquals(published.get(), received, "nothing comes twice");
+        assertEquals(published.get(), received, "No message may be delivered twice");
         assertEquals(List.of(), gaps);
     }
 
-    /** Records in the current segment need no look at the directory, which happens once per heartbeat. */
+    /** Verifies that records appended to the current segment are delivered without a heartbeat or directory scan. */
     @Test
     void shouldFollowTheJournalFromFileToFile() throws IOException
     {
@@ -278,7 +283,7 @@ class ReplayTest
         assertEquals(LongStream.rangeClosed(1, COUNT).boxed().toList(), sequences);
         for (int i = 1; i <= 3; i++)
         {
-            assertEquals(0, client.poll(this::onMessage, 1), "the end");
+            assertEquals(0, client.poll(this::onMessage, 1), "The replay must have caught up");
             publish(COUNT);
             receive(client, i * COUNT);
         }
@@ -296,16 +301,16 @@ class ReplayTest
         engine.close();
         engine = GossipEngine.launch(context().journal(directory.resolve("other")));
         open.add(engine);
-        Await.until(() -> !failures.isEmpty(), "the refusal");
-        assertTrue(failures.get(0).getMessage().contains("it has another journal"), failures.toString());
+        Await.until(() -> !failures.isEmpty(), "the reattachment to fail");
+        assertTrue(failures.get(0).getMessage().contains("the engine uses a different journal"), failures.toString());
         engine.close();
         engine = GossipEngine.launch(context());
         open.add(engine);
-        Await.until(() -> failures.size() > 1, "the refusal");
-        assertTrue(failures.get(1).getMessage().contains("it has no journal"), failures.toString());
+        Await.until(() -> failures.size() > 1, "the reattachment to fail");
+        assertTrue(failures.get(1).getMessage().contains("the engine has no journal"), failures.toString());
         engine.close();
         launch();
-        Await.until(client::isConnected, "the journal is there again");
+        Await.until(client::isConnected, "the client to reattach");
         publish(COUNT);
         receive(client, 2 * COUNT);
     }
@@ -313,7 +318,8 @@ class ReplayTest
     private void awaitJournaled(final int count)
     {
         Await.until(
-            () -> engine.counter("journal-appended") == count + TestEngines.STARTUP_MESSAGES, "all is journaled");
+            () -> engine.counter("journal-appended") == count + TestEngines.STARTUP_MESSAGES,
+            "all messages to be journaled");
     }
 
     private static ClientContext following()
@@ -321,7 +327,7 @@ class ReplayTest
         return new ClientContext().history(History.inJournal()).deliverLocal(true).reattach(true);
     }
 
-    /** The keeping thread may be checking an engine at this moment. */
+    /** Lists the test's mapped files. The heartbeat thread can briefly keep a file mapped after a close. */
     private List<String> mappings()
     {
         try (Stream<String> lines = Files.lines(Path.of("/proc/self/maps")))
@@ -345,7 +351,7 @@ class ReplayTest
             for (int i = 1; i <= COUNT; i++)
             {
                 BatchFlyweight.putHeader(run, 0, 99, i, 0, 1, 1);
-                Await.until(() -> journal.append(run, 0, run.capacity(), false, 1) > 0, "room");
+                Await.until(() -> journal.append(run, 0, run.capacity(), false, 1) > 0, "free capacity");
             }
         }
     }
@@ -381,7 +387,7 @@ class ReplayTest
             for (int i = 0; i < count; i++)
             {
                 final UnsafeBuffer message = message(published.get());
-                Await.until(() -> client.offer(message, 0, Long.BYTES) > 0, "room");
+                Await.until(() -> client.offer(message, 0, Long.BYTES) > 0, "free capacity");
                 published.incrementAndGet();
             }
         }

@@ -22,7 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Messages to one node, requests and answers, over sockets. */
+/**
+ * Tests point-to-point messages, requests and responses over real sockets.
+ */
 @Timeout(60)
 class RequestTest
 {
@@ -70,7 +72,7 @@ class RequestTest
         return client;
     }
 
-    /** A client that answers with its node's name and the question. */
+    /** Attaches a client that responds with its engine index, the topic and the request text. */
     private void serve(final int engine)
     {
         final GossipClient[] server = new GossipClient[1];
@@ -107,11 +109,11 @@ class RequestTest
                 clients.forEach((client) -> client.poll(
                     (payload, offset, length, header) -> events.add(
                         clients.indexOf(client) + " got " + text(payload, offset, length) +
-                            (header.isPointToPoint() ? " alone" : "")),
+                            (header.isPointToPoint() ? " point-to-point" : "")),
                     64));
                 return condition.getAsBoolean();
             },
-            "what this test expects");
+            "the test condition");
     }
 
     @Test
@@ -122,12 +124,12 @@ class RequestTest
         connect(2, new ClientContext());
         final int length = message.putStringWithoutLengthAscii(0, "secret");
         assertTrue(sender.offerTo(engines.get(1).nodeId(), message, 0, length) > 0);
-        await(() -> events.contains("1 got secret alone"));
+        await(() -> events.contains("1 got secret point-to-point"));
         assertTrue(sender.offer(message, 0, length) > 0);
         await(() -> events.size() == 4);
 
         assertEquals(
-            List.of("0 got secret", "1 got secret", "1 got secret alone", "2 got secret"),
+            List.of("0 got secret", "1 got secret", "1 got secret point-to-point", "2 got secret"),
             events.stream().sorted().toList());
         assertEquals(
             GossipClient.TOO_LONG,
@@ -143,13 +145,13 @@ class RequestTest
         connect(0, new ClientContext());
         for (int i = 0; i < 100; i++)
         {
-            ask(asking, 1 + i % 2, "question " + i, LONG_NS);
+            ask(asking, 1 + i % 2, "request " + i, LONG_NS);
         }
         await(() -> events.size() == 100);
 
         for (int i = 0; i < 100; i++)
         {
-            assertTrue(events.contains("OK " + (1 + i % 2) + "/7/question " + i));
+            assertTrue(events.contains("OK " + (1 + i % 2) + "/7/request " + i));
         }
     }
 
@@ -201,7 +203,7 @@ class RequestTest
 
         message.setMemory(0, message.capacity(), (byte)'x');
         assertTrue(asking.offerTo(to, message, 0, message.capacity()) > 0);
-        await(() -> events.contains("0 got " + "x".repeat(message.capacity()) + " alone"));
+        await(() -> events.contains("0 got " + "x".repeat(message.capacity()) + " point-to-point"));
         assertEquals(
             GossipClient.TOO_LONG, asking.request(to, new UnsafeBuffer(new byte[most + 1]), 0, most + 1, 7, 0, null));
     }
@@ -232,7 +234,7 @@ class RequestTest
         {
             throw new ArithmeticException("overflow");
         }));
-        ask(connect(0, new ClientContext()), 1, "question", LONG_NS);
+        ask(connect(0, new ClientContext()), 1, "request", LONG_NS);
 
         assertThrows(ArithmeticException.class, () -> await(() -> false));
         await(() -> !events.isEmpty());
@@ -263,18 +265,19 @@ class RequestTest
     @Test
     void shouldSayWhyNoAnswerComes()
     {
-        connect(1, new ClientContext().requestHandler((payload, offset, length, header) -> {})); // answers nothing
+        // This request handler never responds.
+        connect(1, new ClientContext().requestHandler((payload, offset, length, header) -> {}));
         final List<Long> lost = new ArrayList<>();
         final GossipClient asking = connect(0, new ClientContext().gapHandler((node, first, last, cause) ->
         {
             assertEquals(GapCause.UNDELIVERABLE, cause);
             lost.add(node);
         }));
-        ask(asking, 1, "anybody?", TimeUnit.MILLISECONDS.toNanos(20));
+        ask(asking, 1, "ignored", TimeUnit.MILLISECONDS.toNanos(20));
         await(() -> events.equals(List.of("TIMED_OUT ")));
 
         engines.get(2).close();
-        ask(asking, 2, "still there?", LONG_NS);
+        ask(asking, 2, "undeliverable", LONG_NS);
         await(() -> events.equals(List.of("TIMED_OUT ", "UNDELIVERABLE ")));
         assertEquals(List.of(engines.get(2).nodeId()), lost);
 

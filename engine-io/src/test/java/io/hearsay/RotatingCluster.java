@@ -21,14 +21,15 @@ import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Nodes with real sockets in one thread. Each has an ordered client that publishes continuously, also while a control
- * waits for its engine. Each message must arrive at each client in its origin's order, without a gap.
+ * A cluster for key rotation tests that runs on one thread over real sockets. Each node has a client that publishes
+ * continuously, even during key commands. Every client must receive each publisher's messages in order and without
+ * gaps.
  */
 final class RotatingCluster implements Agent, AutoCloseable
 {
     private static final int MESSAGE_LENGTH = 100;
-    // So slow that all that a test publishes stays in the logs, which hold 50 000 messages of each of three nodes, also
-    // if cycles take no more than a microsecond: what leaves a log while a node that joined pulls it is a gap to it.
+    // Limits the publishing rate so that no message is evicted from the logs during a test. Evicting a message while a
+    // new node is still fetching it would cause a gap.
     private static final int CYCLES_PER_MESSAGE = 200;
 
     private final List<Node> nodes = new ArrayList<>();
@@ -44,7 +45,7 @@ final class RotatingCluster implements Agent, AutoCloseable
         invoker.start();
     }
 
-    /** A node, its client, and the messages received. */
+    /** An engine with its client and the last sequence number received from each publisher. */
     final class Node
     {
         final GossipEngine engine;
@@ -127,7 +128,7 @@ final class RotatingCluster implements Agent, AutoCloseable
         return nodes.stream().map(node -> node.engine.localAddress()).toArray(String[]::new);
     }
 
-    /** Run the cluster until a condition holds. */
+    /** Runs the cluster until the condition is true. */
     void await(final BooleanSupplier condition, final String what)
     {
         Await.until(
@@ -140,17 +141,17 @@ final class RotatingCluster implements Agent, AutoCloseable
         assertEquals(List.of(), faults);
     }
 
-    /** Start a node, and wait until it and all others hear each other. */
+    /** Starts a node and waits until it has exchanged messages with every other node. */
     Node join(final UnaryOperator<GossipEngine.Context> options)
     {
         final Node node = launch(options);
         await(
             () -> nodes.stream().allMatch(one -> one == node || one.last(node) > 0 && node.last(one) > 0),
-            "the new node is heard by all others");
+            "the new node to exchange messages with all peers");
         return node;
     }
 
-    /** Start a node without waiting for others to hear it. */
+    /** Starts a node without waiting for it to connect. */
     Node launch(final UnaryOperator<GossipEngine.Context> options)
     {
         final Node node = new Node(options);
@@ -159,12 +160,12 @@ final class RotatingCluster implements Agent, AutoCloseable
         return node;
     }
 
-    /** End a node once all others have its messages, and start another one with other options in its place. */
+    /** Waits until a node's messages have been delivered, and then restarts the node with new options. */
     void restart(final int index, final UnaryOperator<GossipEngine.Context> options)
     {
         final Node node = nodes.get(index);
         node.isSilent = true;
-        await(() -> hasAll(node), "all have what the node published");
+        await(() -> hasAll(node), "the node's messages to be delivered");
         nodes.remove(node);
         node.close();
         final Node next = new Node(options);
@@ -172,10 +173,10 @@ final class RotatingCluster implements Agent, AutoCloseable
         nodes.forEach(one -> one.engine.discover());
         await(
             () -> nodes.stream().allMatch(one -> one == next || one.last(next) > 0 && next.last(one) > 0),
-            "the restarted node is heard by all others");
+            "the restarted node to exchange messages with all peers");
     }
 
-    /** Send a command to each node in turn, while messages flow. */
+    /** Sends a key management command to each node in turn while all nodes keep publishing. */
     void tellAll(final Consumer<EngineControl> command)
     {
         for (final Node node : nodes)
@@ -189,7 +190,7 @@ final class RotatingCluster implements Agent, AutoCloseable
         flow(100);
     }
 
-    /** Wait until every node has received some more messages of each other one. */
+    /** Waits until every node has received the given number of additional messages from every other node. */
     private void flow(final int count)
     {
         final Map<Node, Map<Long, Long>> before = new HashMap<>();
@@ -198,14 +199,14 @@ final class RotatingCluster implements Agent, AutoCloseable
             () -> nodes.stream().allMatch(node -> nodes.stream().allMatch(
                 other -> other == node ||
                 node.last(other) >= before.get(node).getOrDefault(other.engine.nodeId(), 0L) + count)),
-            "messages go on to arrive");
+            "further messages to arrive");
     }
 
-    /** Stop publishing, and wait until all nodes have everything. */
+    /** Stops publishing and waits until every node has received all messages. */
     void settle()
     {
         nodes.forEach(node -> node.isSilent = true);
-        await(() -> nodes.stream().allMatch(this::hasAll), "all have everything");
+        await(() -> nodes.stream().allMatch(this::hasAll), "all messages to be delivered");
     }
 
     private boolean hasAll(final Node node)
@@ -219,7 +220,7 @@ final class RotatingCluster implements Agent, AutoCloseable
         return nodes;
     }
 
-    /** Sum of a counter over all nodes. */
+    /** Returns the sum of a counter over all nodes. */
     long sum(final CounterDescriptor descriptor)
     {
         return nodes.stream().mapToLong(node -> node.count(descriptor)).sum();

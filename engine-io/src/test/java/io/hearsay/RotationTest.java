@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
- * A cluster changes its key, and its algorithm, in the operator's three steps, while all nodes publish.
+ * Rotates the cluster key at run time, and changes the algorithm by rolling restarts, while all nodes publish.
  */
 @Timeout(120)
 class RotationTest
@@ -99,7 +99,7 @@ class RotationTest
             () -> cluster.nodes().stream().allMatch(
                 node -> node == left || node.count(CounterDescriptor.REJECTED_UNKNOWN_KEY) > 0) &&
                 left.count(CounterDescriptor.REJECTED_UNKNOWN_KEY) > 0,
-            "the node with the old key is refused by all, and refuses all");
+            "the node with the old key and its peers to reject each other");
         assertEquals(0, left.last.size());
         cluster.nodes().remove(left);
         left.close();
@@ -132,7 +132,7 @@ class RotationTest
         cluster.await(
             () -> cluster.nodes().stream().allMatch(
                 node -> node == left || node.count(CounterDescriptor.REJECTED_ALGORITHM) > 0),
-            "the node with the old algorithm is refused by all");
+            "the node with the old algorithm to be rejected by all peers");
         assertEquals(0, left.last.size());
         cluster.nodes().remove(left);
         left.close();

@@ -40,8 +40,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Neither the files that a node shares with its clients nor its errors contain the key, in any notation, or the
- * passphrase.
+ * Verifies that a node's shared-memory files and error messages contain neither the key nor the passphrase.
  */
 @Timeout(120)
 class SecretsOnDiskTest
@@ -96,7 +95,7 @@ class SecretsOnDiskTest
         assertThrows(AssertionError.class, () -> assertNothingOf(KEY, List.of(text)));
     }
 
-    /** Let two nodes exchange messages, give one an invalid address, and read all their files. */
+    /** Runs two nodes that exchange a message and log an error. Returns the contents of their files and errors. */
     private List<byte[]> run(final Consumer<GossipEngine.Context> secret) throws IOException
     {
         final GossipEngine a = launch("a", secret, "no address at all");
@@ -118,14 +117,14 @@ class SecretsOnDiskTest
                 work.run();
                 return a.counter("peers-live") == 1;
             },
-            "the nodes meet");
+            "the nodes to connect");
         Await.until(
             () ->
             {
                 work.run();
                 return from.offer(payload, 0, payload.capacity()) > 0;
             },
-            "the offer is taken");
+            "the offer to be accepted");
         Await.until(
             () ->
             {
@@ -134,7 +133,7 @@ class SecretsOnDiskTest
                 return received.value == 1;
             },
             "the message arrives");
-        assertTrue(errors.toString().contains("no address at all"), "the error handler was told");
+        assertTrue(errors.toString().contains("no address at all"), "The invalid address must be reported");
 
         final List<byte[]> written = new ArrayList<>();
         try (Stream<Path> files = Files.walk(parent))
@@ -144,7 +143,7 @@ class SecretsOnDiskTest
                 written.add(Files.readAllBytes(file));
             }
         }
-        assertEquals(6, written.size(), "engine.dat, table.dat and one client's file of each");
+        assertEquals(6, written.size(), "engine.dat, table.dat and one client file per node");
         assertTrue(written.stream().anyMatch((bytes) -> new String(bytes, ISO_8859_1).contains("no address at all")));
         written.add(errors.toString().getBytes(UTF_8));
         return written;
@@ -161,19 +160,19 @@ class SecretsOnDiskTest
                 final byte[] reversed = ByteBuffer.allocate(8).putLong(
                     Long.reverseBytes(ByteBuffer.wrap(part).getLong())).array();
                 final String hex = HexFormat.of().formatHex(part);
-                assertFalse(text.contains(new String(part, ISO_8859_1)), "the key itself");
-                assertFalse(text.contains(new String(reversed, ISO_8859_1)), "the key itself");
-                assertFalse(text.toLowerCase(Locale.ROOT).contains(hex), "the key in hexadecimal");
+                assertFalse(text.contains(new String(part, ISO_8859_1)), "Found raw key bytes");
+                assertFalse(text.contains(new String(reversed, ISO_8859_1)), "Found raw key bytes");
+                assertFalse(text.toLowerCase(Locale.ROOT).contains(hex), "Found the key in hexadecimal");
             }
             for (final Charset charset : List.of(UTF_8, ISO_8859_1, UTF_16BE, UTF_16LE))
             {
                 final String encoded = new String("horse battery".getBytes(charset), ISO_8859_1);
-                assertFalse(text.contains(encoded), "the passphrase in " + charset);
+                assertFalse(text.contains(encoded), "Found the passphrase in " + charset);
             }
         }
     }
 
-    /** The key of the passphrase, derived by independent code. */
+    /** Derives the key from the passphrase independently of the production code. */
     private static byte[] derived() throws GeneralSecurityException
     {
         final byte[] salt = MessageDigest.getInstance("SHA-256").digest("hearsay salt".getBytes(UTF_8));

@@ -20,7 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tables over shared memory and real sockets. */
+/**
+ * Tests replicated tables over shared memory and real sockets.
+ */
 @Timeout(60)
 class SharedTableTest
 {
@@ -67,14 +69,14 @@ class SharedTableTest
         assertTrue(table(a, "other").put("EURUSD", "5") > 0);
 
         final SharedTable atB = table(b, "limits");
-        Await.until(() -> "1000000".equals(atB.get("EURUSD")), "the table");
+        Await.until(() -> "1000000".equals(atB.get("EURUSD")), "the table update");
         final SharedTable atC = table(launch("c", a.localAddress()), "limits");
         assertTrue(atC.awaitInitialSync(10_000_000_000L));
         assertEquals("1000000", atC.get("EURUSD"));
         assertEquals("x".repeat(SharedTable.MAX_VALUE_LENGTH), atC.get("long"));
 
         assertTrue(atB.remove("EURUSD") > 0);
-        Await.until(() -> atC.get("EURUSD") == null && atA.get("EURUSD") == null, "the table");
+        Await.until(() -> atC.get("EURUSD") == null && atA.get("EURUSD") == null, "the table update");
         assertEquals("5", table(a, "other").get("EURUSD"));
     }
 
@@ -84,19 +86,19 @@ class SharedTableTest
         final GossipEngine engine = launch("a");
         final SharedTable earlier = table(engine, "limits");
         earlier.put("c", "0");
-        Await.until(() -> earlier.get("c") != null, "the table");
-        earlier.remove("c"); // nobody who begins later needs to know
-        Await.until(() -> earlier.get("c") == null, "the table");
+        Await.until(() -> earlier.get("c") != null, "the table update");
+        earlier.remove("c"); // A reader that is created later must not see this removal.
+        Await.until(() -> earlier.get("c") == null, "the table update");
         final SharedTable table = table(engine, "limits");
         table.put("a", "1");
         table.put("b", "2");
-        Await.until(() -> "2".equals(table.get("b")), "the table");
+        Await.until(() -> "2".equals(table.get("b")), "the table update");
 
         final List<String> changes = new ArrayList<>();
         assertEquals(2, poll(table, changes));
         table.put("a", "3");
         table.remove("b");
-        Await.until(() -> table.get("b") == null, "the table");
+        Await.until(() -> table.get("b") == null, "the table update");
         assertEquals(2, poll(table, changes));
         assertEquals(0, poll(table, changes));
 
@@ -127,20 +129,22 @@ class SharedTableTest
         while (result > 0)
         {
             final String key = Integer.toString(count++);
-            Await.until(() -> table.get(key) != null, "the table");
+            Await.until(() -> table.get(key) != null, "the table update");
             result = table.put(Integer.toString(count), "v".repeat(1_000));
         }
 
         assertEquals(GossipClient.TABLE_FULL, result);
         assertTrue(count > 20, "only " + count);
-        assertTrue(table.put("1", "w".repeat(1_000)) > 0); // replaces one
+        assertTrue(table.put("1", "w".repeat(1_000)) > 0); // A full table still allows a value to be replaced.
         Await.until(() -> table.get("1").startsWith("w"), "the new value");
         assertTrue(table.remove("0") > 0);
-        Await.until(() -> table.get("0") == null, "the table");
+        Await.until(() -> table.get("0") == null, "the table update");
         assertTrue(table.put("0", "v".repeat(500)) > 0);
     }
 
-    /** All nodes are gone at the same time: only the files are left. The next table may be larger. */
+    /**
+     * Verifies that the table is restored from disk without any peer, and that a restart can grow but not shrink it.
+     */
     @Test
     void shouldOutliveTheEngineWithAJournal(@TempDir final Path journal)
     {
@@ -150,7 +154,7 @@ class SharedTableTest
         {
             final SharedTable table = client.table("limits");
             table.put("EURUSD", "1000000");
-            Await.until(() -> table.get("EURUSD") != null, "the table");
+            Await.until(() -> table.get("EURUSD") != null, "the table update");
         }
         first.close();
 

@@ -14,25 +14,25 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /**
- * What tests with real engines share: their options, and that nothing of them is left.
+ * Common options and resource leak checks for tests that launch real engines.
  */
 public final class TestEngines
 {
-    /** Messages that a node publishes by itself: the first one says who it is. */
+    /** The number of messages that a node publishes at startup to announce its membership. */
     public static final int STARTUP_MESSAGES = 1;
 
     private TestEngines()
     {
     }
 
-    /** Options of an engine on the loopback interface, without encryption, that knows no other. */
+    /** Returns options for an engine on the loopback interface, without encryption or seed addresses. */
     public static GossipEngine.Context context(final Path directory)
     {
         return new GossipEngine.Context(key -> null)
             .bind("127.0.0.1:0").directory(directory).insecure().discovery();
     }
 
-    /** A key file, made the first time: to derive a key from a passphrase takes longer than most tests. */
+    /** Returns a key file, creating it if necessary. Tests use key files because passphrase derivation is slow. */
     public static Path keyFile(final Path directory, final String name)
     {
         final Path file = directory.resolve(name);
@@ -50,7 +50,7 @@ public final class TestEngines
         return file;
     }
 
-    /** Close all, the latest first. */
+    /** Closes the resources in reverse order. */
     static void closeAll(final List<? extends AutoCloseable> open)
     {
         for (int i = open.size() - 1; i >= 0; i--)
@@ -59,7 +59,7 @@ public final class TestEngines
         }
     }
 
-    /** Fail if engines below a directory left a directory, a mapping or a thread. */
+    /** Fails if the engines under the given path have leaked a directory, memory mapping or thread. */
     static void assertNoLeaks(final Path parent)
     {
         try (var left = Files.list(parent))
@@ -70,23 +70,24 @@ public final class TestEngines
         {
             throw new UncheckedIOException(ex);
         }
-        Await.until(() -> !hasThreads(), "the last thread to end"); // close does not wait for a discovery
+        // Closing an engine does not wait for its discovery threads.
+        Await.until(() -> !hasThreads(), "the last thread to end");
         assertNoMapping(parent);
     }
 
-    /** Whether a thread of an engine or a client runs in this process. */
+    /** Returns true if any engine or client thread is running in this process. */
     static boolean hasThreads()
     {
         return Thread.getAllStackTraces().keySet().stream().anyMatch((t) -> t.getName().startsWith("hearsay"));
     }
 
-    /** Fail if this process still maps a file below a directory. */
+    /** Fails if this process still maps a file under the given directory. */
     public static void assertNoMapping(final Path directory)
     {
         try
         {
             assertFalse(
-                Files.readString(Path.of("/proc/self/maps")).contains(directory.toString()), "a mapping is left");
+                Files.readString(Path.of("/proc/self/maps")).contains(directory.toString()), "A file is still mapped");
         }
         catch (final IOException ex)
         {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An error ends a thread of an engine: it is reported and counted, and nothing relies on that thread any longer.
+ * Verifies that an engine reports and counts the failure of each background thread, and stops depending on it.
  */
 @Timeout(60)
 class ThreadEndTest
@@ -71,7 +71,7 @@ class ThreadEndTest
         {
             for (int i = 0; i < count; i++)
             {
-                Await.until(() -> client.offer(message, 0, message.capacity()) > 0, "room");
+                Await.until(() -> client.offer(message, 0, message.capacity()) > 0, "free capacity");
             }
             await(engine, CounterDescriptor.MESSAGES_PUBLISHED, goal);
         }
@@ -127,7 +127,7 @@ class ThreadEndTest
         {
             assertTrue(follower.isConnected());
             fault = new AssertionError("no more");
-            Await.until(() -> !follower.isConnected(), "the end of the journal's reader");
+            Await.until(() -> !follower.isConnected(), "the replaying client to be disconnected");
 
             final ClientContext context = new ClientContext().history(History.inJournal());
             assertTrue(assertThrows(
@@ -150,7 +150,7 @@ class ThreadEndTest
 
             await(engine, CounterDescriptor.JOURNAL_APPENDED, MESSAGES + TestEngines.STARTUP_MESSAGES);
             Await.until(() -> engine.counter("journal-synced-position") ==
-                engine.counter("journal-position"), "all to be forced");
+                engine.counter("journal-position"), "the journal to be synced");
             assertEquals(0, engine.counter("journal-failed"));
         }
     }
@@ -162,10 +162,10 @@ class ThreadEndTest
         {
             isPassing = true;
             fault = new OutOfMemoryError("Java heap space");
-            Await.until(() -> errors.size() == 1, "the first word");
+            Await.until(() -> errors.size() == 1, "the first error");
             fault = new OutOfMemoryError("Java heap space");
             await(engine, CounterDescriptor.JOURNAL_FAILED, 1);
-            Await.until(() -> errors.size() == 2, "the last word");
+            Await.until(() -> errors.size() == 2, "the second error");
         }
     }
 
@@ -176,10 +176,10 @@ class ThreadEndTest
             GossipClient client = GossipClient.connect(engine.directory()))
         {
             fault = new StackOverflowError();
-            Await.until(client::isClosed, "the client's end");
+            Await.until(client::isClosed, "the client to close");
 
             assertEquals(CloseReason.ENGINE_CLOSED, client.closeReason());
-            Await.until(engine::isClosed, "the engine's end");
+            Await.until(engine::isClosed, "the engine to close");
             assertEquals(1, engine.counter("threads-failed"));
             assertTold("thread hearsay-a ended by java.lang.StackOverflowError: ", ": start it again");
         }
@@ -215,7 +215,9 @@ class ThreadEndTest
         }
     }
 
-    /** The thread that keeps a process's clients alive survives any error: one fault for each kind. */
+    /**
+     * Verifies that the client heartbeat thread survives failures of both the error and uncaught exception handlers.
+     */
     @Test
     void shouldGoOnKeepingClientsAlive() throws IOException
     {
@@ -248,7 +250,7 @@ class ThreadEndTest
         }
     }
 
-    /** An exception of the embedder's error handler ends no thread either. */
+    /** Verifies that an exception from the application's error handler does not terminate an engine thread. */
     @Test
     void shouldSurviveTheErrorHandler()
     {

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two nodes with the smallest logs and rings send each other reliable messages, to everyone and to the other one
- * alone, and receive only when they can send no more. Each waits for room at the other, and both complete.
+ * Verifies that mutual back pressure does not cause a deadlock. Two nodes with minimal buffers send each other reliable
+ * broadcast and point-to-point messages, and poll only when they cannot send.
  */
 @Timeout(60)
 class TwoFullNodesTest
@@ -26,7 +26,7 @@ class TwoFullNodesTest
     private static final int COUNT = 4_000;
     private static final int LENGTH = 800;
 
-    /** Every 25th message of each kind is longer than a datagram. */
+    /** Every 25th broadcast and point-to-point message is large enough to be fragmented. */
     private static final int LONG_EVERY = 25;
     private static final int LONG_LENGTH = 20_000;
 
@@ -47,7 +47,7 @@ class TwoFullNodesTest
         private final UnsafeBuffer message = new UnsafeBuffer(new byte[LONG_LENGTH]);
         private int offered;
         private int fullCount;
-        /** Messages to everyone, and to this node alone. */
+        /** The number of received broadcast messages at index 0, and point-to-point messages at index 1. */
         private final int[] received = {0, 0};
 
         private void step(final Node other)

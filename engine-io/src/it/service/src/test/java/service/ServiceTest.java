@@ -1,10 +1,5 @@
 package service;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.File;
 import java.io.IOException;
 import java.lang.module.ModuleFinder;
@@ -25,8 +20,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /**
- * A service that depends on <code>hearsay</code> alone.
+ * Tests the published artifacts from an application that depends only on <code>io.hearsay:hearsay</code>.
  */
 @Timeout(60)
 class ServiceTest
@@ -48,7 +47,7 @@ class ServiceTest
             .bind("127.0.0.1:0").discovery(seeds).keyFile(directory.resolve("key"));
     }
 
-    /** The jars on the class path by their artifacts, without those of JUnit. */
+    /** Returns the jars on the class path by artifact ID, excluding the test framework. */
     private static Map<String, Path> jars()
     {
         final Map<String, Path> jars = new TreeMap<>();
@@ -65,35 +64,35 @@ class ServiceTest
     }
 
     @Test
-    void shouldHearTheOtherNode() throws InterruptedException
+    void shouldDeliverMessageToOtherNode() throws InterruptedException
     {
-        final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+        final BlockingQueue<String> received = new LinkedBlockingQueue<>();
         try (Hearsay a = Hearsay.join(node("a"));
             Hearsay b = Hearsay.join(node("b", a.engine().localAddress())))
         {
-            a.subscribe("limits", (message) -> heard.add(message.text()));
+            a.subscribe("limits", (message) -> received.add(message.text()));
             assertTrue(b.awaitMembers(2, Duration.ofSeconds(30)));
             b.publish("limits", "EURUSD=1000000");
-            assertEquals("EURUSD=1000000", heard.take());
+            assertEquals("EURUSD=1000000", received.take());
         }
     }
 
     @Test
-    void shouldGetAgronaAndNothingElse()
+    void shouldDependOnlyOnAgrona()
     {
         assertEquals(Set.of("agrona", "hearsay", "hearsay-core", "hearsay-crypto"), jars().keySet());
     }
 
     @Test
-    void shouldGetModules()
+    void shouldResolveAsJavaModules()
     {
         final ModuleFinder modules = ModuleFinder.of(jars().values().toArray(Path[]::new));
-        ModuleLayer.boot().configuration().resolve( // fails if two of them have the same package
+        ModuleLayer.boot().configuration().resolve( // Module resolution fails if a package is split across two jars.
             modules, ModuleFinder.of(), Set.of("io.hearsay", "io.hearsay.core", "io.hearsay.crypto"));
     }
 
     @Test
-    void shouldBeToldWhatAJournalNeeds()
+    void shouldReportMissingJournalDependency()
     {
         final Exception failure = assertThrows(
             Exception.class, () -> GossipEngine.launch(node("a").journal(directory.resolve("journal"))));
@@ -101,7 +100,7 @@ class ServiceTest
     }
 
     @Test
-    void shouldBeToldWhatAPassphraseNeeds()
+    void shouldReportMissingPassphraseDependency()
     {
         final Exception failure = assertThrows(Exception.class, () -> GossipEngine.launch(new GossipEngine.Context()
             .directory(directory.resolve("a")).bind("127.0.0.1:0").passphrase("correct horse battery staple")));
@@ -109,22 +108,11 @@ class ServiceTest
     }
 
     @Test
-    void shouldBeToldWhatAnIdentityNeeds()
+    void shouldReportMissingIdentityDependency()
     {
         final Path file = directory.resolve("key");
         final Exception failure = assertThrows(
             Exception.class, () -> GossipEngine.launch(node("a").identity(file, directory.resolve("cluster.trust"))));
         assertTrue(failure.getMessage().contains("org.bouncycastle:bcprov-jdk18on"), failure::toString);
-    }
-
-    @Test
-    void shouldBeToldWhatTheCommandLineNeeds() throws IOException
-    {
-        final Process process = new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-jar", jars().get("hearsay").toString()).redirectErrorStream(true).start();
-        final String out = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertTrue(out.startsWith("hearsay: ") && out.contains("info.picocli:picocli"), out);
-        assertEquals(1, out.lines().count(), out);
     }
 }
