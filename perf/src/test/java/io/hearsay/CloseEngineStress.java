@@ -24,21 +24,21 @@ import org.openjdk.jcstress.infra.results.III_Result;
 import org.openjdk.jcstress.infra.results.II_Result;
 
 /**
- * A whole engine, with its thread, and clients, with the thread that keeps them, that are closed at the same time.
+ * Stress tests that close a complete engine and its clients concurrently, while their background threads are running.
  */
 public final class CloseEngineStress
 {
     private static final int SMALLEST = 64 * 1024;
     private static final int MESSAGE_LENGTH = 40;
 
-    /** With the headers of message and record. */
+    /** The length of a message in the publication ring, including the message and record headers. */
     private static final int RECORD_LENGTH = 56;
 
     private CloseEngineStress()
     {
     }
 
-    /** An engine in a directory of its own. */
+    /** A running engine in a temporary directory. */
     static class Launched
     {
         final Path parent = newParent();
@@ -80,7 +80,7 @@ public final class CloseEngineStress
             return engine.counter(counter.label());
         }
 
-        /** Number of files that engine and clients left, and removes them. */
+        /** Counts the files that the engine and its clients did not delete, and then removes the directory. */
         int filesLeft()
         {
             try (Stream<Path> left = Files.walk(parent))
@@ -98,7 +98,7 @@ public final class CloseEngineStress
         }
     }
 
-    /** An engine and its client. */
+    /** A running engine with one attached client. */
     static class Served extends Launched
     {
         final GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().deliverLocal(true));
@@ -125,7 +125,7 @@ public final class CloseEngineStress
             spoiled += header.sequence() == received && length == MESSAGE_LENGTH ? 0 : 1;
         }
 
-        /** What is neither published nor counted as abandoned. */
+        /** Returns the number of accepted messages that were neither published nor counted as abandoned. */
         final int unaccounted()
         {
             final long abandoned = count(CounterDescriptor.PUBLICATIONS_ABANDONED) / RECORD_LENGTH;
@@ -144,12 +144,10 @@ public final class CloseEngineStress
         }
     }
 
-    /**
-     * A client publishes and polls while its engine closes, and closes then.
-     */
+    /** The engine closes while a client publishes and polls. */
     @JCStressTest
-    @Outcome(id = "0, 0, 0", expect = Expect.ACCEPTABLE, desc = "what was accepted is published, or counted")
-    @Outcome(expect = Expect.FORBIDDEN, desc = "lost and not counted, spoiled, or a file is left")
+    @Outcome(id = "0, 0, 0", expect = Expect.ACCEPTABLE, desc = "all messages published or counted as abandoned")
+    @Outcome(expect = Expect.FORBIDDEN, desc = "uncounted loss, corrupt message or leaked file")
     @State
     public static class OfferAndEngineClose extends Served
     {
@@ -176,12 +174,10 @@ public final class CloseEngineStress
         }
     }
 
-    /**
-     * A client is closed while it publishes: what was accepted is published.
-     */
+    /** A client is closed while it publishes. Every accepted message must still be published. */
     @JCStressTest
-    @Outcome(id = "0, 0, 0", expect = Expect.ACCEPTABLE, desc = "what was accepted is published")
-    @Outcome(expect = Expect.FORBIDDEN, desc = "lost, spoiled, or a file is left")
+    @Outcome(id = "0, 0, 0", expect = Expect.ACCEPTABLE, desc = "all accepted messages published")
+    @Outcome(expect = Expect.FORBIDDEN, desc = "lost message, corrupt message or leaked file")
     @State
     public static class OfferAndClientClose extends Served
     {
@@ -200,7 +196,7 @@ public final class CloseEngineStress
         @Arbiter
         public void look(final III_Result result)
         {
-            Await.until(() -> !Files.exists(clientFile()), "the engine to let go of the client");
+            Await.until(() -> !Files.exists(clientFile()), "the engine to release the client");
             result.r1 = unaccounted() + (int)count(CounterDescriptor.PUBLICATIONS_ABANDONED);
             engine.close();
             result.r2 = spoiled();
@@ -208,12 +204,10 @@ public final class CloseEngineStress
         }
     }
 
-    /**
-     * Engine and client are closed at the same time, both by two threads.
-     */
+    /** Two threads close both the engine and the client, in opposite orders. */
     @JCStressTest
-    @Outcome(id = "0, 0", expect = Expect.ACCEPTABLE, desc = "closed, nothing is left")
-    @Outcome(expect = Expect.FORBIDDEN, desc = "an error, not closed, or a file is left")
+    @Outcome(id = "0, 0", expect = Expect.ACCEPTABLE, desc = "closed without leaking files")
+    @Outcome(expect = Expect.FORBIDDEN, desc = "error, incomplete close or leaked file")
     @State
     public static class CloseAndClose extends Served
     {
@@ -239,12 +233,10 @@ public final class CloseEngineStress
         }
     }
 
-    /**
-     * Clients come and go while the engine closes.
-     */
+    /** Clients connect and disconnect while the engine closes. */
     @JCStressTest
-    @Outcome(id = "0, 0", expect = Expect.ACCEPTABLE, desc = "served or refused, nothing is left")
-    @Outcome(expect = Expect.FORBIDDEN, desc = "an error, or a file is left")
+    @Outcome(id = "0, 0", expect = Expect.ACCEPTABLE, desc = "clients attached or rejected, no leaked files")
+    @Outcome(expect = Expect.FORBIDDEN, desc = "error or leaked file")
     @State
     public static class AttachAndEngineClose extends Launched
     {

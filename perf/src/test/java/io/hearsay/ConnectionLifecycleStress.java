@@ -15,9 +15,9 @@ import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.II_Result;
 
 /**
- * A client's connection, over files that are really mapped, used and closed at the same time: who touched the memory
- * when it is gone would bring down the JVM, which is an error of the test. What was accepted is there for the engine,
- * and it is told once that the client goes.
+ * Stress tests that close a client connection while another thread uses it. The files are really mapped, so an access
+ * after unmapping crashes the JVM and fails the test. The engine must receive every accepted message and exactly one
+ * detach command.
  */
 public final class ConnectionLifecycleStress
 {
@@ -27,7 +27,7 @@ public final class ConnectionLifecycleStress
     {
     }
 
-    /** A connection, and what its client knows of it. */
+    /** A client connection and the number of messages that it has accepted. */
     static class Connected
     {
         final StressedConnection stressed = new StressedConnection();
@@ -42,12 +42,10 @@ public final class ConnectionLifecycleStress
         }
     }
 
-    /**
-     * Offers until the close.
-     */
+    /** One thread offers messages while another thread closes the connection. */
     @JCStressTest
-    @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "what was accepted is published")
-    @Outcome(expect = Expect.FORBIDDEN, desc = "lost, or the engine was not told once")
+    @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "all accepted messages published")
+    @Outcome(expect = Expect.FORBIDDEN, desc = "lost message, or not exactly one detach command")
     @State
     public static class OfferAndClose extends Connected
     {
@@ -77,12 +75,10 @@ public final class ConnectionLifecycleStress
         }
     }
 
-    /**
-     * Claims, written in place and committed or aborted by turns, until the close.
-     */
+    /** One thread alternately commits and aborts claims while another thread closes the connection. */
     @JCStressTest
-    @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "what was committed is published")
-    @Outcome(expect = Expect.FORBIDDEN, desc = "lost, or the engine was not told once")
+    @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "all committed messages published")
+    @Outcome(expect = Expect.FORBIDDEN, desc = "lost message, or not exactly one detach command")
     @State
     public static class ClaimAndClose extends Connected
     {
@@ -128,12 +124,10 @@ public final class ConnectionLifecycleStress
         }
     }
 
-    /**
-     * Polls until the close, which comes in the middle of a run.
-     */
+    /** The connection closes while another thread is polling a batch of messages. */
     @JCStressTest
-    @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "whole messages in their order")
-    @Outcome(expect = Expect.FORBIDDEN, desc = "spoiled, or the engine was not told once")
+    @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "messages intact and in order")
+    @Outcome(expect = Expect.FORBIDDEN, desc = "corrupt message, or not exactly one detach command")
     @State
     public static class PollAndClose extends Connected
     {
@@ -183,12 +177,10 @@ public final class ConnectionLifecycleStress
         }
     }
 
-    /**
-     * The thread that keeps clients alive looks after this one while it is closed, and closes it, too.
-     */
+    /** The connection closes while the heartbeat thread uses it. The heartbeat thread then closes it again. */
     @JCStressTest
     @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "closed once")
-    @Outcome(expect = Expect.FORBIDDEN, desc = "the engine was not told once")
+    @Outcome(expect = Expect.FORBIDDEN, desc = "not exactly one detach command")
     @State
     public static class BeatAndClose extends Connected
     {
@@ -217,13 +209,11 @@ public final class ConnectionLifecycleStress
         }
     }
 
-    /**
-     * The engine closes the client and lets go of its file while the client closes, too.
-     */
+    /** The engine closes the client and deletes its file while the client closes itself. */
     @JCStressTest
-    @Outcome(id = "0, 0", expect = Expect.ACCEPTABLE, desc = "the client saw that it was closed, and why")
-    @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "the client was first, and told the engine")
-    @Outcome(expect = Expect.FORBIDDEN, desc = "closed without a reason, or told more than once")
+    @Outcome(id = "0, 0", expect = Expect.ACCEPTABLE, desc = "the engine closed first and provided a reason")
+    @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "the client closed first and notified the engine")
+    @Outcome(expect = Expect.FORBIDDEN, desc = "closed without a reason, or detached more than once")
     @State
     public static class CloseByBoth extends Connected
     {
@@ -254,14 +244,12 @@ public final class ConnectionLifecycleStress
         }
     }
 
-    /**
-     * The engine takes the client for dead and passes its claim, which the client commits just now.
-     */
+    /** The engine times out a client and skips its open claim while the client commits that claim. */
     @JCStressTest
-    @Outcome(id = "1, 1", expect = Expect.ACCEPTABLE, desc = "published, and the client knows")
-    @Outcome(id = "0, 0", expect = Expect.ACCEPTABLE, desc = "passed, and the client knows")
-    @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "it came just in time, but the client can not know")
-    @Outcome(expect = Expect.FORBIDDEN, desc = "the client believes that it is published, and it is not")
+    @Outcome(id = "1, 1", expect = Expect.ACCEPTABLE, desc = "published, and the commit succeeded")
+    @Outcome(id = "0, 0", expect = Expect.ACCEPTABLE, desc = "skipped, and the commit failed")
+    @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "published, although the commit reported failure")
+    @Outcome(expect = Expect.FORBIDDEN, desc = "not published, although the commit succeeded")
     @State
     public static class CommitAndSilence extends Connected
     {

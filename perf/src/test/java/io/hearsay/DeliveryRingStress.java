@@ -14,8 +14,8 @@ import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.II_Result;
 
 /**
- * A delivery ring between the engine that writes and the thread that polls: the engine's end of the ring against
- * {@link DeliveryWalker}, over a ring so small that it wraps and fills.
+ * Stress tests in which the engine writes a delivery ring while a client thread polls it. The ring is small, so it
+ * frequently fills and wraps around.
  */
 public final class DeliveryRingStress
 {
@@ -24,17 +24,17 @@ public final class DeliveryRingStress
     private static final int MESSAGES_PER_RUN = 3;
     private static final int MESSAGES = 100;
 
-    /** Records; the ring has room for them. */
+    /** The number of records written for a waiting poller. They all fit into the ring. */
     private static final int WAITED_FOR = 6;
 
-    /** So many that they are no limit, unless something is lost. */
+    /** A bound on write attempts that prevents the test from hanging. */
     private static final int ATTEMPTS = 10_000;
 
     private DeliveryRingStress()
     {
     }
 
-    /** A ring, who fills it, and who polls it; each sequence comes as a message or, every fourth one, as a gap. */
+    /** A delivery ring with its writer and reader. Every fourth sequence is delivered as a gap instead of a message. */
     static class Delivered implements MessageHandler, GapHandler
     {
         final ManyToOneRingBuffer ring =
@@ -47,16 +47,16 @@ public final class DeliveryRingStress
         boolean isThrowing;
         volatile boolean isWritten;
 
-        /** As much as there is room for. */
+        /** Writes records until the ring is full. */
         void fill()
         {
             while (write())
             {
-                // Go on.
+                // Each call writes one record.
             }
         }
 
-        /** A run as it is, a gap, or a run that another client had begun: in turns. */
+        /** Writes the next gap, batch or remainder of a batch. Returns false if the ring is full. */
         boolean write()
         {
             if (written % (MESSAGES_PER_RUN + 1) == MESSAGES_PER_RUN)
@@ -79,7 +79,7 @@ public final class DeliveryRingStress
             }
             catch (final StopException ignore)
             {
-                // The next poll goes on behind it.
+                // The next poll resumes after the message whose handler failed.
             }
         }
 
@@ -122,7 +122,7 @@ public final class DeliveryRingStress
         }
     }
 
-    /** What an application's handler throws now and then. */
+    /** Simulates an occasional exception in the application's message handler. */
     static final class StopException extends RuntimeException
     {
         static final StopException INSTANCE = new StopException();
@@ -134,12 +134,10 @@ public final class DeliveryRingStress
         }
     }
 
-    /**
-     * The ring is full; it is polled in steps that end in the middle of a run while the engine writes on.
-     */
+    /** The engine keeps the ring full while the client polls with a limit that interrupts batches. */
     @JCStressTest
-    @Outcome(id = "0, 0", expect = Expect.ACCEPTABLE, desc = "each message whole, in its order, and once")
-    @Outcome(expect = Expect.FORBIDDEN, desc = "lost, doubled, out of order or spoiled")
+    @Outcome(id = "0, 0", expect = Expect.ACCEPTABLE, desc = "each message intact, in order and exactly once")
+    @Outcome(expect = Expect.FORBIDDEN, desc = "lost, duplicated, reordered or corrupt message")
     @State
     public static class EngineAndPoller extends Delivered
     {
@@ -177,12 +175,10 @@ public final class DeliveryRingStress
         }
     }
 
-    /**
-     * The ring is empty, so the poller looks at records that are being written.
-     */
+    /** The ring starts empty, so the poller encounters records that are still being written. */
     @JCStressTest
-    @Outcome(id = "0, 0", expect = Expect.ACCEPTABLE, desc = "each message whole, in its order, and once")
-    @Outcome(expect = Expect.FORBIDDEN, desc = "lost, doubled, out of order or spoiled")
+    @Outcome(id = "0, 0", expect = Expect.ACCEPTABLE, desc = "each message intact, in order and exactly once")
+    @Outcome(expect = Expect.FORBIDDEN, desc = "lost, duplicated, reordered or corrupt message")
     @State
     public static class EngineAndWaitingPoller extends Delivered
     {

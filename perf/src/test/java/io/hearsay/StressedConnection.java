@@ -24,8 +24,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
- * A client's connection over real files, and the engine's ends of them. There is one <code>engine.dat</code> for all
- * connections of a JVM; each has it mapped, and a file of its own.
+ * A client connection over real memory-mapped files, together with the engine's view of those files. All connections in
+ * a JVM share one <code>engine.dat</code>, and each has a separate client file.
  */
 final class StressedConnection implements ControlledMessageHandler
 {
@@ -97,13 +97,13 @@ final class StressedConnection implements ControlledMessageHandler
         }
     }
 
-    /** The client's ring of deliveries, as the engine sees it. */
+    /** Returns the engine's view of the client's delivery ring. */
     RingBuffer delivery()
     {
         return engineEnd.delivery();
     }
 
-    /** Claim, write and commit a message, as a client's offer does. */
+    /** Claims, writes and commits a message in the same way as a client's offer. */
     long offer(final UnsafeBuffer message)
     {
         if (!connection.enter())
@@ -122,7 +122,7 @@ final class StressedConnection implements ControlledMessageHandler
         }
     }
 
-    /** Messages that the engine finds by now. */
+    /** Drains the publication ring and returns the total number of messages read. */
     int publish()
     {
         int idle = 0;
@@ -133,13 +133,13 @@ final class StressedConnection implements ControlledMessageHandler
         return publishedCount;
     }
 
-    /** Pass the claim in front, as the engine does with those of dead clients. */
+    /** Skips the uncommitted claim at the head of the ring, as the engine does for a dead client. */
     void skipClaim()
     {
         publication.skipClaim();
     }
 
-    /** How often the client said that it goes. */
+    /** Returns the number of detach commands that the client has sent. */
     int detaches()
     {
         synchronized (COMMANDS)
@@ -153,7 +153,7 @@ final class StressedConnection implements ControlledMessageHandler
         }
     }
 
-    /** The engine lets go of the file. */
+    /** Deletes the client file and closes the engine's mapping of it. */
     void release()
     {
         try

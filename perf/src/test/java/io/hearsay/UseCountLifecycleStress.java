@@ -9,7 +9,8 @@ import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.II_Result;
 
 /**
- * Memory that is freed by a close from any thread: nobody touches it after that, and it is freed once.
+ * Checks that reference-counted memory is freed exactly once and never accessed afterward, regardless of which thread
+ * closes it.
  */
 public final class UseCountLifecycleStress
 {
@@ -17,7 +18,7 @@ public final class UseCountLifecycleStress
     {
     }
 
-    /** What stands for the memory, and what counts those who use it. */
+    /** A stand-in for reference-counted memory that detects use after free. */
     static class Memory
     {
         final UseCount uses = new UseCount(this::free);
@@ -29,7 +30,7 @@ public final class UseCountLifecycleStress
             freeCount++;
         }
 
-        /** Use the memory again and again, until it is closed. */
+        /** Repeatedly acquires, accesses and releases the memory until it is closed. */
         void useUntilClosed()
         {
             while (uses.enter())
@@ -54,12 +55,10 @@ public final class UseCountLifecycleStress
         }
     }
 
-    /**
-     * A thread uses the memory all the time while another one closes it.
-     */
+    /** One thread uses the memory continuously while another thread closes it. */
     @JCStressTest
-    @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "freed once, when nobody was in")
-    @Outcome(expect = Expect.FORBIDDEN, desc = "used when it was freed, or freed never or twice")
+    @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "freed once, after the last use")
+    @Outcome(expect = Expect.FORBIDDEN, desc = "use after free, leak or double free")
     @State
     public static class UseAndClose extends Memory
     {
@@ -82,12 +81,10 @@ public final class UseCountLifecycleStress
         }
     }
 
-    /**
-     * Both close; both had used the memory, and one of them is still in when it closes.
-     */
+    /** Two threads use and close the memory. One thread still holds a reference when it calls close. */
     @JCStressTest
-    @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "freed once, when nobody was in")
-    @Outcome(expect = Expect.FORBIDDEN, desc = "used when it was freed, or freed never or twice")
+    @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "freed once, after the last use")
+    @Outcome(expect = Expect.FORBIDDEN, desc = "use after free, leak or double free")
     @State
     public static class CloseAndClose extends Memory
     {
@@ -122,11 +119,12 @@ public final class UseCountLifecycleStress
     }
 
     /**
-     * Uses end in another thread than they began in, as those of claims may, while that one goes on, and closes.
+     * One thread acquires references and closes the memory while another thread releases the references. This happens
+     * when a claim is committed on a different thread.
      */
     @JCStressTest
-    @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "freed once, when nobody was in")
-    @Outcome(expect = Expect.FORBIDDEN, desc = "used when it was freed, or freed never or twice")
+    @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "freed once, after the last use")
+    @Outcome(expect = Expect.FORBIDDEN, desc = "use after free, leak or double free")
     @State
     public static class ExitElsewhereAndClose extends Memory
     {

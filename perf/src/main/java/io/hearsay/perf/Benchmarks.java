@@ -28,12 +28,12 @@ import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
 /**
- * Runs benchmarks of JMH and {@link Rig}s, both found by a regular expression in the names of their classes, and prints
- * a Markdown table. Takes the options of JMH's own command line, <code>-p name=value</code> for rigs, too. With
- * <code>-p out=FILE</code> every measurement also goes to a file, as JSON.
+ * Runs the JMH benchmarks and {@link Rig}s whose class names match a regular expression, and prints the results as
+ * Markdown tables. Accepts the JMH command-line options; <code>-p name=value</code> also configures rigs. <code>-p
+ * out=FILE</code> additionally writes all measurements as JSON.
  * <p>
- * Without an expression, or with the word <code>short</code>, each benchmark runs once with few parameters, in some
- * minutes: enough to see where time goes, not to publish.
+ * Without an expression, or with the argument <code>short</code>, each JMH benchmark runs briefly with a reduced set of
+ * parameters. This takes a few minutes, and the results are not precise enough to publish.
  */
 public final class Benchmarks
 {
@@ -51,7 +51,7 @@ public final class Benchmarks
     {
     }
 
-    /** Run what the arguments, those of JMH, select. */
+    /** Runs the benchmarks that the JMH command-line arguments select. */
     public static void main(final String[] args) throws CommandLineOptionException, IOException
     {
         final CommandLineOptions commandLine = new CommandLineOptions(args);
@@ -85,7 +85,8 @@ public final class Benchmarks
         final List<Rig> rigs = rigs(commandLine.getIncludes());
         if (!JmhRun.run(new OptionsBuilder().parent(commandLine), results) && rigs.isEmpty())
         {
-            throw new IllegalArgumentException("no benchmark or rig matches " + commandLine.getIncludes());
+            throw new IllegalArgumentException(
+                "No benchmark matches " + commandLine.getIncludes() + ". See perf/RESULTS.md for the names.");
         }
 
         for (final Rig rig : rigs)
@@ -107,7 +108,7 @@ public final class Benchmarks
             .toList();
     }
 
-    /** Every benchmark once; what the command line says goes first. */
+    /** Returns the options for a brief run of every JMH benchmark. Explicit command-line options take precedence. */
     static ChainedOptionsBuilder shortRun(final CommandLineOptions commandLine)
     {
         final ChainedOptionsBuilder options = new OptionsBuilder()

@@ -1,4 +1,4 @@
 /**
- * Benchmarks and how to start them. Nothing in production depends on this module.
+ * The entry point of the benchmarks. No production code depends on this module.
  */
 package io.hearsay.perf;

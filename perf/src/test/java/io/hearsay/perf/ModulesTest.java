@@ -8,7 +8,7 @@ import io.hearsay.internal.core.testing.ArchitectureRules;
 import org.junit.jupiter.api.Test;
 
 /**
- * The rules of all modules, checked where all of them are on the class path.
+ * Checks the architecture rules across modules. This test is in perf because perf depends on the other modules.
  */
 class ModulesTest
 {

@@ -21,12 +21,13 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.Agent;
 
 /**
- * Aeron with dynamic multi-destination cast: a publication per publisher, and a subscription to it on every other node.
- * Tuned for throughput as its documentation recommends: exclusive publications, long pre-allocated terms, an initial
- * window as long as the socket buffer. With flow control <code>min</code> the slowest receiver sets the pace and
- * nothing is lost. {@link Placement} tells how many drivers there are; all run by invoker. The variant names the MTU:
- * <code>MTU 8192</code>. With <code>multicast</code> behind it, a publication goes to a multicast group. With
- * <code>each</code> behind that, each node has a driver of its own wherever its work is placed.
+ * Runs Aeron with dynamic multi-destination cast (MDC). Each publisher has one publication, to which all other nodes
+ * subscribe. The configuration follows Aeron's advice for throughput: exclusive publications, large preallocated terms,
+ * and an initial window equal to the socket buffer. The <code>min</code> flow control strategy prevents loss.
+ * {@link Placement} determines the number of media drivers, which all run in invoker mode.
+ * <p>
+ * The variant specifies the MTU, as in <code>MTU 8192</code>. Append <code>multicast</code> to use IP multicast, and
+ * then <code>each</code> to run one media driver per node regardless of the placement.
  */
 final class AeronSystem implements LoadSystem
 {
@@ -124,7 +125,7 @@ final class AeronSystem implements LoadSystem
         }
     }
 
-    /** Subscriptions of one driver to a group share what it receives. */
+    /** Counts the receiving media drivers. Multicast subscriptions on the same driver act as one receiver. */
     private static long receivingDrivers(final int publisher, final Driver[] driverOf)
     {
         return IntStream.range(0, driverOf.length).filter((node) -> node != publisher)
@@ -151,7 +152,7 @@ final class AeronSystem implements LoadSystem
         return areConnected && subscriptions.stream().flatMap(List::stream).allMatch(Subscription::isConnected);
     }
 
-    /** A media driver and its client. */
+    /** An Aeron media driver and the client that is connected to it. */
     private final class Driver implements Agent, AutoCloseable
     {
         private final MemoryDirectory directory = MemoryDirectory.create();
@@ -214,7 +215,7 @@ final class AeronSystem implements LoadSystem
         final long result = publications[publisher].offer(buffer, 0, length);
         if (result == Publication.CLOSED || result == Publication.MAX_POSITION_EXCEEDED)
         {
-            throw new IllegalStateException("offer gave " + Publication.errorString(result));
+            throw new IllegalStateException("The Aeron offer failed: " + Publication.errorString(result));
         }
 
         return result > 0;
@@ -233,7 +234,7 @@ final class AeronSystem implements LoadSystem
         return count;
     }
 
-    /** Bytes received: a driver counts what it sends once for all destinations. */
+    /** Returns the received bytes, because Aeron's counter of sent bytes counts all destinations only once. */
     @Override
     public double bytes()
     {

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The systems that are compared, by name.
+ * Creates the messaging systems that the benchmarks compare.
  */
 public final class Baselines
 {
@@ -22,19 +22,19 @@ public final class Baselines
     {
     }
 
-    /** Variants of a system that are compared by default. */
+    /** Returns the configuration variants of a system that are measured by default. */
     public static List<String> variants(final String system)
     {
         final List<String> variants = VARIANTS.get(system);
         if (variants == null)
         {
-            throw new IllegalArgumentException("systems=" + system + ": use some of " + VARIANTS.keySet());
+            throw new IllegalArgumentException("Unknown system " + system + ". Use one of " + VARIANTS.keySet() + ".");
         }
 
         return variants;
     }
 
-    /** Start the nodes of a cluster that belong into this process, and wait until they know all others. */
+    /** Starts the nodes that are assigned to this process, and waits until they are connected to all other nodes. */
     public static LoadSystem start(final LoadSpec spec, final ProcessLayout site, final DeliveryHandler deliveries)
     {
         return switch (spec.system())
@@ -44,11 +44,12 @@ public final class Baselines
             case "jgroups" -> new JGroupsSystem(spec, site, deliveries);
             case "scalecube" -> new ScalecubeSystem(spec, site, deliveries);
             case NIO -> new NioSystem(spec, site, deliveries);
-            default -> throw new IllegalArgumentException("there is no system called " + spec.system());
+            default -> throw new IllegalArgumentException(
+                "Unknown system " + spec.system() + ". Use one of " + VARIANTS.keySet() + ".");
         };
     }
 
-    /** Different UDP ports of the loopback interface that are free now. */
+    /** Returns distinct UDP ports that are currently free on the loopback interface. */
     public static int[] freePorts(final int count)
     {
         return Loopback.freePorts(count);

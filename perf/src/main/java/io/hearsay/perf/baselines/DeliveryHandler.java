@@ -3,11 +3,11 @@ package io.hearsay.perf.baselines;
 import org.agrona.DirectBuffer;
 
 /**
- * Receives what the nodes of a cluster deliver.
+ * Receives the messages that the nodes of a benchmark cluster deliver.
  */
 @FunctionalInterface
 public interface DeliveryHandler
 {
-    /** A node delivered the message at this offset. One thread at a time per node. Allocates nothing. */
+    /** Handles a message that a node delivered. Calls for the same node are never concurrent. Must not allocate. */
     void onMessage(int node, DirectBuffer buffer, int offset);
 }

@@ -24,12 +24,15 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 
 /**
- * Hearsay: an engine and a client per node, with default options. A variant names the algorithm, <code>OCB</code> or
- * <code>NONE</code>, and the longest datagram that messages share. A third word, <code>journal</code>, adds a journal
- * in the default directory for temporary files, <code>multicast</code> a multicast group, <code>thread</code> lets each
- * engine run as it does by default: in a thread of its own, with the default idle strategy, and
- * <code>identities</code> gives each node a key of its own, if all run in one process. System properties
- * <code>hearsay.*</code> change other options.
+ * Runs one Hearsay engine and one client per node. The variant specifies the cipher (<code>OCB</code> or
+ * <code>NONE</code>) and the maximum datagram length, optionally followed by one of these words:
+ * <ul>
+ * <li><code>journal</code> enables a journal in the temporary directory;</li>
+ * <li><code>multicast</code> sends to a multicast group;</li>
+ * <li><code>thread</code> runs each engine on a dedicated thread with the default idle strategy;</li>
+ * <li><code>identities</code> gives each node an identity key.</li>
+ * </ul>
+ * All other options have their defaults unless <code>hearsay.*</code> system properties override them.
  */
 final class HearsaySystem implements LoadSystem
 {
@@ -44,9 +47,9 @@ final class HearsaySystem implements LoadSystem
     private final boolean isEncrypted;
     private final boolean hasThreads;
     private final int maxDatagramLength;
-    /** Null without journals. */
+    /** The parent directory of the journals, or null if journaling is disabled. */
     private final Path journals;
-    /** Null if the cluster's key serves all nodes. */
+    /** The identity files and the trust list, or null if the nodes use only the shared cluster key. */
     private final MemberFiles members;
     private final String group;
 
@@ -75,7 +78,7 @@ final class HearsaySystem implements LoadSystem
                 }
             }
             here.forEach((node) -> node.engine.discover());
-            StartupWait.await(this::meet, "all nodes met all others");
+            StartupWait.await(this::meet, "all nodes have discovered each other");
         }
         catch (final RuntimeException ex)
         {
@@ -103,7 +106,7 @@ final class HearsaySystem implements LoadSystem
         {
             return members.addTo(context, number);
         }
-        return isEncrypted ? context.passphrase("what everybody at the loopback knows") : context.insecure();
+        return isEncrypted ? context.passphrase("shared passphrase for loopback benchmarks") : context.insecure();
     }
 
     private static Path newJournals()
@@ -132,11 +135,11 @@ final class HearsaySystem implements LoadSystem
             (node) -> node.engine.counter("peers-live") == nodes.length - 1);
     }
 
-    /** An engine and its only client. */
+    /** A Hearsay engine and its single client. */
     private final class Node implements Agent, AutoCloseable
     {
         private final GossipEngine engine;
-        /** Null if the engine has a thread. */
+        /** Drives the engine's duty cycle. Null if the engine runs on a dedicated thread. */
         private final AgentInvoker invoker;
         private final GossipClient client;
         private final MessageHandler handler;
@@ -159,7 +162,7 @@ final class HearsaySystem implements LoadSystem
         @Override
         public int doWork()
         {
-            // No other thread may run beside those of the rig.
+            // Send client heartbeats from this thread, so that no background thread disturbs the measurement.
             return (hasThreads ? 0 : invoker.invoke()) + ((cycle++ & KEEP_ALIVE_MASK) == 0 ? client.keepAlive() : 0);
         }
 
@@ -189,7 +192,8 @@ final class HearsaySystem implements LoadSystem
         if (result == GossipClient.CLOSED || result == GossipClient.TOO_LONG)
         {
             throw new IllegalStateException(
-                "offer gave " + result + ", close reason " + nodes[publisher].client.closeReason());
+                "The Hearsay offer failed with result " + result + ", close reason " +
+                nodes[publisher].client.closeReason());
         }
 
         return result > 0;

@@ -11,18 +11,18 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
- * Idle strategy of the rig's threads, the same for all systems. JGroups and scalecube have threads of their own, which
- * block.
+ * Selects the idle strategy of the benchmark threads. It does not affect the internal threads of JGroups and scalecube,
+ * which block when idle.
  */
 public enum IdleMode
 {
-    /** Try again at once. */
+    /** Busy-spins while idle. */
     SPINNING(() -> BusySpinIdleStrategy.INSTANCE),
 
-    /** Let other threads run. */
+    /** Yields the CPU while idle. */
     YIELDING(() -> YieldingIdleStrategy.INSTANCE),
 
-    /** Spin, then yield, then sleep up to 100 µs. */
+    /** Spins, then yields, then sleeps for up to 100 µs. */
     BACKOFF(() -> new BackoffIdleStrategy(10, 5, TimeUnit.MICROSECONDS.toNanos(1), TimeUnit.MICROSECONDS.toNanos(100)));
 
     private final Supplier<IdleStrategy> strategy;
@@ -32,19 +32,19 @@ public enum IdleMode
         this.strategy = strategy;
     }
 
-    /** A strategy for one thread. */
+    /** Returns an idle strategy for use by a single thread. */
     public IdleStrategy strategy()
     {
         return strategy.get();
     }
 
-    /** Find a strategy by its name in lower case. */
+    /** Returns the idle mode with the given name, ignoring case. */
     public static IdleMode named(final String label)
     {
         return Arrays.stream(values())
             .filter((idling) -> idling.name().equalsIgnoreCase(label))
             .findFirst()
             .orElseThrow(() -> new IllegalArgumentException(
-                "idle=" + label + ": use one of " + Arrays.toString(values()).toLowerCase(Locale.ROOT)));
+                "Invalid option idle=" + label + ". Use one of " + Arrays.toString(values()).toLowerCase(Locale.ROOT)));
     }
 }

@@ -18,9 +18,9 @@ import org.jgroups.Receiver;
 import org.jgroups.util.MessageBatch;
 
 /**
- * JGroups over UDP: its own <code>udp.xml</code>, but with a copy to each member instead of IP multicast, so that
- * nothing leaves loopback. Members in different processes find each other through a file. It has threads of its own,
- * and its offers block while receivers are behind.
+ * Runs JGroups with its standard <code>udp.xml</code> stack, modified to use unicast so that all traffic stays on
+ * loopback. Members in different processes discover each other through a file. JGroups uses internal threads, and
+ * sending blocks when the receivers cannot keep up.
  */
 final class JGroupsSystem implements LoadSystem
 {
@@ -69,7 +69,7 @@ final class JGroupsSystem implements LoadSystem
         }
     }
 
-    /** Delivers messages, which arrive on a thread per sending member. */
+    /** Receives the messages of one node. JGroups calls it concurrently for different senders. */
     private static final class Node implements Receiver
     {
         private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
@@ -108,7 +108,7 @@ final class JGroupsSystem implements LoadSystem
     @Override
     public boolean offer(final int publisher, final DirectBuffer buffer, final int length)
     {
-        // JGroups keeps the array until all members have it.
+        // Copy the payload, because JGroups retains the array until all members have received the message.
         final byte[] payload = new byte[length];
         buffer.getBytes(0, payload);
         try

@@ -3,16 +3,16 @@ package io.hearsay.perf.baselines;
 import java.io.Serializable;
 
 /**
- * A cluster to be measured.
+ * The configuration of a benchmark cluster.
  *
- * @param system     name in {@link Baselines}.
- * @param variant    of the system.
- * @param nodes      in the cluster.
- * @param publishers among them: the first ones.
- * @param size       of a message in bytes.
- * @param placement  of the work on threads.
- * @param idling     of these threads.
- * @param capacity   most messages that a publisher may offer in one measurement.
+ * @param system the name of a system in {@link Baselines}.
+ * @param variant the system-specific configuration.
+ * @param nodes the number of nodes.
+ * @param publishers the number of publishing nodes, starting at node 0.
+ * @param size the message length in bytes.
+ * @param placement the assignment of applications and engines to threads.
+ * @param idling the idle strategy of the benchmark threads.
+ * @param capacity the maximum number of messages per publisher and measurement.
  */
 public record LoadSpec(
     String system,
@@ -24,10 +24,10 @@ public record LoadSpec(
     IdleMode idling,
     int capacity) implements Serializable
 {
-    /** Shortest message: the rig writes a header of this length into each. */
+    /** The minimum message length in bytes, which is the length of the benchmark header. */
     public static final int MIN_SIZE = 16;
 
-    /** Most publishers. */
+    /** The maximum number of publishers that the benchmark header can identify. */
     public static final int MAX_PUBLISHERS = 1 << 8;
 
     public LoadSpec
@@ -42,7 +42,8 @@ public record LoadSpec(
     {
         if (value < min || value > max)
         {
-            throw new IllegalArgumentException(name + '=' + value + " is not in " + min + " … " + max);
+            throw new IllegalArgumentException(
+                "Invalid option " + name + '=' + value + ". Use a value from " + min + " to " + max + ".");
         }
     }
 }

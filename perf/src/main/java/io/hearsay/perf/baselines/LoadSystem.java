@@ -4,43 +4,42 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.Agent;
 
 /**
- * The nodes of a cluster that are in this process. Publishers send messages to all other nodes. Created and closed by
- * one thread; in between, the rig's threads run the engines and applications, each by one thread. Only nodes that are
- * here are asked for.
+ * Adapts a messaging system to the load benchmarks. An instance manages the nodes in this process, and its methods
+ * accept only the indexes of those nodes. Publishers broadcast to all other nodes. One thread creates and closes the
+ * instance, and each engine and application is driven by a single benchmark thread.
  */
 public interface LoadSystem extends AutoCloseable
 {
     /**
-     * The work of a node itself, already started; {@link #close()} closes it. Null if the system has threads of its
-     * own, or if another node's engine does this one's work too.
+     * Returns the started agent that performs a node's protocol work. {@link #close()} closes the agent. Returns null
+     * if the system uses internal threads or the node shares another node's agent.
      */
     Agent engine(int node);
 
-    /** Publish a message; false if there is no room now. Called by the thread of this node's application. */
+    /** Publishes a message, or returns false under back pressure. Called on the node's application thread. */
     boolean offer(int publisher, DirectBuffer buffer, int length);
 
     /**
-     * Send messages that wait to share a datagram with later ones; false if there is no room now. Called by the thread
-     * of this node's application.
+     * Sends a partially filled datagram, or returns false under back pressure. Called on the node's application thread.
      */
     default boolean flush(final int publisher)
     {
         return true;
     }
 
-    /** Deliver what arrived, and return the number of messages. Called by the thread of this node's application. */
+    /** Delivers received messages and returns their number. Called on the node's application thread. */
     default int poll(final int node)
     {
         return 0;
     }
 
-    /** Datagrams that the nodes here have sent; NaN if the system does not tell. */
+    /** Returns the number of datagrams that the local nodes have sent, or NaN if the system does not report it. */
     default double datagrams()
     {
         return Double.NaN;
     }
 
-    /** Bytes in these datagrams, without the headers of IP and UDP; NaN if the system does not tell. */
+    /** Returns the UDP payload bytes that the local nodes have sent, or NaN if the system does not report them. */
     default double bytes()
     {
         return Double.NaN;

@@ -11,19 +11,19 @@ import java.util.List;
 import org.agrona.CloseHelper;
 
 /**
- * The loopback interface, on which all clusters run.
+ * Provides addresses and ports on the loopback interface, which carries all benchmark traffic.
  */
 final class Loopback
 {
     static final String HOST = "127.0.0.1";
 
-    /** Length of each socket buffer in bytes, for all systems: the default of Hearsay. */
+    /** The socket buffer length in bytes for all compared systems. It equals Hearsay's default. */
     static final int SOCKET_BUFFER_LENGTH = 2 * 1024 * 1024;
 
-    /** Last word of the variants that send to a multicast group. */
+    /** The keyword that enables IP multicast in a benchmark variant. */
     static final String MULTICAST = "multicast";
 
-    /** Aeron wants an odd one. */
+    /** Aeron requires the last byte of a multicast address to be odd. */
     private static final String GROUP = "239.255.77.7";
     private static final int PORT_DISTANCE = 20_000;
 
@@ -36,10 +36,10 @@ final class Loopback
         return freePorts(1)[0];
     }
 
-    /** Different UDP ports that are free now. */
+    /** Returns distinct UDP ports that are currently free. */
     static int[] freePorts(final int count)
     {
-        // All are open at the same time, so that no port comes twice.
+        // Keep all sockets open until the end, so that the kernel cannot assign a port twice.
         final List<DatagramChannel> channels = new ArrayList<>();
         try
         {
@@ -65,7 +65,7 @@ final class Loopback
         }
     }
 
-    /** A multicast group that all processes of a cluster agree on. */
+    /** Returns a multicast address and port that are the same in all processes of a cluster. */
     static InetSocketAddress group(final ProcessLayout site)
     {
         final int port = site.isOneProcess() ? freePort() : site.port(0);

@@ -9,10 +9,10 @@ import java.util.List;
 import org.agrona.IoUtil;
 
 /**
- * A new directory, in memory where the system has such a thing, deleted on close. Directories of a child process lie in
- * one of its parent, so that a killed child leaves nothing behind.
+ * A temporary directory, in <code>/dev/shm</code> if available, that is deleted on close. A child process creates its
+ * directories inside its parent's directory, so that they are deleted even if the child is killed.
  *
- * @param path of the directory.
+ * @param path the location of the directory.
  */
 public record MemoryDirectory(Path path) implements AutoCloseable
 {
@@ -35,7 +35,7 @@ public record MemoryDirectory(Path path) implements AutoCloseable
         }
     }
 
-    /** Flags of a child process whose directories are to lie in this one. */
+    /** Returns the JVM flags that make a child process create its temporary directories inside this directory. */
     public List<String> flags()
     {
         return List.of("-D" + PARENT_PROPERTY + '=' + path);

@@ -14,7 +14,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.Position;
 
 /**
- * Reads a socket and delivers each message. One thread.
+ * Reads datagrams from a socket and delivers the messages that they contain. Not thread-safe.
  */
 final class NioReceiver implements Agent, AutoCloseable
 {
@@ -28,7 +28,10 @@ final class NioReceiver implements Agent, AutoCloseable
     private final int size;
     private final DeliveryHandler deliveries;
 
-    /** Counts the datagrams of each publisher in <code>reads</code>, where its sender looks. */
+    /**
+     * Creates a receiver that counts each publisher's datagrams in <code>reads</code>, which senders use for flow
+     * control.
+     */
     NioReceiver(
         final int node,
         final InetSocketAddress local,

@@ -18,25 +18,26 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.Position;
 
 /**
- * Packs messages into a datagram and writes it to each target once it is full, or on {@link #flush()}. One thread. At
- * most {@value #WINDOW} datagrams are in flight to the slowest target; they count as lost once it has read nothing for
- * {@value #GIVE_UP_MS} ms.
+ * Batches messages into a datagram and sends it to every target when it is full or flushed. At most {@value #WINDOW}
+ * datagrams are in flight to the slowest target. They are considered lost if that target makes no progress for
+ * {@value #GIVE_UP_MS} ms. Not thread-safe.
  */
 final class NioSender implements AutoCloseable
 {
-    /** Longest datagram in bytes. */
     static final int MAX_DATAGRAM_LENGTH = 8_192;
 
-    /** Hearsay's overhead per datagram: label, header, tag, and the header of one run. */
+    /**
+     * Padding that models Hearsay's overhead per datagram: label, packet header, authentication tag and batch header.
+     */
     static final int HEADER_LENGTH = 6 + 32 + 16 + 24;
 
-    /** Hearsay's overhead per message. */
+    /** The length prefix of each message, which matches Hearsay's overhead per message. */
     static final int ENTRY_LENGTH = 2;
 
-    /** Number of the publisher (4). */
+    /** The offset of the 4-byte publisher index in a datagram. */
     static final int PUBLISHER_OFFSET = 0;
 
-    /** Most datagrams in flight: they fit into a socket buffer, whatever their length. */
+    /** The maximum number of datagrams in flight, chosen so that they always fit into the socket receive buffer. */
     static final int WINDOW = 128;
 
     /** Milliseconds without progress after which the datagrams in flight count as lost. */
@@ -57,8 +58,8 @@ final class NioSender implements AutoCloseable
     private boolean isStalled;
 
     /**
-     * A node, and the count of datagrams that it has read from this sender. The address is null if what goes to the
-     * first target reaches this one, too.
+     * A receiver and the number of datagrams that it has read from this sender. The address is null if the multicast
+     * datagram for the first target also reaches this receiver.
      */
     record Target(InetSocketAddress address, Position read)
     {
@@ -97,7 +98,7 @@ final class NioSender implements AutoCloseable
 
     boolean offer(final DirectBuffer message, final int size)
     {
-        // A datagram that some targets already have must not change for the others.
+        // Do not append to a datagram that has already been sent to some of the targets.
         if ((length == fullLength || nextTarget > 0) && !send())
         {
             return false;
@@ -183,13 +184,13 @@ final class NioSender implements AutoCloseable
         }
     }
 
-    /** Datagrams sent. Any thread. */
+    /** Returns the number of datagrams sent. Thread-safe. */
     long datagrams()
     {
         return datagrams.get();
     }
 
-    /** Bytes in these datagrams. Any thread. */
+    /** Returns the number of UDP payload bytes sent. Thread-safe. */
     long bytes()
     {
         return bytes.get();

@@ -13,17 +13,19 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.status.Position;
 
 /**
- * The floor: bare datagrams from each publisher to every other node, packed as Hearsay packs a flood, and nothing else:
- * no encryption, no hand-over between application and socket, no repair. Sender and receivers share a window in memory
- * instead of acknowledgements. The variant names the longest datagram: <code>8192</code>. With
- * <code>multicast</code> behind it, the only publisher sends to a multicast group.
+ * Sends plain NIO datagrams from each publisher to all other nodes, as a reference for the cost of the sockets.
+ * Messages are batched as in Hearsay under load, but there is no encryption, queueing between threads or
+ * retransmission. Flow control uses shared memory instead of ACKs.
+ * <p>
+ * The variant specifies the maximum datagram length, such as <code>8192</code>. Append <code>multicast</code> to use IP
+ * multicast, which supports only one publisher.
  */
 final class NioSystem implements LoadSystem
 {
     private final NioReceiver[] receivers;
     private final NioSender[] senders;
     private final NioWindow window;
-    /** Null without multicast. */
+    /** The multicast address, or null for unicast. */
     private final InetSocketAddress group;
 
     NioSystem(final LoadSpec spec, final ProcessLayout site, final DeliveryHandler deliveries)
@@ -34,7 +36,8 @@ final class NioSystem implements LoadSystem
         group = spec.variant().endsWith(Loopback.MULTICAST) ? Loopback.group(site) : null;
         if (group != null && spec.publishers() > 1)
         {
-            throw new IllegalArgumentException("variants=" + spec.variant() + " has one publisher");
+            throw new IllegalArgumentException(
+                "The NIO variant \"" + spec.variant() + "\" supports only one publisher. Use publishers=1.");
         }
         try
         {

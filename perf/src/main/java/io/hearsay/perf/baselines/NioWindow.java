@@ -14,8 +14,8 @@ import org.agrona.concurrent.status.Position;
 import org.agrona.concurrent.status.UnsafeBufferPosition;
 
 /**
- * Counts of datagrams that each node read from each publisher, written by receivers and read by senders. Processes
- * share them through a mapped file.
+ * The flow control state of the NIO benchmark: the number of datagrams that each node has read from each publisher.
+ * Processes share the counters through a memory-mapped file.
  */
 final class NioWindow implements AutoCloseable
 {
@@ -33,7 +33,7 @@ final class NioWindow implements AutoCloseable
         buffer = file == null ? new UnsafeBuffer(new byte[length]) : new UnsafeBuffer(file);
     }
 
-    /** The first process to come creates the file, filled with zeros. */
+    /** Maps the counter file, creating it with zeroed contents if no other process has done so. */
     private static MappedByteBuffer map(final Path file, final int length)
     {
         try (FileChannel channel = FileChannel.open(

@@ -3,33 +3,31 @@ package io.hearsay.perf.baselines;
 import java.util.Arrays;
 
 /**
- * Which thread does what. An <i>application</i> offers and polls, as an embedding service does; an <i>engine</i> is the
- * work of a node itself:
+ * Assigns benchmark work to threads. The <i>application</i> of a node offers and polls messages. The <i>engine</i>
+ * performs the protocol work, and depends on the system:
  * <ul>
- * <li>Hearsay: the node's agent;</li>
- * <li>Aeron: a media driver with the conductor of its client. One serves all nodes, except for
- * {@link #PUBLISHER_OTHERS} (one for the publishers, one for the others), {@link #EACH} and {@link #PROCESS_EACH} (one
- * per node);</li>
- * <li>NIO: a receiver, which reads its socket and counts. The publisher's application writes to the sockets
- * itself;</li>
- * <li>JGroups and scalecube have threads of their own: only their offers are placed.</li>
+ * <li>For Hearsay, it is the node's agent.</li>
+ * <li>For Aeron, it is a media driver and its client conductor. {@link #PUBLISHER_OTHERS} uses two drivers,
+ * {@link #EACH} and {@link #PROCESS_EACH} use one per node, and otherwise all nodes share one driver.</li>
+ * <li>For NIO, it is the socket reader. The application writes to the sockets directly.</li>
+ * <li>JGroups and scalecube use internal threads, so the placement affects only their applications.</li>
  * </ul>
  */
 public enum Placement
 {
-    /** One thread for all applications, one for all engines. */
+    /** All applications share one thread, and all engines share a second thread. */
     APP_ENGINES("app|engines"),
 
-    /** One thread for everything. */
+    /** All applications and engines share a single thread. */
     ALL("all"),
 
-    /** One thread for the publishing nodes with their applications, one for all other nodes with theirs. */
+    /** The publishing nodes share one thread, and the other nodes share a second thread. */
     PUBLISHER_OTHERS("publisher|others"),
 
-    /** One thread for all applications, and one per engine. */
+    /** All applications share one thread, and each engine has a dedicated thread. */
     EACH("each"),
 
-    /** A process per node, with one thread for its application and its engine. */
+    /** Each node runs in a separate process, in which its application and its engine share one thread. */
     PROCESS_EACH("process each");
 
     private final String label;
@@ -39,7 +37,7 @@ public enum Placement
         this.label = label;
     }
 
-    /** The name in options and results. */
+    /** Returns the name of this placement in command-line options and result tables. */
     public String label()
     {
         return label;
@@ -51,6 +49,7 @@ public enum Placement
             .filter((placement) -> placement.label.equals(label))
             .findFirst()
             .orElseThrow(() -> new IllegalArgumentException(
-                "placement=" + label + ": use one of " + Arrays.stream(values()).map(Placement::label).toList()));
+                "Invalid option placement=" + label + ". Use one of " + Arrays.stream(values()).map(Placement::label)
+                    .toList()));
     }
 }

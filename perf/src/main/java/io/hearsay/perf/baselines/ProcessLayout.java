@@ -3,33 +3,33 @@ package io.hearsay.perf.baselines;
 import java.io.Serializable;
 
 /**
- * The part of a cluster that is in this process, and where to find the rest.
+ * Specifies which nodes of a benchmark cluster run in this process, and how to reach the other nodes.
  *
- * @param node      the only node here, or {@link #ALL_NODES}.
- * @param ports     UDP ports of all nodes; empty if all nodes are here and find free ports themselves.
- * @param directory shared by all processes of the cluster; null if there is one process.
+ * @param node the index of the only local node, or {@link #ALL_NODES}.
+ * @param ports the UDP ports of all nodes, or an empty array if all nodes are local and use ephemeral ports.
+ * @param directory a directory that all processes share, or null if there is only one process.
  */
 public record ProcessLayout(int node, int[] ports, String directory) implements Serializable
 {
-    /** In place of a node: all are here. */
+    /** The node index which indicates that all nodes run in this process. */
     public static final int ALL_NODES = -1;
 
-    /** All nodes are in this process. */
+    /** The layout in which all nodes run in this process. */
     public static final ProcessLayout ONE_PROCESS = new ProcessLayout(ALL_NODES, new int[0], null);
 
-    /** Whether all nodes are in this process. */
+    /** Returns true if all nodes run in this process. */
     public boolean isOneProcess()
     {
         return node == ALL_NODES;
     }
 
-    /** Whether a node is in this process. */
+    /** Returns true if the node with the given index runs in this process. */
     public boolean has(final int number)
     {
         return isOneProcess() || number == node;
     }
 
-    /** The port of a node, 0 for any free one. */
+    /** Returns the UDP port of a node, or 0 for an ephemeral port. */
     public int port(final int number)
     {
         return isOneProcess() ? 0 : ports[number];

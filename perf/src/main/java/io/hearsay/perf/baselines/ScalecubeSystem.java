@@ -15,14 +15,14 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * scalecube-cluster's <code>spreadGossip</code> over TCP with default options. The variant names the gossip interval:
- * <code>100 ms</code>, its default, or <code>1 ms</code>. It has threads of its own and no back pressure, so at most
- * {@value #WINDOW} messages are in flight to the slowest node; they count as lost once that node has received nothing
- * for {@value #GIVE_UP_MS} ms.
+ * Runs scalecube-cluster's <code>spreadGossip</code> over TCP with default options. The variant specifies the gossip
+ * interval: <code>100 ms</code> (the default) or <code>1 ms</code>. The library has no back pressure, so this adapter
+ * allows at most {@value #WINDOW} messages in flight to the slowest node. They are considered lost if that node
+ * receives nothing for {@value #GIVE_UP_MS} ms.
  */
 final class ScalecubeSystem implements LoadSystem
 {
-    /** Most messages in flight: more make it slower. */
+    /** The maximum number of messages in flight. A larger window reduces scalecube's throughput. */
     static final int WINDOW = 1_024;
 
     /** Milliseconds without a delivery after which the messages in flight count as lost. */
@@ -39,7 +39,8 @@ final class ScalecubeSystem implements LoadSystem
     {
         if (!site.isOneProcess())
         {
-            throw new IllegalArgumentException("scalecube needs one process: its window is counted in memory");
+            throw new IllegalArgumentException(
+                "The scalecube benchmark needs one process for its flow control. Use processes=one.");
         }
 
         publishers = spec.publishers();
@@ -54,7 +55,7 @@ final class ScalecubeSystem implements LoadSystem
             }
             StartupWait.await(
                 () -> clusters.stream().allMatch((cluster) -> cluster.otherMembers().size() == spec.nodes() - 1),
-                "all members know all others");
+                "all members have discovered each other");
         }
         catch (final RuntimeException ex)
         {
@@ -81,7 +82,7 @@ final class ScalecubeSystem implements LoadSystem
         return Loopback.HOST + address.substring(address.lastIndexOf(':'));
     }
 
-    /** Delivers messages on one thread of its cluster. */
+    /** Receives the messages of one node on a scalecube thread. */
     private static final class Node implements ClusterMessageHandler
     {
         private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
@@ -139,7 +140,7 @@ final class ScalecubeSystem implements LoadSystem
             lastReceived = received;
             sinceNs = nowNs;
         }
-        // All publishers share the application's thread and this window.
+        // All publishers run on the same thread and share one flow control window.
         if (offered - received < WINDOW)
         {
             return true;

@@ -5,7 +5,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * Waits for a cluster to come up, with a deadline.
+ * Waits for a benchmark cluster to start.
  */
 final class StartupWait
 {
@@ -16,7 +16,7 @@ final class StartupWait
     {
     }
 
-    /** Poll the condition, which may do the work that makes it true, until it holds; fail after a minute. */
+    /** Polls a condition, which may also drive the cluster, until it holds. Fails after one minute. */
     static void await(final BooleanSupplier condition, final String what)
     {
         final long deadlineNs = System.nanoTime() + TIMEOUT_NS;
@@ -24,7 +24,7 @@ final class StartupWait
         {
             if (deadlineNs - System.nanoTime() < 0)
             {
-                throw new IllegalStateException("not in time: " + what);
+                throw new IllegalStateException("Timed out after 60 s waiting until " + what + ".");
             }
             LockSupport.parkNanos(LOOK_NS);
         }

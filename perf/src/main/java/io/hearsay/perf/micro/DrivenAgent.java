@@ -14,22 +14,25 @@ import io.hearsay.internal.core.testing.TestCounters;
 import io.hearsay.internal.core.testing.TestMembers;
 
 /**
- * A whole agent with the system's clocks, between a {@link RingClient} and a {@link BenchmarkPeers}, all on one thread:
- * what the protocol costs without kernel and cipher.
+ * Runs a complete gossip agent with a {@link RingClient} and scripted peers on the calling thread, using the system
+ * clocks. Benchmarks use it to measure the cost of the protocol without system calls or encryption.
  */
 final class DrivenAgent
 {
-    /** Messages of 64 bytes in a datagram of a flood. */
+    /** The number of 64-byte messages in a full datagram. */
     static final int PACKED = 113;
 
-    /** Length of each message. */
+    /** The payload length of every benchmark message, in bytes. */
     static final int MESSAGE_LENGTH = 64;
 
     private static final long NODE_ID = 0x1234_5678_9abc_def0L;
     private static final int STATUS_ROWS = 128;
     private static final int MAX_CYCLES = 10_000_000;
 
-    /** None of this happens in a benchmark: it would measure something other than it says. */
+    /**
+     * Error counters that must remain 0. Otherwise the benchmark has measured error handling instead of the normal
+     * path.
+     */
     private static final List<CounterDescriptor> UNEXPECTED = List.of(
         CounterDescriptor.DUPLICATES_DROPPED,
         CounterDescriptor.BELOW_BASE,
@@ -52,7 +55,7 @@ final class DrivenAgent
     private final BenchmarkPeers.Push[] signsOfLife;
     private Throwable error;
 
-    /** An agent that has met its peers. */
+    /** Creates an agent and runs it until all its peers are live. */
     DrivenAgent(final int peerCount, final Settings settings)
     {
         wire = new BenchmarkPeers(peerCount, NODE_ID, MESSAGE_LENGTH);
@@ -79,7 +82,7 @@ final class DrivenAgent
         agent.discovered(addresses);
         if (!agent.attach(client.port()))
         {
-            throw new IllegalStateException("the client was refused");
+            throw new IllegalStateException("The agent rejected the benchmark client.");
         }
 
         agent.doWork();
@@ -103,20 +106,20 @@ final class DrivenAgent
         return client;
     }
 
-    /** One duty cycle of the agent, and one of the application; a number that depends on everything delivered. */
+    /** Runs one duty cycle and polls the client. Returns a payload checksum to prevent dead-code elimination. */
     long cycle()
     {
         agent.doWork();
         return client.poll();
     }
 
-    /** One duty cycle of the agent alone. */
+    /** Runs one duty cycle of the agent without polling the client. */
     int doWork()
     {
         return agent.doWork();
     }
 
-    /** Let all peers give a sign of life. */
+    /** Receives a heartbeat from every peer, so that no peer times out. */
     void hear()
     {
         for (int i = 0; i < signsOfLife.length; i++)
@@ -130,7 +133,7 @@ final class DrivenAgent
         cycle();
     }
 
-    /** Repeat an action that brings a number of messages until the log has wrapped. */
+    /** Repeats an action that adds {@code messageCount} messages until the message log has wrapped around. */
     void fillLog(final int messageCount, final Runnable messages)
     {
         final long length = counters.get(CounterDescriptor.LOG_LENGTH);
@@ -140,7 +143,7 @@ final class DrivenAgent
         }
     }
 
-    /** Run until a counter has a value. */
+    /** Runs duty cycles until a counter reaches the expected value. */
     void await(final CounterDescriptor counter, final long expected)
     {
         for (int i = 0; i < MAX_CYCLES && counters.get(counter) != expected; i++)
@@ -159,11 +162,13 @@ final class DrivenAgent
     {
         if (actual != expected)
         {
-            throw new IllegalStateException(what + ": " + actual + " instead of " + expected, error);
+            throw new IllegalStateException(
+                "Invalid benchmark run: expected " + what + " to be " + expected + ", but found " + actual + ".",
+                error);
         }
     }
 
-    /** Fail if anything was refused, lost, known already or sent twice. */
+    /** Fails if any message was rejected, lost, duplicated or retransmitted. */
     void requireCalm()
     {
         UNEXPECTED.forEach((counter) -> require(0, counter));

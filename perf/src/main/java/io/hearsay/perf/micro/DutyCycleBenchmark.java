@@ -19,8 +19,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * A duty cycle with nothing to do, which a spinning engine repeats. It reads both clocks and includes whatever is due
- * by time: gauges, status rows, syncs.
+ * Measures an idle duty cycle, which a busy-spinning engine repeats continuously. The cost includes reading both clocks
+ * and periodic work such as updating gauges and anti-entropy.
  */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -32,13 +32,13 @@ public class DutyCycleBenchmark
 {
     private static final int ORIGINS = 64;
 
-    /** Live peers; each of the first {@value #ORIGINS} is the origin of a message. */
+    /** The number of live peers. Up to {@value #ORIGINS} of them have published one message each. */
     @Param({"2", "64", "10000"})
     public int peers;
 
     private DrivenAgent agent;
 
-    /** Meet the peers, and receive something from them. */
+    /** Connects the peers and receives their initial messages. */
     @Setup
     public void setUp()
     {
@@ -50,24 +50,24 @@ public class DutyCycleBenchmark
         }
     }
 
-    /** Let all peers give a sign of life. */
+    /** Receives a heartbeat from every peer, so that no peer times out. */
     @Setup(Level.Iteration)
     public void hear()
     {
         agent.hear();
     }
 
-    /** Check that nothing happened. */
+    /** Checks that the agent remained idle and lost no peer. */
     @TearDown
     public void tearDown()
     {
         agent.requireCalm();
         agent.require(peers, CounterDescriptor.PEERS_LIVE);
         agent.require(Math.min(ORIGINS, peers), CounterDescriptor.MESSAGES_DELIVERED);
-        agent.require(1, CounterDescriptor.MESSAGES_PUBLISHED); // the member entry
+        agent.require(1, CounterDescriptor.MESSAGES_PUBLISHED); // The agent publishes only its member entry.
     }
 
-    /** Run one duty cycle. */
+    /** Runs one idle duty cycle. */
     @Benchmark
     public int idle()
     {

@@ -21,8 +21,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * The cost of knowing many origins, per message of 64 bytes in full datagrams, and per duty cycle with nothing to do.
- * Seven peers carry the messages of all origins.
+ * Measures how the number of known origins affects the cost of receiving a 64-byte message and the cost of an idle duty
+ * cycle. Seven peers relay the messages of all origins in full datagrams.
  */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -36,7 +36,7 @@ public class OriginsGrowthBenchmark
     private static final int MAX_ORIGINS = 16_384;
     private static final long ID_STEP = 0x9E37_79B9_7F4A_7C15L;
 
-    /** Origins, each of which has published at least one datagram. */
+    /** The number of origins, each of which has published at least one datagram. */
     @Param({"1", "10", "100", "1000", "10000"})
     public int origins;
 
@@ -44,7 +44,7 @@ public class OriginsGrowthBenchmark
     private long[] nextSequences;
     private int nextOrigin;
 
-    /** Meet peers and origins, and fill the log. */
+    /** Connects the peers, receives messages from every origin, and fills the message log. */
     @Setup
     public void setUp()
     {
@@ -57,14 +57,14 @@ public class OriginsGrowthBenchmark
         inbound.agent().fillLog(DrivenAgent.PACKED, this::inRotation);
     }
 
-    /** Let all peers give a sign of life. */
+    /** Receives a heartbeat from every peer, so that no peer times out. */
     @Setup(Level.Iteration)
     public void hear()
     {
         inbound.agent().hear();
     }
 
-    /** Check that everything was accepted and delivered, and no origin forgotten. */
+    /** Checks that every message was delivered and that no origin was evicted. */
     @TearDown
     public void tearDown()
     {
@@ -72,7 +72,7 @@ public class OriginsGrowthBenchmark
         inbound.agent().await(CounterDescriptor.ORIGINS, origins + 1L);
     }
 
-    /** A cycle for a full datagram, each of another origin. */
+    /** Receives a full datagram from the next origin in round-robin order. */
     @Benchmark
     @OperationsPerInvocation(DrivenAgent.PACKED)
     public long inRotation()
@@ -81,7 +81,7 @@ public class OriginsGrowthBenchmark
         return receive(nextOrigin);
     }
 
-    /** A cycle for a full datagram, all of one origin. */
+    /** Receives a full datagram from the same origin each time, while all other origins are idle. */
     @Benchmark
     @OperationsPerInvocation(DrivenAgent.PACKED)
     public long oneBusy()
@@ -89,7 +89,7 @@ public class OriginsGrowthBenchmark
         return receive(0);
     }
 
-    /** A cycle with nothing to do. */
+    /** Runs one idle duty cycle. */
     @Benchmark
     public int idle()
     {

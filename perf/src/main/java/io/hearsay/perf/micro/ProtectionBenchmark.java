@@ -13,12 +13,12 @@ import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Sealing and opening one packet, with everything that {@link PacketProtection} does: key id, sender, replay window,
- * cipher. {@link ProtectionFloorBenchmark} is the floor; the algorithm NONE shows the cost without a cipher.
+ * Measures sealing and opening one packet with {@link PacketProtection}, including the key lookup and the replay check.
+ * The algorithm NONE shows the cost without a cipher, and {@link ProtectionFloorBenchmark} shows the cost of raw AES.
  * <p>
- * A packet can be opened only once, so each invocation works through a {@link PacketRing} that was prepared outside the
- * measured time. The two readings of the clock add about 1 ns per packet. The bytes allocated by <code>open</code>
- * include those of sealing the same packet.
+ * Replay protection accepts each packet only once, so each invocation processes fresh packets that were prepared
+ * outside the measured time. Reading the clock adds about 1 ns per packet. The allocation reported for
+ * <code>open</code> includes sealing the packet.
  */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -28,14 +28,14 @@ import org.openjdk.jmh.annotations.Warmup;
 @OperationsPerInvocation(PacketRing.PACKETS)
 public class ProtectionBenchmark
 {
-    /** Seal each packet. */
+    /** Encrypts and authenticates each prepared packet. */
     @Benchmark
     public int seal(final PacketRing.Clear packets)
     {
         return packets.sealAll();
     }
 
-    /** Open each packet. */
+    /** Verifies and decrypts each prepared packet. */
     @Benchmark
     public int open(final PacketRing.Sealed packets)
     {

@@ -21,9 +21,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * The floor under {@link ProtectionBenchmark}: AES-256-ECB over a body alone, in one call of the JDK's cipher from one
- * array into another, without nonce, associated data or tag. ECB knows whole blocks only: 1 400 bytes count as 88
- * blocks, 8 100 as 507.
+ * Measures raw AES-256-ECB as a reference for {@link ProtectionBenchmark}. Each packet body takes one call to the JDK
+ * cipher, without a nonce, associated data or tag. Lengths are rounded up to whole AES blocks.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -37,7 +36,7 @@ public class ProtectionFloorBenchmark
     private static final int BLOCK_LENGTH = 16;
     private static final int KEY_LENGTH = 32;
 
-    /** Length of the body in bytes. */
+    /** The length of the packet body in bytes. */
     @Param({"64", "256", "1400", "8100"})
     public int bodyLength;
 
@@ -57,7 +56,7 @@ public class ProtectionFloorBenchmark
         target = new byte[length];
     }
 
-    /** Encipher each body. */
+    /** Encrypts each packet body. */
     @Benchmark
     public byte[] encipher() throws GeneralSecurityException
     {
@@ -68,7 +67,7 @@ public class ProtectionFloorBenchmark
         return target;
     }
 
-    /** Decipher each body. */
+    /** Decrypts each packet body. */
     @Benchmark
     public byte[] decipher() throws GeneralSecurityException
     {

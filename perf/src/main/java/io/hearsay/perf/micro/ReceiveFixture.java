@@ -6,7 +6,7 @@ import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 
 /**
- * An agent to which up to seven of its peers push in turn, with a log that has wrapped.
+ * A gossip agent that receives pushes from up to seven peers in round-robin order.
  */
 final class ReceiveFixture
 {
@@ -32,13 +32,12 @@ final class ReceiveFixture
         return agent;
     }
 
-    /** Messages that were received. */
     long receivedCount()
     {
         return receivedCount;
     }
 
-    /** A cycle for one message that is alone. */
+    /** Runs a duty cycle that receives a datagram with a single message. */
     long receiveOne()
     {
         agent.wire().queue(single[nextPeer()]);
@@ -46,7 +45,7 @@ final class ReceiveFixture
         return agent.cycle();
     }
 
-    /** A cycle for a full datagram. */
+    /** Runs a duty cycle that receives a full datagram. */
     long receivePacked()
     {
         agent.wire().queue(packed[nextPeer()]);
@@ -54,7 +53,7 @@ final class ReceiveFixture
         return agent.cycle();
     }
 
-    /** A cycle for a full datagram with messages of another node. */
+    /** Runs a duty cycle that receives a full datagram of messages relayed from another origin. */
     long receivePacked(final long origin, final long firstSequence)
     {
         agent.wire().queue(packed[nextPeer()], origin, firstSequence);
@@ -68,7 +67,7 @@ final class ReceiveFixture
         return nextPeer;
     }
 
-    /** Fail unless every message was accepted, delivered, and passed on to a number of peers. */
+    /** Fails unless every message was accepted, delivered, and relayed to {@code fanout} peers. */
     void check(final int fanout)
     {
         agent.requireCalm();

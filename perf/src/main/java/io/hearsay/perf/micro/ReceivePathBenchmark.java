@@ -21,8 +21,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * A message of 64 bytes on its way from a datagram to the application: check, accept, append, acknowledge, deliver and
- * poll, without kernel and cipher. Per message.
+ * Measures the receive path per 64-byte message: validation, appending to the log, the ACK, delivery and polling.
+ * System calls and encryption are excluded.
  */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -34,13 +34,13 @@ public class ReceivePathBenchmark
     private static final int PEERS = 7;
     private static final int FANOUT = 3;
 
-    /** A node of a small cluster, to which every publisher pushes. */
+    /** A node in a full mesh, which receives messages directly from each publisher and does not relay them. */
     @State(Scope.Thread)
     public static class Receiver
     {
         private ReceiveFixture inbound;
 
-        /** Meet the peers, and fill the log. */
+        /** Connects the peers and fills the message log. */
         @Setup
         public void setUp()
         {
@@ -48,7 +48,7 @@ public class ReceivePathBenchmark
             inbound.agent().fillLog(DrivenAgent.PACKED, inbound::receivePacked);
         }
 
-        /** Check that everything was accepted and delivered. */
+        /** Checks that every message was accepted and delivered. */
         @TearDown
         public void tearDown()
         {
@@ -56,17 +56,17 @@ public class ReceivePathBenchmark
         }
     }
 
-    /** A node of a large cluster, which passes messages on to three random peers. */
+    /** A node in a large cluster, which relays each message to three random peers. */
     @State(Scope.Thread)
     public static class Relay
     {
-        /** Peers, all of them live. */
+        /** The number of live peers. */
         @Param({"64", "1000", "10000"})
         public int peers;
 
         private ReceiveFixture inbound;
 
-        /** Meet the peers, and fill the log. */
+        /** Connects the peers and fills the message log. */
         @Setup
         public void setUp()
         {
@@ -74,14 +74,14 @@ public class ReceivePathBenchmark
             inbound.agent().fillLog(DrivenAgent.PACKED, inbound::receivePacked);
         }
 
-        /** Let all peers give a sign of life. */
+        /** Receives a heartbeat from every peer, so that no peer times out. */
         @Setup(Level.Iteration)
         public void hear()
         {
             inbound.agent().hear();
         }
 
-        /** Check that everything was accepted, delivered and passed on. */
+        /** Checks that every message was accepted, delivered and relayed. */
         @TearDown
         public void tearDown()
         {
@@ -90,14 +90,14 @@ public class ReceivePathBenchmark
         }
     }
 
-    /** A cycle for one message that is alone. */
+    /** Receives a datagram with a single message. */
     @Benchmark
     public long oneAlone(final Receiver receiver)
     {
         return receiver.inbound.receiveOne();
     }
 
-    /** A cycle for a full datagram. */
+    /** Receives a datagram that is filled with messages. */
     @Benchmark
     @OperationsPerInvocation(DrivenAgent.PACKED)
     public long packed(final Receiver receiver)
@@ -105,7 +105,7 @@ public class ReceivePathBenchmark
         return receiver.inbound.receivePacked();
     }
 
-    /** A cycle for a full datagram that is passed on. */
+    /** Receives a full datagram and relays its messages. */
     @Benchmark
     @OperationsPerInvocation(DrivenAgent.PACKED)
     public long packedAndRelayed(final Relay relay)

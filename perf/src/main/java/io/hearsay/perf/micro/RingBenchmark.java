@@ -29,7 +29,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * The engine's ends of a client's rings, per message of 64 bytes. The client's ends work outside the measured time.
+ * Measures the engine's cost per 64-byte message of reading a client's publication ring and writing its delivery ring.
+ * The client's work is not included.
  */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -38,16 +39,16 @@ import org.openjdk.jmh.annotations.Warmup;
 @Measurement(iterations = 5, time = 200, timeUnit = TimeUnit.MILLISECONDS)
 public class RingBenchmark
 {
-    /** Messages read in one invocation. */
+    /** The number of messages read per benchmark invocation. */
     static final int PUBLISHED = 512;
 
-    /** Runs written in one invocation. */
+    /** The number of batches written per benchmark invocation. */
     static final int RUNS = 16;
 
     private static final int RUN_COUNT = DrivenAgent.PACKED;
     private static final int MESSAGE_LENGTH = DrivenAgent.MESSAGE_LENGTH;
 
-    /** A ring with messages in it. */
+    /** A publication ring that is refilled before each benchmark invocation. */
     @State(Scope.Thread)
     public static class Published implements ControlledMessageHandler
     {
@@ -58,7 +59,7 @@ public class RingBenchmark
         private long taken;
         private long sum;
 
-        /** Publish. */
+        /** Offers the messages for the next benchmark invocation. */
         @Setup(Level.Invocation)
         public void fill()
         {
@@ -68,13 +69,14 @@ public class RingBenchmark
             }
         }
 
-        /** Check that everything was read. */
+        /** Checks that every offered message was read. */
         @TearDown
         public void tearDown()
         {
             if (taken != offered || taken == 0 || !reader.isEmpty())
             {
-                throw new IllegalStateException(taken + " messages were read and not " + offered);
+                throw new IllegalStateException(
+                    "Invalid benchmark run: " + taken + " of " + offered + " messages were read.");
             }
         }
 
@@ -87,7 +89,7 @@ public class RingBenchmark
         }
     }
 
-    /** A ring that is emptied before each invocation. */
+    /** A delivery ring that is drained before each benchmark invocation. */
     @State(Scope.Thread)
     public static class Delivered implements MessageHandler
     {
@@ -98,14 +100,14 @@ public class RingBenchmark
         private long written;
         private long taken;
 
-        /** Lay a run out. */
+        /** Writes the header of the message batch. */
         @Setup
         public void setUp()
         {
             BatchFlyweight.putHeader(run, 0, 1, 1, 0, 1, RUN_COUNT);
         }
 
-        /** Read. */
+        /** Reads all records from the delivery ring. */
         @Setup(Level.Invocation)
         public void drain()
         {
@@ -117,14 +119,15 @@ public class RingBenchmark
             while (count > 0);
         }
 
-        /** Check that everything was delivered. */
+        /** Checks that every written message was delivered. */
         @TearDown
         public void tearDown()
         {
             drain();
             if (taken != written || taken == 0)
             {
-                throw new IllegalStateException(taken + " messages were delivered and not " + written);
+                throw new IllegalStateException(
+                    "Invalid benchmark run: " + taken + " of " + written + " messages were delivered.");
             }
         }
 
@@ -135,7 +138,7 @@ public class RingBenchmark
         }
     }
 
-    /** Read what a client published. */
+    /** Reads messages from a client's publication ring. */
     @Benchmark
     @OperationsPerInvocation(PUBLISHED)
     public long readPublication(final Published published)
@@ -145,13 +148,13 @@ public class RingBenchmark
         {
             if (published.reader.read(published, PUBLISHED) < 0)
             {
-                throw new IllegalStateException("the ring is corrupt");
+                throw new IllegalStateException("The publication ring is corrupt.");
             }
         }
         return published.sum;
     }
 
-    /** Write runs for a client. */
+    /** Writes message batches to a client's delivery ring. */
     @Benchmark
     @OperationsPerInvocation(RUNS * RUN_COUNT)
     public long writeDelivery(final Delivered delivered)

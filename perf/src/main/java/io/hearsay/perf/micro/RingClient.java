@@ -13,7 +13,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 
 /**
- * An application with its two rings. It walks every message that it receives, as a client does. One thread.
+ * A minimal benchmark client with a publication ring and a delivery ring. Like a real client, it iterates over every
+ * delivered message. Not thread-safe.
  */
 final class RingClient implements MessageHandler
 {
@@ -56,7 +57,7 @@ final class RingClient implements MessageHandler
             PublicationDescriptor.MESSAGE_TYPE_ID, PublicationDescriptor.PAYLOAD_OFFSET + length);
         if (at < 0)
         {
-            throw new IllegalStateException("the publication ring is full");
+            throw new IllegalStateException("Cannot offer a benchmark message because the publication ring is full.");
         }
 
         ring.buffer().putInt(at + PublicationDescriptor.TOPIC_OFFSET, 0);
@@ -65,12 +66,12 @@ final class RingClient implements MessageHandler
         ring.commit(at);
     }
 
-    /** Take everything that was delivered; a number that depends on all messages so far. */
+    /** Reads all delivered messages. Returns a payload checksum to prevent dead-code elimination. */
     long poll()
     {
         while (delivery.consumerPosition() < delivery.producerPosition())
         {
-            // One read stops where the ring wraps.
+            // Each read stops at the end of the buffer, so a wrapped ring needs a second read.
             delivery.read(this);
         }
 

@@ -18,8 +18,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * A message of 64 bytes on its way from the application to seven peers, until all have acknowledged it: offer, append,
- * assemble, send, take acknowledgements, without kernel and cipher. Per message.
+ * Measures the send path per 64-byte message with seven peers: the offer, appending to the log, batching, sending and
+ * processing the ACKs. System calls and encryption are excluded.
  */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -29,7 +29,7 @@ import org.openjdk.jmh.annotations.Warmup;
 @State(Scope.Thread)
 public class SendPathBenchmark
 {
-    /** Messages of one cycle where many wait: about eight datagrams. */
+    /** The number of messages in a burst, which fills about eight datagrams. */
     static final int BURST = 904;
 
     private static final int PEERS = 7;
@@ -38,7 +38,7 @@ public class SendPathBenchmark
     private long runsAtFirst;
     private long pushesAtFirst;
 
-    /** Meet the peers, and fill the log with single messages and with bursts. */
+    /** Connects the peers, and fills the message log first with single messages and then with bursts. */
     @Setup
     public void setUp()
     {
@@ -49,14 +49,14 @@ public class SendPathBenchmark
         pushesAtFirst = agent.wire().sentPushes();
     }
 
-    /** Check that everything was sent to everybody, and confirmed. */
+    /** Checks that every message was sent to all peers and confirmed. */
     @TearDown
     public void tearDown()
     {
         final long offered = agent.client().offeredCount();
         agent.await(CounterDescriptor.MESSAGES_CONFIRMED, offered);
         agent.requireCalm();
-        agent.require(offered + 1, CounterDescriptor.MESSAGES_PUBLISHED); // and the member entry
+        agent.require(offered + 1, CounterDescriptor.MESSAGES_PUBLISHED); // The agent also publishes its member entry.
         agent.require(agent.wire().sentPushes(), CounterDescriptor.PUSHES_SENT);
         agent.require(agent.wire().acknowledgedCount(), CounterDescriptor.ACKS_RECEIVED);
         agent.require(PEERS * offered, agent.wire().sentCopies(), "copies that were sent");
@@ -64,18 +64,19 @@ public class SendPathBenchmark
         final long pushes = agent.wire().sentPushes() - pushesAtFirst;
         if (runs > pushes + pushes / 100 + PEERS)
         {
-            throw new IllegalStateException("runs do not fill their datagrams: " + runs + " in " + pushes);
+            throw new IllegalStateException(
+                "Expected one batch per datagram, but " + runs + " batches were sent in " + pushes + " datagrams.");
         }
     }
 
-    /** A cycle for one message that is alone. */
+    /** Offers and sends a single message. */
     @Benchmark
     public long oneAlone()
     {
         return send(1);
     }
 
-    /** A cycle for many messages. */
+    /** Offers and sends a burst of messages. */
     @Benchmark
     @OperationsPerInvocation(BURST)
     public long packed()
@@ -90,7 +91,7 @@ public class SendPathBenchmark
             agent.client().offer();
         }
 
-        // While the agent learns how much may be in flight, a burst takes several cycles.
+        // A burst takes several duty cycles while the congestion window is still growing.
         final long copies = PEERS * agent.client().offeredCount();
         long result = agent.cycle();
         while (agent.wire().sentCopies() < copies)

@@ -1,5 +1,5 @@
 /**
- * Benchmarks (JMH) of packet protection, of the rings, and of a whole agent between an application and a network that
- * are both faked. One thread each. Every benchmark fails if it did other work than it measures.
+ * Single-threaded JMH benchmarks of packet protection, the client rings, and the agent's send and receive paths with
+ * scripted peers. The benchmarks verify that they performed the intended work.
  */
 package io.hearsay.perf.micro;

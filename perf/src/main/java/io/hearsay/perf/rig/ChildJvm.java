@@ -14,8 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /**
- * Another JVM with the flags and the class path of this one. It answers each line with a line, and ends with its
- * standard input, so it does not outlive this process. One thread; {@link #close()} may come from another one.
+ * A child JVM with the same flags and class path as this process. The child responds to each request line with one
+ * line, and exits when its standard input closes, so it cannot outlive its parent. Only {@link #close()} is
+ * thread-safe.
  */
 final class ChildJvm implements AutoCloseable
 {
@@ -34,7 +35,7 @@ final class ChildJvm implements AutoCloseable
         questions = new BufferedWriter(new OutputStreamWriter(process.getOutputStream(), StandardCharsets.UTF_8));
     }
 
-    /** Start a child whose main class calls {@link #serve}, and wait until it does. */
+    /** Starts a child JVM and waits until its main class calls {@link #serve}. */
     static ChildJvm start(final List<String> flags, final Class<?> main, final String... args) throws IOException
     {
         final List<String> command = new ArrayList<>();
@@ -59,7 +60,7 @@ final class ChildJvm implements AutoCloseable
         }
     }
 
-    /** Ask; {@link #answer()} waits for the answer. */
+    /** Sends a request line to the child without waiting for the response. */
     void ask(final String question) throws IOException
     {
         try
@@ -70,7 +71,7 @@ final class ChildJvm implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            throw new IOException("a child ended", ex);
+            throw new IOException("The child JVM exited unexpectedly.", ex);
         }
     }
 
@@ -79,22 +80,22 @@ final class ChildJvm implements AutoCloseable
         String answer = answers.readLine();
         while (answer != null && !answer.startsWith(READY) && !answer.startsWith(FAILED))
         {
-            System.err.println(answer); // the JVM's own, such as that a recording started
+            System.err.println(answer); // Forward the JVM's own output, such as Flight Recorder notices.
             answer = answers.readLine();
         }
         if (answer == null)
         {
-            throw new IOException("a child ended");
+            throw new IOException("The child JVM exited unexpectedly.");
         }
         if (answer.startsWith(FAILED))
         {
-            throw new IOException("a child " + answer);
+            throw new IOException("The child JVM " + answer);
         }
 
         return answer.substring(READY.length()).trim();
     }
 
-    /** End the child, by force if it does not end by itself. Idempotent. */
+    /** Stops the child process, and kills it if it does not exit within ten seconds. Idempotent. */
     @Override
     public void close()
     {
@@ -104,7 +105,7 @@ final class ChildJvm implements AutoCloseable
         }
         catch (final IOException ignore)
         {
-            // It has ended already.
+            // The child process has already exited.
         }
         try
         {
@@ -125,7 +126,7 @@ final class ChildJvm implements AutoCloseable
         return process.isAlive();
     }
 
-    /** The child's side: answer questions until the standard input ends. */
+    /** Runs in the child process and responds to requests until standard input closes. */
     static void serve(final UnaryOperator<String> service) throws IOException
     {
         final BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));

@@ -14,12 +14,12 @@ import io.hearsay.perf.baselines.Placement;
 import io.hearsay.perf.baselines.ProcessLayout;
 
 /**
- * A cluster in child processes: one for all nodes, or one per node. One thread measures; {@link #close()} may come from
- * another one and ends a measurement.
+ * Controls a benchmark cluster that runs in one child process, or in one child process per node. Another thread may
+ * call {@link #close()} to abort a measurement; the other methods are not thread-safe.
  */
 final class Cluster implements AutoCloseable
 {
-    /** Time for the order to publish to reach each publisher. */
+    /** The delay before publishing starts, which lets the start command reach every publisher. */
     private static final long HEAD_START_NS = TimeUnit.MILLISECONDS.toNanos(3);
 
     private final List<ChildJvm> children = new ArrayList<>();
@@ -28,7 +28,7 @@ final class Cluster implements AutoCloseable
     private final long patienceNs;
     private int measurement;
 
-    /** Start the children; {@link #start()} starts their nodes. */
+    /** Starts the child processes. Their nodes are not started until {@link #start()}. */
     Cluster(final LoadSpec spec, final int patienceMs, final List<String> flags) throws IOException
     {
         this.spec = spec;
@@ -68,8 +68,8 @@ final class Cluster implements AutoCloseable
     }
 
     /**
-     * Publish for a while, wait until everything is delivered or nothing more comes, and add the figures to a row. The
-     * rate is as in {@link Pacing}.
+     * Publishes for a duration at a rate as defined by {@link Pacing}. Then waits until all messages are delivered or
+     * the drain timeout expires, and adds the results to a row.
      */
     void measure(final int rate, final int durationMs, final Row row) throws IOException
     {
@@ -79,15 +79,15 @@ final class Cluster implements AutoCloseable
         final List<ChildJvm> publishing = children.subList(0, Math.min(children.size(), spec.publishers()));
         final String counts = String.join(
             " ", ask(publishing, "publish " + startNs + ' ' + TimeUnit.MILLISECONDS.toNanos(durationMs)));
-        ask(children, "settle " + patienceNs + ' ' + counts);
+        ask(children, "drain " + patienceNs + ' ' + counts);
         final long[] offered = Stream.of(counts.split(" ")).mapToLong(Long::parseLong).toArray();
-        ask(children, "tell " + counts).stream()
+        ask(children, "report " + counts).stream()
             .map((answer) -> TextCodec.unpack(LoadResult.class, answer))
             .reduce(LoadResult::plus).orElseThrow()
             .addTo(row, spec.nodes(), offered, startNs);
     }
 
-    /** Ask children at the same time; they are the first ones. */
+    /** Sends a request to all given child processes before waiting for any response, so that they work concurrently. */
     private static List<String> ask(final List<ChildJvm> children, final String question) throws IOException
     {
         final List<String> answers = new ArrayList<>();
@@ -105,7 +105,7 @@ final class Cluster implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            throw new IOException("process " + node + ": " + ex.getMessage(), ex);
+            throw new IOException("Process " + node + ": " + ex.getMessage(), ex);
         }
 
         return answers;

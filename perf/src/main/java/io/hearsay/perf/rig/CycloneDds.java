@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import io.hearsay.perf.baselines.Placement;
 
 /**
- * Cyclone DDS, a system in C without a broker, as its own tool <code>ddsperf</code> measures it: half of a round trip
- * between two processes, in clear text, with as many threads as it likes.
+ * Measures Cyclone DDS, a brokerless messaging system written in C, with its <code>ddsperf</code> tool. The result is
+ * half of the RTT between two processes, without encryption and with the default threading.
  */
 final class CycloneDds
 {
@@ -25,11 +25,11 @@ final class CycloneDds
     }
 
     /**
-     * Measure it once.
+     * Runs one latency measurement.
      *
-     * @param size    of a message in bytes.
-     * @param seconds to measure, after one to start.
-     * @throws IOException if the tool is not installed.
+     * @param size the message length in bytes.
+     * @param seconds the measurement time, which follows one second of warm-up.
+     * @throws IOException if <code>ddsperf</code> is not installed.
      */
     static Row measure(final int size, final int seconds) throws IOException
     {
@@ -52,7 +52,7 @@ final class CycloneDds
         }
     }
 
-    /** Median of the medians of each second, the first of which warms it up. */
+    /** Returns the median of the per-second medians in a ddsperf report, ignoring the first second as warm-up. */
     static double median(final String report)
     {
         final List<Double> medians = MEDIAN.matcher(report).results()

@@ -7,9 +7,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Histogram;
 
 /**
- * Deliveries of one publisher's messages on one node: a bit per message, so that losses and duplicates are exact. One
- * thread delivers. Another one prepares it while nothing is in flight, and reads it after the last delivery; only
- * {@link #received()} may be read at any time. Allocates nothing while it counts.
+ * Tracks one publisher's messages on one node in a bitmap, to count losses and duplicates exactly and without
+ * allocation. A single thread records deliveries. The control thread may reset or read the counter only while no
+ * message is in flight, except that {@link #received()} is always safe.
  */
 final class DeliveryCounter
 {
@@ -33,7 +33,7 @@ final class DeliveryCounter
         return new Histogram(MAX_LATENCY_NS, DIGITS);
     }
 
-    /** Start a measurement. Latencies are recorded of messages whose sequence has no bit in common with the mask. */
+    /** Starts a measurement. Latency is sampled for messages with {@code (sequence & mask) == 0}. */
     void prepare(final int number, final long mask)
     {
         latencies.reset();
@@ -49,7 +49,7 @@ final class DeliveryCounter
         final long sequence = MessageHeader.sequence(identity);
         if (MessageHeader.measurement(identity) != measurement || sequence >= (long)seen.length << 6)
         {
-            // It is late: the measurement before has counted it as lost.
+            // This late message belongs to a previous measurement, which has already counted it as lost.
             return;
         }
 
@@ -69,7 +69,7 @@ final class DeliveryCounter
         received.lazySet(received.get() + 1);
     }
 
-    /** Different messages delivered so far. Any thread. */
+    /** Returns the number of distinct messages delivered. Thread-safe. */
     long received()
     {
         return received.get();
@@ -85,7 +85,7 @@ final class DeliveryCounter
         return latencies;
     }
 
-    /** Clear the bits of all messages that were not delivered here. */
+    /** Clears the bits of all messages that this node did not deliver. */
     void retain(final long[] everywhere)
     {
         for (int i = 0; i < everywhere.length; i++)

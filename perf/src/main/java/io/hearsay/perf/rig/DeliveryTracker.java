@@ -10,8 +10,8 @@ import org.HdrHistogram.Histogram;
 import org.agrona.DirectBuffer;
 
 /**
- * Counts what the nodes of this process deliver, by publisher; a node's own messages do not count. Threads as in
- * {@link DeliveryCounter}.
+ * Counts the deliveries on the local nodes by publisher, ignoring deliveries to the publisher itself. The threading
+ * rules of {@link DeliveryCounter} apply.
  */
 final class DeliveryTracker implements DeliveryHandler
 {
@@ -45,7 +45,7 @@ final class DeliveryTracker implements DeliveryHandler
         }
     }
 
-    /** Deliveries of one node so far. Any thread; allocates nothing. */
+    /** Returns the number of messages that a node has delivered. Thread-safe and allocation-free. */
     long received(final int node)
     {
         long sum = 0;
@@ -57,13 +57,13 @@ final class DeliveryTracker implements DeliveryHandler
         return sum;
     }
 
-    /** Deliveries of all nodes here so far. Any thread. */
+    /** Returns the total number of deliveries on the local nodes. Thread-safe. */
     long received()
     {
         return tallies().mapToLong(DeliveryCounter::received).sum();
     }
 
-    /** Deliveries that the nodes here owe for what each publisher offered. */
+    /** Returns the expected number of local deliveries, given the number of messages that each publisher offered. */
     long owed(final long[] offered)
     {
         long sum = 0;
@@ -90,7 +90,7 @@ final class DeliveryTracker implements DeliveryHandler
         return sum;
     }
 
-    /** For each publisher, a bit per message that all other nodes here delivered. */
+    /** Returns, for each publisher, a bitmap of the messages that all local receivers delivered. */
     long[][] delivered(final long[] offered)
     {
         final long[][] delivered = new long[publishers][];

@@ -12,8 +12,8 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * Runs agents on threads until it is closed. The first error ends its thread and is kept. Does not start or close the
- * agents.
+ * Runs the duty cycles of agents on background threads until closed. An exception terminates the affected thread, and
+ * the first exception is recorded. The caller starts and closes the agents.
  */
 final class DutyThreads implements AutoCloseable
 {
@@ -23,7 +23,7 @@ final class DutyThreads implements AutoCloseable
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean isRunning = true;
 
-    /** Each group of agents gets a thread; empty groups and null agents are skipped. */
+    /** Starts one thread per group of agents, skipping empty groups and null agents. */
     DutyThreads(final List<List<Agent>> groups, final IdleMode idling)
     {
         for (final List<Agent> group : groups)
@@ -39,7 +39,7 @@ final class DutyThreads implements AutoCloseable
         threads.forEach(Thread::start);
     }
 
-    /** Spread the applications and engines of this process over threads; the first ones are those of publishers. */
+    /** Groups the local applications and engines by thread. Both lists must start with the publishing nodes. */
     static List<List<Agent>> groups(
         final Placement placement, final List<Agent> applications, final List<Agent> engines, final int publishers)
     {
@@ -87,13 +87,13 @@ final class DutyThreads implements AutoCloseable
         }
     }
 
-    /** Fail with the first error that ended a thread. */
+    /** Throws an exception if any benchmark thread has failed. */
     void requireHealth()
     {
         final Throwable first = error.get();
         if (first != null)
         {
-            throw new IllegalStateException("a thread of the rig ended: " + first, first);
+            throw new IllegalStateException("A benchmark thread failed: " + first, first);
         }
     }
 

@@ -17,14 +17,21 @@ import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What kinds of messages cost beside each other, in blocks by turns: two messages to everyone, one each way; a
- * request and its answer; a message until its receipt. One thread runs two encrypted engines and their clients, so that
- * no scheduler decides. Options: <code>rounds</code>: 5; <code>count</code>: of each kind in a round, 20000;
- * <code>warmup</code>: rounds before, 5; <code>size</code>: of a message, 64 bytes.
+ * Compares the latency of three exchanges between two nodes: a broadcast in each direction, a request with its
+ * response, and a broadcast with its delivery receipt. Both engines use encryption and share one thread with their
+ * clients, which excludes scheduling delays. The options and their defaults are:
+ * <ul>
+ * <li><code>rounds</code> (5) and <code>warmup</code> (5): the numbers of measured rounds and warm-up rounds;</li>
+ * <li><code>count</code> (20000): the number of exchanges of each type per round;</li>
+ * <li><code>size</code> (64): the message length in bytes.</li>
+ * </ul>
  */
 public final class ExchangeRig implements Rig
 {
-    /** One kind must not pay for the acknowledgements of another. */
+    /**
+     * Exchanges of one type run in blocks of this size, so that their delayed ACKs rarely affect another type's
+     * latency.
+     */
     private static final int BLOCK = 500;
     private static final long REQUEST_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
     private static final int POLL_LIMIT = 10;
@@ -51,8 +58,8 @@ public final class ExchangeRig implements Rig
                 }
                 if (round > 0)
                 {
-                    add("two messages to everyone", broadcasts, results);
-                    add("request and answer", requests, results);
+                    add("broadcast in each direction", broadcasts, results);
+                    add("request and response", requests, results);
                     add("message and receipt", receipts, results);
                     out.println("round " + round);
                 }
@@ -75,7 +82,7 @@ public final class ExchangeRig implements Rig
             .figure("p90 µs", latencies.getValueAtPercentile(90) / US_NS));
     }
 
-    /** Two nodes on the calling thread. The first one begins each exchange. */
+    /** Two nodes that run on the calling thread. The first node initiates each exchange. */
     private static final class Pair implements AutoCloseable
     {
         private final MemoryDirectory directory = MemoryDirectory.create();
@@ -99,7 +106,7 @@ public final class ExchangeRig implements Rig
                         .bind("127.0.0.1:0")
                         .directory(directory.path().resolve("node-" + i))
                         .discovery(i == 0 ? new String[0] : new String[]{engines[0].localAddress()})
-                        .passphrase("what both know")
+                        .passphrase("shared passphrase for loopback benchmarks")
                         .externalAgent(true));
                     invokers[i] = new AgentInvoker(Throwable::printStackTrace, null, engines[i].agent());
                     invokers[i].start();
@@ -118,7 +125,7 @@ public final class ExchangeRig implements Rig
             }
         }
 
-        /** Each of these returns the time that it took, in nanoseconds. */
+        /** Broadcasts a message in each direction and returns the elapsed time in nanoseconds. */
         long broadcastBothWays()
         {
             final int before = received;
@@ -139,7 +146,7 @@ public final class ExchangeRig implements Rig
                 (outcome, payload, offset, length) -> answered++);
             if (result < 0)
             {
-                throw new IllegalStateException("request gave " + result);
+                throw new IllegalStateException("The benchmark request failed with result " + result);
             }
             until(() -> answered == before + 1);
             return System.nanoTime() - startNs;
@@ -166,7 +173,7 @@ public final class ExchangeRig implements Rig
             final long position = clients[node].offer(message, 0, message.capacity());
             if (position < 0)
             {
-                throw new IllegalStateException("offer gave " + position);
+                throw new IllegalStateException("The benchmark offer failed with result " + position);
             }
 
             return position;

@@ -10,25 +10,26 @@ import io.hearsay.perf.baselines.LoadSpec;
 import io.hearsay.perf.baselines.Placement;
 
 /**
- * Hearsay and its alternatives under the same load, interleaved. Each cluster runs in a JVM of its own, or each node
- * does. Options, separated by commas where several are possible:
+ * Compares Hearsay with other messaging systems under the same load, in interleaved rounds and separate JVMs. Lists are
+ * comma-separated. The options and their defaults are:
  * <ul>
- * <li><code>systems</code>: hearsay,aeron-mdc,jgroups,scalecube,nio;</li>
- * <li><code>variants</code>: by name, all by default; <code>OCB 8192 journal</code> gives each node a journal;</li>
- * <li><code>nodes</code>: 3; <code>publishers</code> among them: 1;</li>
- * <li><code>sizes</code>: bytes of a message, 64;</li>
- * <li><code>rates</code>: messages a second of each publisher, 0,10000; 0 is a flood;</li>
- * <li><code>rounds</code>: 1; <code>seconds</code>: to measure at each rate, 2; <code>warmup</code>: seconds of flood
- * before, 5: JGroups takes that long to reach its speed;</li>
- * <li><code>processes</code>: one for each cluster, or <code>each</code>: a process per node, with one thread for its
- * application and its engine, which scalecube does not support;</li>
- * <li><code>placement</code>: of the work on threads within one process, app|engines (also all, publisher|others,
- * each);</li>
- * <li><code>idle</code>: of these threads, spinning, or yielding with a process per node (also backoff);</li>
- * <li><code>capacity</code>: most messages of a publisher in one measurement, 64 Mi;</li>
- * <li><code>patience</code>: milliseconds without a delivery after which missing messages count as lost, 3000;</li>
- * <li><code>jvm</code>: flags for all JVMs, such as <code>-Dhearsay.logLength=1m</code> or
- * <code>-XX:StartFlightRecording:filename=flood.jfr</code>.</li>
+ * <li><code>systems</code> (hearsay,aeron-mdc,jgroups,scalecube,nio): the systems to compare;</li>
+ * <li><code>variants</code> (all): the system configurations, such as <code>OCB 8192 journal</code>;</li>
+ * <li><code>nodes</code> (3): the cluster sizes;</li>
+ * <li><code>publishers</code> (1): the number of publishing nodes;</li>
+ * <li><code>sizes</code> (64): the message lengths in bytes;</li>
+ * <li><code>rates</code> (0,10000): messages per second and publisher, where 0 measures maximum throughput;</li>
+ * <li><code>rounds</code> (1): the number of repetitions;</li>
+ * <li><code>seconds</code> (2): the measurement time per rate;</li>
+ * <li><code>warmup</code> (5): seconds at maximum throughput before measuring, which JGroups needs to reach full
+ * speed;</li>
+ * <li><code>processes</code> (one): <code>each</code> runs one process per node, which scalecube does not support;</li>
+ * <li><code>placement</code> (app|engines): the threading within one process; also all, publisher|others or each;</li>
+ * <li><code>idle</code> (spinning, or yielding with one process per node): the idle strategy; also backoff;</li>
+ * <li><code>capacity</code> (2^26): the maximum number of messages per publisher and measurement;</li>
+ * <li><code>patience</code> (3000): the drain timeout. Missing messages count as lost after this many milliseconds
+ * without a delivery;</li>
+ * <li><code>jvm</code>: extra flags for the child JVMs, such as <code>-Dhearsay.logLength=1m</code>.</li>
  * </ul>
  */
 public final class HeadToHeadRig implements Rig
@@ -54,7 +55,7 @@ public final class HeadToHeadRig implements Rig
         }
     }
 
-    /** All clusters of one round. Those to compare follow each other. */
+    /** Returns the cluster configurations of one round, ordered so that comparable systems run consecutively. */
     static List<LoadSpec> specs(final RigOptions options)
     {
         final List<LoadSpec> specs = new ArrayList<>();
@@ -73,12 +74,12 @@ public final class HeadToHeadRig implements Rig
         return specs;
     }
 
-    /** The variants of a system that are asked for. */
+    /** Returns the variants of a system that the options select. */
     static List<String> variants(final RigOptions options, final String system)
     {
         final List<String> known = Baselines.variants(system);
         final List<String> asked = options.texts("variants", "");
-        // A variant may have more words than a known one: a journal.
+        // Match by prefix, because a variant may have a suffix such as "journal".
         return asked.isEmpty() ? known :
             asked.stream().filter((variant) -> known.stream().anyMatch(variant::startsWith)).toList();
     }
@@ -89,10 +90,11 @@ public final class HeadToHeadRig implements Rig
         final String processes = options.text("processes", "one");
         if (!List.of("one", "each").contains(processes))
         {
-            throw new IllegalArgumentException("processes=" + processes + ": use one or each");
+            throw new IllegalArgumentException("Invalid option processes=" + processes + ". Use \"one\" or \"each\".");
         }
 
-        // More processes than processors: a thread that spins takes the time of others.
+        // With one process per node, there may be more threads than CPUs, so the default is to yield instead of
+        // spinning.
         final boolean isOne = processes.equals("one");
         return new LoadSpec(
             system,

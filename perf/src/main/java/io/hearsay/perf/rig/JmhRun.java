@@ -14,15 +14,15 @@ import org.openjdk.jmh.runner.RunnerException;
 import org.openjdk.jmh.runner.options.ChainedOptionsBuilder;
 
 /**
- * Runs JMH's benchmarks and adds a row for each iteration: the time of an operation, and the bytes that an operation
- * allocated on average over all iterations.
+ * Runs JMH benchmarks and adds one result row per iteration. A row contains the time per operation and the allocation
+ * per operation, averaged over all iterations.
  */
 public final class JmhRun
 {
-    /** Column with the name of the benchmark and its parameters. */
+    /** The heading of the column with the benchmark name and parameters. */
     static final String BENCHMARK = "benchmark";
 
-    /** Column with the allocated bytes. */
+    /** The heading of the column with the allocated bytes per operation. */
     static final String ALLOCATED = "B";
 
     private static final String BYTES_PER_OPERATION = "gc.alloc.rate.norm";
@@ -31,7 +31,7 @@ public final class JmhRun
     {
     }
 
-    /** Run benchmarks; false if there is none that was asked for. */
+    /** Runs the selected benchmarks. Returns false if no benchmark matches the options. */
     public static boolean run(final ChainedOptionsBuilder options, final Results results) throws IOException
     {
         try
@@ -64,7 +64,7 @@ public final class JmhRun
         }
     }
 
-    /** Class, method and parameters. */
+    /** Formats a benchmark's class, method and parameters for the result table. */
     private static String name(final BenchmarkParams params)
     {
         final String name = params.getBenchmark();

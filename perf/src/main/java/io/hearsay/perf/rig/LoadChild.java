@@ -10,13 +10,13 @@ import io.hearsay.perf.baselines.LoadSpec;
 import io.hearsay.perf.baselines.ProcessLayout;
 
 /**
- * Main class of a child process that has the nodes of a {@link LoadDriver}. It answers
+ * The main class of a child process that runs a {@link LoadDriver}. It accepts these commands:
  * <ul>
- * <li><code>start</code> once its nodes know all others; all processes are to be asked at the same time,</li>
- * <li><code>prepare MEASUREMENT RATE</code>,</li>
- * <li><code>publish START_NS DURATION_NS</code> with the messages that each publisher here offered,</li>
- * <li><code>settle PATIENCE_NS OFFERED …</code>, with a count for every publisher of the cluster,</li>
- * <li><code>tell OFFERED …</code> with its {@link LoadResult}.</li>
+ * <li><code>start</code> starts the nodes and waits for their peers, so all processes must run it concurrently;</li>
+ * <li><code>prepare MEASUREMENT RATE</code> resets the counters;</li>
+ * <li><code>publish START_NS DURATION_NS</code> returns the message count of each local publisher;</li>
+ * <li><code>drain TIMEOUT_NS OFFERED...</code> waits for the given message count from each publisher;</li>
+ * <li><code>report OFFERED...</code> returns the {@link LoadResult}.</li>
  * </ul>
  */
 final class LoadChild implements AutoCloseable
@@ -31,7 +31,7 @@ final class LoadChild implements AutoCloseable
         this.site = site;
     }
 
-    /** Run until the standard input ends. */
+    /** Executes commands from the parent process until standard input closes. */
     public static void main(final String[] args) throws IOException
     {
         try (LoadChild child =
@@ -39,7 +39,7 @@ final class LoadChild implements AutoCloseable
         {
             ChildJvm.serve(child::answer);
         }
-        // Threads of some systems would keep the process alive.
+        // Exit explicitly, because some benchmarked libraries leave non-daemon threads running.
         System.exit(0);
     }
 
@@ -55,12 +55,12 @@ final class LoadChild implements AutoCloseable
             {
                 return join(crew.publish(numbers[0], numbers[1]));
             }
-            case "settle" -> crew.settle(numbers[0], Arrays.copyOfRange(numbers, 1, numbers.length));
-            case "tell" ->
+            case "drain" -> crew.settle(numbers[0], Arrays.copyOfRange(numbers, 1, numbers.length));
+            case "report" ->
             {
                 return TextCodec.pack(crew.figures(numbers));
             }
-            default -> throw new IllegalArgumentException("unknown question: " + question);
+            default -> throw new IllegalArgumentException("Unknown command from the parent process: " + question);
         }
 
         return "";

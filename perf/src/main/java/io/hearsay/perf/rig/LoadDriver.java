@@ -12,10 +12,10 @@ import io.hearsay.perf.baselines.ProcessLayout;
 import org.agrona.concurrent.Agent;
 
 /**
- * The nodes of a cluster that are in this process, under load. One thread, beside those that work, takes it through
- * each measurement: {@link #prepare}, {@link #publish} where there are publishers, {@link #settle}, {@link #figures}.
+ * Generates load on the nodes in this process and collects the results. For each measurement, a control thread calls
+ * {@link #prepare}, {@link #publish} (if the process has publishers), {@link #settle} and {@link #figures}.
  * <p>
- * Latency between processes relies on {@link System#nanoTime()} being one clock for the whole machine, as on Linux.
+ * Latency measurements between processes require {@link System#nanoTime()} to be a system-wide clock, as on Linux.
  */
 final class LoadDriver implements AutoCloseable
 {
@@ -34,7 +34,7 @@ final class LoadDriver implements AutoCloseable
     private ResourceUsage after;
     private long lastNs;
 
-    /** Start the nodes, and wait until they know all others. */
+    /** Starts the local nodes and waits until they are connected to all other nodes. */
     LoadDriver(final LoadSpec spec, final ProcessLayout site)
     {
         this.spec = spec;
@@ -61,8 +61,8 @@ final class LoadDriver implements AutoCloseable
     }
 
     /**
-     * Count from now on, and return the time. The measurement has another number than the one before; the rate is as in
-     * {@link Pacing}.
+     * Resets the counters for a new measurement and returns the current time. The measurement number must differ from
+     * the previous number. See {@link Pacing} for the rate.
      */
     long prepare(final int nextMeasurement, final int nextRate)
     {
@@ -73,7 +73,7 @@ final class LoadDriver implements AutoCloseable
         return before.wallNs();
     }
 
-    /** Publish, and return how many messages each publisher here offered. */
+    /** Publishes for a duration and returns the number of messages that each local publisher offered. */
     long[] publish(final long startNs, final long durationNs)
     {
         final Pacing pacing = new Pacing(rate, startNs, startNs + durationNs, spec.capacity());
@@ -89,7 +89,8 @@ final class LoadDriver implements AutoCloseable
             threads.requireHealth();
             if (System.nanoTime() - startNs - durationNs > PUBLISHING_TIMEOUT_NS)
             {
-                throw new IllegalStateException("a publisher stands still");
+                throw new IllegalStateException(
+                    "A publisher stalled: it had not finished 60 s after the end of the measurement.");
             }
             LockSupport.parkNanos(LOOK_NS);
         }
@@ -98,8 +99,8 @@ final class LoadDriver implements AutoCloseable
     }
 
     /**
-     * Wait until everything that was offered, by publisher, is delivered here, or nothing has come for a while. The
-     * time of the last delivery is exact to half a millisecond.
+     * Waits until the local nodes have delivered all offered messages, or until no message has arrived within the
+     * timeout. Records the time of the last delivery with a resolution of 0.5 ms.
      */
     void settle(final long patienceNs, final long[] offered)
     {
@@ -123,7 +124,7 @@ final class LoadDriver implements AutoCloseable
     LoadResult figures(final long[] offered)
     {
         threads.requireHealth();
-        // A process that expects nothing does not know when the last delivery was made.
+        // A process that only publishes must not contribute to the time of the last delivery.
         final boolean isOwed = site.isOneProcess() || ledger.owed(offered) > 0;
         return new LoadResult(
             isOwed ? lastNs : before.wallNs(),

@@ -12,17 +12,17 @@ import java.util.concurrent.TimeUnit;
 import io.hearsay.perf.baselines.LoadSpec;
 
 /**
- * Steps for every cluster: start it in new processes, warm it up with a flood, measure it at each rate.
+ * Starts a cluster in new processes, warms it up at maximum throughput, and measures it at each rate.
  *
- * @param rates      to measure, as in {@link Pacing}.
- * @param measureMs  milliseconds to publish at each rate.
- * @param warmUpMs   milliseconds to publish before that, as fast as possible.
- * @param patienceMs milliseconds without a delivery after which missing messages count as lost.
- * @param moreFlags  of the JVMs, beside {@link #FLAGS} and those of this one.
+ * @param rates the publishing rates, as defined by {@link Pacing}.
+ * @param measureMs the publishing time per rate, in milliseconds.
+ * @param warmUpMs the warm-up time in milliseconds.
+ * @param patienceMs the time without a delivery after which missing messages count as lost.
+ * @param moreFlags JVM flags in addition to {@link #FLAGS} and the flags of this JVM.
  */
 record LoadPlan(List<Integer> rates, int measureMs, int warmUpMs, int patienceMs, List<String> moreFlags)
 {
-    /** The same for all systems: room for what the rig counts, and the collector with the best throughput. */
+    /** The JVM flags for all systems: enough heap for the delivery bitmaps, and the throughput garbage collector. */
     static final List<String> FLAGS = List.of("-Xms2g", "-Xmx2g", "-XX:+UseParallelGC");
 
     static final String SYSTEM = "system";
@@ -30,15 +30,12 @@ record LoadPlan(List<Integer> rates, int measureMs, int warmUpMs, int patienceMs
     static final String PLACEMENT = "placement";
     static final String ERROR = "error";
 
-    /** Warm-up at each paced rate, which takes other paths than a flood. */
+    /** The extra warm-up time for each fixed rate, which uses other code paths than maximum throughput. */
     private static final int SETTLE_MS = 300;
 
     private static final int TIMEOUT_MS = 60_000;
 
-    /**
-     * Add a row per rate to the results. A cluster that fails, or takes much longer than planned, adds a row with its
-     * error.
-     */
+    /** Adds one result row per rate, or an error row if the cluster fails or times out. */
     void run(final LoadSpec spec, final int round, final Results results, final PrintStream out)
     {
         final List<String> flags = new ArrayList<>(FLAGS);
@@ -59,7 +56,7 @@ record LoadPlan(List<Integer> rates, int measureMs, int warmUpMs, int patienceMs
                     cluster.measure(rate, SETTLE_MS, new Row());
                 }
                 final Row row = row(spec).of(
-                    "rate", rate == Pacing.FLOOD ? "flood" : rate == Pacing.PING_PONG ? "ping-pong" : rate);
+                    "rate", rate == Pacing.FLOOD ? "max" : rate == Pacing.PING_PONG ? "ping-pong" : rate);
                 cluster.measure(rate, measureMs, row);
                 results.add(row);
                 out.println(progress(spec, round, rate, row));
@@ -100,7 +97,7 @@ record LoadPlan(List<Integer> rates, int measureMs, int warmUpMs, int patienceMs
             "round %d %-9s %-8s %d nodes %4d B %7s: %8.4f M/s, p50 %.1f us, %.0f ns of %.2f CPUs, %.1f B, " +
             "lost %.0f, dup %.0f",
             round, spec.system(), spec.variant(), spec.nodes(), spec.size(),
-            rate == Pacing.PING_PONG ? "in turn" : rate + "/s",
+            rate == Pacing.PING_PONG ? "ping-pong" : rate + "/s",
             row.figure(LoadResult.THROUGHPUT), row.figure(LoadResult.MEDIAN), row.figure(LoadResult.PROCESSOR_TIME),
             row.figure(LoadResult.PROCESSORS), row.figure(LoadResult.ALLOCATED), row.figure(LoadResult.LOST),
             row.figure(LoadResult.DUPLICATES));

@@ -6,18 +6,18 @@ import java.util.Arrays;
 import org.HdrHistogram.Histogram;
 
 /**
- * Outcome of a measurement in one process of a cluster, or in several together.
+ * The result of one measurement in a single process, or aggregated over several processes.
  *
- * @param lastNs     time of the last delivery.
- * @param received   deliveries of different messages.
- * @param duplicates repeated deliveries.
- * @param delivered  for each publisher, a bit per message that all other nodes delivered.
- * @param latencies  of the deliveries that are recorded, in nanoseconds.
- * @param wallNs     time that passed.
- * @param cpuNs      processor time.
- * @param allocated  bytes allocated.
- * @param datagrams  sent, NaN if the system does not tell.
- * @param bytes      in these datagrams, NaN if the system does not tell.
+ * @param lastNs the time of the last delivery.
+ * @param received the number of deliveries, excluding duplicates.
+ * @param duplicates the number of duplicate deliveries.
+ * @param delivered for each publisher, a bitmap of the messages that all receivers delivered.
+ * @param latencies the sampled delivery latencies in nanoseconds.
+ * @param wallNs the elapsed time.
+ * @param cpuNs the CPU time.
+ * @param allocated the allocated heap bytes.
+ * @param datagrams the number of datagrams sent, or NaN if unavailable.
+ * @param bytes the UDP payload bytes sent, or NaN if unavailable.
  */
 record LoadResult(
     long lastNs,
@@ -41,7 +41,7 @@ record LoadResult(
 
     private static final double MICROSECOND_NS = 1e3;
 
-    /** Both processes together. */
+    /** Combines this result with the result of another process. */
     LoadResult plus(final LoadResult other)
     {
         final long[][] both = new long[delivered.length][];
@@ -69,8 +69,8 @@ record LoadResult(
     }
 
     /**
-     * Add the figures of a whole cluster to a row. Processor time, memory, datagrams and bytes are those of all nodes,
-     * per message that was delivered everywhere.
+     * Adds the results of a whole cluster to a row. CPU time, allocation, datagrams and bytes are totals over all
+     * nodes, divided by the number of messages that all receivers delivered.
      */
     void addTo(final Row row, final int nodes, final long[] offered, final long startNs)
     {

@@ -5,15 +5,15 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * The first {@link LoadSpec#MIN_SIZE} bytes of every message, in native order:
+ * The header of every benchmark message, in native byte order:
  * <pre>
- *   0  time at which it was due, nanoseconds of System.nanoTime (8)
- *   8  measurement (8 bits) | publisher (8 bits) | sequence (48 bits), from 0
+ *   0  scheduled send time, from System.nanoTime (64 bits)
+ *   8  measurement (8 bits) | publisher (8 bits) | zero-based sequence (48 bits)
  * </pre>
  */
 final class MessageHeader
 {
-    /** Measurements that can be told apart. */
+    /** The number of distinct measurement numbers that the header can represent. */
     static final int MEASUREMENTS = 1 << 8;
 
     private static final int IDENTITY_OFFSET = 8;

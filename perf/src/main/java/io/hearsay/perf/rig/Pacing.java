@@ -3,19 +3,19 @@ package io.hearsay.perf.rig;
 import java.util.concurrent.TimeUnit;
 
 /**
- * When a publisher sends its messages. Immutable.
+ * The send schedule of a publisher.
  *
- * @param rate     messages a second, {@link #FLOOD} or {@link #PING_PONG}.
- * @param startNs  when the first one is due.
- * @param endNs    when publishing ends.
- * @param capacity most messages.
+ * @param rate messages per second, {@link #FLOOD} or {@link #PING_PONG}.
+ * @param startNs the time at which the first message is due.
+ * @param endNs the time at which publishing stops.
+ * @param capacity the maximum number of messages.
  */
 record Pacing(int rate, long startNs, long endNs, long capacity)
 {
-    /** As many messages as possible. */
+    /** The rate value for publishing as fast as back pressure allows. */
     static final int FLOOD = 0;
 
-    /** Two nodes in turn: each message waits for the other node's last one. */
+    /** The rate value for two nodes that each send their next message only after receiving the other node's message. */
     static final int PING_PONG = -1;
 
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
@@ -25,20 +25,20 @@ record Pacing(int rate, long startNs, long endNs, long capacity)
         return rate > 0;
     }
 
-    /** When a message of a paced publisher is due. */
+    /** Returns the scheduled send time of a message at a fixed rate. */
     long dueNs(final long sequence)
     {
         return startNs + sequence / rate * SECOND_NS + sequence % rate * SECOND_NS / rate;
     }
 
-    /** Whether a message is to be sent now, or is late already. */
+    /** Returns true if a message is due or overdue. */
     boolean isDue(final long sequence, final long nowNs)
     {
         return sequence < capacity && (isPaced() ?
             nowNs - dueNs(sequence) >= 0 && isWithin(sequence) : nowNs - startNs >= 0 && nowNs - endNs < 0);
     }
 
-    /** Whether the publisher has sent everything. */
+    /** Returns true if the schedule contains no further messages. */
     boolean isOver(final long sequence, final long nowNs)
     {
         return sequence >= capacity || (isPaced() ? !isWithin(sequence) : nowNs - endNs >= 0);

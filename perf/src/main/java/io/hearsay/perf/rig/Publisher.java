@@ -5,12 +5,12 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The application of a node: polls, and offers messages as they are due. Another thread orders measurements and reads
- * how many messages were accepted. Allocates nothing in its cycle.
+ * The benchmark application of one node, which polls for messages and offers messages on schedule. A control thread
+ * starts each measurement and reads the number of accepted offers. The duty cycle does not allocate.
  */
 final class Publisher implements Agent
 {
-    /** A flood records one latency in 256: reading the clock for every message would be a good part of the work. */
+    /** At maximum throughput, only every 256th latency is sampled, because reading the clock is expensive. */
     static final long FLOOD_SAMPLE_MASK = 255;
 
     private static final int BURST = 64;
@@ -31,7 +31,7 @@ final class Publisher implements Agent
         message = new UnsafeBuffer(new byte[size]);
     }
 
-    /** A measurement, and the number of messages that were accepted in it. */
+    /** A request to publish for one measurement, and its result. */
     static final class Order
     {
         private final int measurement;
@@ -44,14 +44,14 @@ final class Publisher implements Agent
             this.pacing = pacing;
         }
 
-        /** Messages that were accepted, -1 until all are. Any thread. */
+        /** Returns the number of accepted offers, or -1 while publishing is in progress. Thread-safe. */
         long offered()
         {
             return offered;
         }
     }
 
-    /** Publish. The measurement before is over. Any thread. */
+    /** Starts publishing for a new measurement. The previous measurement must have finished. Thread-safe. */
     void publish(final Order next)
     {
         order = next;

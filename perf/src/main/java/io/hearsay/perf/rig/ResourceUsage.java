@@ -9,13 +9,13 @@ import com.sun.management.ThreadMXBean;
 import io.hearsay.perf.baselines.LoadSystem;
 
 /**
- * Resources that this process has used up to a moment. Immutable.
+ * A snapshot of the cumulative resource usage of this process.
  *
- * @param wallNs    the moment.
- * @param cpuNs     processor time of all threads.
- * @param allocated bytes by thread, without the thread that takes this.
- * @param datagrams sent by the system, NaN if it does not tell.
- * @param bytes     of these, NaN if it does not tell.
+ * @param wallNs the time of the snapshot.
+ * @param cpuNs the CPU time of all threads.
+ * @param allocated the allocated bytes by thread ID, excluding the thread that took the snapshot.
+ * @param datagrams the number of datagrams sent, or NaN if unavailable.
+ * @param bytes the UDP payload bytes sent, or NaN if unavailable.
  */
 record ResourceUsage(long wallNs, long cpuNs, Map<Long, Long> allocated, double datagrams, double bytes)
 {
@@ -40,7 +40,7 @@ record ResourceUsage(long wallNs, long cpuNs, Map<Long, Long> allocated, double 
             System.nanoTime(), SYSTEM.getProcessCpuTime(), allocated, system.datagrams(), system.bytes());
     }
 
-    /** Bytes that all threads which are still alive have allocated since an earlier moment. */
+    /** Returns the bytes allocated since an earlier snapshot by threads that are still alive. */
     long allocatedSince(final ResourceUsage before)
     {
         return allocated.entrySet().stream()

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import com.fasterxml.jackson.jr.ob.JSON;
 
 /**
- * All measurements of one run: a Markdown table for people, with one line for repetitions, and JSON for tools, with
- * each of them. One thread.
+ * Collects benchmark measurements. The Markdown output summarizes repetitions in one line, and the JSON output lists
+ * every measurement. Not thread-safe.
  */
 public final class Results
 {
@@ -38,7 +38,7 @@ public final class Results
         return rows;
     }
 
-    /** Write every measurement to a file, over what is there. */
+    /** Writes all measurements to a JSON file, replacing any existing file. */
     public void write(final Path file, final Map<String, String> settings) throws IOException
     {
         final Map<String, Object> all = new LinkedHashMap<>();
@@ -65,10 +65,7 @@ public final class Results
         }
     }
 
-    /**
-     * Medians in a Markdown table, with the lowest and highest value where they differ; a table for each set of
-     * columns.
-     */
+    /** Formats the median and range of each metric, with one Markdown table for each set of columns. */
     @Override
     public String toString()
     {
@@ -107,7 +104,7 @@ public final class Results
         return text.toString();
     }
 
-    /** One figure of several measurements, without those that are not known. */
+    /** Collects one metric from several result rows, skipping unavailable values. */
     private static Samples samples(final List<Row> rows, final String figure)
     {
         return new Samples(

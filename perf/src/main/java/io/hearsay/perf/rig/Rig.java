@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.io.PrintStream;
 
 /**
- * A measurement with several threads or processes, or in virtual time, which JMH cannot make. Found by the name of its
- * class, as benchmarks are.
+ * A benchmark that JMH cannot run, because it uses several threads, several processes or virtual time. Like JMH
+ * benchmarks, rigs are selected by class name.
  */
 public interface Rig
 {
-    /** Measure, and report progress. */
+    /** Runs the benchmark, adds its measurements to the results, and prints progress to {@code out}. */
     void run(RigOptions options, Results results, PrintStream out) throws IOException;
 }

@@ -7,20 +7,20 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * Options of rigs by name, as given with <code>-p name=value</code>. One thread.
+ * The benchmark options that were given as <code>-p name=value</code>. Not thread-safe.
  */
 public final class RigOptions
 {
     private final Map<String, String> used = new LinkedHashMap<>();
     private final UnaryOperator<String> values;
 
-    /** A value is null if the option is not given. */
+    /** Creates options from a lookup function, which returns null for an option that is not set. */
     public RigOptions(final UnaryOperator<String> values)
     {
         this.values = values;
     }
 
-    /** Every option that was asked for, with the value that applied. */
+    /** Returns the effective value of every option that has been read. */
     public Map<String, String> used()
     {
         return Collections.unmodifiableMap(used);
@@ -33,20 +33,20 @@ public final class RigOptions
         return used.get(name);
     }
 
-    /** Texts that are separated by commas; none if the value is empty. */
+    /** Parses an option as a comma-separated list, which may be empty. */
     public List<String> texts(final String name, final String defaultValue)
     {
         final String value = text(name, defaultValue);
         return value.isEmpty() ? List.of() : List.of(value.split(","));
     }
 
-    /** A number in 0 … 999999999. */
+    /** Parses an option as an integer from 0 to 999,999,999. */
     public int number(final String name, final int defaultValue)
     {
         return toNumber(name, text(name, Integer.toString(defaultValue)));
     }
 
-    /** Numbers that are separated by commas. */
+    /** Parses an option as a comma-separated list of integers. */
     public List<Integer> numbers(final String name, final String defaultValue)
     {
         return texts(name, defaultValue).stream().map((text) -> toNumber(name, text)).toList();
@@ -56,7 +56,8 @@ public final class RigOptions
     {
         if (!text.matches("\\d{1,9}"))
         {
-            throw new IllegalArgumentException(name + '=' + text + " is not a number in 0 … 999999999");
+            throw new IllegalArgumentException(
+                "Invalid option " + name + '=' + text + ". Use an integer from 0 to 999999999.");
         }
 
         return Integer.parseInt(text);

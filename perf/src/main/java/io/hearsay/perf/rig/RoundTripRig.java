@@ -10,15 +10,17 @@ import io.hearsay.perf.baselines.LoadSpec;
 import io.hearsay.perf.baselines.Placement;
 
 /**
- * Two processes that send each other one message in turn, each with one thread: the latency of a message that is alone.
- * Latencies are one way: a round trip takes two. Options:
+ * Measures unloaded latency with a ping-pong between two single-threaded processes. The reported latencies are one-way.
+ * The options and their defaults are:
  * <ul>
- * <li><code>systems</code>: hearsay,aeron-mdc,nio, and cyclone-dds where its <code>ddsperf</code> is installed;
- * <code>size</code>: of a message, 64 bytes;</li>
- * <li><code>variants</code>: by name, the first one of each system by default; <code>OCB 8192 thread</code> gives the
- * engine a thread of its own; <code>idle</code>: of the application's thread, spinning (also yielding, backoff);</li>
- * <li><code>rounds</code>: 3; <code>seconds</code>: to measure in each, 1; <code>warmup</code>: seconds before, 10, as
- * the compilers share the processors with both threads.</li>
+ * <li><code>systems</code> (hearsay,aeron-mdc,nio): cyclone-dds is also available if <code>ddsperf</code> is
+ * installed;</li>
+ * <li><code>size</code> (64): the message length in bytes;</li>
+ * <li><code>variants</code> (each system's first variant): <code>OCB 8192 thread</code> uses a dedicated engine
+ * thread;</li>
+ * <li><code>idle</code> (spinning): the application's idle strategy; also yielding or backoff;</li>
+ * <li><code>rounds</code> (3) and <code>seconds</code> (1): the number and duration of the measurements;</li>
+ * <li><code>warmup</code> (10): the warm-up in seconds, during which the JIT compilers compete for the CPUs.</li>
  * </ul>
  */
 public final class RoundTripRig implements Rig
@@ -69,7 +71,7 @@ public final class RoundTripRig implements Rig
         }
         catch (final IOException ex)
         {
-            out.println("left out: " + CycloneDds.NAME + ", since " + ex.getMessage());
+            out.println("Skipping " + CycloneDds.NAME + " because ddsperf could not be run: " + ex.getMessage());
         }
     }
 }

@@ -6,21 +6,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One measurement: what was measured, and its figures. Rows that agree in the former are repetitions. One thread.
+ * The parameters and metrics of one measurement. Rows with equal parameters are repetitions. Not thread-safe.
  */
 public final class Row
 {
     private final Map<String, Object> what = new LinkedHashMap<>();
     private final Map<String, Double> figures = new LinkedHashMap<>();
 
-    /** Add a column that identifies the measurement. */
+    /** Adds a parameter that identifies the measurement. */
     public Row of(final String column, final Object value)
     {
         what.put(column, value);
         return this;
     }
 
-    /** Add a figure, NaN if it is not known. The column names the unit. */
+    /** Adds a metric, or NaN if it is unavailable. The column name should include the unit. */
     public Row figure(final String column, final double value)
     {
         figures.put(column, value);
@@ -32,7 +32,7 @@ public final class Row
         return what;
     }
 
-    /** A figure, NaN if not known. */
+    /** Returns a metric, or NaN if it is unavailable. */
     double figure(final String column)
     {
         return figures.getOrDefault(column, Double.NaN);

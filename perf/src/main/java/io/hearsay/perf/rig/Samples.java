@@ -7,7 +7,7 @@ import java.util.Collection;
 import java.util.stream.DoubleStream;
 
 /**
- * One figure, measured several times. Immutable.
+ * An immutable set of repeated measurements of one metric.
  */
 public final class Samples
 {
@@ -26,7 +26,7 @@ public final class Samples
         return Arrays.stream(sorted);
     }
 
-    /** NaN if there are no values. */
+    /** Returns the median, or NaN if there are no samples. */
     public double median()
     {
         final int middle = sorted.length / 2;
@@ -34,21 +34,21 @@ public final class Samples
             sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
     }
 
-    /** NaN if there are no values. */
+    /** Returns the minimum, or NaN if there are no samples. */
     public double lowest()
     {
         return Arrays.stream(sorted).min().orElse(Double.NaN);
     }
 
-    /** NaN if there are no values. */
+    /** Returns the maximum, or NaN if there are no samples. */
     public double highest()
     {
         return Arrays.stream(sorted).max().orElse(Double.NaN);
     }
 
     /**
-     * The median and, if values differ, the lowest and the highest: <code>12.3 (11.9–12.8)</code>. Empty if there is
-     * nothing to tell.
+     * Formats the median and, if the samples differ, their range: <code>12.3 (11.9–12.8)</code>. Returns an empty
+     * string if there are no samples.
      */
     @Override
     public String toString()
@@ -59,7 +59,7 @@ public final class Samples
         return lowest.equals(highest) ? median : median + " (" + lowest + '–' + highest + ')';
     }
 
-    /** Three digits, but whole numbers in full. */
+    /** Formats a value with three significant digits, or as an integer if it is 100 or more. */
     private static String text(final double value)
     {
         if (!Double.isFinite(value))

@@ -12,8 +12,8 @@ import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
 /**
- * Objects as one compressed word of text, for the way between this process and its children. Ten million delivered
- * messages, a bit each, take two kilobytes.
+ * Serializes objects to compressed Base64 text for transfer between benchmark processes. The delivery bitmap of ten
+ * million messages compresses to about 2 kB.
  */
 final class TextCodec
 {

@@ -1,6 +1,6 @@
 /**
- * Drives any system of {@link io.hearsay.perf.baselines} under any load, in processes of its own: paced without
- * coordinated omission, with an exact count of what was delivered, lost and duplicated. {@link Results} holds what was
- * measured.
+ * Throughput, latency and regression benchmarks for the systems in {@link io.hearsay.perf.baselines}. The load
+ * generator avoids coordinated omission and counts every delivered, lost and duplicated message. {@link Results}
+ * formats the measurements.
  */
 package io.hearsay.perf.rig;

@@ -14,12 +14,12 @@ import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.agrona.collections.IntArrayList;
 
 /**
- * One message in a cluster of real agents in virtual time: when each node accepts it, and at what cost. Deterministic
- * for a seed. One thread.
+ * Broadcasts one message in a simulated cluster, and measures the traffic and the arrival time at each node. The result
+ * is deterministic for a given seed. Not thread-safe.
  */
 final class BroadcastSimulation implements AutoCloseable
 {
-    /** A round trip: one way takes 0.5 to 0.55 of it. */
+    /** The nominal RTT. The one-way delay varies between 50% and 55% of this value. */
     static final long ROUND_TRIP_NS = 10_000_000;
 
     private static final long SAMPLE_NS = ROUND_TRIP_NS / 20;
@@ -34,18 +34,20 @@ final class BroadcastSimulation implements AutoCloseable
     private final long bytesPerNode;
 
     /**
-     * Averages per node.
+     * The arrival times of a broadcast and its average cost per node.
      *
-     * @param reachedNs    time after the offer at which each other node had the message, ascending; shorter than the
-     *                     cluster if some never got it.
-     * @param copies       payloads received.
-     * @param datagrams    sent, without idle syncs and probes.
-     * @param bytes        sent until all had the message, with idle syncs.
-     * @param bytesPerNode memory, without the log.
+     * @param reachedNs the delay from the offer to the arrival at each node that was reached, in ascending order.
+     * @param copies the number of payload copies received.
+     * @param datagrams the number of datagrams sent, excluding periodic syncs and probes.
+     * @param bytes the bytes sent until all nodes had the message, including periodic syncs.
+     * @param bytesPerNode the memory use, excluding the message log.
      */
     record Figures(long[] reachedNs, double copies, double datagrams, double bytes, long bytesPerNode)
     {
-        /** Round trips until a share of all other nodes had it; infinite if they never did. */
+        /**
+         * Returns the number of RTTs until a fraction of the receivers had the message, or infinity if that never
+         * happened.
+         */
         double roundTrips(final double share, final int others)
         {
             final int index = (int)Math.ceil(share * others) - 1;
@@ -91,7 +93,9 @@ final class BroadcastSimulation implements AutoCloseable
         return used;
     }
 
-    /** Memory in use after a collection. Direct buffers are freed by another thread, some time after their owners. */
+    /**
+     * Runs a garbage collection, waits for the cleaner thread to free direct buffers, and returns the memory in use.
+     */
     private static long collect()
     {
         System.gc();
@@ -103,7 +107,7 @@ final class BroadcastSimulation implements AutoCloseable
                 .mapToLong(BufferPoolMXBean::getMemoryUsed).sum();
     }
 
-    /** Offer a message and run until all nodes have it and everything is quiet. */
+    /** Offers one message and runs the simulation until all nodes have received it and the traffic has subsided. */
     Figures run()
     {
         final long[] reachedNs = new long[nodeCount - 1];
@@ -118,7 +122,7 @@ final class BroadcastSimulation implements AutoCloseable
         final long bytes = cluster.sum(CounterDescriptor.BYTES_SENT);
         if (!cluster.node(0).client().offer("m".repeat(MESSAGE_LENGTH)))
         {
-            throw new IllegalStateException("the first message found a full ring");
+            throw new IllegalStateException("Cannot offer the benchmark message because the publication ring is full.");
         }
 
         int reached = 0;

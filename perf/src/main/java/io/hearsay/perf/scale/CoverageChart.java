@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A chart (SVG) of the share of nodes that a message has reached against time, with a curve for each
- * {@link Dissemination}.
+ * Plots the fraction of nodes that have received a message over time as an SVG chart, with one curve per
+ * {@link Dissemination} strategy.
  */
 final class CoverageChart
 {
@@ -52,7 +52,7 @@ final class CoverageChart
             "font-family=\"Helvetica, Arial, sans-serif\" font-size=\"15\" fill=\"#222\">%n" +
             "<rect width=\"%d\" height=\"%d\" fill=\"#fff\"/>%n" +
             "<text x=\"%d\" y=\"36\" font-size=\"21\">One message to %,d nodes, %.0f %% of datagrams lost</text>%n" +
-            "<text x=\"%d\" y=\"58\" fill=\"#666\">share of nodes that have it; real engines in virtual time</text>%n",
+            "<text x=\"%d\" y=\"58\" fill=\"#666\">fraction of nodes reached; real engines in virtual time</text>%n",
             WIDTH, HEIGHT, WIDTH, HEIGHT, LEFT, nodeCount, loss * ALL_PERCENT, LEFT));
         axes(svg, maxRoundTrips);
         for (int i = 0; i < curves.size(); i++)
@@ -63,7 +63,10 @@ final class CoverageChart
         return svg.append("</svg>\n").toString();
     }
 
-    /** Long enough for all but the slowest curve; the legend tells when that one ends. */
+    /**
+     * Returns the length of the time axis, which covers all curves except the slowest. The legend shows all completion
+     * times.
+     */
     private int maxRoundTrips()
     {
         final long[] last = curves.stream().mapToLong(curve -> last(curve.figures.reachedNs())).sorted().toArray();
@@ -95,7 +98,7 @@ final class CoverageChart
                 x(roundTrips, maxRoundTrips), HEIGHT - BOTTOM + 24, roundTrips));
         }
         svg.append(String.format(
-            Locale.ROOT, "<text x=\"%d\" y=\"%d\" text-anchor=\"middle\">round trips since it was offered</text>%n",
+            Locale.ROOT, "<text x=\"%d\" y=\"%d\" text-anchor=\"middle\">round trips since publication</text>%n",
             LEFT + (WIDTH - LEFT - RIGHT) / 2, HEIGHT - 18));
     }
 
@@ -127,7 +130,7 @@ final class CoverageChart
         svg.append(String.format(
             Locale.ROOT,
             "\"/>%n<line x1=\"%d\" y1=\"%d\" x2=\"%d\" y2=\"%d\" stroke=\"%s\" stroke-width=\"3\"/>" +
-            "<text x=\"%d\" y=\"%d\">%s: %.2f copies a node, all in %.0f round trips</text>%n",
+            "<text x=\"%d\" y=\"%d\">%s: %.2f copies per node, complete in %.0f RTTs</text>%n",
             legendX, legendY, legendX + 30, legendY, colour, legendX + 40, legendY + 5,
             curves.get(index).title, figures.copies(), figures.roundTrips(1, nodeCount - 1)));
     }

@@ -3,15 +3,15 @@ package io.hearsay.perf.scale;
 import io.hearsay.internal.core.config.EngineOption;
 
 /**
- * Ways to spread a message: the engine's own, and the two classical ones that it combines. They differ in one option.
+ * The gossip strategies that the scale benchmark compares. They differ only in the number of hops that use push.
  */
 enum Dissemination
 {
-    /** Every node passes the message on to a few others at once; syncs find the nodes that are left out. */
+    /** Every node immediately relays the message to a few peers. Anti-entropy reaches the remaining nodes. */
     PUSH("push only", 255),
-    /** Syncs advertise the message, and nodes ask for it. */
+    /** Nodes advertise the message in PullSync packets, and their peers request it. */
     PULL("pull only", 0),
-    /** Push for the first hops, pull after them. */
+    /** The default strategy, which uses push for the first hops and pull afterward. */
     HEARSAY("push, then pull", EngineOption.EAGER_HOPS.defaultValue());
 
     private final String title;
@@ -28,7 +28,7 @@ enum Dissemination
         return title;
     }
 
-    /** Value of {@link EngineOption#EAGER_HOPS}. */
+    /** Returns the value of {@link EngineOption#EAGER_HOPS} that selects this strategy. */
     long eagerHops()
     {
         return eagerHops;

@@ -14,7 +14,8 @@ import org.agrona.IoUtil;
 import org.agrona.concurrent.AgentInvoker;
 
 /**
- * Memory of an engine with default options that knows nobody, by class, with buffers and mapped files.
+ * Measures the memory of an engine with default options and no peers, broken down by class. Direct buffers and mapped
+ * files are included.
  */
 final class EngineMemory
 {

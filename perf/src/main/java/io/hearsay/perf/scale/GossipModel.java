@@ -1,7 +1,8 @@
 package io.hearsay.perf.scale;
 
 /**
- * Expected spread of random gossip in a complete graph, with one call per node and round, and without loss.
+ * Theoretical dissemination times for random gossip in a lossless, fully connected network, in which each node contacts
+ * one peer per round.
  */
 final class GossipModel
 {
@@ -10,8 +11,8 @@ final class GossipModel
     }
 
     /**
-     * Rounds, one way each, until push alone has reached all of n nodes: log₂ n + ln n + O(1) (B. Pittel, On spreading
-     * a rumor, 1987).
+     * Returns the expected number of one-way rounds for push gossip to reach n nodes: log₂ n + ln n + O(1) (B. Pittel,
+     * On spreading a rumor, 1987).
      */
     static double pushRounds(final int n)
     {
@@ -19,8 +20,8 @@ final class GossipModel
     }
 
     /**
-     * Rounds, there and back, until push and pull together have reached all of n nodes: log₃ n + O(ln ln n), here with
-     * a factor of 1 (R. Karp, C. Schindelhauer, S. Shenker, B. Vöcking, Randomized rumor spreading, 2000).
+     * Returns the expected number of round trips for push-pull gossip to reach n nodes: log₃ n + O(ln ln n), assuming a
+     * constant factor of 1 (R. Karp, C. Schindelhauer, S. Shenker, B. Vöcking, Randomized rumor spreading, 2000).
      */
     static double pushPullRounds(final int n)
     {

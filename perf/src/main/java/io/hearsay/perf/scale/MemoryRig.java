@@ -11,9 +11,9 @@ import io.hearsay.perf.rig.RigOptions;
 import io.hearsay.perf.rig.Row;
 
 /**
- * Bytes that an engine takes for a peer, an origin, a retained message, a sender and an address, and in all. Measured
- * by walking everything that can be reached, so the figures do not depend on what else the machine does. <i>typical</i>
- * is the growth from one power of two to another, <i>at most</i> that to the count at which tables have just grown.
+ * Measures an engine's total memory and its memory per peer, origin, retained message, sender and address. The rig
+ * walks the object graph, so other activity on the machine does not affect the results. <i>typical</i> is the average
+ * between two powers of two, and <i>at most</i> is the worst case just after a table resize.
  */
 public final class MemoryRig implements Rig
 {
@@ -39,16 +39,17 @@ public final class MemoryRig implements Rig
         add(results, "origin, idle", sum(AgentMemory.ofIdleOrigins(), room));
         add(results, "origin with 1 retained message", sum(retained, room));
         add(results, "origin with 2 retained messages, 1 missing", sum(AgentMemory.ofOriginsWithOneMissing(), room));
-        // Both may be largest at different counts: then the difference there tells nothing.
+        // The two worst cases may occur at different origin counts, so their difference can be below the typical cost.
         final double client = ordered.typical() - retained.typical();
         add(results, "origin, for each ordered client", client, Math.max(client, ordered.most() - retained.most()));
-        add(results, "forgotten origin (originTombstones)", AgentMemory.ofTombstones());
-        add(results, "room for an origin (maxOrigins)", room);
-        add(results, "room in the index for a KiB of log (logLength)", KIB * logByte.typical(), KIB * logByte.most());
+        add(results, "evicted origin (originTombstones)", AgentMemory.ofTombstones());
+        add(results, "preallocated origin slot (maxOrigins)", room);
+        add(results, "KiB of log, preallocated in the index " +
+            "(logLength)", KIB * logByte.typical(), KIB * logByte.most());
         for (final int run : RUNS)
         {
             add(
-                results, "retained message of 64 B beyond its payload, in a run of " + run,
+                results, "retained message of 64 B excluding its payload, in a batch of " + run,
                 AgentMemory.ofRetainedMessages(run));
         }
     }

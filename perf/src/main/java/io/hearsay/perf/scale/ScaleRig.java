@@ -13,14 +13,15 @@ import io.hearsay.perf.rig.RigOptions;
 import io.hearsay.perf.rig.Row;
 
 /**
- * One message of 100 bytes to hundreds of nodes: real agents in virtual time, beside what the literature expects. The
- * figures are averages per node. <i>copies</i> are received payloads; <i>datagrams</i> leave out idle syncs and probes;
- * <i>RTT</i> are round trips until 99 % or all of the nodes have the message; <i>KiB</i> is memory beside the log.
- * Options:
+ * Broadcasts one 100-byte message to hundreds of simulated nodes, and prints the theoretical dissemination time for
+ * comparison. The results are averages per node: <i>copies</i> counts received payloads, <i>datagrams</i> excludes
+ * periodic syncs and probes, and <i>KiB</i> is the memory without the log. The <i>RTT</i> columns show the time to
+ * reach 99% and 100% of the nodes. The options and their defaults are:
  * <ul>
- * <li><code>nodes</code>: 100,300; <code>loss</code>: percent of datagrams, 0,1,5,20; <code>runs</code>: seeds,
- * 3;</li>
- * <li><code>chart</code>: file for a chart (SVG) of the last cluster size with the first loss above zero.</li>
+ * <li><code>nodes</code> (100,300): the cluster sizes;</li>
+ * <li><code>loss</code> (0,1,5,20): the packet loss rates in percent;</li>
+ * <li><code>runs</code> (3): the number of seeds;</li>
+ * <li><code>chart</code>: an SVG file in which to plot the last cluster size at the first nonzero loss rate.</li>
  * </ul>
  */
 public final class ScaleRig implements Rig

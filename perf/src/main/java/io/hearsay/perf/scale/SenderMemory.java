@@ -16,7 +16,7 @@ import io.hearsay.perf.rig.Results;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Memory that a protection keeps for each sender: ciphers and a replay window.
+ * Measures the memory that packet protection uses per sender for ciphers and the replay window.
  */
 final class SenderMemory
 {
@@ -26,7 +26,7 @@ final class SenderMemory
     private static final int BODY_LENGTH = 64;
     private static final long NOW_US = 1_700_000_000_000_000L;
 
-    /** So far behind the first number that the window takes its full width. */
+    /** A packet number that is high enough to make the replay window grow to its full size. */
     private static final long LATER_NUMBER = 1_000;
 
     private final UnsafeBuffer packet =
@@ -46,7 +46,7 @@ final class SenderMemory
         MemoryRig.add(
             results, "sender, AES-256-OCB, full replay window",
             new SenderMemory().of(Algorithm.AES_256_OCB, LATER_NUMBER));
-        MemoryRig.add(results, "room for a sender (maxSenders)", ofRoom());
+        MemoryRig.add(results, "preallocated sender slot (maxSenders)", ofRoom());
     }
 
     private static MemoryGrowth ofRoom()
@@ -92,7 +92,7 @@ final class SenderMemory
         final int result = receiver.open(packet, 0, length, true);
         if (result != BODY_LENGTH)
         {
-            throw new IllegalStateException("refused: " + result);
+            throw new IllegalStateException("Opening the benchmark packet failed with result " + result);
         }
     }
 

@@ -15,8 +15,8 @@ import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Zeroed memory of which the kernel provides only the pages that are touched, for logs that stay almost empty. Backed
- * by deleted files. One thread; nothing may be used after {@link #close()}.
+ * Allocates zeroed memory from sparse, unlinked files, so that mostly empty message logs use few physical pages. Not
+ * thread-safe. The buffers must not be accessed after {@link #close()}.
  */
 final class SparseMemory implements AutoCloseable
 {
@@ -25,7 +25,7 @@ final class SparseMemory implements AutoCloseable
     private final List<MappedByteBuffer> chunks = new ArrayList<>();
     private int used = CHUNK_LENGTH;
 
-    /** Allocate a piece of at most 1 GiB, aligned to a cache line. */
+    /** Allocates a buffer of at most 1 GiB, aligned to a cache line. */
     UnsafeBuffer allocate(final int length)
     {
         final int aligned = BitUtil.align(length, BitUtil.CACHE_LINE_LENGTH);

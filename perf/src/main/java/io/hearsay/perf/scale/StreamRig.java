@@ -8,15 +8,16 @@ import io.hearsay.perf.rig.Rig;
 import io.hearsay.perf.rig.RigOptions;
 
 /**
- * A steady stream of messages from many nodes: real agents in virtual time. <i>copies</i> (received payloads),
- * <i>datagrams</i>, <i>syncs</i> among them and <i>bytes</i> are what one message costs each node. <i>missing</i> are
- * messages that 20 nodes together did not get. Options:
+ * Measures a steady stream of messages from many simulated nodes. <i>copies</i> (received payloads), <i>datagrams</i>,
+ * <i>syncs</i> and <i>bytes</i> are costs per message and node. <i>missing</i> is the total number of undelivered
+ * messages on 20 sampled nodes. The options and their defaults are:
  * <ul>
- * <li><code>nodes</code>: 300; <code>origins</code>: how many of them publish, 100;</li>
- * <li><code>rate</code>: messages a second of all together, 100,1000,10000; <code>length</code>: of a message,
- * 100;</li>
- * <li><code>loss</code>: percent of datagrams, 1; <code>ms</code>: of virtual time to measure, 1000;
- * <code>seed</code>: 1.</li>
+ * <li><code>nodes</code> (300) and <code>origins</code> (100): the numbers of nodes and publishers;</li>
+ * <li><code>rate</code> (100,1000,10000): the total messages per second;</li>
+ * <li><code>length</code> (100): the message length in bytes;</li>
+ * <li><code>loss</code> (1): the packet loss in percent;</li>
+ * <li><code>ms</code> (1000): the measurement time in virtual milliseconds;</li>
+ * <li><code>seed</code> (1): the random seed.</li>
  * </ul>
  */
 public final class StreamRig implements Rig

@@ -17,8 +17,8 @@ import io.hearsay.perf.rig.Row;
 import org.HdrHistogram.Histogram;
 
 /**
- * A steady stream of messages from many origins through a cluster of real agents in virtual time, and what a message
- * costs. Deterministic for a seed. One thread.
+ * Publishes a steady stream from many origins in a simulated cluster, and measures the cost per message. The result is
+ * deterministic for a given seed. Not thread-safe.
  */
 final class StreamSimulation
 {
@@ -73,7 +73,7 @@ final class StreamSimulation
         cluster.awaitMembers();
     }
 
-    /** Publish for a while, after a second that does not count. */
+    /** Publishes for one second of warm-up and then for the given duration, and returns the measurements. */
     Row run(final int perSecond, final long durationNs)
     {
         untilNs = cluster.network().nowNs() + WARM_UP_NS + durationNs;
@@ -106,7 +106,7 @@ final class StreamSimulation
             .figure("bytes", (countsAfter[3] - counts[3]) / perNodeAndMessage)
             .figure("p50 (RTT)", latencies.getValueAtPercentile(50) / (double)BroadcastSimulation.ROUND_TRIP_NS)
             .figure("p99 (RTT)", latencies.getValueAtPercentile(99) / (double)BroadcastSimulation.ROUND_TRIP_NS)
-            .figure("refused offers", backPressured)
+            .figure("rejected offers", backPressured)
             .figure("missing", offered * watchers.size() - received);
     }
 

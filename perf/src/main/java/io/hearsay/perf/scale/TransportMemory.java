@@ -25,7 +25,7 @@ import org.agrona.ErrorHandler;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Memory that a transport keeps for each address and for each connected channel, without the kernel's part.
+ * Measures the memory that the UDP transport uses per address and per connected socket, excluding kernel memory.
  */
 final class TransportMemory
 {
@@ -50,7 +50,7 @@ final class TransportMemory
     static void addTo(final Results results) throws IOException
     {
         MemoryRig.add(results, "address in the transport", new TransportMemory().ofAddresses());
-        MemoryRig.add(results, "connected channel, without the kernel's part", new TransportMemory().ofChannels());
+        MemoryRig.add(results, "connected channel, excluding kernel memory", new TransportMemory().ofChannels());
     }
 
     private MemoryGrowth ofAddresses()
@@ -99,7 +99,7 @@ final class TransportMemory
         }
     }
 
-    /** Make a peer the most active one until it gets a channel of its own. */
+    /** Exchanges datagrams with a peer until the transport assigns it a dedicated connected socket. */
     private void connect(
         final UdpTransport transport, final int handle, final DatagramChannel peer, final InetSocketAddress target)
     {
@@ -110,7 +110,8 @@ final class TransportMemory
             {
                 if (i == MAX_ROUNDS)
                 {
-                    throw new IllegalStateException("no channel was connected");
+                    throw new IllegalStateException(
+                        "The transport did not connect a socket to the peer after " + MAX_ROUNDS + " datagrams.");
                 }
                 peer.send(ByteBuffer.allocate(1), target);
                 transport.poll(IGNORE, GossipAgent.RECEIVE_LIMIT);

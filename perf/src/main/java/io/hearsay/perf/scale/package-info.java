@@ -1,5 +1,5 @@
 /**
- * Costs that grow with the cluster: datagrams, bytes and time, in a deterministic simulation with up to a hundred
- * thousand real agents, and memory for each peer, origin and message.
+ * Benchmarks of the costs that grow with the cluster: traffic and dissemination time in simulations with hundreds of
+ * nodes, and memory per peer, origin and message.
  */
 package io.hearsay.perf.scale;

@@ -1,7 +1,7 @@
-<!-- JGroups' own udp.xml with its udp-default.xml, but for what keeps all traffic on loopback: the address, a copy for
-     each member instead of IP multicast, discovery inside of this process, no diagnostics; and for the bundler's queue:
-     it drops what does not fit, to be sent again half a second later, so it holds all small messages that there are
-     credits for, which makes the flood a hundred times faster. -->
+<!-- The standard JGroups UDP stack (udp.xml and udp-default.xml) with two changes. First, traffic stays on loopback:
+     the stack uses unicast and in-process discovery, and diagnostics are disabled. Second, the bundler queue is large
+     enough for all messages that flow control permits. The default queue drops messages, which are retransmitted after
+     half a second, and that reduces the maximum throughput by a factor of 100. -->
 <config xmlns="urn:org:jgroups"
         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
         xsi:schemaLocation="urn:org:jgroups http://www.jgroups.org/schema/jgroups.xsd">

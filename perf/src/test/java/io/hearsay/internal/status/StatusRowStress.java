@@ -19,7 +19,7 @@ import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.II_Result;
 
 /**
- * What an engine shows of itself, read by others while it writes.
+ * Stress tests that read status tables and histograms while the engine writes them.
  */
 public final class StatusRowStress
 {
@@ -33,7 +33,7 @@ public final class StatusRowStress
     {
     }
 
-    /** A table of one row, whose values are those of its key. */
+    /** A status table with one row, in which every column equals the key so that torn reads are detectable. */
     static class Row
     {
         private final UnsafeBuffer buffer = Slab.take(StatusDescriptor.tableLength(SCOPE, 1));
@@ -70,12 +70,10 @@ public final class StatusRowStress
         }
     }
 
-    /**
-     * A row is read again and again while it is written again and again.
-     */
+    /** One thread repeatedly reads a status row while another thread updates it. */
     @JCStressTest
-    @Outcome(id = "0, 0", expect = Expect.ACCEPTABLE, desc = "each time whole, and never an older one than before")
-    @Outcome(expect = Expect.FORBIDDEN, desc = "values of different times")
+    @Outcome(id = "0, 0", expect = Expect.ACCEPTABLE, desc = "consistent and monotonic reads")
+    @Outcome(expect = Expect.FORBIDDEN, desc = "torn or stale read")
     @State
     public static class Written extends Row
     {
@@ -94,7 +92,7 @@ public final class StatusRowStress
             long last = 1;
             for (int i = 0; i < TIMES; i++)
             {
-                // none if its writer was held up in the middle
+                // The reader returns no row if the writer is descheduled during an update.
                 for (final StatusRow row : reader.read())
                 {
                     result.r1 += isWhole(row) && row.label().equals(OLD) ? 0 : 1;
@@ -106,12 +104,10 @@ public final class StatusRowStress
         }
     }
 
-    /**
-     * A row is read again and again while it goes from one to another and back.
-     */
+    /** One thread repeatedly reads a status row while another thread reassigns it between two clients. */
     @JCStressTest
-    @Outcome(id = "0, 0", expect = Expect.ACCEPTABLE, desc = "nobody's, or of one of them, or given but of nobody yet")
-    @Outcome(expect = Expect.FORBIDDEN, desc = "values of one under the label of the other, or of different times")
+    @Outcome(id = "0, 0", expect = Expect.ACCEPTABLE, desc = "the row is free, newly assigned or consistent")
+    @Outcome(expect = Expect.FORBIDDEN, desc = "torn read, or values under another client's label")
     @State
     public static class FreedAndTaken extends Row
     {
@@ -143,17 +139,15 @@ public final class StatusRowStress
         }
     }
 
-    /**
-     * A histogram is read while latencies are counted: a bucket each, the longer one in the higher bucket.
-     */
+    /** One thread reads a histogram while another thread records two latencies in different buckets. */
     @JCStressTest
-    @Outcome(id = "0, 0", expect = Expect.ACCEPTABLE, desc = "before")
-    @Outcome(id = "0, 5", expect = Expect.ACCEPTABLE, desc = "the largest value is known before it is counted")
-    @Outcome(id = "0, 99", expect = Expect.ACCEPTABLE, desc = "the same of the second")
-    @Outcome(id = "1, 5", expect = Expect.ACCEPTABLE, desc = "between")
-    @Outcome(id = "1, 99", expect = Expect.ACCEPTABLE, desc = "one of them is counted")
-    @Outcome(id = "2, 99", expect = Expect.ACCEPTABLE, desc = "after")
-    @Outcome(expect = Expect.FORBIDDEN, desc = "more counted than were, or one above the largest value")
+    @Outcome(id = "0, 0", expect = Expect.ACCEPTABLE, desc = "nothing recorded yet")
+    @Outcome(id = "0, 5", expect = Expect.ACCEPTABLE, desc = "the first maximum is visible before its count")
+    @Outcome(id = "0, 99", expect = Expect.ACCEPTABLE, desc = "the second maximum is visible before the counts")
+    @Outcome(id = "1, 5", expect = Expect.ACCEPTABLE, desc = "only the first value recorded")
+    @Outcome(id = "1, 99", expect = Expect.ACCEPTABLE, desc = "the second maximum is visible with one count")
+    @Outcome(id = "2, 99", expect = Expect.ACCEPTABLE, desc = "both values recorded")
+    @Outcome(expect = Expect.FORBIDDEN, desc = "count too high, or a counted value exceeds the maximum")
     @State
     public static class Histogram
     {

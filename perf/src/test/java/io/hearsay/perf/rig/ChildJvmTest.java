@@ -24,7 +24,7 @@ class ChildJvmTest
             assertEquals("one two up", child.answer());
             child.ask("fail");
             final IOException failure = assertThrows(IOException.class, child::answer);
-            assertTrue(failure.getMessage().contains("as told"), failure.getMessage());
+            assertTrue(failure.getMessage().contains("Injected failure"), failure.getMessage());
             child.ask("three");
             assertEquals("three up", child.answer());
         }

@@ -88,7 +88,7 @@ class DeliveryTrackerTest
         deliver(NUMBER, 1, 0, 63);
 
         assertEquals(2, ledger.duplicates());
-        // Publisher 1 owes nothing to itself, so node 1 misses one message.
+        // Node 1 does not expect the messages that it published, so only the message from node 0 is missing.
         assertEquals(1, ledger.owed(offered) - ledger.received());
         assertEquals(2 * COUNT - 1, everywhere());
     }

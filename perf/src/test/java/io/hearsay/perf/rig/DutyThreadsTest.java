@@ -66,11 +66,11 @@ class DutyThreadsTest
         };
         try (DutyThreads threads = new DutyThreads(List.of(engines, List.of(second)), IdleMode.BACKOFF))
         {
-            Await.until(() -> isEnded(threads), "the failure is told");
+            Await.until(() -> isEnded(threads), "the failure to be reported");
             assertEquals(
                 "e0", assertThrows(IllegalStateException.class, threads::requireHealth).getCause().getMessage());
             final int before = cycles.get();
-            Await.until(() -> cycles.get() > before, "the other thread goes on");
+            Await.until(() -> cycles.get() > before, "the other thread to continue");
         }
     }
 

@@ -3,7 +3,7 @@ package io.hearsay.perf.rig;
 import java.io.IOException;
 
 /**
- * Main class of a child that answers with the question, fails if asked to, and exits at once if it has arguments.
+ * A child process that echoes each request and fails on the request "fail". It exits immediately if it has arguments.
  */
 final class EchoChild
 {
@@ -19,7 +19,7 @@ final class EchoChild
             {
                 if (question.equals("fail"))
                 {
-                    throw new IllegalStateException("as told");
+                    throw new IllegalStateException("Injected failure");
                 }
                 return question + ' ' + System.getProperty("flag");
             });

@@ -15,7 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Each system starts three nodes and accounts for every message, in a flood and at a pace.
+ * Checks that each benchmarked system delivers every message exactly once, at maximum throughput and at a fixed rate.
  */
 @Tag("long")
 class LoadDriverTest
@@ -42,7 +42,7 @@ class LoadDriverTest
             system, variant, 3, publishers, size, Placement.named(placement), IdleMode.BACKOFF, FLOOD_COUNT);
         try (LoadDriver crew = new LoadDriver(spec, ProcessLayout.ONE_PROCESS))
         {
-            // A flood ends when as many messages are sent as can be counted.
+            // Publishing at maximum throughput stops when the message limit is reached.
             final long floodNs = crew.prepare(1, Pacing.FLOOD);
             requireAll(crew, floodNs, crew.publish(floodNs, PATIENCE_NS), FLOOD_COUNT);
             final long pacedNs = crew.prepare(2, 10 * PACED_COUNT);

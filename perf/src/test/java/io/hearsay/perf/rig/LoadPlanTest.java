@@ -40,7 +40,7 @@ class LoadPlanTest
 
         new HeadToHeadRig().run(new RigOptions(options::get), results, out);
 
-        assertEquals(List.of("flood", 200), results.rows().stream().map((row) -> row.what().get("rate")).toList());
+        assertEquals(List.of("max", 200), results.rows().stream().map((row) -> row.what().get("rate")).toList());
         for (final Row row : results.rows())
         {
             assertEquals(0, row.figure(LoadResult.LOST), row::toString);
@@ -70,9 +70,9 @@ class LoadPlanTest
     @Tag("long")
     @ParameterizedTest
     @CsvSource({
-        "scalecube, 1 ms, 1, scalecube needs one process",
-        "carrier-pigeon, grey, 1, no system called carrier-pigeon",
-        "nio, 8192, 1073741824, process 0: a child ended"})
+        "scalecube, 1 ms, 1, scalecube benchmark needs one process",
+        "carrier-pigeon, grey, 1, Unknown system carrier-pigeon",
+        "nio, 8192, 1073741824, Process 0: The child JVM exited unexpectedly"})
     void shouldReportAClusterThatFails(
         final String system, final String variant, final int capacity, final String error)
     {

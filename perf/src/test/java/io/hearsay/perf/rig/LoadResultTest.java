@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Three processes deliver what two of them publish, and each counts for itself.
+ * Tests combining the results of three processes, two of which publish.
  */
 class LoadResultTest
 {
@@ -25,7 +25,7 @@ class LoadResultTest
     private final LoadSpec spec =
         new LoadSpec("one", "two", NODES, 2, 16, Placement.PROCESS_EACH, IdleMode.YIELDING, COUNT);
 
-    /** Through the text that goes from one process to another. */
+    /** Creates the result of one process and passes it through the text encoding that is used between processes. */
     private LoadResult told(final int node, final long lostSequence, final long lastNs, final double datagrams)
     {
         final DeliveryTracker ledger =

@@ -79,7 +79,7 @@ class RegressionRigTest
 
     @ParameterizedTest
     @ValueSource(strings = {
-        "round 1 {system=hearsay, error=a child ended}",
+        "round 1 {system=hearsay, error=The child JVM exited unexpectedly.}",
         VALID + VALID,
         PREFIX + "0.0000 M/s, p50 9.0 us, lost 0, dup 0",
         PREFIX + "2.9900 M/s, p50 9.0 us, lost 3, dup 0",

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The parts that this module measures itself; engine-core tests the growth of an agent.
+ * Tests the sender, transport and engine memory measurements. The agent's memory growth is tested in engine-core.
  */
 @Tag("long")
 class MemoryRigTest

@@ -52,7 +52,7 @@ class ScaleRigTest
         final BroadcastSimulation.Figures other = run();
 
         assertEquals(NODES - 1, one.reachedNs().length);
-        assertTrue(one.copies() >= 1, "copies a node: " + one.copies());
+        assertTrue(one.copies() >= 1, "Copies per node: " + one.copies());
         assertEquals(one.copies(), other.copies());
         assertEquals(one.datagrams(), other.datagrams());
         assertEquals(one.roundTrips(1, NODES - 1), other.roundTrips(1, NODES - 1));

@@ -6,8 +6,8 @@ import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Cuts zeroed memory outside of the heap for what is stressed: a test needs ten thousand small buffers at a time, and a
- * buffer of its own each would be a cleaner each. A piece goes when nobody refers to any of its slab. Any thread.
+ * Allocates small off-heap buffers from shared slabs, because a stress test needs about 10,000 buffers and each direct
+ * buffer has a costly cleaner. A slab is freed when none of its buffers is reachable. Thread-safe.
  */
 public final class Slab
 {
@@ -19,12 +19,7 @@ public final class Slab
     {
     }
 
-    /**
-     * Take a piece.
-     *
-     * @param length of it in bytes.
-     * @return the memory, all zero, at the start of a cache line.
-     */
+    /** Returns a zeroed buffer of {@code length} bytes that is aligned to a cache line. */
     public static synchronized UnsafeBuffer take(final int length)
     {
         final int aligned = BitUtil.align(length, BitUtil.CACHE_LINE_LENGTH);

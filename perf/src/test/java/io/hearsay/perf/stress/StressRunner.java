@@ -10,13 +10,13 @@ import org.openjdk.jcstress.Main;
 import org.openjdk.jcstress.infra.runners.TestList;
 
 /**
- * Runs the stress tests whose names match, group by group: jcstress makes the states of many tests at a time, which
- * costs too much where each has files, or an engine, so those are told by their names. A run ends with an error if an
- * outcome that is forbidden was seen, if a JVM died or hung, or if no test has such a name.
+ * Runs the jcstress tests that match a regular expression. jcstress normally creates thousands of test states in
+ * advance, which is too expensive for states with files or an engine, so tests are grouped by class name suffix. The
+ * runner fails on a forbidden outcome, a crashed or hung JVM, or an expression that matches no test.
  * <pre>
- * io.hearsay.perf.stress.StressRunner quick|default|... regex directory [options of jcstress]
+ * io.hearsay.perf.stress.StressRunner quick|default|... regex directory [jcstress options]
  * </pre>
- * What is quick with jcstress is long here, for there it compiles each of the threads in each way: here all alike.
+ * To save time, quick mode disables split compilation and compiles all actors in the same way.
  */
 public final class StressRunner
 {
@@ -26,16 +26,16 @@ public final class StressRunner
     {
     }
 
-    /** Tests that are run with so many states at a time. */
+    /** A category of stress tests, which determines how many test states jcstress creates in advance. */
     private enum Group
     {
-        /** Files, threads, or a close that takes its millisecond. */
+        /** Tests whose states use files or threads, or take about a millisecond to close. */
         LIFE(".*\\.\\w*LifecycleStress\\..*", 4, 4),
 
-        /** An engine each. */
+        /** Tests that launch an engine for each state. */
         ENGINE(".*\\.\\w*EngineStress\\..*", 1, 1),
 
-        /** A few bytes each, all the others. */
+        /** All other tests, whose states need only a small buffer. */
         MEMORY(".*", 64, 40);
 
         private final Pattern names;
@@ -57,10 +57,11 @@ public final class StressRunner
     }
 
     /**
-     * Run.
+     * Runs the selected stress tests.
      *
-     * @param args mode of jcstress, regular expression for the names of tests, directory for the reports, options.
-     * @throws Exception if a test fails, or can not be run.
+     * @param args the jcstress mode, a regular expression for test names, the report directory, and further jcstress
+     *     options.
+     * @throws Exception if a test cannot be run.
      */
     public static void main(final String[] args) throws Exception
     {
@@ -69,7 +70,7 @@ public final class StressRunner
             TestList.tests().stream().filter(test -> wanted.matcher(test).find()).sorted().toList();
         if (tests.isEmpty())
         {
-            throw new IllegalArgumentException("no stress test has a name in which " + wanted + " is found");
+            throw new IllegalArgumentException("No stress test name matches \"" + wanted + "\".");
         }
 
         AssertionError failure = null;

@@ -1,28 +1,34 @@
 /**
- * Runs the stress tests (jcstress): two threads at a time over the real classes and buffers of what threads and
- * processes share. They are classes <code>XxxStress</code> in this module's tests, in the packages of what they stress.
- * Each outcome that is not listed as acceptable fails the build, and so does a JVM that dies, which is how a test shows
- * that memory was touched after it was unmapped.
+ * Runs the jcstress tests of the data structures that threads and processes share. Each test class is named
+ * <code>XxxStress</code> and is in the package of the code under test. The build fails on any outcome that is not
+ * listed as acceptable, and on a JVM crash, which indicates an access to unmapped memory.
+ * <p>
+ * The tests have detected the following bugs, which were injected unless marked as real:
  * <pre>
- * test                                       finds, each seen once (the engine broken on purpose)
- * PublicationRingStress.OffersToAFullRing    the head moved before what was read is zeroed
- * PublicationRingStress.TwoOffersAndTheDrain records read that are not committed
- * PublicationRingStress.CommitOfAClaim...    all passed in place of the open claim
- * DeliveryRingStress.EngineAndPoller         as the first; a poll that forgets where the last one stopped
- * DeliveryRingStress.EngineAndWaitingPoller  no negative length while a record is written; records not committed
- * StatusRowStress.Written                    a row not looked at twice; no odd version while it is written
- * StatusRowStress.FreedAndTaken              a row freed without that
- * StatusRowStress.Histogram                  a value counted before it is the largest (a defect that this found)
- * UseCountLifecycleStress.UseAndClose             a look before the count; memory freed without a look at the count
- * UseCountLifecycleStress.CloseAndClose           memory freed by each who finds nobody in
- * UseCountLifecycleStress.ExitElsewhereAndClose   uses that end in another thread counted without an atomic instruction
- * ConnectionLifecycleStress.*AndClose             files unmapped without a look at the count; a beat without a use
- * ConnectionLifecycleStress.CloseByBoth           the state told before its reason
- * ConnectionLifecycleStress.CommitAndSilence      a commit that does not look whether the engine let go
- * CloseEngineStress.OfferAndEngineClose      what is lost counted before the client is told (a defect that this found)
- * CloseEngineStress.*                        the engine's memory freed by the thread that closes it
+ * PublicationRingStress
+ *   OffersToAFullRing       The head advances before the consumed bytes are zeroed.
+ *   TwoOffersAndTheDrain    Uncommitted records are read.
+ *   CommitOfSkippedClaim    All records are skipped instead of only the open claim.
+ * DeliveryRingStress
+ *   EngineAndPoller         The head advances too early, or a poll loses its position in a batch.
+ *   EngineAndWaitingPoller  An incomplete record has no negative length, or uncommitted records are read.
+ * StatusRowStress
+ *   Written                 The reader does not recheck the version, or the writer does not make it odd.
+ *   FreedAndTaken           A row is freed without a version change.
+ *   Histogram               A value is counted before the maximum is updated (real).
+ * UseCountLifecycleStress
+ *   UseAndClose             The closed flag is read before the increment, or close ignores the count.
+ *   CloseAndClose           Every thread that reads a count of zero frees the memory.
+ *   ExitElsewhereAndClose   A release on another thread is not atomic.
+ * ConnectionLifecycleStress
+ *   *AndClose               Files are unmapped while in use, or a heartbeat holds no reference.
+ *   CloseByBoth             The closed state is published before the close reason.
+ *   CommitAndTimeout        A commit does not check whether the engine has closed the client.
+ * CloseEngineStress
+ *   OfferAndEngineClose     Abandoned messages are counted before the client is notified (real).
+ *   all tests               The closing thread frees the engine's memory.
  * </pre>
- * Not found, on a processor that keeps stores in their order: a plain store in place of an ordered one, and a close
- * that does not wait for stores that are late (the grace of <code>UseCount</code>). Both ask for another processor.
+ * Two injected bugs need a CPU with weak memory ordering and were not detected: a plain store instead of a release
+ * store, and a close without the grace period of <code>UseCount</code>.
  */
 package io.hearsay.perf.stress;

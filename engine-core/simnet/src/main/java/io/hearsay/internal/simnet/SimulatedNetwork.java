@@ -9,21 +9,20 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A datagram network in virtual time: one thread, one seed, so that the same seed gives the same run, event by event
- * ({@link #traceHash()}). Nothing waits: time jumps from one event to the next.
+ * A discrete-event simulation of a datagram network. Virtual time jumps from one event to the next, and the same seed
+ * always produces the same events (see {@link #traceHash()}).
  * <p>
- * Events are ordered by their time, and by the order in which they were scheduled where the times are equal. Each
- * ordered pair of addresses has a {@link SimulatedLink}, the default one unless another is set, and may be blocked in
- * one direction alone.
+ * Events with equal times run in the order in which they were scheduled. A path is an ordered pair of addresses. Each
+ * path has a {@link SimulatedLink} and can be blocked independently of the reverse path.
  * <pre>{@code
  * SimulatedNetwork network = new SimulatedNetwork(42).defaultLink(SimulatedLink.LAN.withLoss(0.05));
  * SimulatedTransport a = network.open("10.0.0.1:7400");
  * SimulatedTransport b = network.open("10.0.0.2:7400");
  * a.send(a.resolve("10.0.0.2:7400"), packet, 0, length);
- * network.advance(1_000_000);                     // a millisecond of virtual time
+ * network.advance(1_000_000); // One millisecond of virtual time passes.
  * b.poll(handler, 10);
  * }</pre>
- * Not thread-safe. Memory grows with the datagrams on the way and the addresses ever used.
+ * Not thread-safe. Memory use grows with the number of datagrams in flight and the number of addresses ever used.
  */
 public final class SimulatedNetwork
 {

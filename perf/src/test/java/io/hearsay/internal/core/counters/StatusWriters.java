@@ -3,7 +3,7 @@ package io.hearsay.internal.core.counters;
 import org.agrona.concurrent.AtomicBuffer;
 
 /**
- * The engine's end of tables and histograms for those who stress their readers, which are in another package.
+ * Exposes the package-private constructors of status tables and histograms to stress tests in other packages.
  */
 public final class StatusWriters
 {
@@ -11,25 +11,13 @@ public final class StatusWriters
     {
     }
 
-    /**
-     * A table, to be written by one thread.
-     *
-     * @param buffer   of it, all zero.
-     * @param scope    of it.
-     * @param rowCount of it.
-     * @return the table.
-     */
+    /** Creates a single-writer status table in a zeroed buffer. */
     public static CounterTable table(final AtomicBuffer buffer, final CounterScope scope, final int rowCount)
     {
         return new CounterTable(buffer, scope, rowCount);
     }
 
-    /**
-     * A histogram, to be written by one thread.
-     *
-     * @param buffer of it, all zero.
-     * @return the histogram.
-     */
+    /** Creates a single-writer latency histogram in a zeroed buffer. */
     public static LatencyHistogram histogram(final AtomicBuffer buffer)
     {
         return new LatencyHistogram(buffer, LatencyDescriptor.values()[0]);

@@ -188,7 +188,7 @@ final class NetworkFaults
         if (event == NetworkEvent.ARRIVED)
         {
             receivedBytes += packet.length;
-            // This packet type does not show that its sender is alive.
+            // A key exchange packet does not show that its sender is alive.
             if (packet[PacketFlyweight.TYPE_OFFSET] != PacketFlyweight.KEY_EXCHANGE)
             {
                 contacts.onDatagram(nodeByAddress.get(from), nodeByAddress.get(to), nowNs);
