@@ -21,15 +21,16 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
- * Republishes gossip messages on Aeron streams, and offers messages of other Aeron streams to gossip. An agent for the
- * caller's runner: it has no thread, never blocks, and allocates only when connecting.
+ * Republishes Hearsay messages on Aeron streams, and publishes messages from other Aeron streams to the cluster. The
+ * bridge is an Agrona agent that the application runs. Once connected, it neither blocks nor allocates.
  * <p>
- * With {@link Context#awaitReaders} no message is lost in between; without, those that nobody reads are dropped and
- * counted. Without room on one side a message stays on the other, whose flow control then slows its publishers. What a
- * publication has accepted is lost if the media driver dies. There are no loops: a republished message has a mark in
- * its reserved value, and is not offered.
+ * Back pressure propagates in both directions. Messages for a stream without subscribers are dropped and counted,
+ * unless {@link Context#awaitReaders} is enabled. Messages that an Aeron publication has accepted are lost if the media
+ * driver dies. To prevent loops, republished messages are marked in their reserved value and are never published to a
+ * cluster again.
  * <p>
- * The bridge reconnects to the next media driver, and to the next engine in the same directory.
+ * The bridge reconnects after the media driver or the engine restarts. Only one thread may call {@link #doWork()}; all
+ * other methods are thread-safe.
  */
 public final class AeronBridge implements Agent, AutoCloseable
 {
@@ -86,10 +87,13 @@ public final class AeronBridge implements Agent, AutoCloseable
     }
 
     /**
-     * Attach to the engine. The duty cycle connects to the media driver.
+     * Creates a bridge and attaches it to the engine. The bridge connects to the media driver later, in
+     * {@link #doWork()}.
      *
-     * @throws IllegalArgumentException if the context is invalid.
-     * @throws IllegalStateException if there is no engine, or it refuses this client.
+     * @param context the bridge configuration.
+     * @return the bridge, which the caller must run and close.
+     * @throws IllegalArgumentException if the configuration is invalid.
+     * @throws IllegalStateException if no engine is running or the engine rejects the client.
      */
     public static AeronBridge connect(final Context context)
     {
@@ -97,7 +101,11 @@ public final class AeronBridge implements Agent, AutoCloseable
         return new AeronBridge(context);
     }
 
-    /** Run a duty cycle. */
+    /**
+     * Maintains the connections and forwards pending messages in both directions.
+     *
+     * @return the amount of work done, or 0 if the bridge is idle or closed.
+     */
     @Override
     public int doWork()
     {
@@ -170,12 +178,12 @@ public final class AeronBridge implements Agent, AutoCloseable
         if (!isGossipClosed && gossip.isClosed())
         {
             isGossipClosed = true;
-            errorHandler.onError(new IllegalStateException("the bridge stopped (" +
-                gossip.closeReason().explanation() + "): close it and connect again"));
+            errorHandler.onError(new IllegalStateException("The Aeron bridge lost its engine connection (" +
+                gossip.closeReason().explanation() + "). Close the bridge and connect again."));
         }
     }
 
-    /** Name of this agent. */
+    /** Returns the agent name, {@code hearsay-aeron-bridge}. */
     @Override
     public String roleName()
     {
@@ -183,23 +191,33 @@ public final class AeronBridge implements Agent, AutoCloseable
     }
 
     /**
-     * Whether an Aeron message was republished from gossip, and was published there by a node, of whose id the reserved
-     * value has 48 bits.
+     * Checks whether a bridge republished an Aeron message that originated at the given node.
      *
-     * @param reservedValue of the message's header.
+     * @param reservedValue the reserved value from the Aeron message header.
+     * @param nodeId the node ID, of which only the low 48 bits are compared.
+     * @return true if the reserved value contains the bridge marker and the node ID.
      */
     public static boolean isFrom(final long reservedValue, final long nodeId)
     {
         return GossipMark.isFrom(reservedValue, nodeId);
     }
 
-    /** Value of a counter. Any thread. */
+    /**
+     * Reads one counter.
+     *
+     * @param counter the counter to read.
+     * @return the total since the bridge was created.
+     */
     public long counter(final AeronBridgeCounter counter)
     {
         return counters.get(counter);
     }
 
-    /** Values of all counters. Any thread. */
+    /**
+     * Reads all counters.
+     *
+     * @return a new map with the total of each counter since the bridge was created.
+     */
     public Map<AeronBridgeCounter, Long> counters()
     {
         final Map<AeronBridgeCounter, Long> values = new EnumMap<>(AeronBridgeCounter.class);
@@ -211,13 +229,17 @@ public final class AeronBridge implements Agent, AutoCloseable
         return values;
     }
 
-    /** Whether a media driver is running and has all streams of this bridge, with or without readers. Any thread. */
+    /**
+     * Checks the connection to the media driver.
+     *
+     * @return true if all publications and subscriptions are registered, even if they have no counterpart yet.
+     */
     public boolean isConnected()
     {
         return isConnected;
     }
 
-    /** Same as {@link #close()}. */
+    /** Closes the bridge when its agent runner stops. */
     @Override
     public void onClose()
     {
@@ -225,8 +247,8 @@ public final class AeronBridge implements Agent, AutoCloseable
     }
 
     /**
-     * Disconnect from Aeron and the engine; what either has accepted is still delivered. Idempotent, any thread: a
-     * running duty cycle frees all when it ends.
+     * Disconnects from Aeron and the engine. Messages that either side has accepted are still delivered. If a duty
+     * cycle is in progress, resources are released when it finishes. Idempotent.
      */
     @Override
     public void close()
@@ -256,7 +278,9 @@ public final class AeronBridge implements Agent, AutoCloseable
     {
     }
 
-    /** Configuration of a bridge. Fluent, one thread; may be reused after the bridge has connected. */
+    /**
+     * The configuration of an {@link AeronBridge}. A context is not thread-safe, and may be reused after connecting.
+     */
     public static final class Context
     {
         private static final int DEFAULT_LIMIT = 64;
@@ -272,13 +296,16 @@ public final class AeronBridge implements Agent, AutoCloseable
         private int limit = DEFAULT_LIMIT;
         private long retryIntervalNs = TimeUnit.SECONDS.toNanos(1);
 
-        /** Create a configuration without streams. */
+        /** Creates a configuration with default values and no streams. */
         public Context()
         {
         }
 
         /**
-         * Directory of the engine to attach to. If it ends, the bridge waits for the next one in the same directory.
+         * Sets the engine to attach to, which is required. By default, the bridge reattaches after an engine restart.
+         *
+         * @param directory the engine directory.
+         * @return this context.
          */
         public Context engine(final Path directory)
         {
@@ -287,9 +314,12 @@ public final class AeronBridge implements Agent, AutoCloseable
         }
 
         /**
-         * How to attach to the engine: history, rings, gap handler, reattachment (on by default) and so on. The bridge
-         * sets the topics, and whether own messages are delivered. With {@link ClientContext#manualKeepAlive}, the duty
-         * cycle of the bridge keeps the client alive. This context needs its own error handler.
+         * Replaces the default client options, which enable reattachment and use the bridge's error handler. A custom
+         * context must set both explicitly. The bridge overrides the topics and the delivery of local messages. With
+         * {@link ClientContext#manualKeepAlive}, the bridge sends client heartbeats from its duty cycle.
+         *
+         * @param context the options of the client that attaches to the engine.
+         * @return this context.
          */
         public Context client(final ClientContext context)
         {
@@ -297,14 +327,24 @@ public final class AeronBridge implements Agent, AutoCloseable
             return this;
         }
 
-        /** Directory of the media driver, if it is not Aeron's default. */
+        /**
+         * Overrides Aeron's default media driver directory. Replaces any supplier set with {@link #aeronContexts}.
+         *
+         * @param directory the media driver directory.
+         * @return this context.
+         */
         public Context aeronDirectory(final String directory)
         {
             Objects.requireNonNull(directory, "directory");
             return aeronContexts(() -> new Aeron.Context().aeronDirectoryName(directory));
         }
 
-        /** Gives an Aeron context for each attempt to connect; the bridge sets its error handler and invoker. */
+        /**
+         * Sets the Aeron client configuration. The bridge overrides its error handler and runs its conductor.
+         *
+         * @param contexts supplies a new Aeron context for each connection attempt.
+         * @return this context.
+         */
         public Context aeronContexts(final Supplier<Aeron.Context> contexts)
         {
             aeronContexts = Objects.requireNonNull(contexts, "contexts");
@@ -312,16 +352,21 @@ public final class AeronBridge implements Agent, AutoCloseable
         }
 
         /**
-         * Republish a topic. Topics that share a stream keep the order in which they are delivered.
+         * Republishes a Hearsay topic on an Aeron stream. Topics that share a stream keep their delivery order.
          *
-         * @param channel of Aeron. <code>term-length=1m</code> saves memory: the default takes 192 MiB of it.
-         * @throws IllegalArgumentException if the topic has a stream already, or the channel is invalid.
+         * @param topic the topic to republish.
+         * @param channel the Aeron channel URI. Consider {@code term-length=1m}, because a default IPC publication
+         *     takes 192 MiB.
+         * @param streamId the Aeron stream ID.
+         * @return this context.
+         * @throws IllegalArgumentException if the topic is already republished or the channel is invalid.
          */
         public Context republish(final int topic, final String channel, final int streamId)
         {
             if (outs.stream().anyMatch((out) -> out.topic() == topic))
             {
-                throw new IllegalArgumentException("topic " + topic + " is republished already");
+                throw new IllegalArgumentException(
+                    "Topic " + topic + " is already republished. A topic can have only one Aeron stream.");
             }
 
             outs.add(new Mapping(new StreamAddress(channel, streamId), topic));
@@ -329,8 +374,12 @@ public final class AeronBridge implements Agent, AutoCloseable
         }
 
         /**
-         * Offer the messages of a stream to gossip, on any topic.
+         * Subscribes to an Aeron stream and publishes its messages to the cluster.
          *
+         * @param channel the Aeron channel URI.
+         * @param streamId the Aeron stream ID.
+         * @param topic the Hearsay topic on which the messages are published.
+         * @return this context.
          * @throws IllegalArgumentException if the channel is invalid.
          */
         public Context subscribe(final String channel, final int streamId, final int topic)
@@ -340,13 +389,16 @@ public final class AeronBridge implements Agent, AutoCloseable
         }
 
         /**
-         * Whether gossip messages wait while nobody reads their Aeron stream, or no media driver is running. That holds
-         * up all topics of the bridge. When the client's delivery ring is full, the engine's log waits, too; the engine
-         * then closes the client as too slow if it takes less than a quarter of the log within
-         * <code>hearsay.clientLivenessTimeout</code>.
+         * Sets whether messages wait while their Aeron stream has no subscriber or the media driver is down. Waiting
+         * stalls all topics of this bridge and eventually applies back pressure to the engine. The engine then
+         * disconnects the bridge if it consumes less than a quarter of the log within
+         * {@code hearsay.clientLivenessTimeout}.
          * <p>
-         * By default they are dropped and counted; after a publication was renewed, they wait up to
-         * <code>retryIntervalNs</code> for the readers to return.
+         * By default such messages are dropped and counted, except during one {@linkplain #retryIntervalNs(long) retry
+         * interval} after a publication is reopened.
+         *
+         * @param awaitsReaders true to wait for a subscriber, false to drop the messages.
+         * @return this context.
          */
         public Context awaitReaders(final boolean awaitsReaders)
         {
@@ -355,7 +407,11 @@ public final class AeronBridge implements Agent, AutoCloseable
         }
 
         /**
-         * Whose messages are republished: ALL by default; OWN if bridges at several nodes publish on the same stream.
+         * Selects the nodes whose messages are republished. Use {@link Origins#OWN} if bridges on several nodes publish
+         * to the same stream.
+         *
+         * @param wanted the origin filter; the default is {@link Origins#ALL}.
+         * @return this context.
          */
         public Context origins(final Origins wanted)
         {
@@ -364,8 +420,11 @@ public final class AeronBridge implements Agent, AutoCloseable
         }
 
         /**
-         * Handler of errors, called on the agent's thread; by default they are printed. Repeated errors are reported
-         * once. Unless {@link #client} is set, it also gets those of the client.
+         * Sets the error handler; by default, errors are logged. Consecutive identical errors are reported once. Unless
+         * {@link #client(ClientContext)} is set, the handler also receives client errors, possibly on another thread.
+         *
+         * @param handler receives bridge errors on the agent thread.
+         * @return this context.
          */
         public Context errorHandler(final ErrorHandler handler)
         {
@@ -374,7 +433,11 @@ public final class AeronBridge implements Agent, AutoCloseable
         }
 
         /**
-         * Limit of a duty cycle, at least 1: messages from gossip, and fragments from each Aeron stream. 64 by default.
+         * Limits the Hearsay messages, and the fragments per Aeron stream, that are polled in one duty cycle.
+         *
+         * @param count the poll limit; the default is 64.
+         * @return this context.
+         * @throws IllegalArgumentException if the limit is not positive.
          */
         public Context limit(final int count)
         {
@@ -383,8 +446,12 @@ public final class AeronBridge implements Agent, AutoCloseable
         }
 
         /**
-         * Interval for looking for a media driver, for repeating what it refused, and for checking whether the engine
-         * closed the client; at least 1 ns, 1 s by default.
+         * Sets the interval for reconnecting to the media driver, retrying failed stream registrations, and checking
+         * whether the engine has closed the client.
+         *
+         * @param intervalNs the interval in nanoseconds; the default is one second.
+         * @return this context.
+         * @throws IllegalArgumentException if the interval is not positive.
          */
         public Context retryIntervalNs(final long intervalNs)
         {
@@ -396,7 +463,7 @@ public final class AeronBridge implements Agent, AutoCloseable
         {
             if (value < 1)
             {
-                throw new IllegalArgumentException(name + "=" + value + " is not in 1 … " + Long.MAX_VALUE);
+                throw new IllegalArgumentException("Invalid " + name + "=" + value + ": the value must be positive.");
             }
 
             return value;
@@ -406,18 +473,20 @@ public final class AeronBridge implements Agent, AutoCloseable
         {
             if (engineDirectory == null)
             {
-                throw new IllegalArgumentException("engine is not set");
+                throw new IllegalArgumentException(
+                    "The engine directory is not set. Call engine(Path) on the context.");
             }
             if (outs.isEmpty() && ins.isEmpty())
             {
-                throw new IllegalArgumentException("nothing to bridge: neither republish nor subscribe is set");
+                throw new IllegalArgumentException("The bridge has no streams. Call republish() or subscribe().");
             }
 
             for (final Mapping out : outs)
             {
                 if (ins.stream().anyMatch((in) -> in.address().isSamePlace(out.address())))
                 {
-                    throw new IllegalArgumentException(out.address() + " is both read and published on");
+                    throw new IllegalArgumentException(
+                        "Aeron channel " + out.address() + " is both an input and an output. Use separate streams.");
                 }
             }
         }

@@ -1,27 +1,56 @@
 package io.hearsay.aeron;
 
-/** Counters of a bridge since its start. */
+/**
+ * The counters of an {@link AeronBridge}. Each value is a total since the bridge was created.
+ */
 public enum AeronBridgeCounter
 {
-    REPUBLISHED("messages republished", "gossip messages that a publication accepted"),
-    OFFERED("messages offered", "messages from Aeron that gossip accepted"),
-    NOT_WANTED("messages not wanted", "gossip messages of nodes whose messages are not to be republished"),
+    /** Hearsay messages accepted by an Aeron publication. */
+    REPUBLISHED("messages republished", "Hearsay messages accepted by an Aeron publication."),
+
+    /** Aeron messages accepted by the Hearsay client. */
+    OFFERED("messages offered", "Aeron messages accepted by the Hearsay client."),
+
+    /** Hearsay messages skipped because of their origin, or because they are point-to-point. */
+    NOT_WANTED(
+        "messages filtered", "Hearsay messages skipped because of their origin, or because they are point-to-point."),
+
+    /** Hearsay messages dropped because no Aeron subscriber was connected. */
     NOT_CONNECTED_DROPPED(
-        "messages dropped, not connected", "gossip messages dropped while nobody read the stream"),
-    LOOPED_BACK("messages looped back", "messages read from Aeron that gossip had sent there: not offered again"),
-    TOO_LONG_DROPPED("messages dropped, too long", "messages that are longer than Aeron's stream or gossip takes"),
-    AERON_BACK_PRESSURED(
-        "Aeron had no room", "times a gossip message waited for room in a publication; nothing is lost"),
-    AERON_WAITED("Aeron had no reader", "times a gossip message waited for readers; nothing is lost"),
-    GOSSIP_BACK_PRESSURED(
-        "gossip had no room", "times a message from Aeron waited for room in gossip; nothing is lost"),
+        "messages dropped, not connected", "Hearsay messages dropped because no Aeron subscriber was connected."),
+
+    /** Aeron messages skipped because a bridge had republished them. */
+    LOOPED_BACK("messages looped back", "Aeron messages skipped because a bridge had republished them."),
+
+    /** Messages dropped because they exceed the destination's maximum length. */
+    TOO_LONG_DROPPED(
+        "messages dropped, too long", "Messages dropped because they exceed the destination's maximum length."),
+
+    /** Offers to Aeron that were retried because of back pressure. */
+    AERON_BACK_PRESSURED("Aeron back pressured", "Offers to Aeron that were retried because of back pressure."),
+
+    /** Offers to Aeron that were retried because no subscriber was connected. */
+    AERON_WAITED("Aeron not connected", "Offers to Aeron that were retried because no subscriber was connected."),
+
+    /** Offers to Hearsay that were retried because of back pressure. */
+    GOSSIP_BACK_PRESSURED("gossip back pressured", "Offers to Hearsay that were retried because of back pressure."),
+
+    /** Offers to Hearsay that were retried because the engine was unavailable. */
     GOSSIP_NOT_CONNECTED(
-        "gossip was not connected", "times a message from Aeron waited for an engine; nothing is lost"),
-    DRIVER_CONNECTS("driver connects", "times the bridge connected to a media driver"),
-    DRIVER_LOSSES("driver losses", "times the media driver was closed or died"),
+        "gossip not connected", "Offers to Hearsay that were retried because the engine was unavailable."),
+
+    /** Connections established to a media driver. */
+    DRIVER_CONNECTS("driver connects", "Connections established to a media driver."),
+
+    /** Connections lost because the media driver shut down or timed out. */
+    DRIVER_LOSSES("driver losses", "Connections lost because the media driver shut down or timed out."),
+
+    /** Publications reopened after closing or reaching their maximum position. */
     PUBLICATION_REOPENS(
-        "publication reopens", "publications that were closed, or at the end of their positions, and made anew"),
-    ERRORS("errors", "errors told to the error handler, or the same as the one before");
+        "publication reopens", "Publications reopened after closing or reaching their maximum position."),
+
+    /** Bridge errors, including suppressed duplicates. */
+    ERRORS("errors", "Bridge errors, including suppressed duplicates.");
 
     private final String label;
     private final String explanation;
@@ -32,13 +61,13 @@ public enum AeronBridgeCounter
         this.explanation = explanation;
     }
 
-    /** Name of the counter. */
+    /** Returns the counter's display name. */
     public String label()
     {
         return label;
     }
 
-    /** Meaning of the counter, in one line. */
+    /** Returns a one-line description of the counter. */
     public String explanation()
     {
         return explanation;

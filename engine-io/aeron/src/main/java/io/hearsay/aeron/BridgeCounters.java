@@ -2,7 +2,9 @@ package io.hearsay.aeron;
 
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** Values of the counters of one bridge. Its agent writes, any thread reads. */
+/**
+ * The counter values of one bridge. Only the agent thread writes them, and any thread may read them.
+ */
 final class BridgeCounters
 {
     private final AtomicLongArray values = new AtomicLongArray(AeronBridgeCounter.values().length);

@@ -5,7 +5,9 @@ import java.util.Objects;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.AgentTerminationException;
 
-/** Counts the errors of one part of the bridge, and reports those that differ from the one before. */
+/**
+ * Counts the errors of one bridge component and forwards them, suppressing consecutive duplicates.
+ */
 final class BridgeErrors implements ErrorHandler
 {
     private final ErrorHandler handler;
@@ -21,7 +23,7 @@ final class BridgeErrors implements ErrorHandler
     @Override
     public void onError(final Throwable error)
     {
-        // Aeron's client ends its own agent in this way, after reporting why.
+        // The Aeron client throws this exception to stop its conductor, after it has already reported the cause.
         if (error instanceof AgentTerminationException)
         {
             return;

@@ -11,7 +11,9 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 
-/** Mapping of a media driver's CnC file that shows at once that the driver was closed; Aeron's client is slower. */
+/**
+ * Maps a media driver's command-and-control (CnC) file to detect a driver shutdown sooner than the Aeron client does.
+ */
 final class CncMapping implements AutoCloseable
 {
     private final MappedByteBuffer file;
@@ -24,7 +26,7 @@ final class CncMapping implements AutoCloseable
         toDriver = new ManyToOneRingBuffer(CncFileDescriptor.createToDriverBuffer(file, metaData));
     }
 
-    /** Map the file of a running driver, or return null, without waiting for a driver that is starting. */
+    /** Maps the CnC file of an active media driver. Returns null if the driver is absent or still starting. */
     static CncMapping ofActiveDriver(final File directory, final long timeoutMs, final EpochClock clock)
     {
         final File path = new File(directory, CncFileDescriptor.CNC_FILE);

@@ -8,7 +8,10 @@ import org.agrona.ErrorHandler;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.SystemEpochClock;
 
-/** Connection to the media driver in a directory, and to the next one when it is gone. Hardly ever blocks. */
+/**
+ * Maintains the connection to an Aeron media driver and reconnects after the driver restarts. To avoid blocking, it
+ * connects only when the driver is known to be active.
+ */
 final class DriverLink
 {
     private final Supplier<Aeron.Context> contexts;
@@ -33,13 +36,16 @@ final class DriverLink
         this.intervalNs = intervalNs;
     }
 
-    /** The client, or null if no driver is running. */
+    /** Returns the Aeron client, or null while disconnected from the media driver. */
     Aeron aeron()
     {
         return aeron;
     }
 
-    /** Connect, or run the client. When the client goes, so do its publications and subscriptions. */
+    /**
+     * Connects to the media driver or runs the client conductor. Losing the driver closes all publications and
+     * subscriptions.
+     */
     int doWork(final long nowNs)
     {
         if (aeron == null)
@@ -47,7 +53,7 @@ final class DriverLink
             return hasTried && retryDeadlineNs - nowNs > 0 ? 0 : connect(nowNs);
         }
 
-        // Not after the driver was closed, which Aeron's client would report as an error.
+        // Skip the conductor after a driver shutdown, which the Aeron client would report as an error.
         final int workCount = cnc.isDriverClosed() ? 0 : conductor.invoke();
         if (cnc.isDriverClosed() || aeron.isClosed())
         {

@@ -1,16 +1,16 @@
 package io.hearsay.aeron;
 
 /**
- * Reserved value of an Aeron message that a bridge republished: a mark for gossip, and the origin. Bridges never offer
- * a marked message to gossip, so there are no loops.
+ * Encodes the reserved value of a republished Aeron message: a fixed marker and the origin's node ID. Bridges never
+ * publish a marked message to a cluster, which prevents loops.
  * <pre>
  *  63            48 47                                             0
  * +----------------+------------------------------------------------+
- * |     0xFDEA     |        node id of the origin, low 48 bits      |
+ * |     0xFDEA     |        node ID of the origin, low 48 bits      |
  * +----------------+------------------------------------------------+
  * </pre>
- * Never 0, the default of other messages. No timestamp, small number or UTF-8 text begins like this; of random values
- * one in 65 536 does, and is mistaken for a mark.
+ * The marker does not occur in Aeron's default value of 0, or in timestamps, small numbers or UTF-8 text. One in 65,536
+ * random values matches the marker by accident.
  */
 final class GossipMark
 {

@@ -9,7 +9,9 @@ import io.hearsay.GossipClient;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 
-/** Aeron stream whose messages are offered to gossip on one topic. Without room there, they stay in Aeron. */
+/**
+ * Publishes the messages of one Aeron stream on a Hearsay topic. Under back pressure, messages remain in the stream.
+ */
 final class InStream implements Registration.Kind<Subscription>, ControlledFragmentHandler
 {
     private final StreamAddress address;

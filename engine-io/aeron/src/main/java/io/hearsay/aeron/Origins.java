@@ -1,15 +1,17 @@
 package io.hearsay.aeron;
 
-/** Publishers whose messages a bridge republishes. */
+/**
+ * Selects the nodes whose messages an {@link AeronBridge} republishes.
+ */
 public enum Origins
 {
-    /** All nodes, including messages that this bridge offered. For the only bridge that publishes on a stream. */
+    /** Messages from all nodes, including this bridge. Use this value if only one bridge publishes to the stream. */
     ALL,
     /**
-     * Clients of this engine, in any of its lives, including this bridge. For bridges at several nodes that publish on
-     * one stream: each message appears there once.
+     * Messages published through the local engine, including by this bridge and before an engine restart. Use this
+     * value if bridges on several nodes publish to one stream, so that each message appears only once.
      */
     OWN,
-    /** Other nodes. */
+    /** Messages from other nodes only. */
     OTHERS
 }

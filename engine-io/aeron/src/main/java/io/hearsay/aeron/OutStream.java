@@ -7,7 +7,9 @@ import io.aeron.ReservedValueSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 
-/** Aeron stream on which topics are republished. */
+/**
+ * An Aeron stream on which Hearsay topics are republished.
+ */
 final class OutStream implements Registration.Kind<ExclusivePublication>
 {
     private final StreamAddress address;
@@ -19,14 +21,16 @@ final class OutStream implements Registration.Kind<ExclusivePublication>
         registration = new Registration<>(this, errorHandler, intervalNs);
     }
 
-    /** Whether the stream takes no message of this length: an eighth of a term is the limit. */
+    /** Returns true if the length exceeds the publication's maximum message length, which is one eighth of a term. */
     boolean isTooLong(final int length)
     {
         final ExclusivePublication publication = registration.resource();
         return publication != null && length > publication.maxMessageLength();
     }
 
-    /** Publish a message that is not too long. Returns a code of {@link Publication}. */
+    /**
+     * Offers a message that fits the publication. Returns the new position or a negative {@link Publication} result.
+     */
     long offer(final DirectBuffer buffer, final int offset, final int length, final ReservedValueSupplier mark)
     {
         final ExclusivePublication publication = registration.resource();

@@ -5,18 +5,20 @@ import io.aeron.status.ChannelEndpointStatus;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 
-/** Publication or subscription that is registered again at an interval while the driver refuses it. Never blocks. */
+/**
+ * Registers an Aeron publication or subscription without blocking, and retries periodically after a failure.
+ */
 final class Registration<T extends AutoCloseable>
 {
     interface Kind<T>
     {
-        /** Register; returns the id of the registration. */
+        /** Starts an asynchronous registration with the media driver and returns its ID. */
         long add(Aeron aeron);
 
-        /** The result, or null if the driver has not answered yet. */
+        /** Returns the registered publication or subscription, or null if the media driver has not responded yet. */
         T find(Aeron aeron, long registrationId);
 
-        /** Status of its socket, see {@link ChannelEndpointStatus}. */
+        /** Returns the {@link ChannelEndpointStatus} of the publication or subscription. */
         long channelStatus(T resource);
     }
 
@@ -41,13 +43,13 @@ final class Registration<T extends AutoCloseable>
         return resource;
     }
 
-    /** Whether it was renewed less than an interval ago, so that its readers may not have returned yet. */
+    /** Returns true during one retry interval after reopening, when subscribers may still be reconnecting. */
     boolean isRenewed()
     {
         return isRenewed;
     }
 
-    /** Register, or check the registration; returns 1 if there was progress. */
+    /** Advances a pending registration or checks the channel status. Returns 1 if any work was done. */
     int step(final Aeron aeron, final long nowNs)
     {
         if (resource != null || isWaiting)
@@ -112,7 +114,7 @@ final class Registration<T extends AutoCloseable>
         drop();
     }
 
-    /** Forget the registration, which went with its driver. */
+    /** Discards the registration after it was closed or the media driver was lost. */
     void drop()
     {
         resource = null;

@@ -8,7 +8,10 @@ import io.hearsay.MessageHeader;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 
-/** Offers gossip messages with a mark to the Aeron stream of their topic, or leaves them in the delivery ring. */
+/**
+ * Republishes each Hearsay message on its topic's Aeron stream, with a loop prevention marker. Under back pressure, the
+ * message remains in the client's delivery ring.
+ */
 final class Republisher implements ControlledMessageHandler, ReservedValueSupplier
 {
     private final Int2ObjectHashMap<OutStream> streams;

@@ -5,7 +5,9 @@ import java.util.Objects;
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
 
-/** Channel URI and id of an Aeron stream. */
+/**
+ * The channel URI and stream ID that identify an Aeron stream.
+ */
 record StreamAddress(String channel, int streamId)
 {
     StreamAddress
@@ -13,7 +15,9 @@ record StreamAddress(String channel, int streamId)
         ChannelUri.parse(channel);
     }
 
-    /** Whether messages published on one stream are read from the other; a host and its address count as different. */
+    /**
+     * Returns true if both addresses refer to the same stream. Endpoints are compared as text, without DNS resolution.
+     */
     boolean isSamePlace(final StreamAddress other)
     {
         final ChannelUri mine = ChannelUri.parse(channel);

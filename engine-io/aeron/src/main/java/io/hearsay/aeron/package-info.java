@@ -1,5 +1,5 @@
 /**
- * Bridge between gossip and Aeron, see {@link AeronBridge}. One agent runs all of it; any thread may read counters.
- * Needs aeron-client, an optional dependency of this package alone.
+ * Forwards messages between Hearsay topics and Aeron streams. {@link AeronBridge} is the entry point. This is the only
+ * library package that depends on {@code aeron-client}.
  */
 package io.hearsay.aeron;

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Everything between an offer on one side of a bridge and the handler on the other, both ways, on one thread: engine,
- * client, bridge and Aeron's client. The media driver has its own thread.
+ * Verifies that forwarding in both directions does not allocate. The engine, client, bridge and Aeron client all run on
+ * the measured thread; only the media driver has a separate thread.
  */
 @Timeout(120)
 class AeronBridgeAllocationTest
@@ -86,7 +86,7 @@ class AeronBridgeAllocationTest
         while (toAeron < batchEnd || fromAeron < batchEnd)
         {
             final long before = toAeron + fromAeron;
-            // one in eight comes to Aeron in fragments
+            // Every eighth message is long enough to be fragmented.
             if (offeredOut < batchEnd && offeredOut - toAeron < WINDOW &&
                 client.offer(message, 0, (offeredOut & 7) == 0 ? 3_000 : 64, OUT_TOPIC) > 0)
             {

@@ -24,7 +24,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * What a bridge refuses to be made of, and how it ends.
+ * Tests the bridge's configuration validation, startup and shutdown.
  */
 @Timeout(120)
 class AeronBridgeLifecycleTest
@@ -59,8 +59,8 @@ class AeronBridgeLifecycleTest
     @Test
     void shouldWantSomethingToBridgeAndAnEngine()
     {
-        assertRefused("nothing to bridge", context());
-        assertRefused("engine is not set", new AeronBridge.Context().republish(1, IPC, 5));
+        assertRefused("has no streams", context());
+        assertRefused("engine directory is not set", new AeronBridge.Context().republish(1, IPC, 5));
         assertThrows(IllegalArgumentException.class, () -> context().republish(1, IPC, 5).republish(1, IPC, 6));
         assertThrows(IllegalArgumentException.class, () -> context().republish(1, "ipc", 5));
         assertThrows(IllegalArgumentException.class, () -> context().subscribe("aeron:", 5, 1));
@@ -96,7 +96,7 @@ class AeronBridgeLifecycleTest
             bridge.onClose();
             assertEquals(0, bridge.doWork());
             assertFalse(bridge.isConnected());
-            rig.await(() -> rig.engines.get(0).counter("clients") == 0, "the client to go");
+            rig.await(() -> rig.engines.get(0).counter("clients") == 0, "the client to detach");
         }
     }
 
@@ -113,7 +113,7 @@ class AeronBridgeLifecycleTest
                 .errorHandler((error) -> bridges.get(0).close())));
             rig.await(
                 () -> rig.engines.get(0).counter("clients") == 0,
-                "the error and the bridge's end");
+                "the error handler to close the bridge");
             assertEquals(0, bridges.get(0).doWork());
             rig.driverErrors.clear();
         }
@@ -142,7 +142,7 @@ class AeronBridgeLifecycleTest
                 final boolean isConnectedFirst = i % 2 == 0;
                 rig.await(() -> !isConnectedFirst || bridge.isConnected(), "the streams");
                 bridge.close();
-                rig.await(() -> rig.engines.get(0).counter("clients") == 0, "its end");
+                rig.await(() -> rig.engines.get(0).counter("clients") == 0, "the bridge to detach");
                 isEnded.set(true);
                 rig.await(() -> !thread.isAlive(), "the thread");
             }
@@ -165,7 +165,7 @@ class AeronBridgeLifecycleTest
                 AgentRunner.startOnThread(runner);
                 rig.await(() -> first.isConnected() && second.isConnected(), "the bridges");
             }
-            rig.await(() -> rig.engines.get(0).counter("clients") == 0, "their end");
+            rig.await(() -> rig.engines.get(0).counter("clients") == 0, "both bridges to detach");
         }
     }
 
@@ -205,7 +205,7 @@ class AeronBridgeLifecycleTest
     {
         try
         {
-            // a file of its own each time: what is mapped is not cut
+            // Replace the file instead of truncating it, because the bridge may still have it mapped.
             final Path path = aeron.toPath().resolve("cnc.dat");
             Files.deleteIfExists(path);
             Files.write(path, bytes);

@@ -23,7 +23,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * What goes through a bridge, and what does not.
+ * Tests message forwarding, filtering and back pressure in both directions.
  */
 @Timeout(120)
 class AeronBridgeTest
@@ -122,7 +122,7 @@ class AeronBridgeTest
         final UnsafeBuffer nothing = new UnsafeBuffer(new byte[0]);
         final int[] seen = {-1, -1};
 
-        rig.await(() -> in.offer(nothing, 0, 0) > 0, "room");
+        rig.await(() -> in.offer(nothing, 0, 0) > 0, "the offer to succeed");
         assertTrue(client.offer(nothing, 0, 0, OUT_TOPIC) > 0);
         rig.await(
             () ->
@@ -131,7 +131,7 @@ class AeronBridgeTest
                 client.poll((payload, offset, length, header) -> seen[1] = length, 1);
                 return seen[0] == 0 && seen[1] == 0;
             },
-            "both");
+            "an empty message in each direction");
     }
 
     @Test
@@ -146,7 +146,7 @@ class AeronBridgeTest
         final Subscription out = rig.subscription(IPC, OUT_STREAM);
         final GossipClient client = client(1);
         final Exchange outgoing = new Exchange();
-        rig.await(out::isConnected, "the reader");
+        rig.await(out::isConnected, "the subscriber");
 
         final int[] offered = new int[1];
         final long[] waited = new long[1];
@@ -157,7 +157,7 @@ class AeronBridgeTest
                 {
                     offered[0]++;
                 }
-                // nothing at all until the bridge waits, then a little at a time
+                // Do not poll until the bridge is back pressured, and then poll one fragment at a time.
                 waited[0] = count(bridge, AeronBridgeCounter.AERON_BACK_PRESSURED);
                 return waited[0] > 0 && outgoing.poll(out, 1) >= 0 && outgoing.numbers.size() >= messages;
             },
@@ -220,7 +220,7 @@ class AeronBridgeTest
         for (int i = 0; i < lengths.length; i++)
         {
             final int number = i;
-            rig.await(() -> incoming.offer(in, number, lengths[number]) > 0, "room");
+            rig.await(() -> incoming.offer(in, number, lengths[number]) > 0, "the offer to succeed");
         }
         rig.await(() -> incoming.poll(client) >= 0 && incoming.numbers.contains(4), "the last message");
 
@@ -246,9 +246,9 @@ class AeronBridgeTest
         }
         final AeronBridgeCounter reason =
             !awaitsReaders ? AeronBridgeCounter.NOT_CONNECTED_DROPPED : AeronBridgeCounter.AERON_WAITED;
-        rig.await(() -> count(bridge, reason) >= messages, "the policy");
+        rig.await(() -> count(bridge, reason) >= messages, "messages to be dropped or delayed");
         final Subscription out = rig.subscription(IPC, OUT_STREAM);
-        rig.await(out::isConnected, "the reader");
+        rig.await(out::isConnected, "the subscriber");
         assertTrue(outgoing.offer(client, OUT_TOPIC, messages, LENGTH) > 0);
         rig.await(() -> outgoing.poll(out, 10) >= 0 && outgoing.numbers.contains(messages), "the last message");
 
@@ -281,7 +281,7 @@ class AeronBridgeTest
         final Exchange outgoing = new Exchange();
 
         assertTrue(outgoing.offer(own, OUT_TOPIC, 0, LENGTH) > 0);
-        rig.await(() -> outgoing.offer(in, 1, LENGTH) > 0, "room");
+        rig.await(() -> outgoing.offer(in, 1, LENGTH) > 0, "the offer to succeed");
         assertTrue(outgoing.offer(other, OUT_TOPIC, 2, LENGTH) > 0);
         final int expected = switch (origins)
         {
@@ -289,7 +289,7 @@ class AeronBridgeTest
             case OWN -> 2;
             case OTHERS -> 1;
         };
-        // what is not wanted must have been there too
+        // Also wait for the filtered messages to arrive, so that their absence from the stream is meaningful.
         final int[] seen = new int[1];
         rig.await(
             () ->
@@ -362,11 +362,11 @@ class AeronBridgeTest
         for (int i = 0; i < messages; i++)
         {
             final int number = i;
-            rig.await(() -> outgoing.offer(client, 1 + number % topics, number, 20) > 0, "room");
+            rig.await(() -> outgoing.offer(client, 1 + number % topics, number, 20) > 0, "the offer to succeed");
         }
         rig.await(() -> outgoing.poll(out, 10) >= 0 && outgoing.numbers.size() >= messages, "all messages");
 
         outgoing.assertOrdered(messages);
-        assertEquals(1, out.imageCount(), "one publication for all of them");
+        assertEquals(1, out.imageCount(), "all topics must share one publication");
     }
 }

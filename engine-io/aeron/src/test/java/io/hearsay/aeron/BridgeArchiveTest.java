@@ -20,8 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * How gossip comes into a log that is there already: an Aeron Archive records the stream on which it is republished,
- * and another program reads it from the archive.
+ * Records a republished stream with Aeron Archive and replays it in another process.
  */
 @Timeout(120)
 class BridgeArchiveTest
@@ -71,7 +70,8 @@ class BridgeArchiveTest
                 archive.startRecording("aeron:ipc", STREAM, SourceLocation.LOCAL);
                 publish(rig);
                 rig.await(
-                    () -> BridgeFixture.count(bridge, AeronBridgeCounter.REPUBLISHED) == MESSAGES, "all of it");
+                    () -> BridgeFixture.count(bridge, AeronBridgeCounter.REPUBLISHED) == MESSAGES,
+                    "all messages to be republished");
             }
 
             try (ChildJvm child = ChildJvm.start(
@@ -81,7 +81,7 @@ class BridgeArchiveTest
                 final String[] line = new String[1];
                 final Thread reader = new Thread(() -> line[0] = child.line());
                 reader.start();
-                // the bridge's publication lives for as long as the bridge does
+                // Keep running the bridge during the replay, so that its publication stays open.
                 rig.await(() -> !reader.isAlive(), "the other process");
                 assertEquals("replayed " + MESSAGES, line[0]);
                 assertEquals(0, child.exitCode());
@@ -96,7 +96,7 @@ class BridgeArchiveTest
         for (int i = 0; i < MESSAGES; i++)
         {
             final int number = i;
-            rig.await(() -> outgoing.offer(client, TOPIC, number, 4 + number % 2_000) > 0, "room");
+            rig.await(() -> outgoing.offer(client, TOPIC, number, 4 + number % 2_000) > 0, "the offer to succeed");
         }
         assertTrue(client.isConnected());
     }

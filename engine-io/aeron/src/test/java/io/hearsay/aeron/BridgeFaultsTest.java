@@ -36,7 +36,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * What a bridge does when the media driver, the engine or a stream goes.
+ * Tests how the bridge recovers when the media driver, the engine or a stream fails.
  */
 @Timeout(120)
 class BridgeFaultsTest
@@ -86,7 +86,7 @@ class BridgeFaultsTest
         for (int i = from; i < to; i++)
         {
             final int number = i;
-            rig.await(() -> outgoing.offer(client, OUT_TOPIC, number, LENGTH) > 0, "room");
+            rig.await(() -> outgoing.offer(client, OUT_TOPIC, number, LENGTH) > 0, "the offer to succeed");
         }
     }
 
@@ -101,7 +101,7 @@ class BridgeFaultsTest
         for (int i = from; i < to; i++)
         {
             final int number = i;
-            rig.await(() -> incoming.offer(in, number, LENGTH) > 0, "room");
+            rig.await(() -> incoming.offer(in, number, LENGTH) > 0, "the offer to succeed");
         }
         rig.await(() -> incoming.poll(client) >= 0 && incoming.numbers.size() >= to, "messages from Aeron");
     }
@@ -130,7 +130,7 @@ class BridgeFaultsTest
         rig.await(
             () -> !awaitsReaders ? count(bridge, AeronBridgeCounter.NOT_CONNECTED_DROPPED) == PART :
                 count(bridge, AeronBridgeCounter.AERON_WAITED) > PART,
-            "the policy");
+            "messages to be dropped or delayed");
         assertFalse(bridge.isConnected());
 
         rig.startDriver();
@@ -242,7 +242,7 @@ class BridgeFaultsTest
 
         outgoing.assertEachOnce(3 * PART);
         assertTrue(count(bridge, AeronBridgeCounter.PUBLICATION_REOPENS) >= 2, bridge.counters()::toString);
-        assertEquals(0, count(bridge, AeronBridgeCounter.NOT_CONNECTED_DROPPED), "somebody reads all the time");
+        assertEquals(0, count(bridge, AeronBridgeCounter.NOT_CONNECTED_DROPPED), "a subscriber was always present");
         assertEquals(1, count(bridge, AeronBridgeCounter.DRIVER_CONNECTS));
     }
 
@@ -265,7 +265,7 @@ class BridgeFaultsTest
                 outgoing.poll(out, 10);
                 return count(bridge, AeronBridgeCounter.PUBLICATION_REOPENS) == 1;
             },
-            "the end of positions");
+            "the publication to reach its maximum position");
         out.close();
         rig.await(
             () ->
@@ -273,7 +273,7 @@ class BridgeFaultsTest
                 outgoing.offer(client, OUT_TOPIC, 0, LENGTH);
                 return count(bridge, AeronBridgeCounter.NOT_CONNECTED_DROPPED) > PART;
             },
-            "the policy");
+            "messages to be dropped or delayed");
     }
 
     @Test
@@ -287,7 +287,7 @@ class BridgeFaultsTest
                 .aeronDirectory(rig.aeronDirectory())
                 .errorHandler(clientErrors::add)
                 .subscribe(IPC, IN_STREAM, IN_TOPIC)));
-        rig.await(attached::isDone, "the engine to answer");
+        rig.await(attached::isDone, "the bridge to attach");
         rig.closeEngine(0);
         final Path nonsense = rig.engineDirectory(0).resolve("engine.dat");
         Files.createDirectories(nonsense.getParent(), PosixFilePermissions.asFileAttribute(
@@ -320,12 +320,12 @@ class BridgeFaultsTest
 
         final ExclusivePublication in = rig.publication(channel, IN_STREAM);
         rig.await(in::isConnected, "the bridge");
-        rig.await(() -> incoming.offer(in, 0, LENGTH) > 0, "room");
+        rig.await(() -> incoming.offer(in, 0, LENGTH) > 0, "the offer to succeed");
         rig.await(() -> incoming.poll(client) > 0, "the message");
         incoming.assertOrdered(1);
-        assertFalse(bridge.isConnected(), "the driver never wants a term of such a length");
+        assertFalse(bridge.isConnected(), "the driver must keep rejecting the invalid term length");
         assertEquals(1, count(bridge, AeronBridgeCounter.DRIVER_CONNECTS));
-        assertEquals(2, rig.errors.size(), "each stream's once: " + rig.errors);
+        assertEquals(2, rig.errors.size(), "expected one error per stream: " + rig.errors);
         rig.takeErrors(AeronException.class);
         assertFalse(rig.driverErrors.isEmpty());
         rig.driverErrors.clear();
@@ -345,11 +345,11 @@ class BridgeFaultsTest
         client = rig.client(0, new ClientContext().topics(IN_TOPIC));
         offer(0, PART);
         final ExclusivePublication in = rig.publication(IPC, IN_STREAM);
-        rig.await(() -> count(bridge, AeronBridgeCounter.AERON_WAITED) > PART, "what the old engine delivered");
+        rig.await(() -> count(bridge, AeronBridgeCounter.AERON_WAITED) > PART, "messages from the first engine");
 
         rig.closeEngine(0);
         rig.runEngines(false);
-        rig.await(() -> incoming.offer(in, 0, LENGTH) > 0, "room");
+        rig.await(() -> incoming.offer(in, 0, LENGTH) > 0, "the offer to succeed");
         rig.await(() -> count(bridge, AeronBridgeCounter.GOSSIP_NOT_CONNECTED) > 0, "the bridge to notice");
         rig.restartEngine(0);
         rig.runEngines(true);
@@ -360,7 +360,7 @@ class BridgeFaultsTest
 
         incoming.assertOrdered(1);
         outgoing.assertOrdered(2 * PART);
-        assertEquals(0, count(bridge, AeronBridgeCounter.NOT_WANTED), "messages of both engines are own");
+        assertEquals(0, count(bridge, AeronBridgeCounter.NOT_WANTED), "messages of both engines are local");
     }
 
     @Test
@@ -372,7 +372,7 @@ class BridgeFaultsTest
         client = rig.client(0, new ClientContext().topics(IN_TOPIC));
         offer(0, PART);
         final GossipClient other = rig.client(1, new ClientContext().topics(OUT_TOPIC));
-        rig.await(() -> outgoing.offer(other, OUT_TOPIC, 3 * PART, LENGTH) > 0, "room");
+        rig.await(() -> outgoing.offer(other, OUT_TOPIC, 3 * PART, LENGTH) > 0, "the offer to succeed");
         rig.await(() -> other.poll((payload, offset, length, header) -> {}, PART) > 0, "gossip");
         rig.await(
             () -> rig.engines.get(0).counter("journal-appended") == PART + 1 + 2 * TestEngines.STARTUP_MESSAGES,
@@ -391,7 +391,7 @@ class BridgeFaultsTest
         awaitOut(out, 2 * PART);
 
         outgoing.assertOrdered(2 * PART);
-        assertEquals(1, count(bridge, AeronBridgeCounter.NOT_WANTED), "the other node's");
+        assertEquals(1, count(bridge, AeronBridgeCounter.NOT_WANTED), "the remote message must be filtered");
     }
 
     @Test
@@ -410,10 +410,10 @@ class BridgeFaultsTest
                 rig.engineInvoker(0).invoke();
                 return rig.engines.get(0).counter("client-timeouts") == 1;
             },
-            "the engine to close a client that shows no life");
+            "the engine to time out the client");
 
         final ExclusivePublication in = rig.publication(IPC, IN_STREAM);
-        rig.await(() -> incoming.offer(in, 0, LENGTH) > 0, "room");
+        rig.await(() -> incoming.offer(in, 0, LENGTH) > 0, "the offer to succeed");
         final long[] cycles = new long[1];
         rig.await(() -> !rig.errors.isEmpty() && cycles[0]++ > 100, "the error");
         assertEquals(1, rig.errors.size());

@@ -28,8 +28,7 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentInvoker;
 
 /**
- * Engines, bridges, a media driver and a client of it, all run by the test's thread: one step of each in
- * {@link #cycle()}.
+ * Runs engines, bridges, a media driver and an Aeron client on the test thread. {@link #cycle()} invokes each once.
  */
 final class BridgeFixture implements AutoCloseable
 {
@@ -64,13 +63,13 @@ final class BridgeFixture implements AutoCloseable
         return directory.resolve("aeron").toString();
     }
 
-    /** After how long bridges take a driver for dead; for those that are made from now on. */
+    /** Sets the media driver timeout for bridges that connect after this call. */
     void driverTimeoutMs(final long timeoutMs)
     {
         driverTimeoutMs = timeoutMs;
     }
 
-    /** Start a driver, and a client of it for the test. */
+    /** Starts an embedded media driver and connects the test's Aeron client. */
     void startDriver()
     {
         driver = MediaDriver.launch(driverContext(aeronDirectory())
@@ -91,7 +90,7 @@ final class BridgeFixture implements AutoCloseable
             .timerIntervalNs(TIMER_INTERVAL_NS);
     }
 
-    /** Start a driver in a process of its own, and a client of it for the test. */
+    /** Starts a media driver in a child process and connects the test's Aeron client. */
     ChildJvm startDriverProcess()
     {
         final ChildJvm process = ChildJvm.start(DriverProcess.class, aeronDirectory());
@@ -116,7 +115,7 @@ final class BridgeFixture implements AutoCloseable
         driver = null;
     }
 
-    /** Stop it as if it were killed. */
+    /** Simulates a media driver crash by no longer running the driver. */
     void abandonDriver()
     {
         CloseHelper.close(aeron);
@@ -124,13 +123,13 @@ final class BridgeFixture implements AutoCloseable
         driver = null;
     }
 
-    /** Engines that are started from now on have a journal each, the same at each start. */
+    /** Enables a journal for each engine started after this call. The journal survives engine restarts. */
     void journal()
     {
         isJournaled = true;
     }
 
-    /** Start engines that know each other, and wait until they have met. */
+    /** Starts a cluster and waits until all engines are connected. */
     void startEngines(final int count)
     {
         for (int i = 0; i < count; i++)
@@ -141,7 +140,7 @@ final class BridgeFixture implements AutoCloseable
         await(
             () -> engines.stream().allMatch(
                 (engine) -> engine.counter("peers-live") == count - 1),
-            "the nodes to meet");
+            "the nodes to connect");
     }
 
     GossipEngine startEngine(final long livenessTimeoutNs)
@@ -165,7 +164,7 @@ final class BridgeFixture implements AutoCloseable
             isJournaled ? context.journal(directory.resolve("journal-" + node)) : context);
     }
 
-    /** It leaves while the others run, who confirm what they have of it. */
+    /** Closes an engine while the other engines keep running to acknowledge its messages. */
     void closeEngine(final int node)
     {
         engines.get(node).close();
@@ -173,11 +172,11 @@ final class BridgeFixture implements AutoCloseable
         engineInvokers.get(node).close();
     }
 
-    /** Start another engine where a closed one was. */
+    /** Starts a new engine in the directory of a closed engine. */
     void restartEngine(final int node)
     {
         engines.set(node, launch(node, Await.TIMEOUT_NS));
-        engines.get(node).discover(); // the address of the one before is nobody's
+        engines.get(node).discover(); // Refresh discovery to drop the previous engine's address.
         engineInvokers.set(node, new AgentInvoker(errors::add, null, engines.get(node).agent()));
         engineInvokers.get(node).start();
     }
@@ -192,7 +191,7 @@ final class BridgeFixture implements AutoCloseable
         return engineInvokers.get(node);
     }
 
-    /** Whether engines do their duty cycles. */
+    /** Pauses or resumes all engines. */
     void runEngines(final boolean isEachRun)
     {
         isEachEngineRun = isEachRun;
@@ -206,7 +205,7 @@ final class BridgeFixture implements AutoCloseable
         return client;
     }
 
-    /** A context of a bridge at a node. */
+    /** Returns a bridge configuration for the given node. */
     AeronBridge.Context context(final int node)
     {
         return context(node, new ClientContext());
@@ -236,7 +235,7 @@ final class BridgeFixture implements AutoCloseable
 
     void awaitBridges()
     {
-        await(() -> bridges.stream().allMatch(AeronBridge::isConnected), "the bridges to have their streams");
+        await(() -> bridges.stream().allMatch(AeronBridge::isConnected), "the bridges to register their streams");
     }
 
     ExclusivePublication publication(final String channel, final int streamId)
@@ -253,7 +252,7 @@ final class BridgeFixture implements AutoCloseable
         return aeron.getSubscription(id);
     }
 
-    /** One step of everything. */
+    /** Runs one duty cycle of every component. */
     void cycle()
     {
         for (int i = 0; i < engineInvokers.size() && isEachEngineRun; i++)
@@ -271,7 +270,7 @@ final class BridgeFixture implements AutoCloseable
         }
     }
 
-    /** Go on until a condition holds. */
+    /** Runs all components until the condition is true. */
     void await(final BooleanSupplier condition, final String what)
     {
         Await.until(
@@ -283,7 +282,7 @@ final class BridgeFixture implements AutoCloseable
             what);
     }
 
-    /** Errors that a test has caused. */
+    /** Asserts that errors were reported and that all have the expected type, and then clears them. */
     void takeErrors(final Class<? extends Throwable> expected)
     {
         assertTrue(!errors.isEmpty() && errors.stream().allMatch(expected::isInstance), errors::toString);
@@ -295,7 +294,7 @@ final class BridgeFixture implements AutoCloseable
         return bridge.counter(counter);
     }
 
-    /** A UDP channel whose port is free now. */
+    /** Returns a UDP channel URI with a currently unused port. */
     static String udp()
     {
         try (DatagramChannel socket = DatagramChannel.open())

@@ -24,7 +24,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Nothing goes round.
+ * Tests that the marker in Aeron's reserved value prevents forwarding loops.
  */
 @Timeout(120)
 class BridgeLoopTest
@@ -57,12 +57,12 @@ class BridgeLoopTest
             for (int i = 0; i < MESSAGES; i++)
             {
                 final int number = i;
-                rig.await(() -> atGossip.offer(client, TOPIC, number, LENGTH) > 0, "room in gossip");
-                rig.await(() -> atGossip.offer(in, MESSAGES + number, LENGTH) > 0, "room in Aeron");
+                rig.await(() -> atGossip.offer(client, TOPIC, number, LENGTH) > 0, "Hearsay to accept the message");
+                rig.await(() -> atGossip.offer(in, MESSAGES + number, LENGTH) > 0, "Aeron to accept the message");
                 atGossip.poll(client);
                 atAeron.poll(out, 10);
             }
-            // each message is republished by both, and each of these is refused by the other
+            // Both bridges republish every message, and each bridge discards the copies from the other bridge.
             rig.await(
                 () ->
                 {
@@ -110,9 +110,9 @@ class BridgeLoopTest
             {
                 final long value = reservedValue(random);
                 final int number = offered[0]++;
-                // some in fragments
+                // Some of these lengths require fragmentation.
                 final int length = LENGTH + random.nextInt(4_000);
-                rig.await(() -> incoming.offer(in, number, length, value) > 0, "room");
+                rig.await(() -> incoming.offer(in, number, length, value) > 0, "the offer to succeed");
                 if (value >>> 48 != 0xFDEA)
                 {
                     expected.add(number);
@@ -135,7 +135,7 @@ class BridgeLoopTest
         {
             case 0 -> random.nextLong();
             case 1 -> GossipMark.of(random.nextLong());
-            // next to a mark
+            // This value differs from a valid marker in one bit.
             case 2 -> GossipMark.of(random.nextLong()) ^ 1L << 48 + random.nextInt(16);
             case 3 -> GossipMark.of(0) + (random.nextBoolean() ? -1 : 0);
             default -> random.nextInt(3) - 1;

@@ -5,7 +5,7 @@ import io.aeron.driver.ThreadingMode;
 import io.hearsay.ChildJvm;
 
 /**
- * Main class of a process that is a media driver until it is killed.
+ * A child process that runs an Aeron media driver until it is killed.
  */
 public final class DriverProcess
 {
@@ -14,9 +14,9 @@ public final class DriverProcess
     }
 
     /**
-     * Run.
+     * Starts the media driver.
      *
-     * @param args the driver's directory.
+     * @param args the media driver directory.
      */
     public static void main(final String[] args)
     {

@@ -20,16 +20,16 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Numbered messages, whose every byte follows from the number, and what was read of them at either side.
+ * Sends numbered test messages through Hearsay or Aeron, and verifies and records the messages received.
  */
 final class Exchange
 {
     static final int MIN_LENGTH = BitUtil.SIZE_OF_INT;
 
-    /** Numbers of the messages that were read, in the order in which they came. */
+    /** The numbers of the received messages, in arrival order. */
     final List<Integer> numbers = new ArrayList<>();
 
-    /** Reserved values of those that came from Aeron. */
+    /** The reserved values of the messages received from Aeron. */
     final List<Long> reservedValues = new ArrayList<>();
 
     final MessageHandler gossipReader =
@@ -88,7 +88,7 @@ final class Exchange
         return client.poll(gossipReader, 100);
     }
 
-    /** Each number once, in order. */
+    /** Asserts that each message was received exactly once and in order. */
     void assertOrdered(final int count)
     {
         assertEquals(IntStream.range(0, count).boxed().toList(), numbers);

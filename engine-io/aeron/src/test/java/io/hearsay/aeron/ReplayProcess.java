@@ -6,8 +6,7 @@ import io.hearsay.ChildJvm;
 import io.hearsay.internal.core.testing.Await;
 
 /**
- * Main class of another process, which knows nothing of gossip: finds a recording in an Aeron Archive, replays it, and
- * says what was in it.
+ * A child process that replays an Aeron Archive recording without a Hearsay engine and prints the message count.
  */
 public final class ReplayProcess
 {
@@ -18,10 +17,10 @@ public final class ReplayProcess
     }
 
     /**
-     * Run.
+     * Replays and verifies the recording.
      *
-     * @param args directory of the media driver, stream that was recorded, how many messages there are to be, id of the
-     *             node that published them.
+     * @param args the media driver directory, the recorded stream ID, the expected message count and the origin's node
+     *     ID.
      */
     public static void main(final String[] args)
     {
@@ -38,7 +37,7 @@ public final class ReplayProcess
         }
     }
 
-    /** To talk to an archive of the same machine, without any port. */
+    /** Returns a configuration for connecting to a local archive over IPC. */
     static AeronArchive.Context context(final String aeronDirectory)
     {
         return new AeronArchive.Context()
@@ -62,7 +61,7 @@ public final class ReplayProcess
             Await.until(
                 () -> replayed.poll(subscription, 100) >= 0 && replayed.numbers.size() >= count &&
                     subscription.imageAtIndex(0).position() >= archive.getRecordingPosition(recording[0]),
-                count + " messages, of which " + replayed.numbers.size() + " came");
+                count + " messages, of which " + replayed.numbers.size() + " arrived");
         }
 
         replayed.assertOrdered(count);

@@ -23,8 +23,8 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * A {@link Hearsay} with the application's properties. What no property can say, such as a discovery of one's own, a
- * bean of type {@link GossipEngine.Context} does.
+ * Creates a {@link Hearsay} bean from the application's {@code hearsay.*} properties. Define a
+ * {@link GossipEngine.Context} bean for settings that have no property, such as a custom discovery.
  */
 @AutoConfiguration
 public final class HearsayAutoConfiguration
@@ -44,7 +44,7 @@ public final class HearsayAutoConfiguration
         return new HearsayListeners(node);
     }
 
-    /** Needs Spring Boot's health, an optional dependency. */
+    /** Adds a health indicator if Spring Boot's health module is on the class path. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(HealthIndicator.class)
     static class HealthConfiguration
@@ -67,7 +67,8 @@ public final class HearsayAutoConfiguration
             final Map<String, Member.State> others = new TreeMap<>();
             members.stream().filter(member -> member.nodeId() != ownId && member.state() != Member.State.LEFT)
                 .forEach(member -> others.merge(member.name(), member.state(), (one, other) ->
-                    one.compareTo(other) < 0 ? one : other)); // of several lives of a node the one that is there
+                    // If a node has several incarnations, report the healthiest state.
+                    one.compareTo(other) < 0 ? one : other));
             final boolean isConnected = others.isEmpty() || others.containsValue(Member.State.ALIVE);
             return (isConnected && isComplete && problems.isEmpty() ? Health.up() : Health.down())
                 .withDetail("members", others).withDetail("tablesComplete", isComplete)
@@ -75,7 +76,7 @@ public final class HearsayAutoConfiguration
         }
     }
 
-    /** Needs Micrometer, an optional dependency. */
+    /** Adds metrics if Micrometer is on the class path. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(MeterBinder.class)
     static class MetricsConfiguration
@@ -87,7 +88,7 @@ public final class HearsayAutoConfiguration
         }
     }
 
-    /** Needs Actuator and Micrometer's registry for Prometheus, optional dependencies. */
+    /** Adds the status endpoint if Actuator and Micrometer's Prometheus registry are on the class path. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(
         value = WebEndpoint.class, name = "io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter")

@@ -7,7 +7,9 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 
-/** The page of <code>hearsay metrics</code> at <code>/actuator/hearsay</code>, and below it what the page reads. */
+/**
+ * Serves the status page at {@code /actuator/hearsay}, and its data at the subpaths {@code metrics} and {@code status}.
+ */
 @WebEndpoint(id = "hearsay")
 final class HearsayEndpoint
 {
@@ -31,7 +33,7 @@ final class HearsayEndpoint
         {
             case "metrics" -> page.metrics();
             case "status" -> page.status().text();
-            default -> null; // not found
+            default -> null; // Actuator turns null into a 404 response.
         };
     }
 }

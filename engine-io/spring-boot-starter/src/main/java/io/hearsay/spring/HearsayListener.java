@@ -7,15 +7,15 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Calls a method of a bean for each message on a topic, from any node, this one included. The method takes a
- * {@link String} or a {@link io.hearsay.Message}. Calls follow the threading rules of
- * {@link io.hearsay.Hearsay}, from when the application has started until it begins to shut down.
+ * Calls a bean method for each message on a topic, including locally published messages. The method must have one
+ * parameter of type {@link String} or {@link io.hearsay.Message}. The listener is active from application startup until
+ * shutdown begins, and follows the threading rules of {@link io.hearsay.Hearsay}.
  */
 @Documented
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 public @interface HearsayListener
 {
-    /** Name of the topic. */
+    /** Returns the name of the topic to subscribe to. */
     String value();
 }

@@ -19,8 +19,9 @@ import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Subscribes the methods with a {@link HearsayListener}. Its phase is the default one: it starts after the web server
- * and stops before it. The node itself is closed with the beans, after all that use it.
+ * Registers the methods annotated with {@link HearsayListener} or {@link HearsayGapListener}. Listeners use the default
+ * lifecycle phase, so they start after the web server and stop before it. The node closes later, after the beans that
+ * depend on it.
  */
 final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
 {
@@ -51,7 +52,7 @@ final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
         }
         if (isRunning)
         {
-            subscribe(); // a bean that was made later
+            subscribe(); // Beans created after startup, such as lazy beans, are subscribed immediately.
         }
         return bean;
     }
@@ -62,7 +63,8 @@ final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
         if (type != String.class && type != Message.class)
         {
             throw new IllegalStateException(
-                "@HearsayListener on " + method + ": let it take a String or an " + Message.class.getName());
+                "@HearsayListener method " + method + " must have one parameter of type String or " +
+                Message.class.getName());
         }
 
         ReflectionUtils.makeAccessible(method);
@@ -83,7 +85,7 @@ final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
         subscriptions.addFirst(() -> node.getObject().onGap(gap -> call(bean, method, gap)));
     }
 
-    /** Holds no lock, because a blocked listener must not block the others. */
+    /** Invokes a listener without holding a lock, so that a blocked listener does not block other listeners. */
     private void call(final Object bean, final Method method, final Object argument)
     {
         activeCalls.incrementAndGet();
@@ -131,7 +133,9 @@ final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
         isRunning = false;
     }
 
-    /** Stops when the active calls have returned. Spring waits no longer than its timeout for a phase. */
+    /**
+     * Runs the callback once all active listener calls have returned. Spring's shutdown phase timeout limits the wait.
+     */
     @Override
     public void stop(final Runnable callback)
     {

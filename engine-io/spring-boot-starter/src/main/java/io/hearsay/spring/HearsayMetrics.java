@@ -20,24 +20,29 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
 /**
- * Counters and latencies of an engine for Micrometer. A registry for Prometheus gives the counters the same names as
- * <code>hearsay metrics</code>. Micrometer has no histograms that were counted elsewhere, so each bucket is a counter,
- * <code>….latency.histogram</code> with the tag <code>le</code>.
+ * Exposes an engine's counters and latency histograms to Micrometer. In a Prometheus registry, the counters have the
+ * same names as in {@code hearsay metrics}. Micrometer cannot import a precomputed histogram, so each bucket is a
+ * counter named {@code *.latency.histogram} with an {@code le} tag. Thread-safe.
  */
 public final class HearsayMetrics implements MeterBinder
 {
-    /** Buckets end at the powers of two from 16 µs to 8.4 s. */
+    /** The upper bounds of the histogram buckets are powers of two, from 16 µs to 8.4 s. */
     private static final long FIRST_US = 1L << 4;
     private static final long LAST_US = 1L << 23;
     private static final double US_PER_S = 1e6;
 
-    /** For so long a snapshot serves all buckets. */
+    /** Time for which a latency snapshot is cached, so that a scrape does not reread it for every bucket. */
     private static final long SNAPSHOT_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final GossipEngine engine;
     private final Map<LatencyDescriptor, LatencySnapshot> latencies = new EnumMap<>(LatencyDescriptor.class);
     private long readNs;
 
+    /**
+     * Creates a meter binder.
+     *
+     * @param engine the engine whose metrics are exposed.
+     */
     public HearsayMetrics(final GossipEngine engine)
     {
         this.engine = engine;
@@ -95,7 +100,7 @@ public final class HearsayMetrics implements MeterBinder
             }
             catch (final IOException ignore)
             {
-                // The engine is closed: as with its counters, the last values stand.
+                // The engine is closed, so keep reporting the last snapshot.
             }
         }
 

@@ -24,12 +24,14 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
-/** The engine's options among the properties of an application, in all spellings that Spring Boot takes. */
+/**
+ * Maps Spring application properties to engine options, with Spring Boot's relaxed binding.
+ */
 final class HearsayOptions
 {
     private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("hearsay");
 
-    /** Key of each option by the name that it has in Spring, for example <code>hearsay.node-name</code>. */
+    /** Maps each Spring property name, such as {@code hearsay.node-name}, to its engine option key. */
     static final Map<ConfigurationPropertyName, String> KEYS = Stream.concat(
         Arrays.stream(EngineProperty.values()).map(EngineProperty::key),
         Arrays.stream(EngineOption.values()).map(EngineOption::key))
@@ -45,9 +47,10 @@ final class HearsayOptions
     }
 
     /**
-     * Set all options that the application has. System properties are not looked at: the context begins with them.
+     * Copies the application's {@code hearsay.*} properties to the engine context. System properties are skipped,
+     * because the context already reads them.
      *
-     * @throws IllegalArgumentException if a property is no option, or its value is out of range.
+     * @throws IllegalArgumentException if a property is unknown or its value is out of range.
      */
     static void apply(final ConfigurableEnvironment environment, final GossipEngine.Context context)
     {
@@ -68,7 +71,10 @@ final class HearsayOptions
         });
     }
 
-    /** Not for the environment: Kubernetes puts HEARSAY_PORT there if a service is called hearsay. */
+    /**
+     * Rejects unknown {@code hearsay.*} properties. Environment variables are exempt, because Kubernetes sets
+     * HEARSAY_PORT for a service named "hearsay".
+     */
     private static void requireKnown(final ConfigurationPropertySource source)
     {
         if (source instanceof IterableConfigurationPropertySource names &&

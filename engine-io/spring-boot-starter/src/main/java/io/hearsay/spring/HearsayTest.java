@@ -13,8 +13,8 @@ import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
 
 /**
- * Slice for a JUnit test: a node that hears only itself, and of the application nothing but the beans that the test
- * names with <code>@Import</code>. Needs <code>spring-boot-starter-test</code>.
+ * A JUnit test slice that starts a standalone node and only the application beans listed in {@code @Import}. Requires
+ * {@code spring-boot-starter-test}.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

@@ -1,5 +1,5 @@
 /**
- * Hearsay in Spring Boot applications: a node made of the application's properties, listeners, health and metrics. Its
- * public classes are a part of the API.
+ * Spring Boot integration: auto-configuration of a node, annotated listeners, a health indicator and metrics. The
+ * public classes of this package are part of the supported API.
  */
 package io.hearsay.spring;

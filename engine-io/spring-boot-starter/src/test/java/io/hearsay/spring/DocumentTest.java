@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What people and IDEs read is what the code says.
+ * Verifies that the Spring guide and the configuration metadata match the code.
  */
 @Timeout(120)
 class DocumentTest
@@ -34,11 +34,11 @@ class DocumentTest
     {
         final String source = Files.readString(Path.of("src/test/java/io/hearsay/spring/example/Limits.java"));
         final String application = source.substring(source.indexOf("@SpringBootApplication\n")).replace("final ", "");
-        assertTrue(application.lines().count() <= 15, "it is short");
+        assertTrue(application.lines().count() <= 15, "the example must fit in 15 lines");
         assertTrue(Files.readString(Path.of("../docs/SPRING.md")).contains("```java\n" + application + "```"));
     }
 
-    /** In a JVM of its own, without the optional libraries. */
+    /** Runs the example in a separate JVM without the optional dependencies. */
     @Test
     void shouldRunTheApplication(@TempDir final Path directory) throws IOException
     {
@@ -52,7 +52,8 @@ class DocumentTest
             "--hearsay.bind=127.0.0.1:0", "--hearsay.insecure=true",
             "--hearsay.directory=" + directory.resolve("node"));
         builder.environment().put("HEARSAY_NODENAME", "limits");
-        builder.environment().put("HEARSAY_PORT", "udp://10.0.0.1:7400"); // by Kubernetes, for a service called hearsay
+        // Kubernetes sets this variable for a service named "hearsay".
+        builder.environment().put("HEARSAY_PORT", "udp://10.0.0.1:7400");
         final Process process = builder.redirectErrorStream(true).start();
         try
         {
@@ -66,7 +67,7 @@ class DocumentTest
         }
     }
 
-    /** With <code>-Ddocs.write=true</code> the metadata is written instead. */
+    /** Run with {@code -Ddocs.write=true} to regenerate the configuration metadata. */
     @Test
     void shouldTellTheIdeOfAllOptions() throws IOException
     {
@@ -87,7 +88,7 @@ class DocumentTest
             Files.writeString(METADATA, declared);
         }
 
-        assertEquals(declared, Files.readString(METADATA), "write it anew: run this test with -Ddocs.write=true");
+        assertEquals(declared, Files.readString(METADATA), "regenerate the metadata with -Ddocs.write=true");
     }
 
     private static String property(

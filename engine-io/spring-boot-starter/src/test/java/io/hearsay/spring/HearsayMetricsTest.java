@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An engine's metrics by way of Micrometer, by <code>hearsay metrics</code>, and in the dashboard.
+ * Verifies that Micrometer, {@code hearsay metrics} and the Grafana dashboard use the same metric names.
  */
 class HearsayMetricsTest
 {
@@ -61,7 +61,7 @@ class HearsayMetricsTest
             final Set<String> queried = names(QUERIED, Files.readString(Path.of("../docs/grafana.json")));
             assertTrue(queried.size() > 10, queried::toString);
             queried.removeAll(served);
-            assertEquals(onlyBound, queried, "both kinds of buckets, and nothing that does not exist");
+            assertEquals(onlyBound, queried, "the dashboard must query both bucket formats and no unknown metric");
         }
     }
 

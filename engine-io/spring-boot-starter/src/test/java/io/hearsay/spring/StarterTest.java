@@ -40,7 +40,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * Applications of Spring Boot on the loopback interface.
+ * Runs Spring Boot applications that form a cluster on the loopback interface.
  */
 @Timeout(120)
 class StarterTest
@@ -62,13 +62,13 @@ class StarterTest
     {
         final List<String> arguments = new ArrayList<>(List.of(more));
         arguments.add("--hearsay.bind=127.0.0.1:0");
-        arguments.add("--hearsay.key-file="); // as a test does whose application has one
+        arguments.add("--hearsay.key-file="); // An empty value overrides any key file that the application configures.
         arguments.add("--hearsay.insecure=true");
         arguments.add("--hearsay.directory=" + directory.resolve(name));
         arguments.add("--hearsay.node-name=" + name);
         final ConfigurableApplicationContext application = new SpringApplicationBuilder(Application.class)
             .web(WebApplicationType.NONE).logStartupInfo(false)
-            .properties("spring.main.banner-mode=off", "logging.level.root=off", "hearsay.metadata=of its own")
+            .properties("spring.main.banner-mode=off", "logging.level.root=off", "hearsay.metadata=from application")
             .run(arguments.toArray(String[]::new));
         applications.add(application);
         return application;
@@ -82,10 +82,10 @@ class StarterTest
     @Test
     void shouldPreferWhatTheApplicationSetsToSystemProperties()
     {
-        System.setProperty("hearsay.metadata", "of the system");
+        System.setProperty("hearsay.metadata", "from system property");
         try
         {
-            assertEquals("of its own", node(start("one")).members().get(0).metadata());
+            assertEquals("from application", node(start("one")).members().get(0).metadata());
         }
         finally
         {
@@ -98,7 +98,8 @@ class StarterTest
     {
         final ConfigurableApplicationContext one = start("one");
         final ConfigurableApplicationContext other =
-            start("other", "--hearsay.discovery[0]=" + node(one).engine().localAddress()); // a list in YAML
+            // A YAML list produces an indexed property like this.
+            start("other", "--hearsay.discovery[0]=" + node(one).engine().localAddress());
         assertTrue(node(one).awaitMembers(2, LONG) && node(other).awaitMembers(2, LONG));
         assertTrue(node(other).awaitInitialSync(LONG));
 
@@ -111,11 +112,11 @@ class StarterTest
         assertEquals(List.of("EURUSD=1", "one: EURUSD=1"), listener.take(2));
 
         other.close();
-        assertEquals(List.of(), List.copyOf(listener.heard), "its listeners stop first");
+        assertEquals(List.of(), List.copyOf(listener.heard), "listeners must stop before beans are destroyed");
         assertEquals(
             List.of("EURUSD=1", "late", "one: EURUSD=1", "other: late"),
             one.getBean(Application.class).take(4),
-            "its engine closes last");
+            "the engine must close after the beans");
     }
 
     @Test
@@ -226,12 +227,12 @@ class StarterTest
     private static Status status(final boolean isComplete, final Map<Long, Member.State> others)
     {
         final List<Member> members = new ArrayList<>();
-        members.add(new Member(1, "own", "", "", "", 0, Member.State.ALIVE, 0));
+        members.add(new Member(1, "local", "", "", "", 0, Member.State.ALIVE, 0));
         others.forEach((id, state) -> members.add(new Member(id, "node-" + id, "", "", "", 0, state, 0)));
         return HearsayAutoConfiguration.HealthConfiguration.health(members, 1, isComplete, List.of()).getStatus();
     }
 
-    /** Remembers what it hears, and publishes when its beans are destroyed. */
+    /** A test application that records received messages and publishes a final message during shutdown. */
     @Configuration
     @EnableAutoConfiguration
     static class Application
@@ -271,7 +272,8 @@ class StarterTest
                 final CompletableFuture<Void> receipt = node.publish("limits.changed", "late").toCompletableFuture();
                 if (node.awaitMembers(2, Duration.ZERO))
                 {
-                    receipt.join(); // so its own listeners would have heard it, too
+                    // Wait for delivery, so that a local listener that was still active would receive the message.
+                    receipt.join();
                 }
             };
         }

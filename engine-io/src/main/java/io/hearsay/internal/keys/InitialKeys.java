@@ -2,7 +2,9 @@ package io.hearsay.internal.keys;
 
 import java.util.Map;
 
-/** Files of an engine's keys when it started, with the id of each key, of which the cluster's name is part. */
+/**
+ * The cluster name and the key files with which an engine started. Each file maps to the ID of its key.
+ */
 public record InitialKeys(String clusterName, Map<KeySource, Integer> sources)
 {
 }

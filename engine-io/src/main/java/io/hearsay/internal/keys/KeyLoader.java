@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 
 /**
- * Reads key files and derives keys from passphrases in a daemon thread, which ends when the load is done. One load at a
- * time. Called by the agent's thread; keys that are not taken before the engine closes are overwritten.
+ * Reads key files and derives keys from passphrases on a short-lived daemon thread, one load at a time. All methods are
+ * called on the agent thread. Keys that have not been polled when the engine closes are zeroed.
  */
 final class KeyLoader implements AutoCloseable
 {
@@ -32,20 +32,21 @@ final class KeyLoader implements AutoCloseable
         this.reader = reader;
     }
 
-    /** Whether the result of a load is still to be polled. */
+    /** Returns true if a load has started and its result has not been polled yet. */
     boolean isBusy()
     {
         return isBusy;
     }
 
-    /** Start to load. The files of dispensable sources may have been deleted. */
+    /** Starts loading keys in the background. A missing file is an error unless its source is optional. */
     void start(final long correlationId, final List<KeySource> sources, final Set<KeySource> dispensable)
     {
         final LoadedKeys unexpected =
-            new LoadedKeys(correlationId, sources, List.of(), "an error ended the thread that reads the key");
+            new LoadedKeys(correlationId, sources, List.of(), "The key loader thread terminated unexpectedly.");
         final Thread thread = new Thread(() ->
         {
-            LoadedKeys loaded = unexpected; // without a result no later load would start
+            // Always publish a result, because otherwise the loader would stay busy forever.
+            LoadedKeys loaded = unexpected;
             try
             {
                 loaded = load(correlationId, sources, dispensable);
@@ -62,12 +63,13 @@ final class KeyLoader implements AutoCloseable
         }
         catch (final OutOfMemoryError ex)
         {
-            throw new IllegalStateException("no thread can be started to read the file", ex);
+            throw new IllegalStateException(
+                "Cannot start a thread to read the key file. Check the memory and process limits.", ex);
         }
         isBusy = true;
     }
 
-    /** Take the result, to be closed by the caller; null if there is none yet. */
+    /** Returns the loaded keys, which the caller must close, or null if the load has not finished. */
     LoadedKeys poll()
     {
         final LoadedKeys loaded = handOff.get();
@@ -80,7 +82,7 @@ final class KeyLoader implements AutoCloseable
         return loaded;
     }
 
-    /** Overwrite what is loaded or still will be. Does not wait. */
+    /** Zeroes the loaded keys without blocking. A load in progress zeroes its keys when it finishes. */
     @Override
     public void close()
     {
@@ -116,8 +118,8 @@ final class KeyLoader implements AutoCloseable
         }
         catch (final Error ex)
         {
-            // Probably out of memory.
-            return failed(correlationId, sources, keys, "the key cannot be had: " + ex);
+            // The most likely cause is an OutOfMemoryError during key derivation.
+            return failed(correlationId, sources, keys, "Cannot load the key: " + ex);
         }
     }
 

@@ -9,7 +9,9 @@ import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.keys.KeyFile;
 import io.hearsay.internal.shm.FileFailure;
 
-/** An absolute path of a file with a key or a passphrase. */
+/**
+ * The absolute path of a key file or passphrase file.
+ */
 public record KeySource(Path file, boolean isPassphrase)
 {
     public static KeySource keyFile(final Path file)
@@ -17,16 +19,19 @@ public record KeySource(Path file, boolean isPassphrase)
         return new KeySource(file.toAbsolutePath(), false);
     }
 
-    /** A file whose first line is a passphrase. */
+    /** Creates a source for a file whose first line is a passphrase. */
     public static KeySource passphraseFile(final Path file)
     {
         return new KeySource(file.toAbsolutePath(), true);
     }
 
     /**
-     * Read the key, to be closed by the caller. A passphrase takes some hundred milliseconds. An IOException if the
-     * file is invalid, an IllegalArgumentException if the passphrase is, an IllegalStateException if the heap is too
-     * small to derive the key.
+     * Reads the cluster key, which the caller must close. Deriving it from a passphrase takes several hundred
+     * milliseconds.
+     *
+     * @throws IOException if the file is unreadable, malformed or accessible to other users.
+     * @throws IllegalArgumentException if the passphrase is weak.
+     * @throws IllegalStateException if the heap is too small to derive the key.
      */
     public ClusterKey read(final String clusterName) throws IOException
     {
@@ -41,7 +46,7 @@ public record KeySource(Path file, boolean isPassphrase)
         }
     }
 
-    /** One line about an exception of {@link #read}, without any of the file's contents. */
+    /** Returns a one-line description of a {@link #read} failure, which never includes the file's contents. */
     public static String describe(final Exception ex)
     {
         if (ex instanceof FileSystemException named)
@@ -50,10 +55,10 @@ public record KeySource(Path file, boolean isPassphrase)
         }
         if (ex instanceof FileNotFoundException)
         {
-            return "the key cannot be read: " + ex.getMessage();
+            return "Cannot read the key: " + ex.getMessage();
         }
 
         final boolean isReason = ex instanceof IllegalArgumentException || ex instanceof IllegalStateException;
-        return isReason && ex.getMessage() != null ? ex.getMessage() : "the key cannot be read: " + ex;
+        return isReason && ex.getMessage() != null ? ex.getMessage() : "Cannot read the key: " + ex;
     }
 }

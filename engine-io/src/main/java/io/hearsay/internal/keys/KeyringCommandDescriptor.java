@@ -9,18 +9,18 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Command to the keyring in the command ring of <code>engine.dat</code>, native byte order. The text extends to the end
- * of the record. The engine does not trust it.
+ * Layout of a keyring command in the command ring buffer of <code>engine.dat</code>, in native byte order. The text
+ * argument extends to the end of the record. The engine treats commands as untrusted input.
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
  *  +---------------------------------------------------------------+
- *  |               correlation id, from the ring's counter         |
+ *  |               correlation ID, from the ring's counter         |
  *  |                                                               |
  *  +---------------------------------------------------------------+
  *  |              operation, see {@link KeyringOperation}          |
  *  +---------------------------------------------------------------+
- *  |              text in UTF-8, 0 … 4 096 bytes                  ...
+ *  |              text in UTF-8, 0 … 4,096 bytes                  ...
  *  +---------------------------------------------------------------+
  * </pre>
  */
@@ -35,7 +35,7 @@ public final class KeyringCommandDescriptor
     {
     }
 
-    /** Encode a command to a buffer that is long enough for any. Returns the length in bytes. */
+    /** Encodes a command and returns its length in bytes. The buffer must fit a command of the maximum length. */
     public static int encode(
         final MutableDirectBuffer buffer, final long correlationId, final KeyringOperation operation, final String text)
     {
@@ -47,7 +47,7 @@ public final class KeyringCommandDescriptor
         return TEXT_OFFSET + bytes.length;
     }
 
-    /** Decode the text of a command whose length is at least {@link #TEXT_OFFSET}. */
+    /** Decodes the text argument of a command, whose length must be at least {@link #TEXT_OFFSET}. */
     static String text(final DirectBuffer buffer, final int offset, final int length)
     {
         requireLength(length - TEXT_OFFSET);
@@ -59,7 +59,7 @@ public final class KeyringCommandDescriptor
         }
         catch (final CharacterCodingException ignore)
         {
-            throw new IllegalArgumentException("the text of the command is not in UTF-8");
+            throw new IllegalArgumentException("The keyring command's argument is not valid UTF-8.");
         }
     }
 
@@ -68,7 +68,7 @@ public final class KeyringCommandDescriptor
         if (length > MAX_TEXT_LENGTH)
         {
             throw new IllegalArgumentException(
-                "the text of the command has " + length + " bytes, allowed are " + MAX_TEXT_LENGTH);
+                "The keyring command's argument has " + length + " bytes, but the limit is " + MAX_TEXT_LENGTH + ".");
         }
     }
 }

@@ -22,12 +22,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.broadcast.BroadcastTransmitter;
 
 /**
- * Executes commands to the keyring and answers each of them. Errors go to the sender, or to the error log if there is
- * none. {@link KeyLoader} reads files for one command at a time; commands that need no file do not wait for it.
+ * Executes keyring commands and sends a response to each. Errors are returned to the requester, or logged if no
+ * response is possible. Only one command at a time can read files; other commands execute immediately.
  */
 public final class KeyringCommands implements AutoCloseable
 {
-    /** Most files that a reload reads again. */
+    /** Maximum number of key files that are tracked for reloading. */
     static final int MAX_SOURCES = 64;
 
     private static final int MAX_SHOWN_LENGTH = 64;
@@ -38,12 +38,15 @@ public final class KeyringCommands implements AutoCloseable
     private final UnsafeBuffer answer = new UnsafeBuffer(ByteBuffer.allocateDirect(KeyringResponse.MAX_LENGTH));
     private final ErrorHandler errorHandler;
     private final KeyLoader loader;
-    /** Keys by file. A reload adds nothing while a file holds the same key, so a removed key stays removed. */
+    /** The key ID last read from each file. A reload skips unchanged files, so it does not restore a removed key. */
     private final Map<KeySource, Integer> known;
     private final OfferedKeys offered = new OfferedKeys();
     private Consumer<LoadedKeys> onLoaded;
 
-    /** The protocol closes the keyring. The error handler gets errors that have no sender. */
+    /**
+     * Creates the command handler, which does not take ownership of the keyring. The error handler receives errors that
+     * cannot be returned to a requester.
+     */
     public KeyringCommands(
         final Keyring keyring, final InitialKeys origin, final AtomicBuffer answers, final ErrorHandler errorHandler)
     {
@@ -65,18 +68,19 @@ public final class KeyringCommands implements AutoCloseable
         known = new LinkedHashMap<>(origin.sources());
     }
 
-    /** Keys of the same process, to be added by commands. */
+    /** Returns the handoff through which the engine's process supplies keys that are not stored in files. */
     public OfferedKeys offered()
     {
         return offered;
     }
 
-    /** Execute a command. Its contents are hostile; offset and length lie in the buffer. */
+    /** Executes a keyring command. Its contents are untrusted, but the offset and length must be within the buffer. */
     public void onCommand(final DirectBuffer buffer, final int offset, final int length)
     {
         if (length < KeyringCommandDescriptor.TEXT_OFFSET)
         {
-            errorHandler.onError(new IllegalArgumentException("a command to the keyring is too short"));
+            errorHandler.onError(
+                new IllegalArgumentException("Ignoring a keyring command that is too short (" + length + " bytes)."));
             return;
         }
 
@@ -96,7 +100,7 @@ public final class KeyringCommands implements AutoCloseable
         }
     }
 
-    /** Finish commands that waited for files. Call it in each duty cycle. */
+    /** Completes the pending command once its key files have been read. Called in every duty cycle. */
     public int doWork()
     {
         final LoadedKeys loaded = loader.isBusy() ? loader.poll() : null;
@@ -125,7 +129,7 @@ public final class KeyringCommands implements AutoCloseable
         return 1;
     }
 
-    /** Waits for no receiver: a slow one misses the answer. */
+    /** Broadcasts a response without blocking. A slow receiver may miss it. */
     private void send(final int length)
     {
         try
@@ -134,12 +138,12 @@ public final class KeyringCommands implements AutoCloseable
         }
         catch (final IndexOutOfBoundsException | IllegalArgumentException ex)
         {
-            // The buffer's positions are corrupt: the sender gets no answer.
+            // The broadcast buffer is corrupt, so the requester will not receive a response.
             errorHandler.onError(ex);
         }
     }
 
-    /** Overwrite pending keys. Idempotent. */
+    /** Zeroes all keys that are waiting to be added. Idempotent. */
     @Override
     public void close()
     {
@@ -147,14 +151,14 @@ public final class KeyringCommands implements AutoCloseable
         offered.close();
     }
 
-    /** False if the answer comes later. */
+    /** Executes an operation. Returns false if the response is deferred until files have been read. */
     private boolean execute(final long correlationId, final KeyringOperation operation, final String text)
     {
         switch (operation)
         {
             case LIST ->
             {
-                // The answer lists the entries.
+                // No action is needed, because every successful response lists the keyring.
             }
             case ADD_KEY_FILE -> add(correlationId, new KeySource(path(text), false));
             case ADD_PASSPHRASE_FILE -> add(correlationId, new KeySource(path(text), true));
@@ -162,7 +166,7 @@ public final class KeyringCommands implements AutoCloseable
             case USE_KEY -> keyring.useKey(keyId(text));
             case REMOVE_KEY -> keyring.removeKey(keyId(text));
             case ADD_OFFERED_KEY -> addOffered(correlationId);
-            default -> throw new IllegalArgumentException("operation " + operation + " is not supported");
+            default -> throw new IllegalArgumentException("Unsupported keyring operation " + operation + ".");
         }
 
         return !operation.readsFiles();
@@ -174,7 +178,7 @@ public final class KeyringCommands implements AutoCloseable
         if (!known.containsKey(source) && known.size() == MAX_SOURCES)
         {
             throw new IllegalArgumentException(
-                "keys came from " + MAX_SOURCES + " different files already: take one of them");
+                "Keys were already loaded from " + MAX_SOURCES + " different files. Reuse one of those paths.");
         }
 
         onLoaded = this::onAdded;
@@ -193,7 +197,7 @@ public final class KeyringCommands implements AutoCloseable
         requireReady();
         if (known.isEmpty())
         {
-            throw new IllegalArgumentException("no key of this engine came from a file");
+            throw new IllegalArgumentException("Cannot reload keys: this engine has not loaded any key from a file.");
         }
 
         final Set<KeySource> dispensable = new HashSet<>(known.keySet());
@@ -223,7 +227,7 @@ public final class KeyringCommands implements AutoCloseable
         }
         catch (final IllegalArgumentException ex)
         {
-            // All or nothing.
+            // Roll back the keys added so far, so that the reload is atomic.
             added.forEach(keyring::removeKey);
             throw ex;
         }
@@ -243,7 +247,7 @@ public final class KeyringCommands implements AutoCloseable
         {
             if (key == null)
             {
-                throw new IllegalArgumentException("no key was offered for this command");
+                throw new IllegalArgumentException("Cannot add the key: the engine's process did not supply a key.");
             }
             try (ClusterKey named = key.forCluster(clusterName))
             {
@@ -256,11 +260,11 @@ public final class KeyringCommands implements AutoCloseable
     {
         if (keyring.algorithm() == Algorithm.NONE.number())
         {
-            throw new IllegalArgumentException("this node sends in clear text, so it has no keys and one algorithm");
+            throw new IllegalArgumentException("Cannot change keys: this node is insecure and sends plaintext.");
         }
         if (loader.isBusy())
         {
-            throw new IllegalArgumentException("busy: another command is reading key files, try again");
+            throw new IllegalArgumentException("The engine is busy reading key files for another command. Try again.");
         }
     }
 
@@ -286,11 +290,11 @@ public final class KeyringCommands implements AutoCloseable
         }
         catch (final InvalidPathException ex)
         {
-            throw new IllegalArgumentException("the text is not a valid path", ex);
+            throw new IllegalArgumentException("The key file name is not a valid path.", ex);
         }
         if (!path.isAbsolute())
         {
-            throw new IllegalArgumentException("the path of the file is not absolute");
+            throw new IllegalArgumentException("The key file path is not absolute.");
         }
 
         return path.normalize();
@@ -300,7 +304,7 @@ public final class KeyringCommands implements AutoCloseable
     {
         if (!ClusterKey.isId(text))
         {
-            throw new IllegalArgumentException("'" + shown(text) + "' is no key id: that is 8 hexadecimal digits");
+            throw new IllegalArgumentException("Invalid key ID '" + shown(text) + "': expected 8 hexadecimal digits.");
         }
 
         return ClusterKey.parseId(text);

@@ -1,27 +1,29 @@
 package io.hearsay.internal.keys;
 
-/** Operations of commands to the keyring. Their numbers in {@link KeyringCommandDescriptor} never change. */
+/**
+ * The operations of a keyring command. Their numbers are encoded in shared memory and must not change.
+ */
 public enum KeyringOperation
 {
-    /** No text. */
+    /** Lists the keyring entries. Takes no argument. */
     LIST(1, false),
 
-    /** Text: absolute path. */
+    /** Adds the key in a key file. The argument is the file's absolute path. */
     ADD_KEY_FILE(2, true),
 
-    /** Text: absolute path. */
+    /** Adds the key derived from a passphrase file. The argument is the file's absolute path. */
     ADD_PASSPHRASE_FILE(3, true),
 
-    /** Read all files of keys again, and add the keys that are new. No text. */
+    /** Rereads all key files and adds any new keys. Takes no argument. */
     RELOAD(4, true),
 
-    /** Send under a key. Text: key id. */
+    /** Selects the key for outgoing packets. The argument is the key ID. */
     USE_KEY(5, false),
 
-    /** Text: key id. */
+    /** Removes a key. The argument is the key ID. */
     REMOVE_KEY(6, false),
 
-    /** Add the key that the engine's process offered under the command's correlation id. No text. */
+    /** Adds the key stored in {@link OfferedKeys} under the command's correlation ID. Takes no argument. */
     ADD_OFFERED_KEY(7, false);
 
     private static final KeyringOperation[] OPERATIONS = values();
@@ -40,13 +42,17 @@ public enum KeyringOperation
         return number;
     }
 
-    /** Whether the answer takes the time to read files, or to derive a key. */
+    /** Returns true if the operation reads files and therefore completes asynchronously. */
     public boolean readsFiles()
     {
         return readsFiles;
     }
 
-    /** Throws IllegalArgumentException if there is none. */
+    /**
+     * Returns the operation with the given number.
+     *
+     * @throws IllegalArgumentException if the number is unknown.
+     */
     static KeyringOperation numbered(final int number)
     {
         for (final KeyringOperation operation : OPERATIONS)
@@ -57,6 +63,7 @@ public enum KeyringOperation
             }
         }
 
-        throw new IllegalArgumentException("there is no operation " + number + " on the keyring");
+        throw new IllegalArgumentException(
+            "Unknown keyring operation " + number + ". Use the same Hearsay version for the tool and the engine.");
     }
 }

@@ -11,16 +11,17 @@ import org.agrona.MutableDirectBuffer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * Answer to a command: the keyring's entries after it, or the reason of a refusal, else null. It is in the broadcast
- * buffer of <code>engine.dat</code>, native byte order. Receivers do not trust it.
+ * The response to a keyring command: either the resulting entries, or a non-null error if the command was rejected. It
+ * is sent through the broadcast buffer of <code>engine.dat</code> in native byte order. Receivers treat it as untrusted
+ * input.
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
  *  +---------------------------------------------------------------+
- *  |                 correlation id of the command                 |
+ *  |                 correlation ID of the command                 |
  *  |                                                               |
  *  +---------------------------------------------------------------+
- *  |             number of entries; -1 = the command is refused    |
+ *  |             number of entries; -1 = command was rejected      |
  *  +---------------------------------------------------------------+
  *  |                          reserved                             |
  *  +---------------------------------------------------------------+
@@ -29,14 +30,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  *
  *  an entry:
  *  +---------------------------------------------------------------+
- *  |                            key id                             |
+ *  |                            key ID                             |
  *  +---------------------------------------------------------------+
  *  |   algorithm   |  1 = sending  |           reserved            |
  *  +---------------------------------------------------------------+
- *  |            packets accepted since it came into the ring       |
+ *  |            packets accepted since the entry was created       |
  *  |                                                               |
  *  +---------------------------------------------------------------+
- *  |     last of them, µs since the epoch; the least long = never  |
+ *  |     last packet, µs since the epoch; Long.MIN_VALUE if never  |
  *  |                                                               |
  *  +---------------------------------------------------------------+
  * </pre>
@@ -48,7 +49,7 @@ public record KeyringResponse(List<KeyringEntry> entries, String refusal)
     public static final int COUNT_OFFSET = CORRELATION_ID_OFFSET + Long.BYTES;
     public static final int BODY_OFFSET = COUNT_OFFSET + Long.BYTES;
 
-    /** Number of entries in a refusal. */
+    /** Value of the entry count field that marks a rejected command. */
     public static final int REFUSED = -1;
     public static final int MAX_LENGTH = 4_096;
     static final int ENTRY_KEY_ID_OFFSET = 0;
@@ -60,7 +61,7 @@ public record KeyringResponse(List<KeyringEntry> entries, String refusal)
 
     private static final int MAX_REASON_LENGTH = 1_024;
 
-    /** Encode the answer to a command that was done. Returns the length in bytes. */
+    /** Encodes a success response and returns its length in bytes. */
     static int encode(final MutableDirectBuffer buffer, final long correlationId, final List<KeyringEntry> entries)
     {
         buffer.putLong(CORRELATION_ID_OFFSET, correlationId);
@@ -80,7 +81,7 @@ public record KeyringResponse(List<KeyringEntry> entries, String refusal)
         return offset;
     }
 
-    /** Encode the answer to a command that was refused; a very long reason is cut off. Returns the length in bytes. */
+    /** Encodes an error response, truncating a long reason, and returns its length in bytes. */
     static int encode(final MutableDirectBuffer buffer, final long correlationId, final String reason)
     {
         final byte[] bytes = reason.getBytes(UTF_8);
@@ -91,7 +92,7 @@ public record KeyringResponse(List<KeyringEntry> entries, String refusal)
         return BODY_OFFSET + length;
     }
 
-    /** Decode an answer; null if it is invalid. */
+    /** Decodes a response. Returns null if it is malformed. */
     public static KeyringResponse decode(final DirectBuffer buffer, final int offset, final int length)
     {
         final int count = length < BODY_OFFSET || length > MAX_LENGTH ? 0 : buffer.getInt(offset + COUNT_OFFSET);

@@ -4,7 +4,10 @@ import java.util.List;
 
 import io.hearsay.internal.crypto.keys.ClusterKey;
 
-/** Result of a {@link KeyLoader}: a key or null for each source, or a failure. Closing it overwrites the keys. */
+/**
+ * The result of a {@link KeyLoader}: either a failure message or one key per source, with null for a missing optional
+ * file. Closing the result zeroes the keys.
+ */
 record LoadedKeys(long correlationId, List<KeySource> sources, List<ClusterKey> keys, String failure)
     implements AutoCloseable
 {

@@ -22,8 +22,8 @@ import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 
 /**
- * This node as a member of its cluster: its identity, the file with the trust list, and the thread that computes
- * handshakes. A newer list in the file is used at once, and one from another node is written there.
+ * Owns this node's identity, its trust list file and the thread that computes handshakes. A newer trust list in the
+ * file is adopted automatically, and a newer list received from a peer is written to the file.
  */
 public final class NodeCredentials implements Handshakes.Worker
 {
@@ -34,10 +34,10 @@ public final class NodeCredentials implements Handshakes.Worker
     private final ScheduledExecutorService thread;
     private volatile ErrorHandler errorHandler = ErrorLogger.INSTANCE;
     private Handshakes handshakes;
-    /** Null if members trust each other. */
+    /** The origin authenticator, or null if origin authentication is disabled. */
     private MacVector proof;
 
-    // of the thread, once it runs
+    // After startup, only the handshake thread accesses the following fields.
     private TrustList list;
     private TrustList inFile;
     private long readMs;
@@ -66,18 +66,19 @@ public final class NodeCredentials implements Handshakes.Worker
         catch (final NoClassDefFoundError ex)
         {
             throw new IllegalStateException(
-                "an identity needs org.bouncycastle:bcprov-jdk18on on the class path, hearsay-bom has its version", ex);
+                "An identity needs org.bouncycastle:bcprov-jdk18on on the class path. " +
+                "Add the dependency; hearsay-bom manages its version.", ex);
         }
     }
 
-    /** Makes what exchanges keys with other members. Called once. */
+    /** Creates the component that exchanges sender keys with other members. Must be called only once. */
     public SenderKeys senderKeys(final NodeKeys nodeKeys)
     {
         handshakes = new Handshakes(nodeKeys, identity, list, new SecureRandom(), this);
         return handshakes;
     }
 
-    /** Makes what proves where messages come from. Called once, before the list can change. */
+    /** Creates the origin authenticator. Must be called only once, before the engine starts. */
     public OriginAuthenticator originAuthentication(final String clusterName)
     {
         proof = new MacVector(identity, list, clusterName);
@@ -94,7 +95,7 @@ public final class NodeCredentials implements Handshakes.Worker
         execute(() -> write(adopted));
     }
 
-    /** Watches the file from now on. */
+    /** Starts polling the trust list file for changes. */
     public void start(final ErrorHandler engineErrors)
     {
         errorHandler = engineErrors;
@@ -111,7 +112,7 @@ public final class NodeCredentials implements Handshakes.Worker
         }
         catch (final RejectedExecutionException ignore)
         {
-            // the engine closes
+            // The engine is shutting down, so the task can be dropped.
         }
     }
 
@@ -130,7 +131,7 @@ public final class NodeCredentials implements Handshakes.Worker
         }
     }
 
-    /** A file that still changes is left alone until the next look. */
+    /** Reloads the trust list file once its new modification time has been stable for two consecutive polls. */
     private void look()
     {
         final long modifiedMs = file.toFile().lastModified();
@@ -145,7 +146,7 @@ public final class NodeCredentials implements Handshakes.Worker
             }
             catch (final IOException ex)
             {
-                report("the list in use stays: " + KeySource.describe(ex), ex);
+                report("could not be reloaded, so the current list remains in use: " + KeySource.describe(ex), ex);
             }
         }
     }
@@ -159,11 +160,12 @@ public final class NodeCredentials implements Handshakes.Worker
         }
         else if (list.isNewerThan(read))
         {
-            write(list); // an old list never comes back
+            write(list); // Overwrite the outdated file, so that a restart cannot roll back the trust list.
         }
         else if (!Arrays.equals(read.operator(), list.operator()))
         {
-            report("another operator signed it: restart this node if that is right", null);
+            report(
+                "was ignored because another operator signed it. Restart this node to trust the new operator.", null);
         }
     }
 
@@ -180,14 +182,14 @@ public final class NodeCredentials implements Handshakes.Worker
             }
             catch (final IOException ex)
             {
-                report("the list that is in use cannot be written there: " + KeySource.describe(ex), ex);
+                report("could not be updated with the list that is in use: " + KeySource.describe(ex), ex);
             }
         }
     }
 
     private void report(final String what, final Exception cause)
     {
-        errorHandler.onError(new IllegalStateException("trust list " + file + ": " + what, cause));
+        errorHandler.onError(new IllegalStateException("Trust list file " + file + " " + what, cause));
     }
 
     @Override

@@ -5,7 +5,10 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import io.hearsay.internal.crypto.keys.ClusterKey;
 
-/** Keys that wait for the command that adds them, by its correlation id. Any thread; a taker closes its key. */
+/**
+ * Hands keys from application threads to the agent thread, so that they never pass through shared memory. Each key is
+ * stored under the correlation ID of the command that adds it. Thread-safe.
+ */
 public final class OfferedKeys implements AutoCloseable
 {
     static final int MAX_COUNT = 64;
@@ -13,30 +16,31 @@ public final class OfferedKeys implements AutoCloseable
     private final Map<Long, ClusterKey> keys = new ConcurrentHashMap<>();
     private volatile boolean isClosed;
 
-    /** Hand over a key, to be closed by its taker, or here if it cannot be taken. */
+    /** Takes ownership of a key and stores it for a command. The key is closed if it cannot be stored. */
     public void offer(final long correlationId, final ClusterKey key)
     {
         if (keys.size() >= MAX_COUNT)
         {
             key.close();
-            throw new IllegalStateException(MAX_COUNT + " keys wait to be added already");
+            throw new IllegalStateException(
+                "Cannot add the key: " + MAX_COUNT + " keys are already pending. Try again later.");
         }
 
         keys.put(correlationId, key);
         if (isClosed)
         {
-            close(); // the engine's close may have missed this key
-            throw new IllegalStateException("the engine is closed");
+            close(); // A concurrent close may have missed the key that was just added.
+            throw new IllegalStateException("Cannot add the key: the engine is closed.");
         }
     }
 
-    /** Take the key of a command; null if there is none. */
+    /** Removes and returns a command's key, which the caller must close. Returns null if there is none. */
     public ClusterKey take(final long correlationId)
     {
         return keys.remove(correlationId);
     }
 
-    /** Overwrite all keys and accept no more. Idempotent. */
+    /** Zeroes all pending keys and rejects further keys. Idempotent. */
     @Override
     public void close()
     {

@@ -15,8 +15,8 @@ import io.hearsay.internal.crypto.keys.SecretFile;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * Reads a file whose first line is a passphrase, accessible by its owner only. No exception repeats its contents, and
- * copies that are made here are overwritten. Deriving the key takes long: not for an agent's thread.
+ * Reads a passphrase from the first line of a file that only its owner can access. Exceptions never include the
+ * contents, and temporary copies are zeroed. Key derivation is slow and must not run on an agent thread.
  */
 final class PassphraseFile
 {
@@ -26,7 +26,7 @@ final class PassphraseFile
     {
     }
 
-    /** Derive the key from the passphrase in a file. */
+    /** Derives the cluster key from the passphrase in a file. */
     static ClusterKey deriveKey(final Path file, final String clusterName) throws IOException
     {
         final char[] passphrase = read(file);
@@ -40,7 +40,7 @@ final class PassphraseFile
         }
     }
 
-    /** Read the first line, to be overwritten by the caller. */
+    /** Reads the passphrase. The caller must zero the result. */
     static char[] read(final Path file) throws IOException
     {
         final byte[] bytes = SecretFile.read(file, MAX_LENGTH, "passphrase file");
@@ -72,7 +72,7 @@ final class PassphraseFile
         }
         catch (final CharacterCodingException ex)
         {
-            throw new FileSystemException(file.toString(), null, "is not in UTF-8");
+            throw new FileSystemException(file.toString(), null, "The passphrase file is not valid UTF-8.");
         }
     }
 }

@@ -1,9 +1,8 @@
 /**
- * Changes the keys and algorithms of a running engine. <code>KeyringXxxDescriptor</code> are the layouts of commands
- * and answers. {@link KeyringCommands} executes them on the agent's thread, which calls everything here unless a
- * comment says otherwise; {@link KeyLoader} reads the files in a thread of its own. May use engine-crypto and
- * <code>io.hearsay.internal.file</code>; knows neither agents nor sockets.
+ * Key management for a running engine. {@link KeyringCommands} executes key rotation commands on the agent thread, and
+ * {@link KeyLoader} reads key files in the background. {@link KeyringCommandDescriptor} and {@link KeyringResponse}
+ * define the shared-memory messages, which never contain a key or passphrase.
  * <p>
- * No command and no answer holds a key or a passphrase.
+ * {@link NodeCredentials} loads the node's identity, watches the trust list file and runs the handshake thread.
  */
 package io.hearsay.internal.keys;

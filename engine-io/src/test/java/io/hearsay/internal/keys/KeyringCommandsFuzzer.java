@@ -25,9 +25,9 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Arbitrary commands to the keyring: each that is long enough to name its sender is answered once, the ring always
- * sends with a key and an algorithm that it has, and an arbitrary answer is decoded or ignored. An input is a sequence
- * of commands: the number of bytes (1), the bytes; the last one is also decoded as an answer. No file is read.
+ * Fuzzes keyring commands. Each command with a complete header must receive one response, and the keyring must always
+ * have exactly one sending entry. An input is a sequence of commands, each preceded by a length byte. The last command
+ * is also decoded as a response. Commands that read files are skipped.
  */
 class KeyringCommandsFuzzer
 {
@@ -67,7 +67,7 @@ class KeyringCommandsFuzzer
             expected += last.length < KeyringCommandDescriptor.TEXT_OFFSET ? 0 : 1;
             receiver.receive((typeId, buffer, offset, length) ->
                 onAnswer(KeyringResponse.decode(buffer, offset, length)));
-            assertEquals(expected, answered, "not answered");
+            assertEquals(expected, answered, "a command received no response");
             check(keyring);
         }
         assertEquals(tooShort, errors.size());
@@ -97,7 +97,7 @@ class KeyringCommandsFuzzer
 
     private void onAnswer(final KeyringResponse answer)
     {
-        assertNotNull(answer, "what the engine answers makes no sense");
+        assertNotNull(answer, "the engine's response is malformed");
         assertTrue(answer.refusal() == null ? !answer.entries().isEmpty() : !answer.refusal().isEmpty());
         answered++;
     }

@@ -95,7 +95,7 @@ class KeyringCommandsTest
         final Integer number = files.get(source.file().toString());
         if (number == null)
         {
-            throw new NoSuchFileException(source.file().toString(), null, "there is no such key file");
+            throw new NoSuchFileException(source.file().toString(), null, "The key file does not exist.");
         }
 
         final ClusterKey key = key(number);
@@ -121,7 +121,7 @@ class KeyringCommandsTest
             message.getLong(offset + KeyringResponse.CORRELATION_ID_OFFSET),
             KeyringResponse.decode(message, offset, length))) > 0)
         {
-            // all that came
+            // Drain all pending responses.
         }
 
         return answers.get(id);
@@ -136,7 +136,7 @@ class KeyringCommandsTest
                 commands.doWork();
                 return answer(id) != null;
             },
-            "an answer");
+            "a response");
         return answer(id);
     }
 
@@ -144,7 +144,7 @@ class KeyringCommandsTest
     {
         final List<KeyringEntry> before = keyring.entries();
         final String refusal = ask(operation, text).refusal();
-        assertNotNull(refusal, operation + " was done");
+        assertNotNull(refusal, operation + " was not rejected");
         assertTrue(refusal.contains(part), refusal);
         assertEquals(before, keyring.entries());
     }
@@ -175,8 +175,8 @@ class KeyringCommandsTest
         assertRefused("not absolute", KeyringOperation.ADD_KEY_FILE, "keys/first");
         assertRefused("not absolute", KeyringOperation.ADD_PASSPHRASE_FILE, "");
         assertRefused("not a valid path", KeyringOperation.ADD_KEY_FILE, "/keys/\0");
-        assertRefused("/keys/none: there is no such", KeyringOperation.ADD_KEY_FILE, "/keys/none");
-        assertRefused("no key was offered", KeyringOperation.ADD_OFFERED_KEY, "");
+        assertRefused("/keys/none: The key file does not exist", KeyringOperation.ADD_KEY_FILE, "/keys/none");
+        assertRefused("did not supply a key", KeyringOperation.ADD_OFFERED_KEY, "");
     }
 
     @Test
@@ -185,17 +185,17 @@ class KeyringCommandsTest
         command.putLong(0, ++correlationId);
         command.putInt(8, 99);
         commands.onCommand(command, 0, 12);
-        assertTrue(answer(correlationId).refusal().contains("no operation 99"));
+        assertTrue(answer(correlationId).refusal().contains("Unknown keyring operation 99"));
 
         command.putLong(0, ++correlationId);
         command.putInt(8, KeyringOperation.ADD_KEY_FILE.number());
         command.putBytes(12, new byte[]{(byte)0xC3, '('});
         commands.onCommand(command, 0, 14);
-        assertTrue(answer(correlationId).refusal().contains("not in UTF-8"));
+        assertTrue(answer(correlationId).refusal().contains("not valid UTF-8"));
 
         command.putLong(0, ++correlationId);
         commands.onCommand(command, 0, 12 + KeyringCommandDescriptor.MAX_TEXT_LENGTH + 1);
-        assertTrue(answer(correlationId).refusal().contains("allowed are 4096"));
+        assertTrue(answer(correlationId).refusal().contains("limit is 4096"));
 
         commands.onCommand(command, 0, 11);
         assertEquals(1, errors.size());
@@ -236,7 +236,7 @@ class KeyringCommandsTest
             }
             final KeyringResponse answer = answer(send(ofClear, operation, text));
             assertEquals(operation == KeyringOperation.LIST, answer.refusal() == null, operation.name());
-            assertTrue(answer.refusal() == null || answer.refusal().contains("clear text"), answer.refusal());
+            assertTrue(answer.refusal() == null || answer.refusal().contains("sends plaintext"), answer.refusal());
         }
         ofClear.close();
     }
@@ -313,7 +313,7 @@ class KeyringCommandsTest
             throw new OutOfMemoryError("heap");
         });
         final long id = send(broken, KeyringOperation.ADD_KEY_FILE, "/keys/first");
-        Await.until(() -> broken.doWork() == 1, "the reader gives up");
+        Await.until(() -> broken.doWork() == 1, "the key loader fails");
 
         assertTrue(answer(id).refusal().contains("heap"), answer(id).refusal());
         broken.close();
@@ -354,7 +354,7 @@ class KeyringCommandsTest
         ask(KeyringOperation.ADD_KEY_FILE, "/keys/second");
         files.put("/keys/first", 3);
         files.remove("/keys/second");
-        assertRefused("/keys/second: there is no such", KeyringOperation.RELOAD, "");
+        assertRefused("/keys/second: The key file does not exist", KeyringOperation.RELOAD, "");
 
         for (int number = 10; number < 10 + Keyring.MAX_KEYS - 3; number++)
         {
@@ -362,7 +362,7 @@ class KeyringCommandsTest
             ask(KeyringOperation.ADD_KEY_FILE, "/keys/" + number);
         }
         files.put("/keys/second", 4);
-        assertRefused("8 keys are in the ring", KeyringOperation.RELOAD, "");
+        assertRefused("keyring is full (8 keys)", KeyringOperation.RELOAD, "");
         files.put("/keys/second", 2);
         assertEquals(Keyring.MAX_KEYS, ask(KeyringOperation.RELOAD, "").entries().size());
         assertTrue(ids().contains(id(3)));
@@ -413,7 +413,7 @@ class KeyringCommandsTest
         assertClosed(read.get(5));
         read.add(key(1));
         assertThrows(IllegalStateException.class, () -> offered.offer(1, read.get(OfferedKeys.MAX_COUNT + 1)));
-        // and the end of each test looks whether all of them are overwritten
+        // The teardown method verifies that all keys were zeroed.
     }
 
     @Test

@@ -99,7 +99,7 @@ class KeyringResponseTest
             }
             understood[0] += KeyringResponse.decode(answer, 0, bytes.length) == null ? 0 : 1;
         });
-        assertTrue(understood[0] > 100 && understood[0] < 1_900, understood[0] + " were understood");
+        assertTrue(understood[0] > 100 && understood[0] < 1_900, understood[0] + " responses were decoded");
     }
 
     @Test

@@ -21,8 +21,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * A key file or a passphrase file with arbitrary contents: it is read if it is valid, else refused, and the error
- * repeats none of its contents. An input: the kind of file and additional length (1 byte), the contents.
+ * Fuzzes key files and passphrase files. Valid files must be read, and errors must not reveal the contents. The first
+ * input byte selects the file type and optional padding; the remaining bytes are the file contents.
  */
 class SecretFilesFuzzer
 {
@@ -54,7 +54,7 @@ class SecretFilesFuzzer
             final String held = new String(content, StandardCharsets.ISO_8859_1);
             for (int at = 0; at + 20 < held.length(); at += 10)
             {
-                assertFalse(said.contains(held.substring(at, at + 20)), "what the file holds is told");
+                assertFalse(said.contains(held.substring(at, at + 20)), "the error leaks the file contents");
             }
         }
     }
@@ -65,7 +65,7 @@ class SecretFilesFuzzer
         final boolean isKey = text.matches("[0-9a-fA-F]{64}\\n?+(?!\\n)");
         try (ClusterKey key = KeyFile.read(FILE))
         {
-            assertTrue(isKey, "no key was read as one");
+            assertTrue(isKey, "an invalid key file was accepted");
             final byte[] expected = java.util.HexFormat.of().parseHex(text.substring(0, 64));
             try (ClusterKey same = ClusterKey.take(expected))
             {

@@ -7,8 +7,8 @@ import javax.crypto.ShortBufferException;
 import javax.crypto.spec.IvParameterSpec;
 
 /**
- * AES over whole blocks, in one direction. The JCE cipher gets a key once and is never finalised, so a run of blocks is
- * one call into the JVM's AES instructions and allocates nothing.
+ * Encrypts or decrypts whole AES blocks. The JCE cipher is initialized once per key and never finalized, so a sequence
+ * of blocks takes one call to the JVM's AES intrinsic and allocates nothing.
  */
 final class AesBlocks
 {
@@ -26,15 +26,15 @@ final class AesBlocks
         cipher = JdkCrypto.newCipher(transformation);
     }
 
-    /** ENCIPHER(K, block) for each block. */
+    /** Creates an instance that encrypts each block independently (ECB). */
     static AesBlocks encipher()
     {
         return new AesBlocks("AES/ECB/NoPadding", Cipher.ENCRYPT_MODE, null);
     }
 
     /**
-     * ENCIPHER(K, block ^ previous result) for each block. The previous result of the first block is the last one of
-     * the previous call, zeros after {@link #init}.
+     * Creates an instance that encrypts in CBC mode. The chain continues across calls and starts with a zero IV after
+     * {@link #init}.
      */
     static AesBlocks encipherChained()
     {
@@ -42,10 +42,9 @@ final class AesBlocks
     }
 
     /**
-     * DECIPHER(K, block) ^ previous block for each block. The previous one of the first block is the last one of the
-     * previous call, zeros after {@link #init}. In this mode (CBC) the JVM deciphers several blocks at once. In ECB it
-     * goes block by block on processors without AVX-512, and takes up to four times as long (measured on JDK 17 and
-     * 25).
+     * Creates an instance that decrypts in CBC mode. The chain continues across calls and starts with a zero IV after
+     * {@link #init}. The JVM decrypts several CBC blocks in parallel, whereas ECB takes up to four times as long on
+     * processors without AVX-512 (measured on JDK 17 and 25).
      */
     static AesBlocks decipherChained()
     {
@@ -57,7 +56,10 @@ final class AesBlocks
         JdkCrypto.initAes(cipher, mode, key, length, params);
     }
 
-    /** Transforms a run of blocks. Source and target must be different arrays: the JCE copies overlapping ones. */
+    /**
+     * Encrypts or decrypts consecutive blocks. The source and target must be different arrays, because the JCE
+     * allocates a copy if they overlap.
+     */
     void transform(
         final byte[] source, final int sourceOffset, final int length, final byte[] target, final int targetOffset)
     {
@@ -67,7 +69,7 @@ final class AesBlocks
         }
         catch (final ShortBufferException ex)
         {
-            throw new IllegalStateException("scratch is too short", ex);
+            throw new IllegalStateException("The scratch buffer is too short for " + length + " bytes.", ex);
         }
     }
 }

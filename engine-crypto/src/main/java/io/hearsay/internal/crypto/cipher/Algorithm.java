@@ -1,39 +1,42 @@
 package io.hearsay.internal.crypto.cipher;
 
 /**
- * The algorithms of packet protection. Their numbers belong to the wire format (second byte of the label) and never
+ * The packet encryption algorithms. Each algorithm's number is sent as the second byte of a packet and must never
  * change.
  */
 public enum Algorithm
 {
-    /** Clear text, for trusted networks and measurements. Anybody can read, forge and change packets. */
+    /**
+     * No encryption or authentication, for trusted networks and benchmarks. Packets can be read, forged and modified.
+     */
     NONE(0, "NONE", 0, 0, 0),
 
     /** AES-256 in CBC mode, with HMAC-SHA-256 truncated to 128 bits over the ciphertext (encrypt-then-MAC). */
     AES_256_CBC(1, "AES-256-CBC", 96, 16, 16),
 
-    /** AES-256-GCM (NIST SP 800-38D) with a tag of 128 bits. */
+    /** AES-256-GCM (NIST SP 800-38D) with a 128-bit tag. */
     AES_256_GCM(2, "AES-256-GCM", 32, 0, 16),
 
     /** ChaCha20-Poly1305 (RFC 8439). */
     CHACHA20_POLY1305(3, "ChaCha20-Poly1305", 32, 0, 16),
 
-    /** AES-256-OCB (RFC 7253) with a tag of 128 bits, the default. */
+    /** AES-256-OCB (RFC 7253) with a 128-bit tag. This is the default. */
     AES_256_OCB(4, "AES-256-OCB", 32, 0, 16);
 
     private final byte number;
     private final String label;
     private final int keyLength;
-    private final int paddedTo;
+    private final int paddingBlockLength;
     private final int tagLength;
 
-    /** @param paddedTo length of the blocks that a body is padded to, by at least one byte; 0 for no padding. */
-    Algorithm(final int number, final String label, final int keyLength, final int paddedTo, final int tagLength)
+    /** @param paddingBlockLength block length in bytes to which the plaintext is padded, or 0 for no padding. */
+    Algorithm(
+        final int number, final String label, final int keyLength, final int paddingBlockLength, final int tagLength)
     {
         this.number = (byte)number;
         this.label = label;
         this.keyLength = keyLength;
-        this.paddedTo = paddedTo;
+        this.paddingBlockLength = paddingBlockLength;
         this.tagLength = tagLength;
     }
 
@@ -47,7 +50,9 @@ public enum Algorithm
         return label;
     }
 
-    /** Whether packets are encrypted and authenticated. Only {@link #NONE} does not. */
+    /**
+     * Returns true if packets are encrypted and authenticated, which applies to all algorithms except {@link #NONE}.
+     */
     public boolean isKeyed()
     {
         return keyLength > 0;
@@ -56,7 +61,7 @@ public enum Algorithm
     /**
      * Finds an algorithm by its {@link #label()}, ignoring case.
      *
-     * @throws IllegalArgumentException naming the available ones.
+     * @throws IllegalArgumentException if the label is unknown.
      */
     public static Algorithm named(final String label)
     {
@@ -70,7 +75,7 @@ public enum Algorithm
             known.append(known.isEmpty() ? "" : ", ").append(algorithm.label);
         }
 
-        throw new IllegalArgumentException("unknown algorithm " + label + ", choose one of " + known);
+        throw new IllegalArgumentException("Unknown algorithm " + label + ". Choose one of " + known + ".");
     }
 
     public int keyLength()
@@ -78,24 +83,23 @@ public enum Algorithm
         return keyLength;
     }
 
-    /** Most bytes by which a sealed body is longer than a clear one. */
+    /** Returns the maximum number of bytes that padding and the authentication tag add to a packet. */
     public int overheadLength()
     {
-        return paddedTo + tagLength;
+        return paddingBlockLength + tagLength;
     }
 
-    /** Length of a body after sealing, with padding and tag. */
+    /** Returns the length of a packet body after encryption, including padding and the authentication tag. */
     public int sealedLength(final int bodyLength)
     {
-        final int padding = paddedTo == 0 ? 0 : paddedTo - bodyLength % paddedTo;
+        final int padding = paddingBlockLength == 0 ? 0 : paddingBlockLength - bodyLength % paddingBlockLength;
         return bodyLength + padding + tagLength;
     }
 
-    /**
-     * Whether any clear body has this length after sealing. With padding, the shortest has one block of it and the tag.
-     */
+    /** Returns true if this algorithm can produce an encrypted body of the given length, including padding and tag. */
     public boolean isSealedLength(final int length)
     {
-        return length >= overheadLength() && (paddedTo == 0 || (length - tagLength) % paddedTo == 0);
+        return length >= overheadLength() &&
+            (paddingBlockLength == 0 || (length - tagLength) % paddingBlockLength == 0);
     }
 }

@@ -3,12 +3,11 @@ package io.hearsay.internal.crypto.cipher;
 import static io.hearsay.internal.crypto.cipher.AesBlocks.BLOCK_LENGTH;
 
 /**
- * AES-CBC (NIST SP 800-38A §6.2) over whole blocks, in one direction, with a new initialisation vector for each run.
+ * AES-CBC (NIST SP 800-38A §6.2) over whole blocks, with a new initialization vector (IV) for each call.
  * <p>
- * The JCE accepts a new vector only together with a new key schedule, and allocates for it. So its cipher is
- * initialised once per key and chains from run to run: it XORs the first block with the last ciphertext block of the
- * previous run (the <i>chain</i>) instead of the vector. An additional XOR of that block with {@code chain ^ vector},
- * before it is enciphered or after it is deciphered, replaces one by the other.
+ * Changing the IV of a JCE cipher requires reinitializing it, which allocates. The cipher is therefore initialized once
+ * per key, and implicitly uses the last ciphertext block of the previous call (the <i>chain</i>) as its IV. XORing the
+ * first plaintext block with {@code chain ^ IV} cancels the chain and applies the requested IV.
  */
 public final class CbcBlocks
 {
@@ -28,7 +27,7 @@ public final class CbcBlocks
         chainLow = 0;
     }
 
-    /** Enciphers at least one block from one array to another. Changes the first block of the source. */
+    /** Encrypts one or more blocks into another array. Modifies the first block of the source. */
     public void encipher(
         final long vectorHigh,
         final long vectorLow,
@@ -43,7 +42,7 @@ public final class CbcBlocks
         keepChain(target, targetOffset + length - BLOCK_LENGTH);
     }
 
-    /** Deciphers at least one block from one array to another. */
+    /** Decrypts one or more blocks into another array. */
     void decipher(
         final long vectorHigh,
         final long vectorLow,

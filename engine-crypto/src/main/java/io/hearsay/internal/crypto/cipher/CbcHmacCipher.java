@@ -7,20 +7,16 @@ import org.agrona.MutableDirectBuffer;
 import static io.hearsay.internal.crypto.cipher.AesBlocks.BLOCK_LENGTH;
 
 /**
- * AES-256-CBC with PKCS#7 padding (RFC 5652 §6.3), then HMAC-SHA-256 truncated to 128 bits over associated data and
- * ciphertext (encrypt-then-MAC). A key is {@code K_enc ‖ K_mac ‖ K_iv}. The initialisation vector is
- * {@code AES-ECB(K_iv, nonce ‖ 00000001)}, so it is unpredictable without the key, and is not sent. The tag covers it
- * as long as the associated data contains the nonce, as a header does with its packet number.
+ * AES-256-CBC with PKCS#7 padding (RFC 5652 §6.3), followed by HMAC-SHA-256 over the associated data and ciphertext,
+ * truncated to 128 bits (encrypt-then-MAC). The key is {@code K_enc ‖ K_mac ‖ K_iv}. The IV is {@code AES-ECB(K_iv,
+ * nonce ‖ 00000001)}, so it is unpredictable without the key and need not be sent. The tag covers the IV indirectly,
+ * because the nonce is the packet number in the authenticated header.
  * <p>
- * The tag is verified before anything is deciphered, so there is no padding oracle: only a holder of the key can
- * combine invalid padding with a valid tag.
+ * The tag is verified before decryption, so there is no padding oracle. Padding and tag add 17 to 32 bytes.
  * <p>
- * A sealed body consists of at least one block of padding and the tag: at least 32 bytes, and at most 32 more than the
- * clear body.
- * <p>
- * The JDK uses the processor's instructions; BouncyCastle in Java takes four times as long for 64 bytes and seven times
- * for 1 400. Nothing here allocates ({@link CbcBlocks}, {@link HmacSha256}). Sealing takes twice as long as opening,
- * since CBC cannot encipher blocks in parallel.
+ * This class does not allocate per packet. It uses the JDK's hardware intrinsics; BouncyCastle takes four times as long
+ * for 64 bytes and seven times as long for 1,400 bytes. Encryption takes twice as long as decryption, because CBC
+ * cannot encrypt blocks in parallel.
  */
 final class CbcHmacCipher implements PacketCipher
 {
@@ -41,7 +37,7 @@ final class CbcHmacCipher implements PacketCipher
     private long vectorHigh;
     private long vectorLow;
 
-    /** @param opens whether this cipher opens packets or seals them. It cannot do both. */
+    /** @param opens true to decrypt packets, false to encrypt them. An instance supports only one direction. */
     CbcHmacCipher(final PacketScratch scratch, final boolean opens)
     {
         this.source = scratch.source();
@@ -80,7 +76,7 @@ final class CbcHmacCipher implements PacketCipher
     {
         if (opens)
         {
-            throw new IllegalStateException("this cipher opens packets");
+            throw new IllegalStateException("Cannot encrypt with a cipher that was created for decryption.");
         }
 
         final int padding = BLOCK_LENGTH - bodyLength % BLOCK_LENGTH;
@@ -108,7 +104,7 @@ final class CbcHmacCipher implements PacketCipher
     {
         if (!opens)
         {
-            throw new IllegalStateException("this cipher seals packets");
+            throw new IllegalStateException("Cannot decrypt with a cipher that was created for encryption.");
         }
 
         final int paddedLength = sealedLength - TAG_LENGTH;
@@ -137,9 +133,9 @@ final class CbcHmacCipher implements PacketCipher
     }
 
     /**
-     * Computes the initialisation vector.
+     * Computes the IV from the nonce. Overwrites the first block of the target array.
      *
-     * @param free offset of a block in the source that may be overwritten, like the first one of the target.
+     * @param free offset of a block in the source array that may be overwritten.
      */
     private void initVector(final int nonceHigh, final long nonceLow, final int free)
     {
@@ -151,7 +147,7 @@ final class CbcHmacCipher implements PacketCipher
         vectorLow = Lanes.low(target, 0);
     }
 
-    /** Length of the body in the target without its padding, or {@link #NOT_AUTHENTIC} if that is invalid. */
+    /** Returns the plaintext length without padding, or {@link #NOT_AUTHENTIC} if the padding is invalid. */
     private int unpaddedLength(final int paddedLength)
     {
         final int padding = target[paddedLength - 1];
@@ -170,7 +166,7 @@ final class CbcHmacCipher implements PacketCipher
         return paddedLength - padding;
     }
 
-    /** Compares all bits of two tags, in constant time. */
+    /** Compares two authentication tags in constant time. */
     private static boolean differs(final byte[] computed, final byte[] received, final int at)
     {
         final long high = Lanes.high(computed, 0) ^ Lanes.high(received, at);

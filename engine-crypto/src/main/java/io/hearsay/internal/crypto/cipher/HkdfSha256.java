@@ -3,8 +3,7 @@ package io.hearsay.internal.crypto.cipher;
 import java.util.Arrays;
 
 /**
- * HKDF with SHA-256 (RFC 5869). The constructor extracts; each expansion derives a key for another purpose, and
- * allocates nothing.
+ * HKDF with SHA-256 (RFC 5869). The constructor performs the extract step. The expand step does not allocate.
  */
 public final class HkdfSha256 implements AutoCloseable
 {
@@ -13,8 +12,10 @@ public final class HkdfSha256 implements AutoCloseable
     private final HmacSha256 mac = new HmacSha256();
 
     /**
-     * @param keyMaterial the caller's to wipe.
-     * @param salt        may be empty, which is the same as 32 zeros.
+     * Extracts the pseudorandom key.
+     *
+     * @param keyMaterial the input key material, which the caller must zero.
+     * @param salt the salt; an empty array is equivalent to 32 zero bytes.
      */
     public HkdfSha256(final byte[] keyMaterial, final byte[] salt)
     {
@@ -24,12 +25,13 @@ public final class HkdfSha256 implements AutoCloseable
         Arrays.fill(pseudoRandomKey, (byte)0);
     }
 
-    /** Writes a derived key to the target. */
+    /** Derives a key of {@code length} bytes for the context {@code info} and writes it to {@code target}. */
     public void expand(final byte[] info, final byte[] target, final int length)
     {
         if (length > MAX_LENGTH)
         {
-            throw new IllegalArgumentException("HKDF-SHA-256 gives at most " + MAX_LENGTH + " bytes, not " + length);
+            throw new IllegalArgumentException(
+                "Cannot derive " + length + " bytes: the limit of HKDF-SHA-256 is " + MAX_LENGTH + ".");
         }
 
         int done = 0;

@@ -39,7 +39,7 @@ final class HmacSha256
         }
     }
 
-    /** Authenticates bytes. The result is valid until the next call. */
+    /** Computes the MAC of the given bytes. The returned array is overwritten by the next call. */
     byte[] compute(final byte[] bytes, final int offset, final int length)
     {
         begin();
@@ -47,7 +47,7 @@ final class HmacSha256
         return end();
     }
 
-    /** Starts to authenticate bytes that come in parts. */
+    /** Starts an incremental MAC computation. */
     void begin()
     {
         digest.update(innerKey);
@@ -63,7 +63,7 @@ final class HmacSha256
         digest.update(next);
     }
 
-    /** Returns the result, which is valid until the next call. */
+    /** Finishes the computation and returns the MAC. The returned array is overwritten by the next call. */
     byte[] end()
     {
         finish(result);
@@ -73,13 +73,13 @@ final class HmacSha256
         return result;
     }
 
-    /** Overwrites the last result. */
+    /** Zeroes the most recent MAC. */
     void forgetResult()
     {
         Arrays.fill(result, (byte)0);
     }
 
-    /** Overwrites the key and the last result. Idempotent. */
+    /** Zeroes the key and the most recent MAC. Idempotent. */
     void wipe()
     {
         Arrays.fill(innerKey, (byte)0);
@@ -96,7 +96,7 @@ final class HmacSha256
         }
         catch (final DigestException ex)
         {
-            throw new IllegalStateException("SHA-256 failed", ex);
+            throw new IllegalStateException("Failed to compute a SHA-256 digest.", ex);
         }
     }
 }

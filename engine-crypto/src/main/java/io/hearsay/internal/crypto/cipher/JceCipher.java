@@ -10,12 +10,12 @@ import javax.crypto.spec.IvParameterSpec;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * AES-256-GCM (NIST SP 800-38D) and ChaCha20-Poly1305 (RFC 8439) of the JDK, with tags of 128 bits. The JDK uses the
- * processor's instructions, so it is faster than BouncyCastle in Java: 5 to 20 times for GCM, 1.5 to 3 times for
- * ChaCha20. It compares tags in constant time, and returns no plaintext before it is verified.
+ * Adapts the JDK's AES-256-GCM (NIST SP 800-38D) and ChaCha20-Poly1305 (RFC 8439) ciphers, with 128-bit tags. The JDK
+ * uses hardware intrinsics and is 5 to 20 times faster than BouncyCastle for GCM, and 1.5 to 3 times for ChaCha20. It
+ * compares tags in constant time and never releases unverified plaintext.
  * <p>
- * It allocates for each packet, whatever its length: 0.9 to 1.8 KB for GCM, 1.3 to 3.1 KB for ChaCha20 (JDK 17 and 25).
- * With direct buffers instead of arrays it would be up to three times as much.
+ * The JDK allocates per packet, regardless of length: 0.9 to 1.8 KB for GCM and 1.3 to 3.1 KB for ChaCha20 (JDK 17 and
+ * 25). Passing direct buffers instead of arrays would allocate up to three times as much.
  */
 final class JceCipher implements PacketCipher
 {
@@ -51,7 +51,8 @@ final class JceCipher implements PacketCipher
     public void wipe()
     {
         key.wipe();
-        replaceState(Cipher.ENCRYPT_MODE, 0, 0); // GCM keeps the key of its last encryption separately
+        // The JDK's GCM cipher retains a copy of the last encryption key, which must be overwritten too.
+        replaceState(Cipher.ENCRYPT_MODE, 0, 0);
     }
 
     /**
@@ -78,7 +79,8 @@ final class JceCipher implements PacketCipher
         }
         catch (final GeneralSecurityException ex)
         {
-            throw new IllegalStateException("cannot seal: the nonce was used before, or the JCE is broken", ex);
+            throw new IllegalStateException(
+                "Cannot encrypt the packet: the nonce was reused or the JCE provider failed.", ex);
         }
 
         packet.putBytes(offset + aadLength, target, 0, sealedLength);
@@ -100,8 +102,8 @@ final class JceCipher implements PacketCipher
         }
         if (!isGcm && nonceHigh == lastNonceHigh && nonceLow == lastNonceLow)
         {
-            // JDK 17 refuses the last key and nonce of ChaCha20 even when it decrypts, so a forged packet would keep
-            // out the genuine one with the same number. It accepts them after another nonce.
+            // JDK 17's ChaCha20 rejects a repeated key and nonce even for decryption, so a forged packet could block
+            // the genuine packet with the same number. Initializing with a different nonce resets that check.
             replaceState(Cipher.DECRYPT_MODE, ~nonceHigh, nonceLow);
         }
 
@@ -115,8 +117,8 @@ final class JceCipher implements PacketCipher
         }
         catch (final GeneralSecurityException | RuntimeException ex)
         {
-            // Most likely the tag does not verify. But whatever the JCE throws, these bytes came from the network, and
-            // the next init starts afresh.
+            // The usual cause is a tag mismatch. The input is untrusted, so any exception just rejects the packet. The
+            // next call reinitializes the cipher.
             return NOT_AUTHENTIC;
         }
 
@@ -124,7 +126,10 @@ final class JceCipher implements PacketCipher
         return bodyLength;
     }
 
-    /** Body first: JDK 17's ChaCha20-Poly1305 copies input that does not start at the beginning of its array, twice. */
+    /**
+     * Copies the packet to the source array with the body first, because JDK 17's ChaCha20-Poly1305 makes two extra
+     * copies of input that does not start at offset 0.
+     */
     private void copyToSource(final MutableDirectBuffer packet, final int offset, final int aadLength, final int length)
     {
         packet.getBytes(offset + aadLength, source, 0, length);
@@ -139,7 +144,7 @@ final class JceCipher implements PacketCipher
         }
         catch (final GeneralSecurityException ignore)
         {
-            // the JDK has this key and nonce already
+            // The JDK cipher is already initialized with this key and nonce.
         }
     }
 

@@ -9,8 +9,8 @@ import java.security.spec.AlgorithmParameterSpec;
 import javax.crypto.Cipher;
 
 /**
- * Ciphers and digests of the JDK's own providers, if present, whatever else is installed in front of them: other
- * providers may ignore the processor's instructions, allocate more, or return plaintext before its tag is verified.
+ * Creates ciphers and digests from the JDK's built-in providers when available, even if other providers have a higher
+ * priority. Other providers may not use hardware intrinsics, may allocate more, or may release unverified plaintext.
  */
 public final class JdkCrypto
 {
@@ -29,11 +29,11 @@ public final class JdkCrypto
         }
         catch (final GeneralSecurityException ex)
         {
-            throw new IllegalStateException("this JVM has no " + transformation, ex);
+            throw new IllegalStateException("This JVM does not provide the cipher " + transformation + ".", ex);
         }
     }
 
-    /** Initialises a cipher with an AES key, and leaves no other copy of the key. */
+    /** Initializes a cipher with an AES key and zeroes the temporary copy of the key. */
     static void initAes(
         final Cipher cipher,
         final int mode,
@@ -49,7 +49,7 @@ public final class JdkCrypto
         }
         catch (final GeneralSecurityException ex)
         {
-            throw new IllegalStateException("this JVM refuses AES keys of " + length + " bytes", ex);
+            throw new IllegalStateException("This JVM does not support AES keys of " + length + " bytes.", ex);
         }
         finally
         {
@@ -66,7 +66,7 @@ public final class JdkCrypto
         }
         catch (final GeneralSecurityException ex)
         {
-            throw new IllegalStateException("this JVM has no " + algorithm, ex);
+            throw new IllegalStateException("This JVM does not provide the digest " + algorithm + ".", ex);
         }
     }
 }

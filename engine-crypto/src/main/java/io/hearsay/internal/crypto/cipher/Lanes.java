@@ -6,8 +6,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * Blocks of 16 bytes as two lanes of 64 bits, the first eight bytes and the last eight. Each lane is little-endian:
- * that saves swaps on common processors, and makes no difference to XOR.
+ * Accesses a 16-byte block as two 64-bit lanes: "high" is the first eight bytes and "low" is the last eight. Lanes are
+ * little-endian, which avoids byte swaps on common processors and does not affect XOR.
  */
 final class Lanes
 {
@@ -33,7 +33,7 @@ final class Lanes
         LANE.set(bytes, at + Long.BYTES, low);
     }
 
-    /** Writes {@code a ^ b}, with {@code a} starting at an offset. The JIT vectorizes this loop and the two below. */
+    /** Computes {@code target = a ^ b}, reading {@code a} from the given offset. The JIT vectorizes this loop. */
     static void put(final byte[] target, final byte[] a, final int from, final byte[] b, final int length)
     {
         for (int at = 0; at < length; at += Long.BYTES)
@@ -42,7 +42,7 @@ final class Lanes
         }
     }
 
-    /** {@code target ^= a}. */
+    /** Computes {@code target ^= a} in a loop that the JIT vectorizes. */
     static void xor(final byte[] target, final byte[] a, final int length)
     {
         for (int at = 0; at < length; at += Long.BYTES)
@@ -51,7 +51,7 @@ final class Lanes
         }
     }
 
-    /** {@code target ^= a ^ b}, with {@code b} starting at 0 instead of {@code from}. */
+    /** Computes {@code target[i] ^= a[i] ^ b[i - from]} in a loop that the JIT vectorizes. */
     static void xor(final byte[] target, final byte[] a, final byte[] b, final int from, final int to)
     {
         for (int at = from; at < to; at += Long.BYTES)
@@ -60,25 +60,25 @@ final class Lanes
         }
     }
 
-    /** The bits of the first lane that the first 1 … 15 bytes of a block cover. */
+    /** Returns the first 64 bits of the mask that selects the first {@code length} bytes (1 to 15) of a block. */
     static long maskHigh(final int length)
     {
         return length >= Long.BYTES ? -1L : (1L << 8 * length) - 1;
     }
 
-    /** The bits of the second lane that the first 1 … 15 bytes of a block cover. */
+    /** Returns the last 64 bits of the mask that selects the first {@code length} bytes (1 to 15) of a block. */
     static long maskLow(final int length)
     {
         return length <= Long.BYTES ? 0 : (1L << 8 * length - 64) - 1;
     }
 
-    /** The first lane of {@code 0 … 0 1 0 … 0}, where the 1 is the first bit behind the first 1 … 15 bytes. */
+    /** Returns the first 64 bits of OCB's padding block, which has a single 1 bit after {@code length} bytes. */
     static long endHigh(final int length)
     {
         return length < Long.BYTES ? 0x80L << 8 * length : 0;
     }
 
-    /** The second lane of the same. */
+    /** Returns the last 64 bits of OCB's padding block, which has a single 1 bit after {@code length} bytes. */
     static long endLow(final int length)
     {
         return length < Long.BYTES ? 0 : 0x80L << 8 * length - 64;

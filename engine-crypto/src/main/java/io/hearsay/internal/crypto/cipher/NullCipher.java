@@ -2,7 +2,9 @@ package io.hearsay.internal.crypto.cipher;
 
 import org.agrona.MutableDirectBuffer;
 
-/** Algorithm NONE: bodies stay unchanged, and every packet is accepted. */
+/**
+ * Implements {@link Algorithm#NONE}: leaves packets unchanged and accepts all of them.
+ */
 final class NullCipher implements PacketCipher
 {
     @Override

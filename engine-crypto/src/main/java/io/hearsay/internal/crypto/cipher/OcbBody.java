@@ -3,23 +3,23 @@ package io.hearsay.internal.crypto.cipher;
 import static io.hearsay.internal.crypto.cipher.AesBlocks.BLOCK_LENGTH;
 
 /**
- * The steps of OCB beside AES for the whole blocks of a body (RFC 7253 §4.2, §4.3): offsets, XOR and checksum.
+ * Computes OCB's offsets, XOR masks and checksum for the full blocks of a packet body (RFC 7253 §4.2, §4.3).
  * <p>
- * A long body takes one pass over whole arrays for each step, in loops so simple that the JIT vectorizes them. That has
- * a fixed cost, so a short body is processed lane by lane, in as few passes as possible.
+ * For a long body, each step is a separate loop that the JIT can vectorize. Vectorized loops have a fixed setup cost,
+ * so a short body is processed 64 bits at a time in as few passes as possible.
  */
 final class OcbBody
 {
-    /** A body of up to this length is short. Beyond, whole arrays are faster (measured on JDK 17 and 25). */
+    /** Body length above which the vectorized loops are faster (measured on JDK 17 and 25). */
     private static final int SHORT_LENGTH = 16 * BLOCK_LENGTH;
 
     private static final int GROUP_LENGTH = 4 * BLOCK_LENGTH;
 
-    /** Offset of the last masked block. */
+    /** The OCB offset of the most recently masked block. */
     long offsetHigh;
     long offsetLow;
 
-    /** Last sum. */
+    /** The most recently computed XOR checksum. */
     long sumHigh;
     long sumLow;
 
@@ -37,8 +37,8 @@ final class OcbBody
     }
 
     /**
-     * Writes X_i, the XOR of each whole block with its offset, to the input of AES. {@code from} is the start of the
-     * body in the packet.
+     * XORs each full block with its OCB offset and writes the result to the AES input array. The body starts at index
+     * {@code from} of the packet.
      */
     void mask(final OcbKey key, final OcbNonce nonce, final int from, final int length)
     {
@@ -53,7 +53,7 @@ final class OcbBody
         }
     }
 
-    /** XORs the results of ENCIPHER(X_i) with the offsets. */
+    /** XORs each encrypted block with its OCB offset to produce the ciphertext. */
     void unmaskEnciphered(final int length)
     {
         if (length <= SHORT_LENGTH)
@@ -74,8 +74,8 @@ final class OcbBody
     }
 
     /**
-     * XORs the results of DECIPHER(X_i) with the offsets and with the blocks chained into them, and sums up the
-     * outcome. {@code chained} is the block chained into the first one.
+     * Recovers the plaintext and computes its checksum. AES decrypts in CBC mode for speed, so each block is XORed with
+     * the preceding input block as well as its OCB offset. The arguments supply the block that precedes the first.
      */
     void unmaskDeciphered(final long chainedHigh, final long chainedLow, final int length)
     {
@@ -95,7 +95,7 @@ final class OcbBody
         }
     }
 
-    /** Sums up blocks, four at a time. */
+    /** Computes the XOR checksum of a range of blocks, four blocks per iteration. */
     void sum(final byte[] blocks, final int from, final int to)
     {
         long high = 0;
@@ -161,7 +161,10 @@ final class OcbBody
         sumLow = checksumLow;
     }
 
-    /** Offset_1 … Offset_m. Of four blocks, three use L_0, L_1, L_0. */
+    /**
+     * Computes Offset_1 to Offset_m of RFC 7253. The loop is unrolled, because the first three of every four blocks
+     * always use L_0, L_1 and L_0.
+     */
     private void putOffsets(final long[] l, final OcbNonce nonce, final int length)
     {
         final long l0High = l[0];

@@ -5,11 +5,10 @@ import org.agrona.MutableDirectBuffer;
 import static io.hearsay.internal.crypto.cipher.AesBlocks.BLOCK_LENGTH;
 
 /**
- * AES-OCB with a tag of 128 bits and a nonce of 96 bits (RFC 7253). Names of variables follow the RFC, whose blocks are
- * two {@link Lanes lanes} each.
+ * AES-OCB with a 128-bit tag and a 96-bit nonce (RFC 7253). Variable names follow the RFC, and each block is stored as
+ * two 64-bit {@link Lanes lanes}.
  * <p>
- * It is fast because all blocks of a packet that go through AES in one direction go in one call (one to seal, one each
- * way to open), from one array to another:
+ * For speed, all blocks of a packet are passed to AES in one call per direction:
  * <pre>
  *   seal:  P_1 … P_m  [Pad]  A_1 … A_n  Tag
  *          ◄────────── encipher ──────────►
@@ -17,13 +16,13 @@ import static io.hearsay.internal.crypto.cipher.AesBlocks.BLOCK_LENGTH;
  *   open:  C_1 … C_m  Tag  [Pad]  A_1 … A_n
  *          ◄─ decipher ─►  ◄── encipher ──►
  * </pre>
- * Each block is masked with its offset. Pad makes a partial block, A_i are the associated data; {@link OcbBody} handles
- * P_i and C_i. The tag is verified in reverse: AES is a permutation, so Tag is ENCIPHER(x) ^ HASH(A) for x = Checksum ^
- * Offset ^ L_$ if and only if DECIPHER(Tag ^ HASH(A)) is x, and that block goes with those of the body. Deciphering is
- * by far the faster direction ({@link AesBlocks#decipherChained}).
+ * Each block is masked with its offset. Pad encrypts a final partial block, A_i is the associated data, and
+ * {@link OcbBody} handles the plaintext P_i and ciphertext C_i.
  * <p>
- * Nothing here allocates. A key that only seals has one JCE cipher, one that opens has two; {@code SenderTable} has the
- * memory that they take.
+ * The tag is verified by decrypting it together with the body, which saves an AES call. With x = Checksum ^ Offset ^
+ * L_$, Tag equals ENCIPHER(x) ^ HASH(A) if and only if DECIPHER(Tag ^ HASH(A)) equals x, because AES is a permutation.
+ * <p>
+ * This class does not allocate per packet. An instance needs one JCE cipher to encrypt and two to decrypt.
  */
 final class OcbCipher implements PacketCipher
 {
@@ -39,11 +38,11 @@ final class OcbCipher implements PacketCipher
     private final OcbKey key = new OcbKey();
     private final OcbNonce nonce = new OcbNonce();
 
-    /** The last block passed to {@link #decipher}, which XORs it into the next result. */
+    /** The last block passed to {@link #decipher}. CBC mode XORs this block into the next decrypted block. */
     private long chainHigh;
     private long chainLow;
 
-    /** @param opens whether this cipher opens packets, too, instead of only sealing them. */
+    /** @param opens true if the cipher must support decryption as well as encryption. */
     OcbCipher(final PacketScratch scratch, final int keyLength, final boolean opens)
     {
         this.source = scratch.source();
@@ -79,7 +78,7 @@ final class OcbCipher implements PacketCipher
         body.wipe();
     }
 
-    /** OCB-ENCRYPT (RFC 7253 §4.2). */
+    /** Implements OCB-ENCRYPT (RFC 7253 §4.2). */
     @Override
     public int seal(
         final int nonceHigh,
@@ -127,7 +126,7 @@ final class OcbCipher implements PacketCipher
         return bodyLength + TAG_LENGTH;
     }
 
-    /** OCB-DECRYPT (RFC 7253 §4.3). */
+    /** Implements OCB-DECRYPT (RFC 7253 §4.3). */
     @Override
     public int open(
         final int nonceHigh,
@@ -163,7 +162,8 @@ final class OcbCipher implements PacketCipher
         Lanes.put(source, tagAt, tagHigh, tagLow);
         decipher.transform(source, 0, tagAt + BLOCK_LENGTH, target, 0);
 
-        // the last block of the body is chained into that of the tag, or the last one of the previous call
+        // CBC mode XORed the preceding input block into the decrypted tag. If the body has no full block, the preceding
+        // block belongs to the previous call.
         final long lastHigh = whole == 0 ? chainHigh : Lanes.high(source, whole - BLOCK_LENGTH);
         final long lastLow = whole == 0 ? chainLow : Lanes.low(source, whole - BLOCK_LENGTH);
         body.unmaskDeciphered(chainHigh, chainLow, whole);
@@ -187,7 +187,7 @@ final class OcbCipher implements PacketCipher
         return bodyLength;
     }
 
-    /** Writes Offset_*, which ENCIPHER turns into the pad of a partial block. */
+    /** Writes Offset_* of RFC 7253, which is encrypted to produce the pad for a final partial block. */
     private void putPad(final int at)
     {
         body.offsetHigh ^= key.starHigh;
@@ -195,7 +195,7 @@ final class OcbCipher implements PacketCipher
         Lanes.put(source, at, body.offsetHigh, body.offsetLow);
     }
 
-    /** XORs the partial block with its pad. The bytes behind it are meaningless. */
+    /** XORs the final partial block with its pad. Output bytes beyond the partial block are undefined. */
     private void xorRest(final int textAt, final int padAt, final int targetAt)
     {
         Lanes.put(
@@ -205,7 +205,7 @@ final class OcbCipher implements PacketCipher
             Lanes.low(text, textAt) ^ Lanes.low(target, padAt));
     }
 
-    /** Writes the blocks that HASH (§4.1) enciphers, and returns their end. */
+    /** Writes the masked blocks of the associated data for HASH (RFC 7253 §4.1) and returns their end offset. */
     private int putAad(final int length, final int firstAt)
     {
         final long[] l = key.table;

@@ -5,7 +5,7 @@ import java.util.Arrays;
 /** Values that OCB precomputes for a key (RFC 7253 §4.1): L_*, L_$ and L_0 … L_11, each as two {@link Lanes lanes}. */
 final class OcbKey
 {
-    /** L_0 … L_11 cover 4 095 blocks (64 KiB), more than any datagram has. */
+    /** L_0 to L_11 are sufficient for 4,095 blocks (64 KiB), which exceeds the maximum datagram length. */
     private static final int COUNT = 12;
 
     private static final int REDUCTION = 0x87;
@@ -15,15 +15,15 @@ final class OcbKey
     long dollarHigh;
     long dollarLow;
 
-    /** L_i: first lane at 2 i, second lane at 2 i + 1. */
+    /** The values L_i of RFC 7253, each stored as two longs at indexes 2i and 2i + 1. */
     final long[] table = new long[2 * COUNT];
 
-    /** Computes all values from the lanes of L_* = ENCIPHER(K, zeros). */
+    /** Precomputes the key-dependent values from L_*, the encryption of the zero block. */
     void init(final long high, final long low)
     {
         starHigh = high;
         starLow = low;
-        // doubling is defined for big-endian numbers
+        // Doubling in GF(2^128) is defined on big-endian values.
         long lastHigh = Long.reverseBytes(high);
         long lastLow = Long.reverseBytes(low);
         for (int i = -2; i < table.length; i += 2)
@@ -53,7 +53,7 @@ final class OcbKey
         Arrays.fill(table, 0);
     }
 
-    /** Index in {@link #table} of L_ntz(i) for the i-th block, counted from 1. */
+    /** Returns the index in {@link #table} of L_ntz(i) for block number i, starting at 1. */
     static int index(final int block)
     {
         return Integer.numberOfTrailingZeros(block) << 1;

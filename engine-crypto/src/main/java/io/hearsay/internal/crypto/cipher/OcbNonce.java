@@ -3,8 +3,8 @@ package io.hearsay.internal.crypto.cipher;
 import static io.hearsay.internal.crypto.cipher.AesBlocks.BLOCK_LENGTH;
 
 /**
- * Computes Offset_0 from a nonce of 96 bits (RFC 7253 §4.2). 64 consecutive nonces share Ktop, which is kept, so only
- * one of them needs AES.
+ * Computes OCB's initial offset from a 96-bit nonce (RFC 7253 §4.2). The intermediate value Ktop is cached, so only one
+ * in 64 consecutive nonces needs an AES call.
  */
 final class OcbNonce
 {
@@ -19,7 +19,7 @@ final class OcbNonce
     private long ktopHigh;
     private long ktopLow;
 
-    /** Computes Offset_0. May overwrite the first block of source and target. */
+    /** Computes the initial offset for a nonce. May overwrite the first block of the source and target arrays. */
     void init(
         final int nonceHigh,
         final long nonceLow,
@@ -31,7 +31,7 @@ final class OcbNonce
         final long topLow = nonceLow - bottom;
         if (!hasKtop || ktopNonceLow != topLow || ktopNonceHigh != nonceHigh)
         {
-            // the nonce block is 0 … 0 1 ‖ nonce; its last six bits are the distance by which Ktop is shifted
+            // Ktop is the encryption of the block 0…01 ‖ nonce with its last six bits cleared.
             final long blockHigh = 1L << 32 | Integer.toUnsignedLong(nonceHigh);
             Lanes.put(source, 0, Long.reverseBytes(blockHigh), Long.reverseBytes(topLow));
             encipher.transform(source, 0, BLOCK_LENGTH, target, 0);
@@ -47,7 +47,7 @@ final class OcbNonce
         offset0Low = Long.reverseBytes(shifted(ktopLow, stretch, bottom));
     }
 
-    /** Forgets Ktop, because the key changed. */
+    /** Zeroes the cached values. Must be called when the key changes. */
     void wipe()
     {
         hasKtop = false;
@@ -59,7 +59,10 @@ final class OcbNonce
         offset0Low = 0;
     }
 
-    /** The first 64 bits of two lanes shifted left by 0 … 63 bits. In two steps, since a shift by 64 has no effect. */
+    /**
+     * Returns the upper 64 bits of a 128-bit value shifted left by 0 to 63 bits. The right shift takes two steps,
+     * because Java treats a shift by 64 as a shift by 0.
+     */
     private static long shifted(final long lane, final long next, final int bits)
     {
         return lane << bits | next >>> 1 >>> 63 - bits;

@@ -3,30 +3,33 @@ package io.hearsay.internal.crypto.cipher;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * One algorithm with one packet key. Seals and opens bodies in place, and knows nothing of senders, time or replays.
- * The associated data (label and header) precede the body. A nonce is {@code nonceHigh (4) ‖ nonceLow (8)}: 0 and the
- * packet number.
+ * Authenticated encryption with one key. Seals (encrypts) and opens (verifies and decrypts) packet bodies in place;
+ * replay protection is the caller's responsibility. The associated data precedes the body. The 12-byte nonce is
+ * {@code nonceHigh ‖ nonceLow}, which the protocol sets to zero and the packet number.
  */
 public interface PacketCipher
 {
-    /** Result of {@link #open}: the tag does not verify. */
+    /** Returned by {@link #open} if authentication fails. */
     int NOT_AUTHENTIC = -1;
 
-    /** Sets the key: the first bytes of the array, which the caller wipes. May be called again with another one. */
+    /** Sets or replaces the key, which is read from the start of the array. The caller must zero the array. */
     void init(byte[] key);
 
     /**
-     * Encrypts a body in place and appends its tag; there is room for padding and tag. Returns the length of both. A
-     * nonce must never be used twice with the same key.
+     * Encrypts a body in place and appends the tag. The buffer must have space for padding and tag, and a nonce must
+     * never be reused with the same key.
+     *
+     * @return the length of the encrypted body in bytes, including padding and tag.
      */
     int seal(int nonceHigh, long nonceLow, MutableDirectBuffer packet, int offset, int aadLength, int bodyLength);
 
     /**
-     * Verifies and decrypts a sealed body in place. {@link Algorithm#isSealedLength} is true for its length. Returns
-     * the length of the clear body, or {@link #NOT_AUTHENTIC} and leaves the packet unchanged.
+     * Verifies and decrypts a body in place. Its length must satisfy {@link Algorithm#isSealedLength}.
+     *
+     * @return the plaintext length in bytes, or {@link #NOT_AUTHENTIC}, in which case the packet is unchanged.
      */
     int open(int nonceHigh, long nonceLow, MutableDirectBuffer packet, int offset, int aadLength, int sealedLength);
 
-    /** Overwrites the key. {@link #init} sets another one. Idempotent. */
+    /** Zeroes the key. The cipher can be reused after another call to {@link #init}. Idempotent. */
     void wipe();
 }

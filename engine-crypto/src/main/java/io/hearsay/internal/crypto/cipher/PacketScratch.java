@@ -5,27 +5,27 @@ import java.util.Arrays;
 import static io.hearsay.internal.crypto.cipher.AesBlocks.BLOCK_LENGTH;
 
 /**
- * Arrays for one packet before and after its cipher, shared by all keys of a protection. They are separate because AES
- * needs different ones for input and output, the JIT vectorizes loops over whole arrays, and a body that does not
- * verify must not leave them.
+ * Scratch arrays for one packet, shared by the ciphers of one {@link CipherFactory}. Ciphers work on a copy because AES
+ * needs separate input and output arrays, the JIT vectorizes array loops, and unverified plaintext must not reach the
+ * packet buffer.
  *
- * @param source  input of the cipher.
- * @param target  output of the cipher.
- * @param packet  the original packet.
- * @param offsets of the blocks, for OCB.
+ * @param source the cipher input.
+ * @param target the cipher output.
+ * @param packet a copy of the original packet.
+ * @param offsets the OCB offset of each block.
  */
 record PacketScratch(byte[] source, byte[] target, byte[] packet, byte[] offsets)
 {
-    /** Additional blocks: OCB's partial ones of body and associated data, its tag, and the tag of a sealed packet. */
+    /** Extra blocks for OCB: the partial blocks of the body and associated data, and the computed and received tags. */
     private static final int SPARE_BLOCKS = 4;
 
-    /** @param length of the longest associated data and sealed body together. */
+    /** @param length maximum combined length of the associated data and the encrypted body, in bytes. */
     PacketScratch(final int length)
     {
         this(newArray(length), newArray(length), newArray(length), newArray(length));
     }
 
-    /** Overwrites the last packet. */
+    /** Zeroes all scratch arrays. */
     void wipe()
     {
         Arrays.fill(source, (byte)0);

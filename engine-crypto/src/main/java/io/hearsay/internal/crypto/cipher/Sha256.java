@@ -6,8 +6,7 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 
 /**
- * SHA-256 over a purpose and a value, so that a digest for one purpose is never accepted for another. Not for the hot
- * path.
+ * SHA-256 with a purpose prefix for domain separation. Allocates, so it must not be used on the hot path.
  */
 public final class Sha256
 {
@@ -15,17 +14,17 @@ public final class Sha256
     {
     }
 
-    /** Digests {@code purpose ‖ value}. */
+    /** Returns the SHA-256 digest of {@code purpose ‖ value}. */
     public static byte[] digest(final String purpose, final byte[] value)
     {
         final MessageDigest digest = JdkCrypto.newDigest("SHA-256");
         digest.update(purpose.getBytes(US_ASCII));
         final byte[] result = digest.digest(value);
-        digest.reset(); // otherwise it keeps its last input
+        digest.reset(); // Without a reset, the digest would retain its secret input.
         return result;
     }
 
-    /** The first four bytes of a digest as a big-endian number: the form of a key id. */
+    /** Returns the first four bytes of the digest as a big-endian integer, for use as a key ID. */
     public static int prefix(final String purpose, final byte[] value)
     {
         return ByteBuffer.wrap(digest(purpose, value)).getInt();

@@ -4,7 +4,9 @@ import java.util.Arrays;
 
 import javax.crypto.SecretKey;
 
-/** A key for the JCE that can be overwritten, unlike the JDK's {@code SecretKeySpec}. */
+/**
+ * A JCE key that can be zeroed, unlike the JDK's {@code SecretKeySpec}.
+ */
 final class WipeableKey implements SecretKey
 {
     private static final long serialVersionUID = 1;
@@ -40,7 +42,7 @@ final class WipeableKey implements SecretKey
         return "RAW";
     }
 
-    /** Returns a copy, since the JDK's ciphers overwrite it. */
+    /** Returns a copy of the key, because the JDK's ciphers zero the returned array. */
     @Override
     public byte[] getEncoded()
     {

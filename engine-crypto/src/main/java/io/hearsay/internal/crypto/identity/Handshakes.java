@@ -21,23 +21,23 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Exchanges this node's keys for those of other members of the trust list, by an {@link IkHandshake} with each. Both
- * node ids are part of it, so nobody can claim the id of another member. The same question always gets the same answer,
- * so a node that misses an answer asks again. Each step is computed by a worker.
+ * Exchanges sender keys with the members of the trust list, using one {@link IkHandshake} per peer. Both node IDs are
+ * bound into the handshake, so a member cannot use another member's ID. A duplicate request receives the cached
+ * response, so the initiator can retransmit after a loss. A {@link Worker} performs the cryptographic steps.
  */
 public final class Handshakes implements SenderKeys
 {
-    /** Computes steps of handshakes, and keeps the list. Closed with the protection. */
+    /** Runs handshake computations off the agent thread and persists the trust list. Closed with the keyring. */
     public interface Worker extends Executor, AutoCloseable
     {
-        /** A newer list replaces the one before. Called by the agent's thread. */
+        /** Handles the adoption of a newer trust list. Called on the agent thread. */
         void onAdopted(TrustList list);
 
         @Override
         void close();
     }
 
-    /** More are forgotten, and begin anew. */
+    /** Maximum number of handshake sessions. At this limit, all sessions are discarded and must restart. */
     private static final int MAX_DIALOGS = 1_024;
 
     private static final int RETURN_LENGTH = NodeKeys.LENGTH + SymmetricState.TAG_LENGTH;
@@ -52,17 +52,22 @@ public final class Handshakes implements SenderKeys
     private final Long2ObjectHashMap<Dialog> dialogs = new Long2ObjectHashMap<>();
     private final Queue<Step> finished = new ConcurrentLinkedQueue<>();
     private long ownId;
-    /** With a clone. Lasts as long as this id, so that this node always knows its only question to itself. */
+    /**
+     * The handshake session with any clone that uses this node's ID. It is kept until the ID changes, so that a
+     * reflected copy of this node's request is never mistaken for a clone's request.
+     */
     private Dialog self = new Dialog(new Side(), new Side());
 
     private volatile TrustList list;
-    /** Text of a list that the worker reads next, or null. */
+    /** A received trust list that the worker has yet to parse, or null. */
     private final AtomicReference<byte[]> unread = new AtomicReference<>();
     private final Queue<Optional<TrustList>> lists = new ConcurrentLinkedQueue<>();
 
     /**
-     * @param random used by the worker, too.
-     * @throws IllegalArgumentException if the list does not admit this identity.
+     * Creates the handshake state of one node.
+     *
+     * @param random a source of key material, which the worker thread also uses.
+     * @throws IllegalArgumentException if the identity is not an active member of the trust list.
      */
     public Handshakes(
         final NodeKeys nodeKeys,
@@ -80,8 +85,9 @@ public final class Handshakes implements SenderKeys
         number = list.numberOf(publicKey);
         if (number < 0)
         {
-            throw new IllegalArgumentException("the trust list does not admit this node: run 'hearsay trust add NAME " +
-                TrustList.format(publicKey) + "' where the operator's key is, and copy the list here");
+            throw new IllegalArgumentException(
+                "The trust list does not admit this node. Run 'hearsay trust add NAME " + TrustList.format(publicKey) +
+                "' on the host that has the operator key, and copy the updated list to this node.");
         }
     }
 
@@ -96,7 +102,8 @@ public final class Handshakes implements SenderKeys
     {
         if (id != ownId)
         {
-            dialogs.put(ownId, self); // ends with the others
+            // Add the old ID's session to the map, so that it is wiped together with the other sessions.
+            dialogs.put(ownId, self);
             ownId = id;
             self = new Dialog(new Side(), new Side());
         }
@@ -125,7 +132,7 @@ public final class Handshakes implements SenderKeys
     public void generateKey(final long nodeId)
     {
         onId(nodeId);
-        endDialogs(); // what is left of them could open keys that are older than this
+        endDialogs(); // Leftover handshake state could be used to decrypt earlier sender keys.
         nodeKeys.draw();
     }
 
@@ -140,7 +147,8 @@ public final class Handshakes implements SenderKeys
     {
         final Dialog dialog = dialog(peerId, address, true);
         final Side side = dialog.asking;
-        if (side.isBusy || dialog.answering.isBusy) // whose last message brings the keys, too
+        // A handshake started by the peer also delivers its keys, so a second handshake is unnecessary.
+        if (side.isBusy || dialog.answering.isBusy)
         {
             return false;
         }
@@ -194,13 +202,14 @@ public final class Handshakes implements SenderKeys
         final Dialog dialog, final long peerId, final int address, final byte[] question, final int clusterKeyId)
     {
         final Side side = dialog.answering;
-        if (Arrays.equals(question, side.heard)) // also after the end, so that a replay makes no work
+        // Resend the cached response, even after completion, so that a replayed request costs no computation.
+        if (Arrays.equals(question, side.heard))
         {
             return repeat(side, peerId, address);
         }
         if (dialog == self && (self.asking.isBusy || self.asking.hasSaid(question)))
         {
-            return false; // its only question to itself, sent back by somebody else, is no sign of a clone
+            return false; // This node's request may have been reflected back to it, which does not indicate a clone.
         }
 
         final byte[] handshakeKey = nodeKeys.handshakeKey(clusterKeyId);
@@ -272,7 +281,8 @@ public final class Handshakes implements SenderKeys
         {
             step.side.isBusy = false;
             final Reply reply = step.reply == null ? NO_REPLY : step.reply;
-            final boolean isAdmitted = isAdmitted(step.peerId); // the list may be another one by now
+            // The peer may have been revoked while the worker computed this step.
+            final boolean isAdmitted = isAdmitted(step.peerId);
             if (reply.keys != null && isAdmitted)
             {
                 nodeKeys.put(step.peerId, reply.keys);
@@ -284,8 +294,8 @@ public final class Handshakes implements SenderKeys
     }
 
     /**
-     * Finds or begins a dialog. Somebody else who claims the same id has another one, so nobody can keep that of a
-     * member busy. An answer begins none: the result is null if it belongs to none.
+     * Returns the handshake session for a peer ID and address. Including the address prevents an impostor elsewhere
+     * from occupying a member's session. Only a request creates a session; otherwise the result may be null.
      */
     private Dialog dialog(final long peerId, final int address, final boolean isQuestion)
     {
@@ -306,7 +316,7 @@ public final class Handshakes implements SenderKeys
         return dialogs.get(key);
     }
 
-    /** The worker wipes them, after the steps that are under way. */
+    /** Discards all handshake sessions. The worker wipes them after finishing the steps already queued. */
     private void endDialogs()
     {
         final List<Dialog> ended = List.copyOf(dialogs.values());
@@ -344,7 +354,8 @@ public final class Handshakes implements SenderKeys
     {
         if (!Arrays.equals(text, list.bytes()) && unread.getAndSet(text) == null)
         {
-            worker.execute(this::readList); // the newest one only, so that nobody can keep the worker busy with lists
+            // At most one parse is queued, so that a flood of trust lists cannot overload the worker.
+            worker.execute(this::readList);
         }
     }
 
@@ -356,11 +367,14 @@ public final class Handshakes implements SenderKeys
         }
         catch (final ParseException ex)
         {
-            lists.add(Optional.empty()); // others get this node's list instead
+            lists.add(Optional.empty()); // Reporting the rejection makes this node republish its current trust list.
         }
     }
 
-    /** Offers a list that may be newer than the one in use. Not for the agent's thread: new members take time. */
+    /**
+     * Submits a trust list, which is adopted if it is newer than the current list. Performs a key agreement for each
+     * new member, so it must not be called on the agent thread.
+     */
     public void offer(final TrustList next)
     {
         if (next.isNewerThan(list))
@@ -370,7 +384,7 @@ public final class Handshakes implements SenderKeys
         lists.add(Optional.of(next));
     }
 
-    /** Then the proofs of origin need not compute the shared secret on the agent's thread. */
+    /** Caches the secret shared with a member, so that the agent thread does not have to compute it for MACs. */
     private void remember(final TrustList.Member member)
     {
         try
@@ -379,7 +393,7 @@ public final class Handshakes implements SenderKeys
         }
         catch (final InvalidKeyException ignore)
         {
-            // nobody can have this key
+            // The public key is invalid, so this member can never complete a handshake.
         }
     }
 
@@ -408,26 +422,26 @@ public final class Handshakes implements SenderKeys
         worker.close();
     }
 
-    /** Handshakes with one node: one that this node began, and one that the other node began. */
+    /** The two possible handshakes with one peer, in which this node is the initiator and the responder. */
     private record Dialog(Side asking, Side answering)
     {
     }
 
-    /** What a step leads to: a datagram to send, and keys that arrived. */
+    /** The output of a handshake step: the message to send and any sender keys received. */
     private record Reply(int kind, byte[] message, byte[] keys)
     {
     }
 
-    /** A step that is over, with its reply; null if the message was not genuine. */
+    /** A completed handshake step. The reply is null if the received message failed authentication. */
     private record Step(Side side, long peerId, int address, Reply reply)
     {
     }
 
-    /** A handshake. While a step is under way, all but the flag belongs to the worker. */
+    /** The local state of one handshake. While {@code isBusy} is set, only the worker may access the other fields. */
     private static final class Side
     {
         private boolean isBusy;
-        /** Null before it begins and after its end. */
+        /** The handshake in progress, or null if there is none. */
         private IkHandshake handshake;
         private int clusterKeyId;
         private byte[] heard;
@@ -450,7 +464,7 @@ public final class Handshakes implements SenderKeys
             return said != null && Arrays.equals(said.message, message);
         }
 
-        /** Ends the handshake if its last message, or the one before, was genuine and brought keys. */
+        /** Completes the handshake if the peer's keys were decrypted. Otherwise returns null and keeps the state. */
         private Reply finish(final int kind, final byte[] message, final byte[] keys)
         {
             if (keys == null)

@@ -13,8 +13,8 @@ import io.hearsay.internal.crypto.keys.KeyFile;
 import org.bouncycastle.math.ec.rfc7748.X25519;
 
 /**
- * X25519 key pair of a node (RFC 7748), or of a single handshake. The private key is the 32 bytes of a {@link KeyFile}.
- * It is never printed. BouncyCastle takes less than half of the JDK's time.
+ * An X25519 key pair (RFC 7748): either a node's long-term identity, read from a {@link KeyFile}, or the ephemeral key
+ * of a handshake. The private key is never printed. Uses BouncyCastle, which is more than twice as fast as the JDK.
  */
 public final class Identity implements AutoCloseable
 {
@@ -25,7 +25,7 @@ public final class Identity implements AutoCloseable
     private final Map<ByteBuffer, byte[]> memberSecrets = new ConcurrentHashMap<>();
     private volatile boolean isClosed;
 
-    /** @param privateKey not copied. */
+    /** Takes ownership of the private key without copying it. */
     Identity(final byte[] privateKey)
     {
         this.privateKey = privateKey;
@@ -37,7 +37,7 @@ public final class Identity implements AutoCloseable
         return new Identity(KeyFile.readBytes(file));
     }
 
-    /** Draws a new key pair. */
+    /** Generates a random key pair. */
     public static Identity generate(final RandomGenerator random)
     {
         final byte[] key = new byte[KEY_LENGTH];
@@ -45,30 +45,30 @@ public final class Identity implements AutoCloseable
         return new Identity(key);
     }
 
-    /** Returns a copy. */
+    /** Returns a copy of the public key. */
     public byte[] publicKey()
     {
         return publicKey.clone();
     }
 
     /**
-     * Computes the secret that only the owners of both keys can compute. The caller overwrites it.
+     * Computes the Diffie-Hellman shared secret. The caller must zero the result.
      *
-     * @throws InvalidKeyException   if the secret would be zero whatever the private key is.
-     * @throws IllegalStateException if this is closed.
+     * @throws InvalidKeyException if the public key is a low-order point.
+     * @throws IllegalStateException if this identity is closed.
      */
     byte[] agree(final byte[] otherPublicKey) throws InvalidKeyException
     {
         if (isClosed)
         {
-            throw new IllegalStateException("the identity is closed");
+            throw new IllegalStateException("The node identity is closed.");
         }
 
         final byte[] known = memberSecrets.get(ByteBuffer.wrap(otherPublicKey));
         return known == null ? compute(otherPublicKey) : known.clone();
     }
 
-    /** As {@link #agree}, and remembers the secret, since handshakes and proofs need it again. */
+    /** Computes the secret shared with a member, and caches it for later handshakes and MAC keys. */
     byte[] agreeWithMember(final byte[] memberKey) throws InvalidKeyException
     {
         final byte[] secret = agree(memberKey);
@@ -81,12 +81,12 @@ public final class Identity implements AutoCloseable
         final byte[] secret = new byte[KEY_LENGTH];
         if (!X25519.calculateAgreement(privateKey, 0, otherPublicKey, 0, secret, 0))
         {
-            throw new InvalidKeyException("the public key has a small order");
+            throw new InvalidKeyException("The X25519 public key is a low-order point.");
         }
         return secret;
     }
 
-    /** Overwrites the private key and the secrets shared with members. Idempotent. */
+    /** Zeroes the private key and the cached shared secrets. Idempotent. */
     @Override
     public void close()
     {

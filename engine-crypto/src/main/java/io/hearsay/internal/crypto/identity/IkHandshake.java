@@ -9,22 +9,22 @@ import java.util.random.RandomGenerator;
 import javax.crypto.Cipher;
 
 /**
- * Noise_IKpsk2_25519_ChaChaPoly_SHA256 (revision 34): the initiator knows the responder's public key and writes one
- * message, the responder answers with another one, and the initiator may write a last one. The payloads of these two
- * have forward secrecy.
+ * Implements Noise_IKpsk2_25519_ChaChaPoly_SHA256 (Noise revision 34). The initiator knows the responder's public key
+ * and sends a request. After the response, the initiator may send one transport message. The payloads of the response
+ * and the transport message have forward secrecy.
  * <pre>
  *   &lt;- s
  *   ...
  *   -&gt; e, es, s, ss
  *   &lt;- e, ee, se, psk
  * </pre>
- * The responder compares {@link #remoteKey()} with its list before it answers.
+ * The responder must check {@link #remoteKey()} against the trust list before responding.
  */
 final class IkHandshake implements AutoCloseable
 {
-    /** By how much the first message is longer than its payload. */
+    /** Number of bytes that the handshake request adds to its payload. */
     static final int REQUEST_OVERHEAD = 2 * Identity.KEY_LENGTH + 2 * SymmetricState.TAG_LENGTH;
-    /** By how much the second message is longer than its payload. */
+    /** Number of bytes that the handshake response adds to its payload. */
     static final int RESPONSE_OVERHEAD = Identity.KEY_LENGTH + SymmetricState.TAG_LENGTH;
     private static final String PROTOCOL = "Noise_IKpsk2_25519_ChaChaPoly_SHA256";
 
@@ -53,7 +53,7 @@ final class IkHandshake implements AutoCloseable
         state.mixHash(responderKey);
     }
 
-    /** @param prologue what both sides know already and must agree on. */
+    /** Starts a handshake as the initiator. Both sides must supply the same prologue and pre-shared key. */
     static IkHandshake initiator(
         final Identity identity,
         final byte[] responderKey,
@@ -67,7 +67,7 @@ final class IkHandshake implements AutoCloseable
         return handshake;
     }
 
-    /** @param prologue what both sides know already and must agree on. */
+    /** Starts a handshake as the responder. Both sides must supply the same prologue and pre-shared key. */
     static IkHandshake responder(
         final Identity identity, final byte[] preSharedKey, final byte[] prologue, final RandomGenerator random)
     {
@@ -75,15 +75,17 @@ final class IkHandshake implements AutoCloseable
     }
 
     /**
-     * Writes this side's message: the initiator's first, the responder's after it has read that one.
+     * Writes the request if this side is the initiator, or the response if it is the responder.
      *
-     * @throws IllegalArgumentException if the initiator was given a public key that nobody can own.
+     * @throws IllegalArgumentException if the remote public key is a low-order point.
      */
     byte[] write(final byte[] payload)
     {
         if (ephemeral != null || !isInitiator && remoteEphemeral == null)
         {
-            throw new IllegalStateException(isInitiator ? "the message is written already" : "read a message first");
+            throw new IllegalStateException(
+                isInitiator ? "This side has already written its handshake message." :
+                "Cannot write a handshake response now: it must follow the request exactly once.");
         }
 
         ephemeral = Identity.generate(random);
@@ -95,7 +97,8 @@ final class IkHandshake implements AutoCloseable
         }
         catch (final InvalidKeyException ex)
         {
-            throw new IllegalArgumentException("no node can own the public key " + TrustList.format(remoteKey), ex);
+            throw new IllegalArgumentException(
+                "Public key " + TrustList.format(remoteKey) + " is not a valid X25519 key.", ex);
         }
     }
 
@@ -118,14 +121,15 @@ final class IkHandshake implements AutoCloseable
     }
 
     /**
-     * Reads the other side's message and returns its payload, or null if it is not authentic. Such a message changes
-     * nothing: the genuine one can still follow.
+     * Reads the peer's handshake message and returns its payload. If authentication fails, returns null and leaves the
+     * state unchanged, so the genuine message can still be read.
      */
     byte[] read(final byte[] message)
     {
         if (isInitiator ? ephemeral == null : remoteEphemeral != null)
         {
-            throw new IllegalStateException(isInitiator ? "write a message first" : "a message was read already");
+            throw new IllegalStateException(
+                isInitiator ? "The handshake request has not been written." : "A request has already been read.");
         }
         if (message.length < (isInitiator ? RESPONSE_OVERHEAD : REQUEST_OVERHEAD))
         {
@@ -172,7 +176,7 @@ final class IkHandshake implements AutoCloseable
         return next.decryptAndHash(take(source, source.remaining()));
     }
 
-    /** Writes the initiator's first transport message, after it has read the answer. */
+    /** Writes the initiator's transport message. The response must have been read first. */
     byte[] writeLast(final byte[] payload)
     {
         try
@@ -182,11 +186,11 @@ final class IkHandshake implements AutoCloseable
         }
         catch (final GeneralSecurityException ex)
         {
-            throw new IllegalStateException("ChaCha20-Poly1305 failed", ex);
+            throw new IllegalStateException("Failed to encrypt a handshake message with ChaCha20-Poly1305.", ex);
         }
     }
 
-    /** Reads the initiator's first transport message, and returns null if it is not authentic: see {@link #read}. */
+    /** Reads the initiator's transport message and returns its payload, or null if authentication fails. */
     byte[] readLast(final byte[] message)
     {
         final SymmetricState last = state.copy();
@@ -205,7 +209,7 @@ final class IkHandshake implements AutoCloseable
         }
     }
 
-    /** A pattern with a pre-shared key also derives from the ephemeral keys (§9.2). */
+    /** Mixes an ephemeral public key into both the hash and the chaining key, as Noise §9.2 requires with a PSK. */
     private static void mixEphemeral(final SymmetricState state, final byte[] key)
     {
         state.mixHash(key);
@@ -219,13 +223,13 @@ final class IkHandshake implements AutoCloseable
         return bytes;
     }
 
-    /** The other node's public key; at the responder null until it has read an authentic message. */
+    /** Returns the peer's static public key, or null if the responder has not yet read an authentic request. */
     byte[] remoteKey()
     {
         return remoteKey == null ? null : remoteKey.clone();
     }
 
-    /** Overwrites the keys of this handshake; the identity stays. Idempotent. */
+    /** Zeroes the handshake's keys, but not the long-term identity. Idempotent. */
     @Override
     public void close()
     {

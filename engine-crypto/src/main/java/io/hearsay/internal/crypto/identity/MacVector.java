@@ -21,16 +21,18 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * Proof of origin for up to {@link #MAX_MEMBERS} members: 8 bytes for each, in the order of their numbers.
+ * Origin authentication for up to {@link #MAX_MEMBERS} members. The authenticator of a message batch is a vector with
+ * one 8-byte MAC per member, ordered by member number.
  * <pre>
- *   key(a, b) = HKDF-SHA-256(X25519(a, b), no salt, "hearsay proof" ‖ name of the cluster), 32 bytes
- *   hash      = SHA-256(origin ‖ run without its hops)
- *   proof     = for each member b: the first 8 bytes of AES-256-CBC-MAC(key(a, b), hash); zeros for a removed one
- *   code      = the same 8 bytes for one member, of
- *               SHA-256(type, 4 bytes ‖ header without key id ‖ body without padding, messages and their proofs)
+ *   key(a, b)     = HKDF-SHA-256(X25519(a, b), no salt, "hearsay proof" ‖ cluster name), 32 bytes
+ *   mac(a, b, x)  = first 8 bytes of AES-256-CBC-MAC(key(a, b), SHA-256(x))
+ *   authenticator = for each member b: mac(a, b, origin ‖ batch without its hop count), or zeros if b was removed
+ *   datagram MAC  = mac(a, b, type (4 bytes) ‖ header without key ID ‖
+ *                             body without padding, messages and authenticators)
  * </pre>
- * The hash has a fixed length, for which CBC-MAC is secure. Only a and b know their key, so nobody else can convince b.
- * The keys do not depend on the cluster's key, which may change while old runs are still in journals.
+ * CBC-MAC is secure here because its input has a fixed length. Only members a and b know their pairwise key, so a third
+ * member cannot forge their MACs. The pairwise keys are independent of the cluster key, so journaled batches remain
+ * verifiable after a key rotation.
  */
 public final class MacVector implements OriginAuthenticator, AutoCloseable
 {
@@ -50,7 +52,11 @@ public final class MacVector implements OriginAuthenticator, AutoCloseable
     private TrustList list;
     private int length;
 
-    /** @throws IllegalArgumentException if the identity is not that of one of the first members; says what to do. */
+    /**
+     * Derives a pairwise MAC key for each member of the trust list.
+     *
+     * @throws IllegalArgumentException if the identity is not among the first {@link #MAX_MEMBERS} members.
+     */
     public MacVector(final Identity identity, final TrustList list, final String clusterName)
     {
         this.identity = identity;
@@ -58,15 +64,19 @@ public final class MacVector implements OriginAuthenticator, AutoCloseable
         ownNumber = list.numberOf(identity.publicKey());
         if (ownNumber < 0 || ownNumber >= MAX_MEMBERS)
         {
-            throw new IllegalArgumentException("this node cannot prove what it publishes: " + (ownNumber < 0 ?
-                "add its public key " + TrustList.format(identity.publicKey()) + " with 'hearsay trust add'" :
-                "only the first " + MAX_MEMBERS + " members of a trust list can, and it is number " + ownNumber +
-                    ": set hearsay.originAuthentication=false on all nodes"));
+            throw new IllegalArgumentException("Cannot enable origin authentication: " + (ownNumber < 0 ?
+                "this node is not in the trust list. Add public key " + TrustList.format(identity.publicKey()) +
+                " with 'hearsay trust add'." :
+                "only the first " + MAX_MEMBERS + " members of a trust list are supported, and this node is number " +
+                ownNumber + ". Set hearsay.originAuthentication=false on all nodes."));
         }
         update(list);
     }
 
-    /** Takes another list, between two duty cycles. Quick if the identity has agreed with its new members before. */
+    /**
+     * Switches to a new trust list between duty cycles. This is fast if the secrets shared with new members are already
+     * cached.
+     */
     public void update(final TrustList next)
     {
         for (int i = 0; i < MAX_MEMBERS; i++)
@@ -86,7 +96,7 @@ public final class MacVector implements OriginAuthenticator, AutoCloseable
         length = Long.BYTES * Math.min(MAX_MEMBERS, next.members().size());
     }
 
-    /** Returns null for a public key that nobody can own. */
+    /** Creates the pairwise MAC for a member, or returns null if its public key is invalid. */
     private CbcBlocks macWith(final byte[] publicKey)
     {
         final byte[] key = new byte[KEY_LENGTH];
@@ -135,7 +145,7 @@ public final class MacVector implements OriginAuthenticator, AutoCloseable
             proofLength % Long.BYTES == 0 && proofLength <= MAX_LENGTH && number < proofLength / Long.BYTES;
         if (!isProof)
         {
-            return INVALID; // each origin is among those that its proof is for
+            return INVALID; // A well-formed authenticator has an entry for every member up to and including the origin.
         }
         if (ownNumber >= proofLength / Long.BYTES)
         {
@@ -160,7 +170,7 @@ public final class MacVector implements OriginAuthenticator, AutoCloseable
         int at = offset + PacketFlyweight.BODY_OFFSET;
         int length = Long.BYTES + rest;
         final boolean hasRuns = PacketFlyweight.hasBatches(type);
-        while (at >= 0 && at < end) // a body that is not valid is refused later
+        while (at >= 0 && at < end) // Hashing stops at a malformed batch; validation rejects such a packet later.
         {
             final int part = hasRuns ? Math.min(BatchFlyweight.HEADER_LENGTH, end - at) : end - at;
             input.putBytes(length, packet, at, part);
@@ -195,18 +205,18 @@ public final class MacVector implements OriginAuthenticator, AutoCloseable
         }
         catch (final DigestException ex)
         {
-            throw new IllegalStateException("SHA-256 failed", ex);
+            throw new IllegalStateException("Failed to compute a SHA-256 digest.", ex);
         }
     }
 
     private long mac(final CbcBlocks blocks, final DirectBuffer digested)
     {
-        block.putBytes(0, digested, 0, HASH_LENGTH); // enciphering changes it
+        block.putBytes(0, digested, 0, HASH_LENGTH); // Copy the hash, because encryption modifies its input.
         blocks.encipher(0, 0, block.byteArray(), 0, HASH_LENGTH, mac.byteArray(), 0);
         return mac.getLong(HASH_LENGTH / 2, BIG_ENDIAN);
     }
 
-    /** Overwrites the keys; the identity stays. Idempotent. */
+    /** Zeroes the pairwise keys, but not the long-term identity. Idempotent. */
     @Override
     public void close()
     {

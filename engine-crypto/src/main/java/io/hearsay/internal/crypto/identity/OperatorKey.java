@@ -8,7 +8,7 @@ import io.hearsay.internal.crypto.keys.KeyFile;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /**
- * Ed25519 key that signs a {@link TrustList} (RFC 8032). The private key is the 32 bytes of a {@link KeyFile}. It is
+ * The Ed25519 key pair (RFC 8032) that signs a {@link TrustList}. The private key is read from a {@link KeyFile} and is
  * never printed.
  */
 public final class OperatorKey implements AutoCloseable
@@ -16,7 +16,7 @@ public final class OperatorKey implements AutoCloseable
     private final byte[] privateKey;
     private final byte[] publicKey = new byte[Ed25519.PUBLIC_KEY_SIZE];
 
-    /** @param privateKey not copied. */
+    /** Takes ownership of the private key without copying it. */
     OperatorKey(final byte[] privateKey)
     {
         this.privateKey = privateKey;

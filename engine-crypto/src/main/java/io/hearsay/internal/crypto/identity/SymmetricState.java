@@ -13,8 +13,8 @@ import io.hearsay.internal.crypto.cipher.JdkCrypto;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 /**
- * The SymmetricState of Noise (revision 34, §5.2) with SHA-256 and ChaCha20-Poly1305. Each key here seals one text, so
- * the nonce is always zero.
+ * The SymmetricState object of the Noise framework (revision 34, §5.2), with SHA-256 and ChaCha20-Poly1305. Each key
+ * encrypts only one message, so the nonce is always zero.
  */
 final class SymmetricState
 {
@@ -34,7 +34,7 @@ final class SymmetricState
         this.key = key;
     }
 
-    /** @param protocol longer than a hash. */
+    /** Creates the initial state from a Noise protocol name, which must be longer than 32 bytes. */
     static SymmetricState of(final String protocol)
     {
         final byte[] hash = JdkCrypto.newDigest("SHA-256").digest(protocol.getBytes(US_ASCII));
@@ -53,7 +53,7 @@ final class SymmetricState
         System.arraycopy(digest.digest(data), 0, hash, 0, LENGTH);
     }
 
-    /** Mixes in a key, and overwrites it. */
+    /** Implements Noise's MixKey and zeroes the given key material. */
     void mixKey(final byte[] keyMaterial)
     {
         final byte[] derived = derive(keyMaterial, 2);
@@ -61,7 +61,7 @@ final class SymmetricState
         Arrays.fill(derived, (byte)0);
     }
 
-    /** Mixes in a pre-shared key, and overwrites it. */
+    /** Implements Noise's MixKeyAndHash and zeroes the given pre-shared key. */
     void mixKeyAndHash(final byte[] keyMaterial)
     {
         final byte[] derived = derive(keyMaterial, 3);
@@ -70,7 +70,10 @@ final class SymmetricState
         Arrays.fill(derived, (byte)0);
     }
 
-    /** Begins the transport phase (§5.2, Split), of which the initiator's first message is used alone. */
+    /**
+     * Implements Noise's Split. Only the initiator's sending key is kept, because the responder sends no transport
+     * message.
+     */
     void split()
     {
         final byte[] derived = derive(new byte[0], 2);
@@ -78,7 +81,7 @@ final class SymmetricState
         Arrays.fill(derived, (byte)0);
     }
 
-    /** Seals or opens a text without associated data. */
+    /** Encrypts or decrypts a transport message, which has no associated data. */
     byte[] transport(final int mode, final byte[] text) throws GeneralSecurityException
     {
         return newCipher(mode).doFinal(text);
@@ -106,11 +109,15 @@ final class SymmetricState
         }
         catch (final GeneralSecurityException ex)
         {
-            throw new IllegalStateException("ChaCha20-Poly1305 failed", ex);
+            throw new IllegalStateException("Failed to encrypt a handshake message with ChaCha20-Poly1305.", ex);
         }
     }
 
-    /** @throws GeneralSecurityException if the text is not authentic. */
+    /**
+     * Implements Noise's DecryptAndHash.
+     *
+     * @throws GeneralSecurityException if authentication fails.
+     */
     byte[] decryptAndHash(final byte[] sealed) throws GeneralSecurityException
     {
         final byte[] text = crypt(Cipher.DECRYPT_MODE, sealed);

@@ -15,8 +15,8 @@ import io.hearsay.internal.crypto.keys.PathCheck;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
 /**
- * File with a {@link TrustList}. Everybody may read it, but a node takes its operator from it, so only this user and
- * root may change it.
+ * Reads and writes a {@link TrustList} file. The file is not secret, but it determines which operator key a node
+ * trusts, so only the current user and root may have write access.
  */
 public final class TrustFile
 {
@@ -36,7 +36,7 @@ public final class TrustFile
         }
     }
 
-    /** Signs a list that was changed by hand or belongs to another operator; the file stays as it is. */
+    /** Reads a trust list without verifying its signature and returns a newly signed copy. The file is not modified. */
     public static TrustList sign(final Path file, final OperatorKey key) throws IOException
     {
         try
@@ -65,7 +65,7 @@ public final class TrustFile
         return refusal;
     }
 
-    /** Replaces the file or creates it. A reader sees the old list or the new one. */
+    /** Atomically creates or replaces the trust list file. */
     public static void write(final Path file, final TrustList list) throws IOException
     {
         final Path draft = Files.createTempFile(

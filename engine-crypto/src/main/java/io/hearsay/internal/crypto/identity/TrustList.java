@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * The members of a cluster, signed by its operator. Immutable. A text that a person can read:
+ * An immutable list of the identities that may join a cluster, signed by the operator. The format is text:
  * <pre>
  *   hearsay-trust 1
  *   operator PUBLIC-KEY
@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
  *   1 ny-2 PUBLIC-KEY removed
  *   signature SIGNATURE
  * </pre>
- * Keys are in Base64, so that nobody takes one for the hexadecimal digits of a key file. The signature is Ed25519 over
- * all bytes before its line. Each list has one form only: what is written in another way is refused.
+ * Public keys use Base64, so that they cannot be confused with hexadecimal secret keys. The Ed25519 signature covers
+ * all preceding lines. Only the canonical encoding of a list is accepted.
  */
 public final class TrustList
 {
@@ -44,11 +44,11 @@ public final class TrustList
     private final byte[] signature;
 
     /**
-     * A member, or one that was removed: that no longer takes part, but what it published is still known to be its own.
+     * An entry of the trust list. Removed members stay in the list so that their earlier messages remain verifiable.
      *
-     * @param number    0 … 255, never used again.
-     * @param name      unique among those that are not removed.
-     * @param publicKey of its {@link Identity}, unique. Not to be changed.
+     * @param number the member number, from 0 to 255, which is never reused.
+     * @param name a name that is unique among active members.
+     * @param publicKey the unique public key of the member's {@link Identity}, which must not be modified.
      */
     public record Member(int number, String name, byte[] publicKey, boolean isRemoved)
     {
@@ -67,32 +67,33 @@ public final class TrustList
         this.signature = signature;
     }
 
-    /** Makes a list without members. */
+    /** Creates an empty, signed trust list. */
     public static TrustList create(final OperatorKey key)
     {
         return signed(key, 0, List.of());
     }
 
     /**
-     * Reads a list that its operator signed.
+     * Parses a trust list and verifies its signature.
      *
-     * @throws ParseException if it is anything else. The message continues a sentence that begins with its name.
+     * @throws ParseException if the list is malformed, is not in canonical form or has an invalid signature.
      */
     public static TrustList parse(final byte[] text) throws ParseException
     {
         final TrustList list = read(text);
         if (!Arrays.equals(text, list.bytes()))
         {
-            throw new ParseException("was changed by hand: run 'hearsay trust sign'", 0);
+            throw new ParseException("The trust list was edited manually. Review it and run 'hearsay trust sign'.", 0);
         }
         if (!OperatorKey.isSigned(list.signedBytes(), list.signature, list.operator))
         {
-            throw new ParseException("was changed after its operator signed it: run 'hearsay trust sign'", 0);
+            throw new ParseException(
+                "The trust list was changed after its operator signed it. Review it and run 'hearsay trust sign'.", 0);
         }
         return list;
     }
 
-    /** Signs a list that was changed by hand, or that another operator signed. */
+    /** Signs a list that was edited manually or signed by another operator, and increments its serial number. */
     public static TrustList sign(final byte[] text, final OperatorKey key) throws ParseException
     {
         final TrustList list = read(text);
@@ -109,18 +110,18 @@ public final class TrustList
     {
         if (text.length > MAX_LENGTH)
         {
-            throw new ParseException("has more than the " + MAX_LENGTH + " bytes of a trust list", 0);
+            throw new ParseException("The trust list exceeds the limit of " + MAX_LENGTH + " bytes.", 0);
         }
 
         final String[] lines = new String(text, ISO_8859_1).split("\r?\n");
         final int memberCount = lines.length - HEAD_LINES - 1;
         if (memberCount < 0 || !lines[0].equals(FIRST_LINE))
         {
-            throw new ParseException("is no trust list: it does not begin with '" + FIRST_LINE + "'", 0);
+            throw new ParseException("The trust list is truncated or does not begin with '" + FIRST_LINE + "'.", 0);
         }
         if (memberCount > MAX_MEMBERS)
         {
-            throw new ParseException("has more than the " + MAX_MEMBERS + " members of a trust list", 0);
+            throw new ParseException("The trust list exceeds the limit of " + MAX_MEMBERS + " members.", 0);
         }
 
         int line = 1;
@@ -129,12 +130,12 @@ public final class TrustList
             final byte[] operator = parseKey(value(lines[line], OPERATOR));
             line++;
             final long serial = Long.parseLong(value(lines[line], SERIAL));
-            require(serial >= 0 && serial <= MAX_SERIAL, "the serial is out of range");
+            require(serial >= 0 && serial <= MAX_SERIAL, "Serial number " + serial + " is out of range.");
             final List<Member> members = new ArrayList<>();
             for (line++; line < lines.length - 1; line++)
             {
                 final Member member = member(lines[line]);
-                require(member.number == members.size(), "the number must be " + members.size());
+                require(member.number == members.size(), "The member number must be " + members.size() + ".");
                 requireUnique(members, member);
                 members.add(member);
             }
@@ -143,14 +144,14 @@ public final class TrustList
         }
         catch (final IllegalArgumentException ex)
         {
-            throw new ParseException("is wrong in line " + (line + 1) + ": " + ex.getMessage(), line);
+            throw new ParseException("The trust list is invalid at line " + (line + 1) + ": " + ex.getMessage(), line);
         }
     }
 
     private static String value(final String line, final String name)
     {
         final String[] words = line.trim().split("\\s+");
-        require(words.length == 2 && words[0].equals(name), "it must be '" + name + "' and a value");
+        require(words.length == 2 && words[0].equals(name), "Expected '" + name + "' followed by a value.");
         return words[1];
     }
 
@@ -158,14 +159,14 @@ public final class TrustList
     {
         final String[] words = line.trim().split("\\s+");
         final boolean isRemoved = words.length == 4 && words[3].equals(REMOVED);
-        require(words.length == 3 || isRemoved, "it must be NUMBER NAME PUBLIC-KEY, and 'removed' for a former member");
+        require(words.length == 3 || isRemoved, "Expected NUMBER NAME PUBLIC-KEY, optionally followed by 'removed'.");
         return new Member(Integer.parseInt(words[0]), requireName(words[1]), parseKey(words[2]), isRemoved);
     }
 
     private static String requireName(final String name)
     {
         require(NAME.matcher(name).matches(),
-            "'" + name + "' is no name: use up to 100 letters, digits, dots, hyphens and underscores");
+            "Invalid member name '" + name + "'. Use up to 100 letters, digits, dots, hyphens and underscores.");
         return name;
     }
 
@@ -174,10 +175,10 @@ public final class TrustList
         for (final Member member : members)
         {
             require(!Arrays.equals(member.publicKey, added.publicKey), member.isRemoved ?
-                "this key was removed with " + member.name + " and cannot come back: make a new one" :
-                "this is the key of " + member.name + " already: every node needs its own");
+                "The key of removed member " + member.name + " cannot be reused. Generate a new identity." :
+                "This is already the key of " + member.name + ". Generate a separate identity for each node.");
             require(member.isRemoved || added.isRemoved || !member.name.equals(added.name),
-                member.name + " is a member already: remove it first, or choose another name");
+                "Member " + member.name + " already exists. Remove it first, or choose another name.");
         }
     }
 
@@ -189,36 +190,48 @@ public final class TrustList
         }
     }
 
-    /** Writes a public key as 44 characters of Base64. */
+    /** Formats a public key as 44 Base64 characters. */
     public static String format(final byte[] publicKey)
     {
         return Base64.getEncoder().encodeToString(publicKey);
     }
 
-    /** @throws IllegalArgumentException if the text is no public key as {@link #format} writes it. */
+    /**
+     * Parses a Base64 public key.
+     *
+     * @throws IllegalArgumentException if the text is not a valid public key.
+     */
     public static byte[] parseKey(final String text)
     {
-        require(!SECRET.matcher(text).matches(), "this is the secret of a key file, not a public key: make a new key");
+        require(
+            !SECRET.matcher(text).matches(),
+            "The value looks like a secret key, not a public key. Treat it as exposed and generate a new key.");
         return decode(text, Identity.KEY_LENGTH, "a public key");
     }
 
     private static byte[] decode(final String text, final int length, final String kind)
     {
         final int digits = (length + 2) / 3 * 4;
-        require(text.length() == digits, kind + " has " + digits + " characters, not " + text.length());
+        require(
+            text.length() == digits,
+            "Expected " + kind + " of " + digits + " characters, but found " + text.length() + ".");
         final byte[] bytes = Base64.getDecoder().decode(text);
-        require(bytes.length == length, kind + " has " + length + " bytes, not " + bytes.length);
+        require(
+            bytes.length == length, "Expected " + kind + " of " + length + " bytes, but found " + bytes.length + ".");
         return bytes;
     }
 
     /**
-     * Adds a member with the next number.
+     * Returns a signed copy of this list with an additional member.
      *
-     * @throws IllegalArgumentException if that is not possible; the message says why.
+     * @throws IllegalArgumentException if the list is full, the name or public key is invalid or already in use, or the
+     *     operator key does not match.
      */
     public TrustList add(final String name, final byte[] publicKey, final OperatorKey key)
     {
-        require(members.size() < MAX_MEMBERS, "the list is full: removed members count, too");
+        require(
+            members.size() < MAX_MEMBERS,
+            "The trust list is full. The limit of " + MAX_MEMBERS + " members includes removed members.");
         requireUsable(publicKey);
         final Member member = new Member(members.size(), requireName(name), publicKey.clone(), false);
         requireUnique(members, member);
@@ -236,33 +249,37 @@ public final class TrustList
         }
         catch (final InvalidKeyException ex)
         {
-            throw new IllegalArgumentException("no node can own the public key " + format(publicKey), ex);
+            throw new IllegalArgumentException("Public key " + format(publicKey) + " is not a valid X25519 key.", ex);
         }
     }
 
     /**
-     * Removes a member. Its number and key are never used again; its name may be.
+     * Returns a signed copy of this list with a member marked as removed. Only the member's name can be reused.
      *
-     * @throws IllegalArgumentException if there is none of that name.
+     * @throws IllegalArgumentException if no active member has the name, or the operator key does not match.
      */
     public TrustList remove(final String name, final OperatorKey key)
     {
         final List<Member> next = new ArrayList<>(members);
         next.replaceAll(member -> member.isRemoved || !member.name.equals(name) ?
             member : new Member(member.number, name, member.publicKey, true));
-        require(!next.equals(members), "there is no member " + name + ": 'hearsay trust list' shows all");
+        require(
+            !next.equals(members),
+            "The trust list has no member " + name + ". Run 'hearsay trust list' to see the members.");
         return next(next, key);
     }
 
     private TrustList next(final List<Member> next, final OperatorKey key)
     {
-        require(Arrays.equals(operator, key.publicKey()), "another operator's key signed the list: use that key");
+        require(
+            Arrays.equals(operator, key.publicKey()),
+            "The trust list was signed with another operator key. Use that key to change the list.");
         return signed(key, serial + 1, next);
     }
 
     /**
-     * Whether a node that has the other list takes this one instead. Of two lists with the same serial, made from the
-     * same one, all nodes take the same.
+     * Returns true if this list supersedes the other list: it has the same operator and a higher serial number. Ties
+     * are broken by comparing signatures, so that all nodes choose the same list.
      */
     public boolean isNewerThan(final TrustList other)
     {
@@ -270,7 +287,7 @@ public final class TrustList
             (serial > other.serial || serial == other.serial && Arrays.compare(signature, other.signature) > 0);
     }
 
-    /** Public key of the operator. Not to be changed. */
+    /** Returns the operator's public key, which must not be modified. */
     public byte[] operator()
     {
         return operator;
@@ -281,19 +298,19 @@ public final class TrustList
         return serial;
     }
 
-    /** In the order of their numbers, which begin with 0 and have no gaps. */
+    /** Returns all members, including removed members, indexed by member number. */
     public List<Member> members()
     {
         return members;
     }
 
-    /** The member with a number, which may be removed; null if there never was one. */
+    /** Returns the member with the given number, even if it was removed, or null if the number is unassigned. */
     public Member member(final int number)
     {
         return number >= 0 && number < members.size() ? members.get(number) : null;
     }
 
-    /** The number of the member that owns a public key; -1 if there is none or it was removed. */
+    /** Returns the number of the active member with the given public key, or -1 if there is none. */
     public int numberOf(final byte[] publicKey)
     {
         for (final Member member : members)

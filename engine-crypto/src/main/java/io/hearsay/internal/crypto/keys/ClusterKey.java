@@ -9,10 +9,10 @@ import io.hearsay.internal.crypto.cipher.Sha256;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * The secret shared by the nodes of a cluster: 32 bytes, from a {@link KeyFile} or a {@link Passphrase}. Anybody who
- * has it can read everything and impersonate any node.
+ * The 32-byte secret shared by all nodes of a cluster, from a {@link KeyFile} or a {@link Passphrase}. Unless nodes
+ * have identities, this key is sufficient to decrypt all traffic and impersonate any node.
  * <p>
- * It is never printed. A protection keeps only derived keys, so close this as soon as the protection is built.
+ * The key is never printed. A keyring retains only derived keys, so close the cluster key once the keyring is built.
  */
 public final class ClusterKey implements AutoCloseable
 {
@@ -28,8 +28,8 @@ public final class ClusterKey implements AutoCloseable
     private boolean isClosed;
 
     /**
-     * @param bytes       of the key, not copied.
-     * @param isOfCluster whether the name of the cluster is already part of them.
+     * @param bytes the key material, which is not copied.
+     * @param isOfCluster true if the cluster name has already been mixed into the key material.
      */
     ClusterKey(final byte[] bytes, final boolean isOfCluster)
     {
@@ -38,12 +38,13 @@ public final class ClusterKey implements AutoCloseable
         this.id = Sha256.prefix(ID_PURPOSE, bytes);
     }
 
-    /** Copies the {@link #LENGTH} bytes of a key, and overwrites the given array with zeros. */
+    /** Creates a key from a copy of the given {@link #LENGTH} bytes, and zeroes the given array. */
     public static ClusterKey take(final byte[] bytes)
     {
         if (bytes.length != LENGTH)
         {
-            throw new IllegalArgumentException("a cluster key has " + LENGTH + " bytes, not " + bytes.length);
+            throw new IllegalArgumentException(
+                "A cluster key must have " + LENGTH + " bytes, but has " + bytes.length + ".");
         }
 
         final byte[] copy = bytes.clone();
@@ -52,9 +53,9 @@ public final class ClusterKey implements AutoCloseable
     }
 
     /**
-     * Derives the key of a named cluster, so that clusters with different names cannot understand each other even if
-     * they share a key file: HKDF-SHA-256(key, no salt, "hearsay cluster" ‖ name). The bytes stay the same if the name
-     * is empty or already part of them, by this method or from a {@link Passphrase}. The caller closes the result, too.
+     * Derives the key of a named cluster as HKDF-SHA-256(key, no salt, "hearsay cluster" ‖ name), so that clusters with
+     * different names cannot communicate even if they share a key file. Returns an unchanged copy if the name is empty
+     * or the key is already bound to a cluster name. The caller must close the result.
      */
     public ClusterKey forCluster(final String clusterName)
     {
@@ -62,7 +63,7 @@ public final class ClusterKey implements AutoCloseable
         return new ClusterKey(isSame ? bytes().clone() : derive(CLUSTER_PURPOSE + clusterName), true);
     }
 
-    /** Derives 32 bytes for another purpose: HKDF-SHA-256(key, no salt, purpose). The caller overwrites them. */
+    /** Derives a 32-byte key as HKDF-SHA-256(key, no salt, purpose). The caller must zero the result. */
     public byte[] derive(final String purpose)
     {
         final byte[] derived = new byte[LENGTH];
@@ -74,7 +75,7 @@ public final class ClusterKey implements AutoCloseable
     }
 
     /**
-     * The number by which packets refer to this key: the first four bytes of SHA-256("hearsay key id" ‖ key). Not
+     * Returns the key ID that packets carry: the first four bytes of SHA-256("hearsay key id" ‖ key). The ID is not
      * secret.
      */
     public int id()
@@ -96,34 +97,34 @@ public final class ClusterKey implements AutoCloseable
         return "ClusterKey[id=" + format(id) + (isClosed ? ", closed]" : "]");
     }
 
-    /** Writes a key id as 8 hexadecimal digits. */
+    /** Formats a key ID as 8 hexadecimal digits. */
     public static String format(final int keyId)
     {
         return String.format("%08x", keyId);
     }
 
-    /** Whether a text is a key id as {@link #format} writes it, in lower or upper case. */
+    /** Returns true if the text is a valid key ID: 8 hexadecimal digits in either case. */
     public static boolean isId(final String text)
     {
         return ID.matcher(text).matches();
     }
 
-    /** Parses a text for which {@link #isId} is true. */
+    /** Parses a key ID that {@link #isId} has accepted. */
     public static int parseId(final String text)
     {
         return Integer.parseUnsignedInt(text, HEX);
     }
 
     /**
-     * The key itself, not a copy.
+     * Returns the key material without copying it. The caller must not modify or retain the array.
      *
-     * @throws IllegalStateException if it is closed.
+     * @throws IllegalStateException if the key is closed.
      */
     public byte[] bytes()
     {
         if (isClosed)
         {
-            throw new IllegalStateException("the cluster key is closed");
+            throw new IllegalStateException("The cluster key is closed.");
         }
 
         return bytes;

@@ -14,8 +14,8 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 
 /**
- * File with a secret of 32 bytes, such as a {@link ClusterKey}: 64 hexadecimal digits and a newline, readable by its
- * owner only. Error messages never contain what a file holds.
+ * Reads and generates key files. A key file contains a 32-byte secret as 64 hexadecimal digits and a newline, and only
+ * its owner may read it. Error messages never include the file's contents.
  */
 public final class KeyFile
 {
@@ -32,7 +32,7 @@ public final class KeyFile
         return ClusterKey.take(readBytes(file));
     }
 
-    /** Reads the {@link ClusterKey#LENGTH} bytes of a key for another purpose. The caller overwrites them. */
+    /** Reads the raw {@link ClusterKey#LENGTH} bytes of a key file. The caller must zero the result. */
     public static byte[] readBytes(final Path file) throws IOException
     {
         final byte[] text = SecretFile.read(file, MAX_LENGTH, "key file");
@@ -45,7 +45,7 @@ public final class KeyFile
                 throw new FileSystemException(
                     file.toString(),
                     null,
-                    "is not a key file: it must contain " + DIGITS + " hexadecimal digits and a newline");
+                    "This is not a key file. It must contain " + DIGITS + " hexadecimal digits and a newline.");
             }
             return key;
         }
@@ -56,7 +56,7 @@ public final class KeyFile
     }
 
     /**
-     * Writes a new random key to a new file. The file appears complete or not at all. An existing one is never changed.
+     * Writes a random key to a new file, atomically if the file system supports hard links. Fails if the file exists.
      */
     public static void generate(final Path file) throws IOException
     {
@@ -82,7 +82,7 @@ public final class KeyFile
     {
         try
         {
-            // a second name for the finished file: unlike a move, this fails if the name exists
+            // Unlike an atomic move, creating a hard link fails if the target already exists.
             Files.createLink(file, draft);
         }
         catch (final FileAlreadyExistsException ignore)
@@ -127,7 +127,8 @@ public final class KeyFile
     private static FileAlreadyExistsException alreadyExists(final Path file)
     {
         return new FileAlreadyExistsException(
-            file.toString(), null, "exists already, and a key is never overwritten: remove it or choose another name");
+            file.toString(), null,
+            "The file already exists, and key files are never overwritten. Remove it or choose another name.");
     }
 
     private static boolean parse(final byte[] text, final byte[] key)

@@ -12,9 +12,9 @@ import org.bouncycastle.crypto.params.Argon2Parameters;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * Derives a {@link ClusterKey} from a passphrase with Argon2id (RFC 9106), version 1.3: 64 MiB, 3 passes, 1 lane; the
- * salt is the first 16 bytes of SHA-256("hearsay salt" ‖ cluster name). This takes some hundred milliseconds and 64 MiB
- * of heap, to make guessing expensive: never call it on an agent's thread.
+ * Derives a {@link ClusterKey} from a passphrase with Argon2id version 1.3 (RFC 9106), using 64 MiB, 3 passes and 1
+ * lane. The salt is the first 16 bytes of SHA-256("hearsay salt" ‖ cluster name). Derivation deliberately takes several
+ * hundred milliseconds, so it must not run on an agent thread.
  */
 public final class Passphrase
 {
@@ -25,7 +25,7 @@ public final class Passphrase
     private static final int LANES = 1;
     private static final int MIB = 1024 * 1024;
 
-    /** Heap to add if it is too small: the memory of Argon2id, its headers, and some for the collector. */
+    /** Heap increase recommended after an OutOfMemoryError: Argon2id's memory plus object and GC overhead. */
     private static final int MISSING_HEAP_MIB = 80;
 
     private Passphrase()
@@ -33,11 +33,11 @@ public final class Passphrase
     }
 
     /**
-     * Derives the key of a cluster. Clusters with the same passphrase get different keys if their names differ. The
-     * caller overwrites the passphrase.
+     * Derives a cluster key. The same passphrase yields different keys for different cluster names. The caller must
+     * zero the passphrase.
      *
-     * @throws IllegalArgumentException if the passphrase is empty, weak or invalid text.
-     * @throws IllegalStateException    if there is not enough heap.
+     * @throws IllegalArgumentException if the passphrase is empty, weak or not valid Unicode.
+     * @throws IllegalStateException if the heap is too small or BouncyCastle is missing.
      */
     public static ClusterKey deriveKey(final char[] passphrase, final String clusterName)
     {
@@ -56,16 +56,16 @@ public final class Passphrase
         catch (final NoClassDefFoundError ex)
         {
             throw new IllegalStateException(
-                "a passphrase needs org.bouncycastle:bcprov-jdk18on on the class path, hearsay-bom has its version; " +
-                    "or give all nodes a key file, which needs nothing ('keygen FILE' makes one)",
+                "A passphrase needs org.bouncycastle:bcprov-jdk18on on the class path. Add the dependency " +
+                "(hearsay-bom manages its version), or use a key file from 'hearsay keygen FILE' on all nodes.",
                 ex);
         }
         catch (final OutOfMemoryError ex)
         {
             throw new IllegalStateException(
-                "it takes 64 MiB of free heap to turn a passphrase into a key, and this JVM, with at most " +
-                    Runtime.getRuntime().maxMemory() / MIB + " MiB in all, does not have them: raise -Xmx by " +
-                    MISSING_HEAP_MIB + " MiB, or give all nodes a key file instead ('keygen FILE' makes one)",
+                "Cannot derive a key from the passphrase: 64 MiB of free heap is required, and the total heap is " +
+                Runtime.getRuntime().maxMemory() / MIB + " MiB. Either raise -Xmx by " + MISSING_HEAP_MIB +
+                " MiB, or use a key file from 'hearsay keygen FILE' on all nodes.",
                 ex);
         }
         finally
@@ -106,7 +106,7 @@ public final class Passphrase
         }
         catch (final CharacterCodingException ignore)
         {
-            throw new IllegalArgumentException("the passphrase is not valid Unicode text");
+            throw new IllegalArgumentException("The passphrase is not valid Unicode text.");
         }
     }
 }

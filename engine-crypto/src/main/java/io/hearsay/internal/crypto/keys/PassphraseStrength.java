@@ -3,16 +3,15 @@ package io.hearsay.internal.crypto.keys;
 import java.util.Arrays;
 
 /**
- * Refuses passphrases that an attacker tries first. It counts the parts that are hard to guess: a character is one, and
- * so is a whole stretch that repeats an earlier one, is a run ({@code aaaa}, {@code 4321}) or a well-known word in a
- * usual spelling ({@code P@ssw0rd}). It cannot know whether somebody knows the sentence, so a key file is better.
- * Leaves no copy of the passphrase.
+ * Rejects easily guessed passphrases. Each character scores one point, but a repeated substring, a sequence
+ * ({@code aaaa}, {@code 4321}) or a common word ({@code P@ssw0rd}) scores only one point in total. Well-known sentences
+ * are not detected, so a key file is safer. Temporary copies of the passphrase are zeroed.
  */
 final class PassphraseStrength
 {
     /**
-     * Required count. Twelve random letters are 56 bits: at a tenth of a second for each guess, the cost of Argon2id,
-     * some hundred million years of one core.
+     * Minimum passphrase score. Twelve random letters have 56 bits of entropy, which takes about 200 million core-years
+     * to search at 0.1 s per Argon2id guess.
      */
     static final int MIN_COUNT = 12;
 
@@ -31,25 +30,24 @@ final class PassphraseStrength
     }
 
     /**
-     * Returns why a passphrase is refused, without any part of it, or null. The cluster's name counts as a well-known
-     * word.
+     * Returns the reason for rejecting a passphrase, or null if it is acceptable. The reason never quotes the
+     * passphrase. The cluster name counts as a common word.
      */
     static String objection(final char[] passphrase, final String clusterName)
     {
         if (passphrase.length == 0)
         {
-            return "the passphrase is empty: everybody would know the cluster's key; " +
-                "choose a long one or use a key file";
+            return "The passphrase is empty. Use several unrelated words or a key file.";
         }
         if (passphrase.length < MIN_COUNT)
         {
-            return "the passphrase is weak: it has less than " + MIN_COUNT +
-                " characters; take several unrelated words, or use a key file";
+            return "The passphrase is weak: it has fewer than " + MIN_COUNT +
+                " characters. Use several unrelated words or a key file.";
         }
         if (count(passphrase, clusterName) < MIN_COUNT)
         {
-            return "the passphrase is weak: most of it is repetition, a run like 1234 or a well-known word; " +
-                "take several unrelated words, or use a key file";
+            return "The passphrase is weak: most of it is repetition, a sequence such as 1234, or a common word. " +
+                "Use several unrelated words or a key file.";
         }
 
         return null;
@@ -71,7 +69,7 @@ final class PassphraseStrength
         return count;
     }
 
-    /** Lower case, with letters in place of their lookalikes. */
+    /** Converts text to lower case and replaces look-alike symbols with letters, such as "0" with "o". */
     private static char[] folded(final char[] text)
     {
         final char[] folded = new char[text.length];

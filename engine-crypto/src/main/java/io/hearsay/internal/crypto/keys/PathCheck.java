@@ -20,18 +20,18 @@ import java.util.stream.Stream;
 import com.sun.security.auth.module.UnixSystem;
 
 /**
- * Refuses a path that anybody but this user and root can change: neither the file nor any directory or link that leads
- * to it may belong to somebody else or be writable by others. Sticky directories are accepted on the way, since others
- * can add entries there but not replace any. The path is checked from the root down, so others cannot replace a checked
- * part before it is opened. File systems without Unix permissions are not checked.
+ * Verifies that only the current user and root can modify a path. No component of the path may belong to another user
+ * or be writable by other users. Sticky parent directories are allowed, because other users cannot replace entries in
+ * them. Components are checked from the root down, so a checked component cannot be replaced before it is opened. File
+ * systems without Unix permissions are not checked.
  * <p>
- * In a pod of Kubernetes the kubelet sets the permissions of volumes: everybody may write to the root of one, and a
- * group that only the pod's containers have may read and write its content. Both are accepted there.
+ * In a Kubernetes pod, the kubelet makes a volume's root world-writable and grants the pod's group access to its
+ * contents. Both are allowed when running in a pod.
  */
 public final class PathCheck
 {
     private static final int ROOT = 0;
-    private static final int MAX_LINKS = 40; // as Linux
+    private static final int MAX_LINKS = 40; // Linux has the same limit on symbolic links per path.
     private static final int TYPE = 0170000;
     private static final int DIRECTORY = 0040000;
     private static final int LINK = 0120000;
@@ -51,7 +51,7 @@ public final class PathCheck
         this.isPod = isPod;
     }
 
-    /** The check for the user that runs this process. */
+    /** Returns the instance for the user who runs this process. */
     public static PathCheck ofProcess()
     {
         return PROCESS;
@@ -66,7 +66,7 @@ public final class PathCheck
         }
         catch (final IOException ignore)
         {
-            // not used on Linux, since it reports a user without a name as root
+            // UnixSystem is only a fallback, because it reports a user without a passwd entry as root.
             return (int)new UnixSystem().getUid();
         }
     }
@@ -76,7 +76,7 @@ public final class PathCheck
         return path.getFileSystem().supportedFileAttributeViews().contains("unix");
     }
 
-    /** Name of the user in a form for file names, or the user id if it has none. */
+    /** Returns the user name, sanitized for use in file names, or the numeric user ID if the user has no name. */
     public String userName()
     {
         final String name = System.getProperty("user.name", "user");
@@ -84,8 +84,8 @@ public final class PathCheck
     }
 
     /**
-     * Attributes that restrict a new file or directory to its owner, where the file system has permissions. These are
-     * written as by {@code ls -l}.
+     * Returns attributes that create a file with the given permissions, such as {@code rw-------}. The result is empty
+     * if the file system has no Unix permissions.
      */
     public static FileAttribute<?>[] ownerOnly(final Path path, final String permissions)
     {
@@ -95,9 +95,9 @@ public final class PathCheck
     }
 
     /**
-     * Checks a directory. If it or its parents are missing, creates them for this user only.
+     * Verifies a directory, creating it and any missing parents with owner-only permissions.
      *
-     * @throws IOException saying who can change which part of the path and what to do, or why it cannot be created.
+     * @throws IOException if other users can modify the path or the directory cannot be created.
      */
     public void createDirectory(final Path directory) throws IOException
     {
@@ -112,9 +112,9 @@ public final class PathCheck
     }
 
     /**
-     * Checks a directory.
+     * Verifies the ownership and permissions of a directory and its parents.
      *
-     * @throws IOException saying who can change which part of the path and what to do.
+     * @throws IOException if other users can modify the path.
      */
     public void requireDirectory(final Path directory) throws IOException
     {
@@ -133,9 +133,9 @@ public final class PathCheck
     }
 
     /**
-     * Checks a file in a directory that was checked.
+     * Verifies the ownership and permissions of a file whose directory has already been verified.
      *
-     * @throws IOException saying who can change it and what to do.
+     * @throws IOException if other users can modify the file.
      */
     public void requireFile(final Path file) throws IOException
     {
@@ -146,9 +146,9 @@ public final class PathCheck
     }
 
     /**
-     * Checks a file and all that leads to it.
+     * Verifies the ownership and permissions of a file and its parent directories.
      *
-     * @throws IOException saying who can change which part of the path and what to do.
+     * @throws IOException if other users can modify the path.
      */
     public void requireOwn(final Path file) throws IOException
     {
@@ -159,9 +159,9 @@ public final class PathCheck
     }
 
     /**
-     * Checks a file that others must not even read.
+     * Verifies that a secret file is readable by the current user and inaccessible to other users.
      *
-     * @throws IOException saying who can read or change which part of the path and what to do.
+     * @throws IOException if the file is unreadable, or other users can read it or modify its path.
      */
     void requireSecret(final Path file) throws IOException
     {
@@ -170,13 +170,13 @@ public final class PathCheck
             walk(file, ANY_BY_OTHERS, false);
             if (!Files.isReadable(file))
             {
-                throw refusal(file, "cannot be read by this user", isPod ?
-                    "set fsGroup in the pod's securityContext" : "run chown " + userName() + " " + file);
+                throw refusal(file, "The file cannot be read by this user", isPod ?
+                    "Set fsGroup in the pod's securityContext" : "Run 'chown " + userName() + " " + file + "'");
             }
         }
     }
 
-    /** Returns the path without links. */
+    /** Verifies each path component and returns the path with symbolic links resolved. */
     private Path walk(final Path path, final int forbidden, final boolean isCreated) throws IOException
     {
         final Deque<Path> rest = new ArrayDeque<>();
@@ -219,18 +219,18 @@ public final class PathCheck
         }
         catch (final FileAlreadyExistsException ignore)
         {
-            // created meanwhile; its owner is checked next
+            // The directory was created concurrently. The caller verifies its owner next.
         }
         catch (final FileSystemException ex)
         {
             throw refusal(
                 directory,
-                "cannot be created: " + (ex.getReason() == null ? "permission denied" : ex.getReason()),
-                isPod ? "mount a volume on " + directory.getParent() : "choose another directory");
+                "The directory cannot be created: " + (ex.getReason() == null ? "permission denied" : ex.getReason()),
+                isPod ? "Mount a volume on " + directory.getParent() : "Choose another directory");
         }
     }
 
-    /** Returns the mode. */
+    /** Verifies the owner and permissions of one path component and returns its Unix mode. */
     private int check(final Path path, final int forbidden) throws IOException
     {
         final Map<String, Object> attributes = Files.readAttributes(path, "unix:uid,mode", NOFOLLOW_LINKS);
@@ -239,28 +239,30 @@ public final class PathCheck
         if (owner != userId && owner != ROOT)
         {
             final String name = Files.getOwner(path, NOFOLLOW_LINKS).getName();
-            throw refusal(path, "belongs to " + name + ", who can change it", isPod ?
-                "set runAsUser: " + Integer.toUnsignedString(owner) + " in the container's securityContext" :
-                "choose another place" + (userId == ROOT ? ", or run this as " + name :
-                forbidden == ON_THE_WAY ? "" : ", or let root run chown -h " + userName() + " " + path));
+            throw refusal(path, "The path belongs to " + name + ", who could modify it", isPod ?
+                "Set runAsUser: " + Integer.toUnsignedString(owner) + " in the container's securityContext" :
+                "Choose another location" + (userId == ROOT ? ", or run the command as " + name :
+                forbidden == ON_THE_WAY ? "" : ", or run 'chown -h " + userName() + " " + path + "' as root"));
         }
 
         if (excess(owner, mode, forbidden) != 0)
         {
             final String permissions = " (mode " + Integer.toOctalString(mode & 07777) + ")";
             throw forbidden == ANY_BY_OTHERS ?
-                refusal(path, "can be read or changed by others than its owner" + permissions,
-                    isPod ? "set defaultMode: 0440 for the Secret's volume" : "run chmod 600 " + path) :
-                refusal(path, "can be changed by others" + permissions, (mode & TYPE) == DIRECTORY ?
-                    "choose another place, or run chmod " + (forbidden == ON_THE_WAY ? "+t " : "go-w ") + path :
-                    "remove it, or run chmod go-w " + path + " if you trust what is in it");
+                refusal(path, "The file is accessible to other users" + permissions,
+                    isPod ? "Set defaultMode: 0440 for the Secret's volume" : "Run 'chmod 600 " + path + "'") :
+                refusal(path, "The path is writable by other users" + permissions, (mode & TYPE) == DIRECTORY ?
+                    "Choose another location, or run 'chmod " +
+                    (forbidden == ON_THE_WAY ? "+t " : "go-w ") + path + "'" :
+                    "Remove the file, or run 'chmod go-w " + path + "' if you trust its contents");
         }
 
         return mode;
     }
 
     /**
-     * Returns the forbidden bits of a mode that others have. If {@link #STICKY} is forbidden and set, there are none.
+     * Returns the forbidden permission bits that are set in a mode. Including {@link #STICKY} in {@code forbidden}
+     * exempts sticky directories.
      */
     int excess(final int owner, final int mode, final int forbidden)
     {
@@ -270,13 +272,13 @@ public final class PathCheck
             return 0;
         }
 
-        // root shares a secret with a group for a reason
+        // Group access is deliberate in a pod, and when root makes a secret readable by a group.
         final int shared = isPod ? 0070 : owner == ROOT && userId != ROOT ? 0040 : 0;
         return mode & forbidden & ~shared;
     }
 
     private static FileSystemException refusal(final Path path, final String fault, final String remedy)
     {
-        return new FileSystemException(path.toString(), null, fault + ": " + remedy);
+        return new FileSystemException(path.toString(), null, fault + ". " + remedy + ".");
     }
 }

@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * Reads a file with a secret, if only this user and root can read or change it ({@link PathCheck}). Error messages
- * never contain what a file holds.
+ * Reads a secret from a file after {@link PathCheck} has verified that other users cannot access it. Error messages
+ * never include the file's contents.
  */
 public final class SecretFile
 {
@@ -20,26 +20,26 @@ public final class SecretFile
     }
 
     /**
-     * Reads a whole file. The caller overwrites the result; there is no other copy.
+     * Reads the entire file. The result is the only copy in memory, and the caller must zero it.
      *
-     * @param kind of the file for error messages, for example {@code key file}.
+     * @param kind the file's description in error messages, for example {@code key file}.
      */
     public static byte[] read(final Path file, final int maxLength, final String kind) throws IOException
     {
         if (!Files.exists(file))
         {
-            throw new NoSuchFileException(file.toString(), null, "there is no such " + kind);
+            throw new NoSuchFileException(file.toString(), null, "The " + kind + " does not exist.");
         }
         if (!Files.isRegularFile(file))
         {
-            throw new FileSystemException(file.toString(), null, "is not a regular file");
+            throw new FileSystemException(file.toString(), null, "The " + kind + " is not a regular file.");
         }
 
         PathCheck.ofProcess().requireSecret(file);
         return readAll(file, maxLength, kind);
     }
 
-    /** Not by NIO, whose buffers keep copies. */
+    /** Reads the file through a stream, because NIO's cached buffers would retain a copy of the secret. */
     private static byte[] readAll(final Path file, final int maxLength, final String kind) throws IOException
     {
         final byte[] bytes = new byte[maxLength + 1];
@@ -54,7 +54,8 @@ public final class SecretFile
             }
             if (length > maxLength)
             {
-                throw new FileSystemException(file.toString(), null, "is too long for a " + kind);
+                throw new FileSystemException(
+                    file.toString(), null, "The " + kind + " is too long. The limit is " + maxLength + " bytes.");
             }
 
             return Arrays.copyOf(bytes, length);

@@ -10,9 +10,8 @@ import io.hearsay.internal.crypto.cipher.Sha256;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * One algorithm with one cluster key, or with a cluster name for NONE. Creates the ciphers for the packet keys of
- * senders, and counts the packets that they opened. {@link #close()} wipes neither the keys, which other algorithms
- * share, nor the ciphers in use.
+ * The combination of one algorithm and one key. Creates the per-sender ciphers and counts the packets that they accept.
+ * Closing a suite does not wipe the key, which other suites may share, or the ciphers that are in use.
  */
 final class CipherSuite implements AutoCloseable
 {
@@ -38,7 +37,10 @@ final class CipherSuite implements AutoCloseable
         this.packetKey = new byte[algorithm.keyLength()];
     }
 
-    /** Clear text. The name separates clusters as long as nobody forges packets. */
+    /**
+     * Creates the plaintext suite. Its key ID is a hash of the cluster name, which prevents accidental traffic between
+     * clusters.
+     */
     static CipherSuite clear(final String clusterName)
     {
         final int keyId = Sha256.prefix(NONE_PURPOSE, clusterName.getBytes(UTF_8));
@@ -60,7 +62,7 @@ final class CipherSuite implements AutoCloseable
         return keyId;
     }
 
-    /** Creates a cipher that seals the packets of this node in one epoch of packet numbers. */
+    /** Creates the cipher that encrypts this node's packets during one key epoch (2^32 packet numbers). */
     PacketCipher newSealer(final long sender, final int epoch)
     {
         final PacketCipher cipher = ciphers.newCipher(algorithm, false);
@@ -68,7 +70,7 @@ final class CipherSuite implements AutoCloseable
         return cipher;
     }
 
-    /** Creates a cipher that opens a sender's packets. It goes to {@link #reuse} if it is not kept. */
+    /** Creates a cipher that decrypts a sender's packets. Pass the cipher to {@link #reuse} if it is not retained. */
     PacketCipher newOpener(final long sender, final int epoch)
     {
         final PacketCipher cipher = spare == null ? ciphers.newCipher(algorithm, true) : spare;
@@ -77,7 +79,7 @@ final class CipherSuite implements AutoCloseable
         return cipher;
     }
 
-    /** Takes back an unused cipher, so that a flood of forged packets creates no garbage. */
+    /** Recycles an unused cipher, so that a flood of forged packets does not allocate a cipher per packet. */
     void reuse(final PacketCipher opener)
     {
         spare = opener;
@@ -99,7 +101,7 @@ final class CipherSuite implements AutoCloseable
         return new KeyringEntry(keyId, algorithm, isSending, packetsOpened, lastOpenedUs);
     }
 
-    /** Whether this suite is no longer accepted, so that its ciphers are to be wiped. */
+    /** Returns true if this suite's key was removed, in which case the ciphers derived from it must be wiped. */
     boolean isClosed()
     {
         return isClosed;

@@ -20,8 +20,8 @@ import io.hearsay.internal.crypto.keys.ClusterKey;
  *         return new ClusterProtection().key(key).settings(settings).build();
  *     }
  * </pre>
- * The default algorithm is AES-256-OCB. A node sends with one key and one algorithm, whatever its peers use, and
- * accepts these and the additional ones. {@link Keyring} changes both later.
+ * The default algorithm is AES-256-OCB. A node always sends with one key and one algorithm, and can accept additional
+ * keys and algorithms. Keys can be changed later through the {@link Keyring}; the algorithms are fixed.
  */
 public final class ClusterProtection
 {
@@ -34,7 +34,7 @@ public final class ClusterProtection
     private RandomGenerator random;
     private Function<NodeKeys, SenderKeys> senderKeys;
 
-    /** Algorithm to send with. It is accepted, too. */
+    /** Sets the algorithm for outgoing packets, which is also accepted for incoming packets. */
     public ClusterProtection algorithm(final Algorithm algorithm)
     {
         this.algorithm = Objects.requireNonNull(algorithm, "algorithm");
@@ -42,8 +42,8 @@ public final class ClusterProtection
     }
 
     /**
-     * Additional algorithms to accept. NONE cannot be combined: a node that accepted clear text beside a keyed
-     * algorithm would accept forgeries.
+     * Sets additional algorithms to accept. NONE cannot be combined with another algorithm, because a node that accepts
+     * plaintext also accepts forged packets.
      */
     public ClusterProtection accept(final Algorithm... algorithms)
     {
@@ -55,16 +55,17 @@ public final class ClusterProtection
         return this;
     }
 
-    /** Key to send with; NONE needs none. The caller may close it after {@link #build()}. */
+    /**
+     * Sets the key for outgoing packets, which every algorithm except NONE requires. The caller may close the key after
+     * {@link #build()}.
+     */
     public ClusterProtection key(final ClusterKey key)
     {
         this.key = key;
         return this;
     }
 
-    /**
-     * Additional keys to accept while the cluster changes its key. The caller may close them after {@link #build()}.
-     */
+    /** Sets additional keys to accept during a key rotation. The caller may close them after {@link #build()}. */
     public ClusterProtection acceptKeys(final ClusterKey... keys)
     {
         acceptedKeys = List.of(keys);
@@ -72,8 +73,8 @@ public final class ClusterProtection
     }
 
     /**
-     * Clusters with different names cannot understand each other, even with the same key: see
-     * {@link ClusterKey#forCluster}. Empty by default.
+     * Sets the cluster name, which is empty by default. Clusters with different names cannot communicate, even with the
+     * same key; see {@link ClusterKey#forCluster}.
      */
     public ClusterProtection clusterName(final String clusterName)
     {
@@ -81,7 +82,7 @@ public final class ClusterProtection
         return this;
     }
 
-    /** Source of {@code maxClockSkew}, {@code replayWindow} and {@code maxSenders}. */
+    /** Sets the options that limit the clock skew, the replay window and the number of senders. */
     public ClusterProtection settings(final Settings settings)
     {
         this.settings = Objects.requireNonNull(settings, "settings");
@@ -89,10 +90,10 @@ public final class ClusterProtection
     }
 
     /**
-     * Lets each node seal under a key of its own.
+     * Enables per-node sender keys, which are used when nodes have identities.
      *
-     * @param random     draws the keys of this node.
-     * @param senderKeys makes what exchanges them with members.
+     * @param random generates this node's sender keys.
+     * @param senderKeys creates the component that exchanges sender keys with other members.
      */
     public ClusterProtection senderKeys(
         final RandomGenerator random, final Function<NodeKeys, SenderKeys> senderKeys)
@@ -103,9 +104,9 @@ public final class ClusterProtection
     }
 
     /**
-     * Builds a protection for one agent. The caller closes it.
+     * Builds the keyring for one node. The caller must close it.
      *
-     * @throws IllegalArgumentException if the options cannot be combined.
+     * @throws IllegalArgumentException if the options conflict or a required key is missing.
      */
     public Keyring build()
     {
@@ -113,17 +114,18 @@ public final class ClusterProtection
         if (isMixed)
         {
             throw new IllegalArgumentException(
-                "algorithm NONE cannot be combined with another one: anybody could send in clear text");
+                "Algorithm NONE cannot be combined with another algorithm, because plaintext packets can be forged.");
         }
         if (algorithm.isKeyed() && key == null)
         {
             throw new IllegalArgumentException(
-                "algorithm " + algorithm.label() + " needs a cluster key: a key file or a passphrase");
+                "Algorithm " + algorithm.label() + " needs a cluster key. Provide a key file or a passphrase.");
         }
 
         if (!algorithm.isKeyed() && senderKeys != null)
         {
-            throw new IllegalArgumentException("nodes with identities need a cluster key: a key file or a passphrase");
+            throw new IllegalArgumentException(
+                "Nodes with identities need a cluster key. Provide a key file or a passphrase.");
         }
 
         final Settings checked = settings.conclude();

@@ -3,23 +3,25 @@ package io.hearsay.internal.crypto.protection;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits the derivations of keys for received packets: the most expensive work that a forged packet can cause, some
- * microseconds and up to 5 KB of garbage. Each duty cycle has {@link #LIMIT}. Packets that do not verify also share
- * {@link #CAPACITY} at once, and then {@link #PER_SECOND} a second. Half of both is reserved for addresses in
- * discovery, so a flood from other addresses never keeps out a node that discovery names.
+ * Rate-limits key derivations for received packets. A derivation is the most expensive work that a forged packet can
+ * cause: several microseconds and up to 5 KB of garbage.
+ * <p>
+ * Each duty cycle allows {@link #LIMIT} derivations. Packets that fail authentication also drain a token bucket of size
+ * {@link #CAPACITY} that refills at {@link #PER_SECOND}. Half of each limit is reserved for addresses listed by
+ * discovery, so a flood from other addresses cannot lock out a listed node.
  */
 final class DerivationBudget
 {
-    /** Derivations in one duty cycle, so that all nodes of a cluster can start at once. */
+    /** Maximum key derivations per duty cycle, chosen so that all nodes of a cluster can start concurrently. */
     static final int LIMIT = 64;
 
-    /** Derivations in one duty cycle for addresses outside discovery. */
+    /** Maximum key derivations per duty cycle for addresses that discovery does not list. */
     static final int STRANGERS_LIMIT = 32;
 
-    /** Largest burst of derivations for packets that do not verify. */
+    /** Maximum burst of key derivations for packets that fail authentication. */
     static final int CAPACITY = 1_024;
 
-    /** Derivations a second for packets that do not verify: a few percent of one processor. */
+    /** Sustained rate of key derivations for packets that fail authentication. It costs a few percent of one core. */
     static final int PER_SECOND = 8_000;
 
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1) / PER_SECOND;
@@ -45,7 +47,7 @@ final class DerivationBudget
         refilledNs += earned * INTERVAL_NS;
     }
 
-    /** Takes one derivation. Returns false if none is left for a packet from such an address. */
+    /** Acquires a permit for one key derivation. Returns false if the budget for this kind of address is exhausted. */
     boolean tryTake(final boolean discovered)
     {
         final boolean isSpent = used == LIMIT || left == 0;
@@ -60,7 +62,7 @@ final class DerivationBudget
         return true;
     }
 
-    /** The packet verified: it still counts in this cycle, but not as one of the others. */
+    /** Refunds the token of a packet that passed authentication. The packet still counts toward the per-cycle limit. */
     void onVerified()
     {
         left++;

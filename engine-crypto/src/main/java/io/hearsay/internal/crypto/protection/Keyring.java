@@ -7,42 +7,42 @@ import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 
 /**
- * The keys and algorithms of a node, and its packet protection. Packets with any key and any algorithm of the ring are
- * accepted; one key and one algorithm are used for sending. So a cluster can change either while it runs, without
- * losing a message: add the new one on every node, use it on every node, remove the old one from every node.
+ * Packet protection with a set of cluster keys that can change at run time. Incoming packets may use any key in the
+ * keyring, and outgoing packets use one key. To rotate the key without losing messages, add the new key on every node,
+ * then use it on every node, and then remove the old key.
  * <p>
- * Called by the agent's thread, between two duty cycles. A refused change has no effect. A node that sends in clear
- * text ({@link Algorithm#NONE}) refuses every change.
+ * Methods must be called on the agent thread between duty cycles. A rejected change has no effect. A node that uses
+ * {@link Algorithm#NONE} rejects all changes.
  */
 public interface Keyring extends PacketProtection
 {
     int MAX_KEYS = 8;
 
     /**
-     * Accepts packets with another key. No effect if the key is in the ring. The caller may close it afterwards.
+     * Starts accepting packets encrypted with the given key. Does nothing if the key is already present. The caller may
+     * close the key afterward.
      *
-     * @throws IllegalArgumentException if {@link #MAX_KEYS} are in the ring, or another key has the same id.
+     * @throws IllegalArgumentException if the keyring has {@link #MAX_KEYS} keys, or a different key with the same ID.
      */
     void addKey(ClusterKey key);
 
     /**
-     * Sends with a key of the ring from the next packet on.
+     * Encrypts all subsequent outgoing packets with the given key.
      *
-     * @throws IllegalArgumentException if it is not in the ring.
+     * @throws IllegalArgumentException if the key is not in the keyring.
      */
     void useKey(int keyId);
 
     /**
-     * Stops accepting a key, and overwrites everything derived from it: the packet keys of senders follow over the next
-     * duty cycles.
+     * Stops accepting a key and zeroes it. The per-sender keys derived from it are zeroed over the next duty cycles.
      *
-     * @throws IllegalArgumentException if it is not in the ring, or used for sending.
+     * @throws IllegalArgumentException if the key is not in the keyring or is used for sending.
      */
     void removeKey(int keyId);
 
     /**
-     * Returns an entry for each key with each algorithm, in the order in which the keys were added. An entry under
-     * which packets no longer arrive can be removed. Allocates.
+     * Returns a new list with one entry per combination of key and algorithm, in the order in which the keys were
+     * added.
      */
     List<KeyringEntry> entries();
 }

@@ -4,13 +4,13 @@ import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 
 /**
- * One key with one algorithm in a {@link Keyring}. Contains no secrets.
+ * The status of one combination of key and algorithm in a {@link Keyring}. Contains no secrets.
  *
- * @param keyId         see {@link ClusterKey#id()}; without a key, the number that stands for the cluster's name.
- * @param algorithm     used with this key.
- * @param isSending     whether this node sends with both. True for exactly one entry.
- * @param packetsOpened packets accepted since the entry was added.
- * @param lastOpenedUs  when the last of them was accepted, microseconds since the epoch, or {@link #NEVER}.
+ * @param keyId the {@link ClusterKey#id() key ID}, or a hash of the cluster name if encryption is disabled.
+ * @param algorithm the encryption algorithm.
+ * @param isSending true for the single entry that outgoing packets use.
+ * @param packetsOpened number of packets accepted since the entry was added.
+ * @param lastOpenedUs time of the last accepted packet in microseconds since the Unix epoch, or {@link #NEVER}.
  */
 public record KeyringEntry(
     int keyId,
@@ -19,6 +19,6 @@ public record KeyringEntry(
     long packetsOpened,
     long lastOpenedUs)
 {
-    /** Time of something that did not happen. */
+    /** Value of {@link #lastOpenedUs} if no packet has been accepted. */
     public static final long NEVER = Long.MIN_VALUE;
 }

@@ -6,14 +6,16 @@ import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import org.agrona.CloseHelper;
 
-/** Key of one node, with a suite for each algorithm that it was used with. */
+/**
+ * One node's sender key, with a lazily created cipher suite for each algorithm.
+ */
 final class NodeKey implements AutoCloseable
 {
     private final ClusterKey key;
     private final PacketKeys packetKeys;
     private final CipherSuite[] suites = new CipherSuite[Algorithm.values().length];
 
-    /** @param key closed by this. */
+    /** Takes ownership of the key and closes it when this object is closed. */
     NodeKey(final ClusterKey key)
     {
         this.key = key;
@@ -30,7 +32,7 @@ final class NodeKey implements AutoCloseable
         return key.bytes();
     }
 
-    /** The suite for an algorithm, or null if this node does not accept that. */
+    /** Returns the cipher suite for an algorithm number, or null if the algorithm is not accepted. */
     CipherSuite suite(final SuiteRing ring, final int algorithm)
     {
         if (algorithm < 0 || algorithm >= suites.length)
@@ -44,7 +46,7 @@ final class NodeKey implements AutoCloseable
         return suites[algorithm];
     }
 
-    /** Number of datagrams that were opened with this key. */
+    /** Returns the number of datagrams that were accepted with this key. */
     long openedCount()
     {
         long count = 0;

@@ -11,24 +11,26 @@ import io.hearsay.internal.crypto.keys.ClusterKey;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * The keys under which nodes seal their datagrams: this node's own, and those that other nodes gave it. A node has two
- * while it changes from one to the next. Keys that are no longer used are wiped, so that nothing recorded under them
- * can be opened. Owned by the agent's thread.
+ * Stores the sender keys with which nodes encrypt their datagrams: the local key and the keys received from peers in
+ * handshakes. A node has two keys during a rotation. Retired keys are zeroed to provide forward secrecy. Confined to
+ * the agent thread.
  */
 public final class NodeKeys implements AutoCloseable
 {
-    /** Length of what a node gives: the key that it uses, then its newest one, often the same. */
+    /**
+     * Length of a handshake's key payload: the active sender key, followed by the newest key, which may be the same.
+     */
     public static final int LENGTH = 2 * ClusterKey.LENGTH;
 
-    /** Former lives of a member's nodes, which are forgotten first. */
+    /** Maximum number of node IDs (incarnations) with stored keys per identity. The oldest is evicted first. */
     private static final int MAX_NODES_OF_MEMBER = 8;
 
-    /** Time between two calls of {@link #sweep}. */
+    /** Interval between calls to {@link #sweep}. */
     static final int SWEEP_MS = 250;
 
-    /** A node that is there gives a new key each hour. */
+    /** Lifetime of a peer's keys: 61 minutes, because a live peer sends a new key every hour. */
     private static final int MAX_AGE_SWEEPS = 3_660_000 / SWEEP_MS;
-    /** And within this time after the list of members changed. */
+    /** Remaining lifetime of a peer's keys after the trust list changes: one second. */
     private static final int CHANGE_SWEEPS = 1_000 / SWEEP_MS;
 
     private final SuiteRing ring;
@@ -53,14 +55,16 @@ public final class NodeKeys implements AutoCloseable
         return newest.id();
     }
 
-    /** Id of the newest key of another node, or {@link SenderKeys#NO_KEY}. */
+    /** Returns the ID of a peer's newest key, or {@link SenderKeys#NO_KEY}. */
     public int keyId(final long nodeId)
     {
         final Node node = nodes.get(SecretHash.mix(nodeId));
         return node == null ? SenderKeys.NO_KEY : node.newest.id();
     }
 
-    /** The {@link #LENGTH} bytes that members get. The caller overwrites them. */
+    /**
+     * Returns the local sender keys as a handshake payload of {@link #LENGTH} bytes. The caller must zero the result.
+     */
     public byte[] ownKeys()
     {
         final byte[] keys = Arrays.copyOf(used.bytes(), LENGTH);
@@ -68,7 +72,7 @@ public final class NodeKeys implements AutoCloseable
         return keys;
     }
 
-    /** Draws a new key, to be given to others before {@link #use}. */
+    /** Generates the next local sender key, which should be distributed to peers before {@link #use} is called. */
     public void draw()
     {
         if (newest != used)
@@ -78,7 +82,7 @@ public final class NodeKeys implements AutoCloseable
         newest = newKey();
     }
 
-    /** Seals under the newest key from now on, and wipes the one before. */
+    /** Switches outgoing packets to the newest local key and zeroes the previous key. */
     public void use()
     {
         if (newest != used)
@@ -88,7 +92,7 @@ public final class NodeKeys implements AutoCloseable
         }
     }
 
-    /** Keeps what another node gave, and overwrites the given array. */
+    /** Stores the keys received from a peer and zeroes the given array. */
     public void put(final long nodeId, final byte[] keys)
     {
         Node node = nodes.get(SecretHash.mix(nodeId));
@@ -106,7 +110,7 @@ public final class NodeKeys implements AutoCloseable
         Arrays.fill(keys, (byte)0);
     }
 
-    /** The one before is kept: it may still be in use, or some datagrams under it on their way. */
+    /** Stores a peer's newest key. The previous key is retained, because datagrams that use it may still arrive. */
     private void put(final Node node, final ClusterKey key)
     {
         final NodeKey known = key(node, key.id());
@@ -127,8 +131,8 @@ public final class NodeKeys implements AutoCloseable
     }
 
     /**
-     * The list of members changed. Wipes the keys of all nodes for which this is true, and soon those that are not
-     * given again: a former member has them, too, and could speak for a node that died.
+     * Zeroes the keys of the matching nodes after a trust list change. The keys of all other peers expire in one second
+     * unless they are renewed, because a revoked member knows them and could impersonate a crashed node.
      */
     public void forget(final LongPredicate isForgotten)
     {
@@ -136,41 +140,41 @@ public final class NodeKeys implements AutoCloseable
         nodes.values().forEach(node -> node.ageSweeps = Math.max(node.ageSweeps, MAX_AGE_SWEEPS - CHANGE_SWEEPS));
     }
 
-    /** Id of the cluster's key that this node sends with. */
+    /** Returns the ID of the cluster key that this node sends with. */
     public int clusterKeyId()
     {
         return ring.sending().keyId();
     }
 
-    /** Pre-shared key of handshakes under a key of the cluster, or null if there is no such key. */
+    /** Returns the handshake pre-shared key derived from a cluster key, or null if the key ID is unknown. */
     public byte[] handshakeKey(final int clusterKeyId)
     {
         return ring.handshakeKey(clusterKeyId);
     }
 
-    /** The suite for this node's own datagrams. */
+    /** Returns the cipher suite for outgoing datagrams. */
     CipherSuite sending()
     {
         return used.suite(ring, ring.sending().algorithm().number());
     }
 
-    /** Finds the suite that a datagram names, or returns null. */
+    /** Returns the cipher suite that matches a datagram's header fields, or null if there is none. */
     CipherSuite find(final long sender, final int keyId, final int algorithm)
     {
         final NodeKey key = sender == ownId ? ownKey(keyId) : key(nodes.get(SecretHash.mix(sender)), keyId);
         return key == null ? null : key.suite(ring, algorithm);
     }
 
-    /** This node seals under an id. Its own datagrams may come back, and are recognised then. */
+    /** Records the local node ID, so that this node can decrypt its datagrams if they are reflected back to it. */
     void onSealed(final long nodeId)
     {
         ownId = nodeId;
     }
 
     /**
-     * Wipes keys that are no longer used. Called each {@link #SWEEP_MS}.
+     * Zeroes retired and expired keys. Called every {@link #SWEEP_MS} milliseconds.
      *
-     * @return whether suites were closed, so that their ciphers are to be wiped.
+     * @return true if a key was closed since the last call, in which case the ciphers derived from it must be wiped.
      */
     boolean sweep()
     {
@@ -242,14 +246,14 @@ public final class NodeKeys implements AutoCloseable
         }
     }
 
-    /** Another node, and what it seals under. */
+    /** The sender keys of one peer. */
     private static final class Node
     {
         private final long id;
         private NodeKey newest;
         private NodeKey previous;
         private boolean isNewestUsed;
-        /** Since it gave its keys. */
+        /** Number of expiry sweeps since the peer last sent its keys. */
         private int ageSweeps;
 
         private Node(final long id)
@@ -257,7 +261,7 @@ public final class NodeKeys implements AutoCloseable
             this.id = id;
         }
 
-        /** Returns whether the node is gone. */
+        /** Retires the peer's previous key once its newest key is in use. Returns true if all its keys have expired. */
         private boolean sweep(final NodeKeys keys)
         {
             if (isNewestUsed && previous != null)

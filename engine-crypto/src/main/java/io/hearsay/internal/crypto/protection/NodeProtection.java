@@ -11,9 +11,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Protection where nodes have identities: each seals under its own key. The cluster's key opens nothing but the
- * datagrams by which nodes get these keys. These have no replay windows, which any holder of the cluster's key could
- * spoil: they harm nobody if they come again.
+ * Packet protection for nodes with identities. Each node encrypts data with a separate sender key, and the cluster key
+ * protects only handshake packets. Handshake packets bypass the replay window, because an attacker with the cluster key
+ * could advance the window and block genuine handshakes.
  */
 final class NodeProtection implements Keyring
 {
@@ -97,17 +97,17 @@ final class NodeProtection implements Keyring
         final boolean hasCodes = (PacketFlyweight.flags(packet, offset) & PacketFlyweight.HAS_MACS) != 0;
         if (isOriginProven && code == NOT_AUTHENTIC && !hasCodes)
         {
-            return "does not prove what it sends: set hearsay.originAuthentication to the same value on all nodes";
+            return "the packet has no pairwise MAC. Set hearsay.originAuthentication to the same value on all nodes.";
         }
         if (protection == exchange || code != UNKNOWN_KEY && code != ALGORITHM_NOT_ACCEPTED)
         {
             return protection.explain(code, packet, offset);
         }
 
-        // it lacks a key for a moment only, unless the sender has none
+        // A missing sender key is normal during a handshake. Report only peers that send data with the cluster key.
         return ring.hasKey(PacketFlyweight.keyId(packet, offset)) ?
-            "has no identity, and this node hears only members of the trust list: set hearsay.identity and " +
-                "hearsay.trust there" : null;
+            "the sender has no identity, but this node accepts only members of the trust list. " +
+            "Set hearsay.identity and hearsay.trust on the sender." : null;
     }
 
     @Override

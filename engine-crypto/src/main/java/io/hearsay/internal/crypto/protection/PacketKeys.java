@@ -41,7 +41,7 @@ final class PacketKeys implements AutoCloseable
         return keyId;
     }
 
-    /** Writes a packet key to the target, which the caller wipes. */
+    /** Derives a sender's packet key into the target array, which the caller must zero. */
     void derive(final Algorithm algorithm, final long sender, final int epoch, final byte[] target)
     {
         infoBuffer.putByte(INFO_ALGORITHM_OFFSET, algorithm.number());
@@ -50,7 +50,10 @@ final class PacketKeys implements AutoCloseable
         hkdf.expand(info, target, algorithm.keyLength());
     }
 
-    /** Pre-shared key of handshakes: HKDF-SHA-256(cluster key, no salt, "hearsay handshake"). The caller wipes it. */
+    /**
+     * Derives the handshake pre-shared key as HKDF-SHA-256(cluster key, no salt, "hearsay handshake"). The caller must
+     * zero the result.
+     */
     byte[] handshakeKey()
     {
         final byte[] key = new byte[ClusterKey.LENGTH];
@@ -58,7 +61,10 @@ final class PacketKeys implements AutoCloseable
         return key;
     }
 
-    /** Whether both come from the same cluster key. The id of 32 bits cannot tell. */
+    /**
+     * Returns true if both instances derive from the same cluster key. Comparing the 32-bit key IDs is not sufficient,
+     * because they can collide.
+     */
     boolean isSame(final PacketKeys other)
     {
         final Algorithm algorithm = Algorithm.AES_256_OCB;

@@ -5,11 +5,11 @@ import java.util.Arrays;
 import io.hearsay.internal.core.spi.PacketProtection;
 
 /**
- * The packet numbers accepted from one sender: a bit for each of the last {@code width} numbers up to the highest one,
- * as in RFC 6479, but exact. Numbers compare unsigned.
+ * A sliding anti-replay window for one sender, similar to RFC 6479. It has one bit for each of the last {@code width}
+ * packet numbers, which are compared as unsigned values.
  * <p>
- * The bitmap takes 64 bytes until the accepted numbers span more than 512, then {@code width / 8} bytes (2 KiB by
- * default), allocated once.
+ * The bitmap takes 64 bytes until the accepted numbers span more than 512. It then grows once, to {@code width / 8}
+ * bytes (2 KiB by default).
  */
 final class ReplayWindow
 {
@@ -23,7 +23,7 @@ final class ReplayWindow
     private long lowest;
     private long highest;
 
-    /** @param width in packets, a power of two, at least 64. */
+    /** @param width the window size in packets, which must be a power of two and at least 64. */
     ReplayWindow(final int width)
     {
         this.width = width;
@@ -31,7 +31,7 @@ final class ReplayWindow
     }
 
     /**
-     * Whether a packet with this number may be accepted: 0, {@link PacketProtection#REPLAYED} or
+     * Returns 0 if the packet number is new, otherwise {@link PacketProtection#REPLAYED} or
      * {@link PacketProtection#TOO_OLD}.
      */
     int check(final long packetNumber)
@@ -47,12 +47,14 @@ final class ReplayWindow
             return PacketProtection.TOO_OLD;
         }
 
-        // numbers beyond a small bitmap were never accepted
+        // If the bitmap has not grown yet, no packet number outside it has been accepted.
         final boolean isCovered = age < capacity();
         return isCovered && (words[word(packetNumber)] & bit(packetNumber)) != 0 ? PacketProtection.REPLAYED : 0;
     }
 
-    /** Marks a number as accepted. {@link #check} returned 0 for it, and the tag of its packet was verified. */
+    /**
+     * Marks a packet number as received. Call only after {@link #check} returned 0 and the packet was authenticated.
+     */
     void accept(final long packetNumber)
     {
         if (isEmpty)
@@ -76,7 +78,7 @@ final class ReplayWindow
         words[word(packetNumber)] |= bit(packetNumber);
     }
 
-    /** Length in bytes. */
+    /** Returns the current size of the bitmap in bytes. */
     int bitmapLength()
     {
         return words.length * Long.BYTES;
@@ -105,7 +107,7 @@ final class ReplayWindow
             final long[] small = words;
             words = new long[width >> WORD_SHIFT];
             final int mask = small.length - 1;
-            // all accepted numbers are among the last `capacity` ones
+            // The old bitmap covers every packet number accepted so far, so copying its bits is sufficient.
             for (long age = 0; age < capacity && age <= highest - lowest; age++)
             {
                 final long packetNumber = highest - age;
@@ -117,7 +119,7 @@ final class ReplayWindow
         }
     }
 
-    /** Clears the bits of consecutive numbers, whole words at a time. */
+    /** Clears the bits of a range of packet numbers, one 64-bit word at a time. */
     private void clear(final long first, final long count)
     {
         if (Long.compareUnsigned(count, capacity()) >= 0)

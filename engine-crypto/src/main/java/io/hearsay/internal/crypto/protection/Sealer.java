@@ -3,9 +3,8 @@ package io.hearsay.internal.crypto.protection;
 import io.hearsay.internal.crypto.cipher.PacketCipher;
 
 /**
- * Selects the cipher for a node's own packets, and creates a new one when the suite, the epoch of packet numbers or (in
- * tests) the node id changes. Refuses a packet number that was sealed before, since a repeated nonce reveals both
- * packets.
+ * Provides the cipher for outgoing packets, and replaces it when the key, key epoch or node ID changes. Rejects a
+ * reused packet number, because nonce reuse breaks the encryption.
  */
 final class Sealer
 {
@@ -16,16 +15,16 @@ final class Sealer
     private long sender;
     private int epoch;
 
-    /** @param receiveWindow packet numbers further back than this are not sealed. */
+    /** @param receiveWindow number of recent packet numbers to track; older numbers are rejected. */
     Sealer(final int receiveWindow)
     {
         this.receiveWindow = receiveWindow;
     }
 
     /**
-     * Returns the cipher for a packet, and uses up its number.
+     * Returns the cipher for an outgoing packet and marks the packet number as used.
      *
-     * @throws IllegalStateException if the number was used before, with whatever suite.
+     * @throws IllegalStateException if the packet number was already used with any key, or is too old to check.
      */
     PacketCipher cipher(final CipherSuite sending, final long nodeId, final long packetNumber)
     {
@@ -37,7 +36,8 @@ final class Sealer
         }
         if (sealed.check(packetNumber) < 0)
         {
-            throw new IllegalStateException("packet number " + packetNumber + " was sealed before");
+            throw new IllegalStateException(
+                "Cannot encrypt packet number " + packetNumber + ": it may have been used as a nonce before.");
         }
 
         final int packetEpoch = Sender.epoch(packetNumber);
@@ -53,7 +53,7 @@ final class Sealer
         return cipher;
     }
 
-    /** Overwrites the key. Idempotent. */
+    /** Zeroes the packet key. Idempotent. */
     void wipe()
     {
         if (cipher != null)

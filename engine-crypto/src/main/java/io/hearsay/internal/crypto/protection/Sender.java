@@ -3,9 +3,9 @@ package io.hearsay.internal.crypto.protection;
 import io.hearsay.internal.crypto.cipher.PacketCipher;
 
 /**
- * A known sender: its replay window, its last two packet keys and when it was heard from. A packet key belongs to a
- * suite and an epoch of 2^32 packet numbers. Two are enough for a sender that changes from one to the next, with
- * packets of both on the way.
+ * Receive state for one authenticated sender: its replay window, last activity and two most recent packet keys. A
+ * packet key covers one cipher suite and one epoch of 2^32 packet numbers. Two keys are cached because packets with
+ * both can be in flight during a key change.
  */
 final class Sender
 {
@@ -14,7 +14,7 @@ final class Sender
     final long id;
     final ReplayWindow window;
 
-    /** When its first packet was accepted, microseconds since the epoch. */
+    /** Time at which the sender's first packet was accepted, in microseconds since the Unix epoch. */
     final long metAtUs;
 
     private final PacketCipher[] ciphers = new PacketCipher[KEPT];
@@ -22,18 +22,18 @@ final class Sender
     private final int[] epochs = new int[KEPT];
     private int newest;
 
-    /** Whether discovery never named an address that it sent from. */
-    boolean isStranger = true;
+    /** True until a packet from this sender arrives from an address that discovery lists. */
+    private boolean isUnlisted = true;
 
-    /** When its last packet was accepted, monotonic. */
-    long heardAtNs;
+    /** Monotonic time at which the sender's last packet was accepted. */
+    private long lastSeenNs;
 
-    /** Latest time of sending in any of its packets. */
-    long latestSentAtUs = Long.MIN_VALUE;
+    /** The highest send timestamp in any packet accepted from this sender. */
+    private long latestSentAtUs = Long.MIN_VALUE;
 
-    /** Neighbours in {@link SenderTable}, in the order of {@link #heardAtNs}. */
-    Sender previous;
-    Sender next;
+    /** Links in the sender table's least-recently-used list. */
+    private Sender previous;
+    private Sender next;
 
     Sender(final long id, final int receiveWindow, final long metAtUs)
     {
@@ -42,13 +42,55 @@ final class Sender
         this.window = new ReplayWindow(receiveWindow);
     }
 
-    /** Key epoch of a packet. */
+    /** Returns a packet's key epoch, which is the upper 32 bits of its packet number. */
     static int epoch(final long packetNumber)
     {
         return (int)(packetNumber >>> Integer.SIZE);
     }
 
-    /** Returns the cipher with the key of a suite and epoch, or null if it is not kept. */
+    void onPacket(final boolean isDiscovered, final long sentAtUs, final long nowNs)
+    {
+        isUnlisted &= !isDiscovered;
+        lastSeenNs = nowNs;
+        latestSentAtUs = Math.max(latestSentAtUs, sentAtUs);
+    }
+
+    boolean isUnlisted()
+    {
+        return isUnlisted;
+    }
+
+    long lastSeenNs()
+    {
+        return lastSeenNs;
+    }
+
+    long latestSentAtUs()
+    {
+        return latestSentAtUs;
+    }
+
+    Sender previous()
+    {
+        return previous;
+    }
+
+    void previous(final Sender sender)
+    {
+        previous = sender;
+    }
+
+    Sender next()
+    {
+        return next;
+    }
+
+    void next(final Sender sender)
+    {
+        next = sender;
+    }
+
+    /** Returns the cached cipher for a suite and key epoch, or null if there is none. */
     PacketCipher cipher(final CipherSuite suite, final int epoch)
     {
         for (int i = 0; i < KEPT; i++)
@@ -62,7 +104,7 @@ final class Sender
         return null;
     }
 
-    /** Keeps a cipher in place of the older one, which is wiped. */
+    /** Caches a cipher, replacing and wiping the older of the two cached ciphers. */
     void keep(final CipherSuite suite, final int epoch, final PacketCipher cipher)
     {
         newest = (newest + 1) % KEPT;
@@ -72,7 +114,7 @@ final class Sender
         ciphers[newest] = cipher;
     }
 
-    /** Overwrites the keys of suites that are no longer accepted. */
+    /** Wipes the cached ciphers that were derived from removed keys. */
     void forgetClosedSuites()
     {
         for (int i = 0; i < KEPT; i++)

@@ -4,23 +4,23 @@ import io.hearsay.internal.core.ids.SecretHash;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * The known senders, by id and in the order in which they were last heard from. Holds up to {@code maxSenders}, and
- * refuses new ones when it is full. A sender is forgotten when none of its packets could be replayed: more than 2 ×
- * {@code maxClockSkew} after its last one, and when all its packets are too old to be accepted from an unknown sender.
- * That happens between packets, for up to {@link #EVICTION_LIMIT} senders a duty cycle, so no packet, forged or not,
- * can displace a sender. Half of the table is reserved for senders at addresses that discovery names.
+ * The authenticated senders, indexed by ID and ordered by last activity. New senders are rejected when the table is
+ * full, and half of the table is reserved for addresses that discovery lists.
  * <p>
- * A sender takes 2.5 KiB with AES-256-OCB, 2.6 with AES-256-CBC, 1.2 with AES-256-GCM and 2.5 with ChaCha20-Poly1305
- * (JDK 17), nearly all of it in the JCE's ciphers. A busy one takes 2 KiB more ({@link ReplayWindow}), and a second
- * packet key after 2^32 packets or the first change of key or algorithm. So the default of 16 384 busy senders takes 75
- * MB of heap, and 115 MB after a change.
+ * A sender is evicted only when its packets can no longer be replayed: it has been idle for twice {@code maxClockSkew},
+ * and all its timestamps would fail the freshness check. Eviction depends only on time, so a received packet can never
+ * displace a sender.
+ * <p>
+ * On JDK 17 a sender takes about 2.5 KiB (1.2 KiB with AES-256-GCM), mostly for JCE ciphers. A busy sender adds 2 KiB
+ * for its {@link ReplayWindow}, and a key change adds a second cipher. The default limit of 16,384 busy senders
+ * therefore takes 75 MB of heap, or 115 MB after a key change.
  */
 final class SenderTable implements AutoCloseable
 {
-    /** Senders checked in one duty cycle: as many as can be added in one. */
+    /** Maximum senders evicted per duty cycle, which matches the rate at which senders can be added. */
     static final int EVICTION_LIMIT = DerivationBudget.LIMIT;
 
-    /** Memory of a sender with two packet keys and a replay window of the default width. */
+    /** Heap usage in bytes of a sender with two packet keys and a replay window of the default size. */
     static final int MAX_SENDER_LENGTH = 7_168;
 
     private static final int HEAP_SHARE = 8;
@@ -47,7 +47,7 @@ final class SenderTable implements AutoCloseable
         this.senders = new Long2ObjectHashMap<>(initialCapacity, LOAD_FACTOR);
     }
 
-    /** Number of senders that take up to an eighth of the heap, at most {@code maxSenders}. */
+    /** Returns the number of senders that fit in one eighth of the heap, capped at {@code maxSenders}. */
     static int capacity(final int maxSenders, final long heapLength)
     {
         return (int)Math.min(maxSenders, Math.max(2, heapLength / HEAP_SHARE / MAX_SENDER_LENGTH));
@@ -58,7 +58,10 @@ final class SenderTable implements AutoCloseable
         return senders.get(SecretHash.mix(id));
     }
 
-    /** Whether there is no room for another sender at such an address. */
+    /**
+     * Returns true if a new sender must be rejected. Addresses that discovery does not list may use only half the
+     * table.
+     */
     boolean isFull(final boolean isDiscovered)
     {
         return senders.size() >= maxSenders || !isDiscovered && strangerCount >= maxSenders / 2;
@@ -69,7 +72,7 @@ final class SenderTable implements AutoCloseable
         return senders.size();
     }
 
-    /** Adds a sender. {@link #heard} follows. */
+    /** Adds a sender. The caller must then record its first packet with {@link #heard}. */
     Sender add(final long id, final long nowUs)
     {
         final Sender sender = new Sender(id, receiveWindow, nowUs);
@@ -80,19 +83,17 @@ final class SenderTable implements AutoCloseable
     }
 
     /**
-     * A packet of a sender was accepted.
+     * Records an accepted packet and marks its sender as the most recently active.
      *
-     * @param isDiscovered whether discovery names the address that it came from.
+     * @param isDiscovered true if discovery lists the packet's source address.
      */
     void heard(final Sender sender, final boolean isDiscovered, final long sentAtUs, final long nowNs)
     {
-        if (isDiscovered && sender.isStranger)
+        if (isDiscovered && sender.isUnlisted())
         {
-            sender.isStranger = false;
             strangerCount--;
         }
-        sender.heardAtNs = nowNs;
-        sender.latestSentAtUs = Math.max(sender.latestSentAtUs, sentAtUs);
+        sender.onPacket(isDiscovered, sentAtUs, nowNs);
         if (sender != last)
         {
             unlink(sender);
@@ -100,36 +101,33 @@ final class SenderTable implements AutoCloseable
         }
     }
 
-    /**
-     * Starts a duty cycle: forgets senders whose packets can no longer be replayed, and keys that are no longer
-     * accepted.
-     */
+    /** Evicts idle senders whose packets can no longer be replayed, and wipes ciphers derived from removed keys. */
     void onCycle(final long nowNs, final long nowUs)
     {
         sweep();
         final long silenceNs = 2 * maxClockSkewNs;
         final long freshFromUs = nowUs - maxClockSkewNs / NS_PER_US;
-        for (int i = 0; i < EVICTION_LIMIT && first != null && nowNs - first.heardAtNs > silenceNs; i++)
+        for (int i = 0; i < EVICTION_LIMIT && first != null && nowNs - first.lastSeenNs() > silenceNs; i++)
         {
             final Sender sender = first;
             unlink(sender);
-            if (sender.latestSentAtUs < freshFromUs)
+            if (sender.latestSentAtUs() < freshFromUs)
             {
                 senders.remove(SecretHash.mix(sender.id));
-                strangerCount -= sender.isStranger ? 1 : 0;
+                strangerCount -= sender.isUnlisted() ? 1 : 0;
                 sender.wipe();
             }
             else
             {
-                // its clock was ahead of ours: if it were forgotten now, its last packets could be replayed
+                // The sender's clock was ahead, so its last packets could be replayed if it were evicted now.
                 append(sender);
             }
         }
     }
 
     /**
-     * A suite is no longer accepted: overwrites its keys, for {@link #SWEEP_LIMIT} senders in each of the next cycles,
-     * since each takes some microseconds.
+     * Starts wiping the ciphers derived from removed keys. Each wipe takes several microseconds, so only
+     * {@link #SWEEP_LIMIT} senders are processed per duty cycle.
      */
     void forgetClosedSuites()
     {
@@ -141,7 +139,7 @@ final class SenderTable implements AutoCloseable
         for (int i = 0; i < SWEEP_LIMIT && sweep != null; i++)
         {
             sweep.forgetClosedSuites();
-            sweep = sweep.next;
+            sweep = sweep.next();
         }
     }
 
@@ -158,15 +156,15 @@ final class SenderTable implements AutoCloseable
 
     private void append(final Sender sender)
     {
-        sender.previous = last;
-        sender.next = null;
+        sender.previous(last);
+        sender.next(null);
         if (last == null)
         {
             first = sender;
         }
         else
         {
-            last.next = sender;
+            last.next(sender);
         }
         last = sender;
     }
@@ -175,26 +173,27 @@ final class SenderTable implements AutoCloseable
     {
         if (sweep != null)
         {
-            sender.forgetClosedSuites(); // it may move to a place that the sweep has passed
-            sweep = sweep == sender ? sender.next : sweep;
+            // Wipe retired ciphers now, because the incremental sweep could miss a sender that moves in the list.
+            sender.forgetClosedSuites();
+            sweep = sweep == sender ? sender.next() : sweep;
         }
-        if (sender.previous == null)
+        if (sender.previous() == null)
         {
-            first = sender.next;
+            first = sender.next();
         }
         else
         {
-            sender.previous.next = sender.next;
+            sender.previous().next(sender.next());
         }
-        if (sender.next == null)
+        if (sender.next() == null)
         {
-            last = sender.previous;
+            last = sender.previous();
         }
         else
         {
-            sender.next.previous = sender.previous;
+            sender.next().previous(sender.previous());
         }
-        sender.previous = null;
-        sender.next = null;
+        sender.previous(null);
+        sender.next(null);
     }
 }

@@ -17,10 +17,9 @@ import static io.hearsay.internal.core.wire.PacketFlyweight.LABEL_LENGTH;
 import static io.hearsay.internal.core.wire.PacketFlyweight.MAX_PACKET_LENGTH;
 
 /**
- * The parts of packet protection that are the same for every algorithm, NONE included: freshness of unknown senders,
- * replay windows, packet keys, and the limit on work for unknown senders. The checks of a received packet go from cheap
- * to expensive. Until its tag is verified, a packet changes nothing but the {@link DerivationBudget}. Allocates only
- * for a new sender or epoch. The caller counts the results ({@code rejected-…}).
+ * The algorithm-independent logic of packet protection: timestamp checks, replay windows, per-sender keys and rate
+ * limits for unknown senders. Received packets pass the cheapest checks first. Until a packet is authenticated, it
+ * changes no state except the {@link DerivationBudget}. Allocates only for a new sender or packet key.
  */
 final class SuiteProtection implements Keyring
 {
@@ -28,14 +27,13 @@ final class SuiteProtection implements Keyring
     private static final int NONCE_HIGH = 0;
 
     /**
-     * How far the time of a known sender may be ahead of ours. A sender is remembered until its latest packet is no
-     * longer fresh, so a holder of the key could otherwise fill the table for ever with senders from the distant
-     * future.
+     * Maximum time by which a known sender's clock may be ahead. A sender is retained until its latest timestamp is
+     * stale, so without this limit a key holder could fill the sender table permanently with future timestamps.
      */
     private static final long MAX_AHEAD_US = TimeUnit.HOURS.toMicros(1);
 
     private final SuiteRing ring;
-    /** Null if the cluster's key serves all nodes. */
+    /** The per-node sender keys, or null if packets are encrypted with the cluster key. */
     private final NodeKeys nodeKeys;
     private final boolean isStateful;
     private final Sealer sealer;
@@ -54,9 +52,9 @@ final class SuiteProtection implements Keyring
     }
 
     /**
-     * @param nodeKeys   null if the cluster's key serves all nodes.
-     * @param isStateful whether packets have to be new. Otherwise their time alone is checked, for those that may come
-     *                   again, so that a holder of the key cannot use up the numbers of a sender.
+     * @param nodeKeys the per-node sender keys, or null if packets are encrypted with the cluster key.
+     * @param isStateful true to keep a replay window per sender. If false, only timestamps are checked, so that a key
+     *     holder cannot block another sender by advancing its window.
      */
     SuiteProtection(
         final Settings settings, final SuiteRing ring, final NodeKeys nodeKeys, final boolean isStateful)
@@ -104,7 +102,7 @@ final class SuiteProtection implements Keyring
      * {@inheritDoc}
      *
      * @throws IllegalArgumentException if the sealed packet would be too long.
-     * @throws IllegalStateException    if this packet number was sealed before, or this is closed.
+     * @throws IllegalStateException    if the packet number was already used, or this instance is closed.
      */
     @Override
     public int seal(final MutableDirectBuffer packet, final int offset, final int bodyLength)
@@ -114,7 +112,7 @@ final class SuiteProtection implements Keyring
         final Algorithm algorithm = sending.algorithm();
         if (bodyLength < 0 || bodyLength > MAX_PACKET_LENGTH - BODY_OFFSET - algorithm.overheadLength())
         {
-            throw new IllegalArgumentException("a body of " + bodyLength + " bytes does not fit a packet");
+            throw new IllegalArgumentException("A body of " + bodyLength + " bytes does not fit in a packet.");
         }
 
         final long packetNumber = PacketFlyweight.packetNumber(packet, offset);
@@ -159,11 +157,11 @@ final class SuiteProtection implements Keyring
             case STALE ->
             {
                 final long aheadMs = (PacketFlyweight.sentAtUs(packet, offset) - nowUs) / 1_000;
-                yield "has a clock that is " + Math.abs(aheadMs) + " ms " + (aheadMs > 0 ? "ahead of" : "behind") +
-                    " this node's, allowed are " + maxClockSkewUs / 1_000 +
-                    " (hearsay.maxClockSkew): set both clocks, best by NTP";
+                yield "the sender's clock is " + Math.abs(aheadMs) + " ms " + (aheadMs > 0 ? "ahead of" : "behind") +
+                    " the local clock, and the limit is " + maxClockSkewUs / 1_000 +
+                    " ms (hearsay.maxClockSkew). Synchronize both clocks with NTP.";
             }
-            case SENDERS_FULL -> "is one node too many: there is no room for another sender";
+            case SENDERS_FULL -> "the sender table is full. Increase hearsay.maxSenders or the heap size.";
             default -> null;
         };
     }
@@ -209,7 +207,7 @@ final class SuiteProtection implements Keyring
         }
     }
 
-    /** Wipes the ciphers of suites that are no longer accepted, over the next duty cycles. */
+    /** Wipes the ciphers derived from removed keys, incrementally over the next duty cycles. */
     void forgetClosedSuites()
     {
         senders.forgetClosedSuites();
@@ -270,8 +268,8 @@ final class SuiteProtection implements Keyring
     }
 
     /**
-     * Opens a packet of an unknown sender, or with an unknown packet key of a known one. Both become known only if it
-     * verifies.
+     * Derives a packet key and decrypts the packet. The key and any new sender are stored only if the packet is
+     * authentic.
      */
     private int openWithNewKey(
         final CipherSuite suite,
@@ -314,8 +312,9 @@ final class SuiteProtection implements Keyring
     }
 
     /**
-     * Each key of a node counts as a sender: whoever was given one, and is no longer a member, may have used up the
-     * packet numbers under that. The lowest byte stays that of the member, so none can take the place of another.
+     * Returns the sender table key for a packet. With identities, each sender key has a separate replay window, because
+     * a revoked member may have advanced the window of an old key. The lowest byte remains the member number, so
+     * entries of different members cannot collide.
      */
     private long senderId(final DirectBuffer packet, final int offset)
     {
@@ -329,15 +328,15 @@ final class SuiteProtection implements Keyring
     }
 
     /**
-     * The window covers neither packets sent before the sender was met nor those accepted by an earlier life of this
-     * node, or before it forgot the sender. So the time decides.
+     * Checks a known sender's packet for replay. Packets that may predate the replay window must also have a fresh
+     * timestamp, because this node may have accepted them before it restarted or evicted the sender.
      */
     private int checkKnown(final Sender sender, final MutableDirectBuffer packet, final int offset)
     {
         final int result = sender.window.check(PacketFlyweight.packetNumber(packet, offset));
         final long sentAtUs = PacketFlyweight.sentAtUs(packet, offset);
         final boolean isDoubtful = sentAtUs <= sender.metAtUs + maxClockSkewUs ||
-            sentAtUs > nowUs + (sender.isStranger ? maxClockSkewUs : MAX_AHEAD_US);
+            sentAtUs > nowUs + (sender.isUnlisted() ? maxClockSkewUs : MAX_AHEAD_US);
         return result == 0 && isDoubtful && !isFresh(packet, offset) ? STALE : result;
     }
 
@@ -363,7 +362,7 @@ final class SuiteProtection implements Keyring
     {
         if (isClosed)
         {
-            throw new IllegalStateException("the protection is closed");
+            throw new IllegalStateException("The keyring is closed.");
         }
     }
 }

@@ -13,9 +13,9 @@ import io.hearsay.internal.crypto.cipher.CipherFactory;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 
 /**
- * The accepted keys and algorithms: a suite for each key with each algorithm, one of them for sending. A suite that
- * leaves the ring is closed, so that the owners of its ciphers know to wipe them. With at most {@link Keyring#MAX_KEYS}
- * keys, a linear search finds the suite of a packet.
+ * Holds one cipher suite per combination of accepted key and algorithm, and tracks the suite used for sending. Removing
+ * a key closes its suites, which signals that their ciphers must be wiped. Lookups are linear, because there are at
+ * most {@link Keyring#MAX_KEYS} keys.
  */
 final class SuiteRing implements AutoCloseable
 {
@@ -30,7 +30,7 @@ final class SuiteRing implements AutoCloseable
         this.ciphers = ciphers;
     }
 
-    /** A ring for clear text. Nothing can be added to it. */
+    /** Creates an instance for unencrypted operation, which rejects all key changes. */
     static SuiteRing clear(final String clusterName)
     {
         final SuiteRing ring = new SuiteRing(null);
@@ -39,7 +39,7 @@ final class SuiteRing implements AutoCloseable
         return ring;
     }
 
-    /** A ring with one key and one algorithm, both used for sending. */
+    /** Creates an instance that sends with the given algorithm and key, and also accepts the additional algorithms. */
     static SuiteRing keyed(final Algorithm algorithm, final Set<Algorithm> accepted, final ClusterKey key)
     {
         final SuiteRing ring = new SuiteRing(new CipherFactory(PacketFlyweight.MAX_PACKET_LENGTH));
@@ -58,7 +58,7 @@ final class SuiteRing implements AutoCloseable
         return sending;
     }
 
-    /** Finds the suite that a packet names, or returns null. */
+    /** Returns the cipher suite for a packet's key ID and algorithm, or null if they are not accepted. */
     CipherSuite find(final int keyId, final int algorithm)
     {
         for (final CipherSuite suite : suites)
@@ -72,7 +72,7 @@ final class SuiteRing implements AutoCloseable
         return null;
     }
 
-    /** A suite for a key that is not in the ring, or null if the algorithm is not accepted. */
+    /** Creates a cipher suite for a per-node sender key. Returns null if the algorithm is not accepted. */
     CipherSuite newSuite(final int algorithm, final PacketKeys packetKeys)
     {
         for (final Algorithm accepted : algorithms)
@@ -86,7 +86,7 @@ final class SuiteRing implements AutoCloseable
         return null;
     }
 
-    /** Pre-shared key of handshakes by a key of the ring, or null. */
+    /** Returns the handshake pre-shared key derived from a cluster key, or null if the key ID is unknown. */
     byte[] handshakeKey(final int keyId)
     {
         for (final PacketKeys key : keys)
@@ -113,28 +113,30 @@ final class SuiteRing implements AutoCloseable
         return false;
     }
 
-    /** Explains why packets with this key and algorithm are not accepted: what the sender does, and what to do. */
+    /**
+     * Describes why packets with the given key ID and algorithm are rejected, and how an operator can fix the mismatch.
+     */
     String explain(final int keyId, final int algorithm)
     {
         final boolean isClear = algorithm == Algorithm.NONE.number();
         if (isClear && !sending.algorithm().isKeyed())
         {
-            return "is of another cluster: compare hearsay.cluster (--cluster)";
+            return "the sender belongs to another cluster. Compare hearsay.cluster (--cluster) on both nodes.";
         }
         if (isClear || !sending.algorithm().isKeyed())
         {
-            return (isClear ? "sends in clear text, and this node does not" : "encrypts, and this node does not") +
-                ": give both the cluster's key, or start both as insecure";
+            return (isClear ? "the sender uses plaintext" : "the sender uses encryption") +
+                ", but this node does not. Configure the cluster key on both nodes, or start both with --insecure.";
         }
 
         final String accepted = entries().stream()
             .map(entry -> hasKey(keyId) ? entry.algorithm().label() : "key " + ClusterKey.format(entry.keyId()))
             .distinct().collect(Collectors.joining(", "));
         return hasKey(keyId) ?
-            "sends in algorithm number " + algorithm + ", accepted are " + accepted +
-                ": compare hearsay.algorithm and hearsay.acceptedAlgorithms" :
-            "uses key " + ClusterKey.format(keyId) + ", accepted are " + accepted +
-                ": compare the key files ('keys id FILE' shows their ids) and the clusters' names";
+            "the sender uses algorithm number " + algorithm + ", but this node accepts only " + accepted +
+                ". Compare hearsay.algorithm and hearsay.acceptedAlgorithms on both nodes." :
+            "the sender uses key " + ClusterKey.format(keyId) + ", but this node accepts only " + accepted +
+                ". Compare the cluster names and the output of 'hearsay keys id FILE' on both nodes.";
     }
 
     void addKey(final ClusterKey key)
@@ -150,7 +152,8 @@ final class SuiteRing implements AutoCloseable
                 if (!isSame)
                 {
                     throw new IllegalArgumentException(
-                        "another key in the ring has the id " + ClusterKey.format(key.id()) + " too: make a new key");
+                        "A different key in the keyring has the ID " + ClusterKey.format(key.id()) +
+                        ". Generate a new key.");
                 }
                 return;
             }
@@ -159,7 +162,7 @@ final class SuiteRing implements AutoCloseable
         {
             added.close();
             throw new IllegalArgumentException(
-                Keyring.MAX_KEYS + " keys are in the ring already: remove one that is no longer needed");
+                "The keyring is full (" + Keyring.MAX_KEYS + " keys). Remove an unused key first.");
         }
 
         keys.add(added);
@@ -177,7 +180,7 @@ final class SuiteRing implements AutoCloseable
         if (sending.keyId() == keyId)
         {
             throw new IllegalArgumentException(
-                "key " + ClusterKey.format(keyId) + " is used for sending: use another one first");
+                "Key " + ClusterKey.format(keyId) + " is used for sending. Switch to another key before removing it.");
         }
 
         for (final CipherSuite suite : suites)
@@ -230,7 +233,7 @@ final class SuiteRing implements AutoCloseable
     {
         if (!sending.algorithm().isKeyed())
         {
-            throw new IllegalArgumentException("this node sends in clear text, so it has no keys and one algorithm");
+            throw new IllegalArgumentException("Cannot change keys: this node is insecure and sends plaintext.");
         }
     }
 
@@ -239,13 +242,13 @@ final class SuiteRing implements AutoCloseable
         requireKeyed();
         if (!hasKey(keyId))
         {
-            throw new IllegalArgumentException("there is no key " + ClusterKey.format(keyId) + " in the ring");
+            throw new IllegalArgumentException("The keyring has no key " + ClusterKey.format(keyId) + ".");
         }
 
         return find(keyId, sending.algorithm().number());
     }
 
-    /** Creates the suites of all keys with all algorithms. Existing ones stay, with their counts. */
+    /** Creates any missing suites for the current keys and algorithms. Existing suites keep their packet counts. */
     private void rebuild()
     {
         final CipherSuite[] all = new CipherSuite[keys.size() * algorithms.size()];

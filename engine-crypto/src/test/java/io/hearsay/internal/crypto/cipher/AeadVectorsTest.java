@@ -11,8 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
- * Published samples of algorithms 2 and 3; those of OCB are in {@link OcbCipherTest}, those of CBC and HMAC in
- * {@link CbcHmacCipherTest}. A row is: its name, key, nonce, associated data, clear text, ciphertext with tag.
+ * Checks AES-256-GCM and ChaCha20-Poly1305 against published test vectors. Each row contains a name, key, nonce,
+ * associated data, plaintext, and ciphertext with tag.
  */
 class AeadVectorsTest
 {
@@ -20,9 +20,9 @@ class AeadVectorsTest
     private final PacketScratch scratch = new PacketScratch(512);
 
     /**
-     * "GCM": McGrew and Viega, The Galois/Counter Mode of Operation, appendix B, test cases 13 to 16. "CAVP": NIST
-     * CAVP, gcmEncryptExtIV256.rsp, the first ones with an IV of 96 bits, a tag of 128 bits, and as many bytes of clear
-     * text / associated data as the name says.
+     * The "GCM" rows are test cases 13 to 16 of McGrew and Viega, The Galois/Counter Mode of Operation, appendix B. The
+     * "CAVP" rows are from NIST's gcmEncryptExtIV256.rsp (96-bit IV, 128-bit tag), and are named after their plaintext
+     * and associated data lengths in bytes.
      */
     @ParameterizedTest(name = "{0}")
     @CsvSource({
@@ -72,9 +72,7 @@ class AeadVectorsTest
         assertShows(aad, clear, length);
     }
 
-    /**
-     * RFC 8439 section 2.8.2 and appendix A.5.
-     */
+    /** Uses the test vectors of RFC 8439, section 2.8.2 and appendix A.5. */
     @ParameterizedTest(name = "{0}")
     @CsvSource({
         "2.8.2, 808182838485868788898a8b8c8d8e8f909192939495969798999a9b9c9d9e9f, 070000004041424344454647, 5051" +

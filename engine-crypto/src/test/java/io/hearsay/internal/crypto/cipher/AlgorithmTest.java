@@ -23,7 +23,7 @@ class AlgorithmTest
         assertEquals(4, Algorithm.AES_256_OCB.number());
         for (final Algorithm algorithm : Algorithm.values())
         {
-            assertEquals(algorithm.ordinal(), algorithm.number(), "in the order of their numbers");
+            assertEquals(algorithm.ordinal(), algorithm.number(), "constants must be ordered by wire number");
         }
     }
 
@@ -40,7 +40,7 @@ class AlgorithmTest
         final String message = assertThrows(
             IllegalArgumentException.class, () -> Algorithm.named("ROT13")).getMessage();
         assertEquals(
-            "unknown algorithm ROT13, choose one of NONE, AES-256-CBC, AES-256-GCM, ChaCha20-Poly1305, AES-256-OCB",
+            "Unknown algorithm ROT13. Choose one of NONE, AES-256-CBC, AES-256-GCM, ChaCha20-Poly1305, AES-256-OCB.",
             message);
     }
 

@@ -33,9 +33,7 @@ class CbcHmacCipherTest
     private final PacketScratch scratch = new PacketScratch(1_024);
     private final UnsafeBuffer packet = new UnsafeBuffer(ByteBuffer.allocateDirect(1_024));
 
-    /**
-     * NIST SP 800-38A, F.2.5 and F.2.6 (CBC-AES256), as one run, and as runs of one and three blocks after others.
-     */
+    /** Uses the CBC-AES256 vectors of NIST SP 800-38A, F.2.5 and F.2.6, both whole and split across calls. */
     @Test
     void shouldMatchNistSample()
     {
@@ -66,9 +64,7 @@ class CbcHmacCipherTest
             Arrays.copyOfRange(clear, 16, 64), run(decipher, false, secondVector, Arrays.copyOfRange(sealed, 16, 64)));
     }
 
-    /**
-     * RFC 4231 §4.2 to §4.8; the fifth is truncated to 128 bits, as ours is.
-     */
+    /** Uses the test vectors of RFC 4231 §4.2 to §4.8. The fifth is truncated to 128 bits, like a packet's tag. */
     @ParameterizedTest
     @CsvSource({
         "0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b, 4869205468657265, " +
@@ -110,9 +106,7 @@ class CbcHmacCipherTest
         assertFalse(Hex.text(hmac.compute(data, 0, data.length)).startsWith(expected));
     }
 
-    /**
-     * Only a holder of the key can make such a packet; a wrong one is refused all the same, and changes nothing.
-     */
+    /** Only a key holder can combine invalid padding with a valid tag, but such a packet must still be rejected. */
     @Test
     void shouldRefuseBadPaddingUnderGoodTag()
     {
@@ -128,15 +122,13 @@ class CbcHmacCipherTest
             {
                 padded[48 - i] ^= 1;
                 putWithPadding(padded, last);
-                assertOpens(opener, last, NOT_AUTHENTIC, "last byte " + last + ", wrong one " + i);
+                assertOpens(opener, last, NOT_AUTHENTIC, "last byte " + last + ", corrupt padding byte " + i);
                 padded[48 - i] ^= 1;
             }
         }
     }
 
-    /**
-     * A length that no padded body has, nothing at all included, under a good tag. The next packet is none the worse.
-     */
+    /** An empty or misaligned ciphertext with a valid tag must be rejected without affecting the next packet. */
     @Test
     void shouldRefuseBrokenBlocksUnderGoodTag()
     {
@@ -166,9 +158,7 @@ class CbcHmacCipherTest
         }
     }
 
-    /**
-     * What does not verify is not deciphered, and the packet after it still chains from the right block.
-     */
+    /** A rejected packet is never decrypted, so it must not disturb the CBC chaining state. */
     @Test
     void shouldNotLoseChainByRefusedPackets()
     {
@@ -248,9 +238,7 @@ class CbcHmacCipherTest
         }
     }
 
-    /**
-     * Put a packet of 48 bytes with whatever padding and a tag that is right.
-     */
+    /** Writes a packet with caller-supplied padding and a valid tag. */
     private void putWithPadding(final byte[] padded, final long number)
     {
         final byte[] nonce = ByteBuffer.allocate(12).putInt(0).putLong(number).array();
@@ -265,9 +253,7 @@ class CbcHmacCipherTest
         put(ciphertext);
     }
 
-    /**
-     * Put whatever ciphertext and a tag that is right.
-     */
+    /** Writes a packet with arbitrary ciphertext and a valid tag. */
     private void put(final byte[] ciphertext)
     {
         final byte[] aad = TestPacket.body(AAD_LENGTH);

@@ -31,7 +31,7 @@ class OcbCipherTest
     private final PacketScratch scratch = new PacketScratch(LONGEST);
 
     /**
-     * RFC 7253 appendix A. Associated data and text are the first bytes of 00 01 02 ….
+     * Uses the test vectors of RFC 7253, appendix A. Associated data and plaintext are prefixes of 00 01 02 and so on.
      */
     @ParameterizedTest
     @CsvSource({
@@ -71,9 +71,7 @@ class OcbCipherTest
         assertArrayEquals(Arrays.copyOf(COUNTING, textLength), bytes(aadLength, textLength));
     }
 
-    /**
-     * RFC 7253 appendix A, the iterated test for a tag of 128 bits.
-     */
+    /** Runs the iterated test of RFC 7253, appendix A, with a 128-bit tag. */
     @ParameterizedTest
     @CsvSource({
         "16, 67E944D23256C5E0B6C61FA22FDF1EA2",
@@ -131,9 +129,7 @@ class OcbCipherTest
         }
     }
 
-    /**
-     * Every length around the boundaries of blocks, and those at which the cipher changes from lanes to whole arrays.
-     */
+    /** Covers all block boundaries up to 600 bytes, including the switch from scalar to vectorized loops. */
     @Test
     void shouldAgreeWithBouncyCastleForEveryLength() throws InvalidCipherTextException
     {
@@ -164,7 +160,7 @@ class OcbCipherTest
             assertArrayEquals(forged, bytes(0, LONGEST), message);
             flip(8 * (bodyAt + sealed.length) - 1);
 
-            // The tag stays behind the body.
+            // Decrypting in place leaves the tag after the plaintext.
             System.arraycopy(text, 0, sealed, 0, length);
             assertEquals(length, open(cipher, nonce, offset, aad.length, sealed.length), message);
             assertArrayEquals(expected(around, offset, aad, sealed), bytes(0, LONGEST), message);
@@ -172,7 +168,7 @@ class OcbCipherTest
     }
 
     /**
-     * Two blocks swapped, or one block XORed into two, leave the sum of what AES is given as it is.
+     * Swaps two blocks, or flips the same bit in two blocks. Both changes preserve the XOR of the ciphertext blocks.
      */
     @Test
     void shouldNotOpenWhatSumsUpToTheSame()

@@ -17,7 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 /**
- * What every algorithm has to do, compared with BouncyCastle's ciphers.
+ * Tests the {@link PacketCipher} contract for every algorithm, with BouncyCastle as the reference.
  */
 class PacketCipherTest
 {
@@ -68,16 +68,15 @@ class PacketCipherTest
 
         if (algorithm != Algorithm.AES_256_CBC)
         {
-            // Its tag covers the number in the header, of which a cipher knows nothing, not the vector made of it.
+            // CBC is excluded because its tag covers the packet number through the header, not through the nonce
+            // argument.
             assertRefused(opener, 8, sealedLength, "another number");
             assertRefused(opener, 7 + (1L << 32), sealedLength, "another number");
         }
         assertEquals(BODY_LENGTH, opener.open(0, 7, packet, 0, AAD_LENGTH, sealedLength));
     }
 
-    /**
-     * Whatever a datagram is cut to or filled up to.
-     */
+    /** Covers both truncated and extended packets. */
     @ParameterizedTest
     @EnumSource(
         value = Algorithm.class, names = {"AES_256_CBC", "AES_256_GCM", "CHACHA20_POLY1305"})
@@ -98,7 +97,7 @@ class PacketCipherTest
     }
 
     /**
-     * The JCE refuses some nonces that it had just before. Nobody may use that to keep a genuine packet out.
+     * The JCE rejects some repeated nonces. An attacker must not be able to use that check to block a genuine packet.
      */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
@@ -155,9 +154,7 @@ class PacketCipherTest
         assertArrayEquals(genuine, copy(0, AAD_LENGTH + sealedLength));
     }
 
-    /**
-     * A last defence of the JCE, below the one that counts packet numbers.
-     */
+    /** The JCE's nonce reuse check is a second line of defense after the engine's packet number check. */
     @ParameterizedTest
     @EnumSource(value = Algorithm.class, names = {"AES_256_GCM", "CHACHA20_POLY1305"})
     void shouldRefuseToSealLastNumberAgain(final Algorithm algorithm)
@@ -207,11 +204,7 @@ class PacketCipherTest
         assertArrayEquals(before, copy(0, CAPACITY), message);
     }
 
-    /**
-     * Put a packet that BouncyCastle sealed.
-     *
-     * @return the length of its sealed body.
-     */
+    /** Writes a packet encrypted by BouncyCastle and returns the length of its encrypted body. */
     private int put(final Algorithm algorithm, final byte[] key, final long number)
     {
         final byte[] aad = TestPacket.body(AAD_LENGTH);

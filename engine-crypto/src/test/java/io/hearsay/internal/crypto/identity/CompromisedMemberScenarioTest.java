@@ -27,7 +27,9 @@ import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-/** A member that was taken over, and then removed. It keeps all that it got, and wrote whatever it wanted before. */
+/**
+ * Tests attacks by a compromised member before and after its revocation. The attacker keeps every key that it received.
+ */
 class CompromisedMemberScenarioTest
 {
     private static final int FORMER = 3;
@@ -43,8 +45,8 @@ class CompromisedMemberScenarioTest
     }
 
     /**
-     * Sends a datagram from the former member's address, under a key and in the name of any node. Its code is genuine
-     * if that is the former member.
+     * Sends a datagram from the attacker's address with an arbitrary key and sender ID. The pairwise MAC is valid only
+     * if the sender ID is the attacker's.
      */
     private void send(
         final IdentityCluster cluster, final byte[] key, final long sender, final long number, final int type,
@@ -69,7 +71,7 @@ class CompromisedMemberScenarioTest
         }
     }
 
-    /** Members kept the key of a node that died, and so did the former one. */
+    /** A crashed node cannot rotate its sender key, which the revoked member still knows. */
     @Test
     void shouldNotSpeakUnderTheKeyOfANodeThatDied()
     {
@@ -109,9 +111,9 @@ class CompromisedMemberScenarioTest
             final SimulatedNode victim = cluster.nodes.node(0);
             cluster.nodes.run(MS_NS);
             assertEquals(1, victim.counter(CounterDescriptor.REJECTED_NOT_AUTHENTIC));
-            cluster.nodes.node(1).client().offer("it goes on");
+            cluster.nodes.node(1).client().offer("still running");
             cluster.nodes.run(MS_NS);
-            assertEquals(List.of("it goes on"), victim.client().texts());
+            assertEquals(List.of("still running"), victim.client().texts());
             assertEquals(3, victim.counter(CounterDescriptor.PEERS_LIVE));
         }
     }
@@ -132,7 +134,7 @@ class CompromisedMemberScenarioTest
             PacketFlyweight.PUSH_MESSAGE, PacketFlyweight.LEAVING, 0, cluster.nodes.node(0)));
     }
 
-    /** Returns the end of the proof. */
+    /** Appends an authenticator to a batch and returns its end offset. */
     private int prove(final IdentityCluster cluster, final long origin, final int run, final int end)
     {
         try (MacVector proof = new MacVector(cluster.identity(FORMER), cluster.list, ""))
@@ -145,7 +147,7 @@ class CompromisedMemberScenarioTest
         }
     }
 
-    /** What a member claims of another's messages must not keep the genuine ones away. */
+    /** Forged advertisements of an origin's sequence ranges must not block its genuine messages. */
     @Test
     void shouldDeliverWhatAMemberPublishesWhateverIsClaimedOfIt()
     {
@@ -170,7 +172,7 @@ class CompromisedMemberScenarioTest
         }
     }
 
-    /** It has the keys under which others seal, so it could speak for them. */
+    /** Every member knows the other members' sender keys, so only the pairwise MAC prevents impersonation. */
     @Test
     void shouldNotAcknowledgeDenyOrLeaveInTheNameOfOthers()
     {
@@ -181,11 +183,11 @@ class CompromisedMemberScenarioTest
             final SimulatedNode victim = cluster.nodes.node(0);
             final long id = publisher.agent().nodeId();
             final byte[] key = cluster.keys.get(1).ownKeys();
-            publisher.client().offer("heard");
+            publisher.client().offer("first");
             cluster.nodes.run(SECOND_NS);
             cluster.nodes.network().block(publisher.address(), victim.address());
-            publisher.client().offer("not heard yet");
-            publisher.client().offer("nor this");
+            publisher.client().offer("second");
+            publisher.client().offer("third");
 
             for (int i = 0; i < 100; i++)
             {
@@ -202,12 +204,12 @@ class CompromisedMemberScenarioTest
             cluster.nodes.network().heal();
             cluster.nodes.run(5 * SECOND_NS);
 
-            assertEquals(List.of("heard", "not heard yet", "nor this"), victim.client().texts());
+            assertEquals(List.of("first", "second", "third"), victim.client().texts());
             assertEquals(List.of(), victim.client().gaps());
         }
     }
 
-    /** No entry can be newer than one of the highest version. */
+    /** If a table entry with the maximum version were accepted, no later trust list could replace it. */
     @Test
     void shouldNotStopTheListByAnEntryOfTheHighestVersion()
     {
@@ -238,14 +240,14 @@ class CompromisedMemberScenarioTest
         }
     }
 
-    /** The number of no member, from the address of one. */
+    /** The attacker sends an unassigned member number from a member's address. */
     @Test
     void shouldMeetWhateverIsSaidInTheirNames()
     {
         shouldMeetWhileAThiefSendsAs(node -> 0xFF, SECOND_NS);
     }
 
-    /** As if each of the two addresses were the receiver's own. */
+    /** The attacker tries to make each node mistake its peer's address for a local address. */
     @Test
     void shouldMeetWhileAThiefReflectsWhatTheySent()
     {
@@ -269,7 +271,8 @@ class CompromisedMemberScenarioTest
                     for (int to = 0; to < 2; to++)
                     {
                         final long id = sender.applyAsLong(cluster.nodes.node(to));
-                        final long number = id == 0xFF ? 2 * i + to : 0; // one that its owner used
+                        // A reflected packet must carry a packet number that the victim has already used.
+                        final long number = id == 0xFF ? 2 * i + to : 0;
                         KeyFlyweight.put(packet, PacketFlyweight.BODY_OFFSET, 1, 0, KeyFlyweight.HAVE, null);
                         PacketFlyweight.putHeader(
                             packet, 0, PacketFlyweight.KEY_EXCHANGE, id, number,
@@ -290,7 +293,10 @@ class CompromisedMemberScenarioTest
         }
     }
 
-    /** Keeps the worker busy, and forgets handshakes. */
+    /**
+     * Floods two nodes with forged handshake packets, in an attempt to overload their workers and evict handshake
+     * state.
+     */
     private void flood(
         final IdentityCluster cluster, final int kind, final long intervalNs, final long durationNs,
         final boolean asMember)
@@ -331,9 +337,9 @@ class CompromisedMemberScenarioTest
             flood(cluster, KeyFlyweight.ASK, MS_NS / 10, SECOND_NS / 10, true);
             cluster.remove(FORMER, 0);
             flood(cluster, KeyFlyweight.ASK, MS_NS / 10, SECOND_NS, true);
-            cluster.nodes.node(1).client().offer("it goes on");
+            cluster.nodes.node(1).client().offer("still running");
             flood(cluster, KeyFlyweight.ASK, MS_NS / 10, SECOND_NS, true);
-            assertEquals(List.of("it goes on"), cluster.nodes.node(0).client().texts());
+            assertEquals(List.of("still running"), cluster.nodes.node(0).client().texts());
         }
     }
 
@@ -349,7 +355,10 @@ class CompromisedMemberScenarioTest
         }
     }
 
-    /** Somebody else gets a push earlier, and answers in the place of a node that it has not reached yet. */
+    /**
+     * The attacker forges a push with the packet number of a delayed genuine push. The victim must not acknowledge the
+     * forgery, because that would confirm a message that it has not received.
+     */
     @Test
     void shouldNotConfirmWhatAForgedPushKeptAway()
     {

@@ -22,7 +22,9 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Two nodes exchange their keys by the same bytes as another implementation. */
+/**
+ * Verifies that a handshake produces the same bytes as an independent implementation.
+ */
 class GoldenExchangeTest
 {
     private static final int MEMBERS = 0xF0;
@@ -30,7 +32,7 @@ class GoldenExchangeTest
     private final Map<String, String> golden = new HashMap<>();
     private TrustList list;
 
-    /** One of the two nodes. */
+    /** A handshake participant whose keys come from the golden file. */
     private final class Node
     {
         private final long id;
@@ -50,7 +52,7 @@ class GoldenExchangeTest
                 @Override
                 public long nextLong()
                 {
-                    throw new IllegalStateException("only bytes are drawn");
+                    throw new IllegalStateException("Only nextBytes is supported.");
                 }
 
                 @Override
@@ -101,7 +103,7 @@ class GoldenExchangeTest
             assertEquals(bodyLength, receiver.protection.open(packet, 0, datagram.length, true));
         }
 
-        /** Takes what another node sent, and sends what follows. */
+        /** Processes a golden handshake message and asserts that the response matches the golden file. */
         private void shouldAnswer(final String name, final String question, final Node sender)
         {
             final byte[] body = value(question + ".body");
@@ -135,7 +137,7 @@ class GoldenExchangeTest
         }
     }
 
-    /** Both numbers are in it; the others belong to anybody. */
+    /** Builds a trust list with both nodes at their member numbers and placeholder keys at all other numbers. */
     private TrustList list(final long one, final long other)
     {
         final OperatorKey operator = new OperatorKey(new byte[ClusterKey.LENGTH]);

@@ -42,7 +42,8 @@ class HandshakesTest
     {
         final OperatorKey operator = new OperatorKey(random());
         return TrustList.create(operator)
-            .add("asking", identities[0].publicKey(), operator).add("answering", identities[1].publicKey(), operator);
+            .add("initiator", identities[0].publicKey(), operator)
+            .add("responder", identities[1].publicKey(), operator);
     }
 
     private Handshakes handshakes(final int number)
@@ -87,7 +88,7 @@ class HandshakesTest
         assertEquals(asking.localKeyId(), answering.keyId(ASKING));
     }
 
-    /** Or what is left of it could open, much later, the keys that were given by it. */
+    /** Leftover handshake state could later be used to decrypt the sender keys that the handshake carried. */
     @Test
     void shouldEndAnUnfinishedHandshakeWhenAKeyIsDrawn()
     {

@@ -18,26 +18,28 @@ import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 
-/** A simulated cluster whose nodes have identities, with real handshakes: member 0 is node 0, and so on. */
+/**
+ * A simulated cluster with node identities and real handshakes. Node i uses member number i.
+ */
 final class IdentityCluster implements AutoCloseable
 {
     final SimulatedCluster nodes;
     final OperatorKey operator = new OperatorKey(bytes(99));
     final List<Handshakes> handshakes = new ArrayList<>();
-    /** What each node has, and gives to others. */
+    /** The sender keys of each node, in start order. */
     final List<NodeKeys> keys = new ArrayList<>();
-    /** Makes the worker of each node. */
+    /** Creates each node's handshake worker. */
     Supplier<Handshakes.Worker> workers = InlineWorker::new;
     private Supplier<MacVector> newestProof;
     private int startedCount;
     private long fixedId;
     TrustList list = TrustList.create(operator);
-    /** With all members, as those know it that were removed. */
+    /** The initial trust list, before any member was revoked. */
     final TrustList firstList;
     private final Random random;
     private final List<Identity> identities = new ArrayList<>();
 
-    /** @param memberCount of members in the list, whether they start or not. */
+    /** @param memberCount the number of members in the trust list, including members that never start. */
     IdentityCluster(final long seed, final int memberCount)
     {
         random = new Random(seed);
@@ -70,7 +72,7 @@ final class IdentityCluster implements AutoCloseable
         return fixedId == 0 ? added : withFixedId(added);
     }
 
-    /** The newest node begins with the id of another one, as a cloned machine does. */
+    /** Makes the next node start with an existing node's ID, as a cloned machine would. */
     private SenderKeys withFixedId(final SenderKeys real)
     {
         return intercepted(real, (proxy, method, arguments) ->
@@ -87,7 +89,7 @@ final class IdentityCluster implements AutoCloseable
             real.getClass().getClassLoader(), new Class<?>[]{SenderKeys.class}, handler);
     }
 
-    /** Starts one more node, which has the cluster's key, and says who it is by its own list. */
+    /** Starts another node with the cluster key and the given identity and trust list. */
     SimulatedNode start(final Identity identity, final TrustList known)
     {
         nodes.protections(settings -> protection(identity, known, settings));
@@ -97,7 +99,7 @@ final class IdentityCluster implements AutoCloseable
         return node;
     }
 
-    /** Starts a clone of a node: the same member, with the same node id. */
+    /** Starts a clone with the same identity and node ID as an existing node. */
     SimulatedNode startTwin(final int index)
     {
         fixedId = nodes.node(index).agent().nodeId();
@@ -109,7 +111,7 @@ final class IdentityCluster implements AutoCloseable
         return identities.get(member);
     }
 
-    /** The operator removes a member by a command on one node. */
+    /** Revokes a member and gives the new trust list to one node. */
     void remove(final int member, final int at)
     {
         list = list.remove("node-" + member, operator);

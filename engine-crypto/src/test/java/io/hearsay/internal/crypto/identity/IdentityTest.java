@@ -20,7 +20,7 @@ class IdentityTest
     @TempDir
     Path directory;
 
-    /** RFC 7748, §6.1. */
+    /** Uses the test vector of RFC 7748 §6.1. */
     @Test
     void shouldAgreeAsPublished() throws InvalidKeyException
     {

@@ -18,8 +18,8 @@ class IkHandshakeTest
 {
     private static final byte[] PSK = new byte[32];
     private static final byte[] PROLOGUE = "prologue".getBytes(US_ASCII);
-    private static final byte[] QUESTION = "question".getBytes(US_ASCII);
-    private static final byte[] ANSWER = "answer".getBytes(US_ASCII);
+    private static final byte[] QUESTION = "request".getBytes(US_ASCII);
+    private static final byte[] ANSWER = "response".getBytes(US_ASCII);
 
     private final SplittableRandom random = new SplittableRandom(1);
     private final Identity alice = Identity.generate(random);
@@ -28,8 +28,8 @@ class IkHandshakeTest
     private final IkHandshake answerer = IkHandshake.responder(bob, PSK, PROLOGUE, random);
 
     /**
-     * Noise_IKpsk2_25519_ChaChaPoly_SHA256 in vectors/cacophony.txt of github.com/haskell-cryptography/cacophony, its
-     * first three messages.
+     * Uses the first three messages of Noise_IKpsk2_25519_ChaChaPoly_SHA256 in vectors/cacophony.txt of
+     * github.com/haskell-cryptography/cacophony.
      */
     @Test
     void shouldGiveThePublishedMessages()
@@ -134,7 +134,7 @@ class IkHandshakeTest
         assertNull(IkHandshake.responder(alice, PSK, PROLOGUE, random).read(first));
 
         final IkHandshake other = IkHandshake.responder(bob, otherPsk, PROLOGUE, random);
-        assertNotNull(other.read(first), "the pre-shared key belongs to the second message");
+        assertNotNull(other.read(first), "the pre-shared key only affects the response");
         assertNull(asker.read(other.write(ANSWER)));
     }
 
@@ -166,7 +166,7 @@ class IkHandshakeTest
             @Override
             public long nextLong()
             {
-                throw new AssertionError("only keys are drawn");
+                throw new AssertionError("Only nextBytes is supported.");
             }
 
             @Override

@@ -23,7 +23,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Whole nodes that have the cluster's key and claim to be who they are not. */
+/**
+ * Tests attackers that have the cluster key and present a false identity.
+ */
 class ImpostorScenarioTest
 {
     private static final String THIEF = "10.9.9.9:9";
@@ -60,7 +62,7 @@ class ImpostorScenarioTest
         }
     }
 
-    /** It gets nothing but key exchanges, which it cannot answer, and nobody notices. */
+    /** Asserts that the impostor receives only handshake packets and does not affect the members. */
     private static void assertSilence(final IdentityCluster cluster, final SimulatedNode impostor)
     {
         final List<String> sentTo = new ArrayList<>();
@@ -126,7 +128,9 @@ class ImpostorScenarioTest
         }
     }
 
-    /** It makes a node ask itself, and sends the question back as if a clone had asked it. */
+    /**
+     * The attacker triggers a handshake request to the victim's ID and reflects it, to make the victim suspect a clone.
+     */
     @Test
     void shouldNotTakeItsOwnQuestionForThatOfAClone()
     {
@@ -164,7 +168,7 @@ class ImpostorScenarioTest
                 }
             }
 
-            assertTrue(questions.size() >= 50, () -> "asked " + questions.size() + " times");
+            assertTrue(questions.size() >= 50, () -> "sent only " + questions.size() + " requests");
             assertEquals(id, victim.agent().nodeId());
             assertEquals(1, victim.counter(CounterDescriptor.PEERS_LIVE));
         }
@@ -198,7 +202,7 @@ class ImpostorScenarioTest
         cluster.nodes.network().inject(from, victim.address(), datagram);
     }
 
-    /** Forged exchanges of all kinds, in the name of members and from their addresses, too. */
+    /** Sends random handshake packets of all kinds, some with spoofed member IDs and addresses. */
     @Test
     void shouldGoOnWhateverAThiefSends()
     {
@@ -229,11 +233,11 @@ class ImpostorScenarioTest
             }
 
             cluster.nodes.settle(SECOND_NS);
-            cluster.remove(3, 0); // now all change their keys
+            cluster.remove(3, 0); // A revocation makes every node rotate its sender key.
             cluster.nodes.run(SECOND_NS);
-            cluster.nodes.node(1).client().offer("it goes on");
+            cluster.nodes.node(1).client().offer("still running");
             cluster.nodes.run(10 * MS_NS);
-            assertTrue(cluster.nodes.node(2).client().texts().contains("it goes on"));
+            assertTrue(cluster.nodes.node(2).client().texts().contains("still running"));
             cluster.nodes.nodes().forEach(node ->
             {
                 assertEquals(2, node.counter(CounterDescriptor.PEERS_LIVE));

@@ -1,6 +1,8 @@
 package io.hearsay.internal.crypto.identity;
 
-/** Computes each step at once, for simulations. */
+/**
+ * Runs each handshake step immediately on the calling thread.
+ */
 final class InlineWorker implements Handshakes.Worker
 {
     @Override
@@ -12,12 +14,12 @@ final class InlineWorker implements Handshakes.Worker
     @Override
     public void onAdopted(final TrustList list)
     {
-        // there is no file
+        // Simulations do not persist the trust list.
     }
 
     @Override
     public void close()
     {
-        // there is no thread
+        // This worker has no thread to stop.
     }
 }

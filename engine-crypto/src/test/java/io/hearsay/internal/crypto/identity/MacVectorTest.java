@@ -69,12 +69,12 @@ class MacVectorTest
         first.authenticate(ORIGIN, buffer, OFFSET, RUN_LENGTH);
 
         assertEquals(24, first.length());
-        assertEquals(VALID, verify(first, ORIGIN), "in a later life");
+        assertEquals(VALID, verify(first, ORIGIN), "verified by the origin itself");
         assertEquals(VALID, verify(second, ORIGIN));
         assertEquals(VALID, verify(proof(2, ofThree), ORIGIN));
         assertEquals(INVALID, verify(second, ORIGIN + 1), "another member");
-        assertEquals(INVALID, verify(second, ORIGIN + 3), "no member");
-        assertEquals(INVALID, verify(second, ORIGIN + 256), "another life");
+        assertEquals(INVALID, verify(second, ORIGIN + 3), "unknown member");
+        assertEquals(INVALID, verify(second, ORIGIN + 256), "another incarnation");
         assertEquals(INVALID, verify(new MacVector(identities[1], ofThree, "staging"), ORIGIN));
     }
 
@@ -86,14 +86,15 @@ class MacVectorTest
         for (int i = 0; i < RUN_LENGTH + first.length(); i++)
         {
             final boolean isOpen = i == BatchFlyweight.HOPS_OFFSET ||
-                i >= RUN_LENGTH && (i - RUN_LENGTH) / Long.BYTES != 1; // what is for others
+                // A receiver verifies neither the hop count nor the MACs for other members.
+                i >= RUN_LENGTH && (i - RUN_LENGTH) / Long.BYTES != 1;
             buffer.putByte(OFFSET + i, (byte)(buffer.getByte(OFFSET + i) ^ 0x10));
             assertEquals(isOpen ? VALID : INVALID, verify(second, ORIGIN), "byte " + i);
             buffer.putByte(OFFSET + i, (byte)(buffer.getByte(OFFSET + i) ^ 0x10));
         }
     }
 
-    /** A member that makes a proof in another one's name convinces itself only. */
+    /** An authenticator that one member forges for another origin must be invalid for all other members. */
     @Test
     void shouldRefuseWhatAnotherMemberMade()
     {
@@ -115,7 +116,7 @@ class MacVectorTest
         first.authenticate(ORIGIN, buffer, OFFSET, RUN_LENGTH);
         assertEquals(32, first.length());
         assertEquals(VALID, verify(fourth, ORIGIN));
-        assertEquals(VALID, verify(second, ORIGIN), "before it knows the new list");
+        assertEquals(VALID, verify(second, ORIGIN), "receiver with the previous trust list");
 
         second.update(ofFour.remove("node-0", operator));
         assertEquals(VALID, verify(second, ORIGIN), "published before the removal");
@@ -138,7 +139,7 @@ class MacVectorTest
         assertEquals(INVALID, second.verify(ORIGIN, buffer, OFFSET, 1_200, 24));
     }
 
-    /** The private keys are 32 times 1, 2 and 3, the run is 100 times 4. */
+    /** The private keys are filled with the bytes 1, 2 and 3, and the batch consists of 100 bytes of value 4. */
     @Test
     void shouldKeepItsFormat()
     {
@@ -159,7 +160,7 @@ class MacVectorTest
         assertEquals("dfb6a843104d0ee0", Long.toHexString(proof(1, list).mac(0, hash)));
     }
 
-    /** What the protection writes is authentic anyway: algorithm, size and key id. */
+    /** The pairwise MAC omits the algorithm, size and key ID, which the encryption tag already authenticates. */
     @Test
     void shouldCoverTheWholeDatagram()
     {
@@ -177,7 +178,7 @@ class MacVectorTest
         }
     }
 
-    /** Their proofs cover the rest, so that long datagrams are not hashed twice. */
+    /** The datagram MAC skips message payloads, because the origin authenticators already cover them. */
     @Test
     void shouldCoverTheHeadersOfRuns()
     {

@@ -9,7 +9,9 @@ import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-/** Nodes with identities recognize which node is behind a seed address. */
+/**
+ * Verifies that nodes with identities determine which node a seed address belongs to.
+ */
 class SeedAddressTest
 {
     @Test
@@ -22,7 +24,7 @@ class SeedAddressTest
             cluster.node(0).discover();
             cluster.node(1).discover(SecondAddress.ADDRESS);
 
-            cluster.awaitMembers().run(SECOND_NS); // until the next probe
+            cluster.awaitMembers().run(SECOND_NS); // Run long enough for the next probe to be sent.
 
             assertEquals(1, SecondAddress.listedPeers(cluster.node(1)));
             cluster.assertNoErrors();

@@ -14,7 +14,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Nodes that exchange sender keys, with real handshakes. */
+/**
+ * Tests the exchange and rotation of sender keys in a simulated cluster with real handshakes.
+ */
 class SenderKeyScenarioTest
 {
     @Test
@@ -51,8 +53,8 @@ class SenderKeyScenarioTest
     }
 
     /**
-     * Each step takes a while, so that most wait for others. Four are enough for a pair, unless a later datagram
-     * overtakes the last message.
+     * Slow workers make handshake steps queue up. Each pair of nodes should still need only four steps, unless
+     * datagrams are reordered.
      */
     @Test
     void shouldMeetByOneHandshakeForEachPairWhenManyStartAtOnce()
@@ -65,7 +67,7 @@ class SenderKeyScenarioTest
             final long tookNs = cluster.nodes.runUntil(
                 () -> cluster.nodes.sum(CounterDescriptor.PEERS_LIVE) == 32 * 31, 2 * SECOND_NS);
             final int least = 4 * 32 * 31 / 2;
-            assertTrue(stepCount[0] <= 1.01 * least, () -> stepCount[0] + " steps, " + least + " are enough");
+            assertTrue(stepCount[0] <= 1.01 * least, () -> stepCount[0] + " steps, " + least + " expected");
             assertTrue(tookNs < 70 * MS_NS, () -> "took " + tookNs + " ns, each node had 62 ms of work");
             cluster.nodes.assertNoErrors();
         }

@@ -2,7 +2,9 @@ package io.hearsay.internal.crypto.identity;
 
 import io.hearsay.internal.simnet.SimulatedNetwork;
 
-/** Computes one step after the other, in virtual time. */
+/**
+ * Runs handshake steps sequentially, each taking a fixed amount of virtual time.
+ */
 final class SlowWorker implements Handshakes.Worker
 {
     private final SimulatedNetwork network;
@@ -10,7 +12,7 @@ final class SlowWorker implements Handshakes.Worker
     private final int[] stepCount;
     private long busyUntilNs;
 
-    /** @param stepCount incremented with each step. */
+    /** @param stepCount a single-element array that counts the executed steps. */
     SlowWorker(final SimulatedNetwork network, final long stepNs, final int[] stepCount)
     {
         this.network = network;
@@ -29,12 +31,12 @@ final class SlowWorker implements Handshakes.Worker
     @Override
     public void onAdopted(final TrustList list)
     {
-        // there is no file
+        // Simulations do not persist the trust list.
     }
 
     @Override
     public void close()
     {
-        // there is no thread
+        // This worker has no thread to stop.
     }
 }

@@ -58,12 +58,12 @@ class TrustListTest
     @Test
     void shouldUseNoNumberAndNoKeyAgain()
     {
-        assertRefused("cannot come back", () -> list.add("ny-3", publicKey(10), operator));
+        assertRefused("cannot be reused", () -> list.add("ny-3", publicKey(10), operator));
         assertRefused("key of ny-2", () -> list.add("ny-3", publicKey(11), operator));
-        assertRefused("a member already", () -> list.add("ny-2", publicKey(12), operator));
+        assertRefused("ny-2 already exists", () -> list.add("ny-2", publicKey(12), operator));
         assertRefused("no member ny-1", () -> list.remove("ny-1", operator));
-        assertRefused("no name", () -> list.add("ny 3", publicKey(12), operator));
-        assertRefused("no node can own", () -> list.add("ny-3", new byte[32], operator));
+        assertRefused("Invalid member name", () -> list.add("ny 3", publicKey(12), operator));
+        assertRefused("not a valid X25519 key", () -> list.add("ny-3", new byte[32], operator));
         assertRefused("another operator", () -> list.add("ny-3", publicKey(12), new OperatorKey(key(2))));
 
         assertEquals(2, list.add("ny-1", publicKey(12), operator).numberOf(publicKey(12)));
@@ -86,8 +86,8 @@ class TrustListTest
         assertTrue(full.bytes().length < TrustList.MAX_LENGTH);
         assertRefused("full", () -> full.add("one-more", publicKey(300), operator));
         text.append("256 one-more ").append(TrustList.format(publicKey(300))).append('\n');
-        assertUnreadable("more than the 256", text + signature);
-        assertUnreadable("more than the 65536", " ".repeat(TrustList.MAX_LENGTH + 1));
+        assertUnreadable("exceeds the limit of 256", text + signature);
+        assertUnreadable("exceeds the limit of 65536", " ".repeat(TrustList.MAX_LENGTH + 1));
     }
 
     @Test
@@ -99,7 +99,7 @@ class TrustListTest
         assertTrue(next.isNewerThan(list));
         assertFalse(list.isNewerThan(next));
         assertFalse(list.isNewerThan(list));
-        assertTrue(next.isNewerThan(rival) ^ rival.isNewerThan(next), "all nodes choose the same one");
+        assertTrue(next.isNewerThan(rival) ^ rival.isNewerThan(next), "exactly one list must win a tie");
         assertFalse(TrustList.create(new OperatorKey(key(2))).isNewerThan(TrustList.create(operator)));
     }
 
@@ -121,20 +121,20 @@ class TrustListTest
     void shouldNameTheLineThatIsWrong()
     {
         final String text = new String(list.bytes(), US_ASCII);
-        assertUnreadable("no trust list", "");
-        assertUnreadable("no trust list", "\n");
-        assertUnreadable("no trust list", text.replace("trust 1", "trust 2"));
+        assertUnreadable("does not begin with", "");
+        assertUnreadable("does not begin with", "\n");
+        assertUnreadable("does not begin with", text.replace("trust 1", "trust 2"));
         assertUnreadable("line 2: ", text.replace("operator", "operators"));
         assertUnreadable("line 3: ", text.replace("serial 3", "serial -3"));
         assertUnreadable("line 3: ", text.replace("serial 3", "serial 9223372036854775807"));
-        assertUnreadable("line 4: the number must be 0", text.replace("\n0 ", "\n2 "));
+        assertUnreadable("line 4: The member number must be 0", text.replace("\n0 ", "\n2 "));
         assertUnreadable("line 5: ", text.replace("ny-2", "ny-2\u00e4"));
         assertUnreadable("line 5: ", text.replace(TrustList.format(publicKey(11)), TrustList.format(publicKey(10))));
         assertUnreadable("line 5: ", text.replace(TrustList.format(publicKey(11)), "ab".repeat(32)));
         assertUnreadable("line 6: ", text.replace("signature ", "signature x"));
     }
 
-    /** Each byte of a list counts: whatever is changed, it is no longer a list. */
+    /** Modifying, truncating or extending a signed list at any position must make it invalid. */
     @Test
     void shouldRefuseEveryChange()
     {
@@ -153,7 +153,7 @@ class TrustListTest
         assertThrows(ParseException.class, () -> TrustList.parse(longer));
     }
 
-    /** Whatever a person makes of the text, it is refused in words, or signing it gives a list. */
+    /** Signing randomly edited text must either fail with a descriptive error or produce a valid list. */
     @Test
     void shouldSignOrRefuseAnyText() throws ParseException
     {
@@ -197,7 +197,7 @@ class TrustListTest
         }
         catch (final ParseException ex)
         {
-            assertTrue(ex.getMessage().startsWith("is ") || ex.getMessage().startsWith("has "), ex.getMessage());
+            assertTrue(ex.getMessage().startsWith("The trust list "), ex.getMessage());
             return null;
         }
     }

@@ -68,9 +68,7 @@ class ClusterKeyTest
         }
     }
 
-    /**
-     * The vectors of PROTOCOL.md §10.
-     */
+    /** Uses the key derivation test vectors in PROTOCOL.md. */
     @ParameterizedTest
     @CsvSource({
         "'', 000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f, d79cf5dc",
@@ -80,14 +78,14 @@ class ClusterKeyTest
     void shouldGiveEachClusterAnotherKey(final String clusterName, final String expected, final String expectedId)
     {
         final byte[] bytes = Hex.bytes("000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f");
-        assertEquals(expected, Hex.text(ReferenceDatagram.clusterKey(bytes, clusterName)), "the second implementation");
+        assertEquals(expected, Hex.text(ReferenceDatagram.clusterKey(bytes, clusterName)), "reference implementation");
         try (ClusterKey key = ClusterKey.take(bytes);
             ClusterKey named = key.forCluster(clusterName);
             ClusterKey twice = named.forCluster("another"))
         {
             assertEquals(expected, Hex.text(named.bytes()));
             assertEquals(expectedId, ClusterKey.format(named.id()));
-            assertEquals(expected, Hex.text(twice.bytes()), "a name is never added twice");
+            assertEquals(expected, Hex.text(twice.bytes()), "a key must be bound to only one cluster name");
         }
     }
 

@@ -16,9 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class KeyDerivationTest
 {
-    /**
-     * RFC 5869 appendix A.1 to A.3.
-     */
+    /** Uses the test vectors of RFC 5869, appendix A.1 to A.3. */
     @ParameterizedTest
     @CsvSource({
         "0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b, 000102030405060708090a0b0c, f0f1f2f3f4f5f6f7f8f9, " +
@@ -43,7 +41,7 @@ class KeyDerivationTest
             assertEquals(expected, Hex.text(key));
             Arrays.fill(key, (byte)0);
             hkdf.expand(Hex.bytes(info), key, key.length);
-            assertEquals(expected, Hex.text(key), "the second time");
+            assertEquals(expected, Hex.text(key), "second expansion");
         }
     }
 
@@ -63,9 +61,7 @@ class KeyDerivationTest
         assertThrows(IllegalArgumentException.class, () -> hkdf.expand(key, new byte[9_000], 9_000));
     }
 
-    /**
-     * RFC 9106 section 5.3.
-     */
+    /** Uses the test vector of RFC 9106, section 5.3. */
     @Test
     void shouldMatchArgon2Sample()
     {

@@ -75,7 +75,7 @@ class PassphraseStrengthTest
         final String message = assertThrows(
             IllegalArgumentException.class, () -> Passphrase.deriveKey(passphrase, "")).getMessage();
 
-        assertTrue(message.contains("weak: it has less than 12 characters"), message);
+        assertTrue(message.contains("weak: it has fewer than 12 characters"), message);
         assertEquals("letmein", new String(passphrase));
         final String empty = PassphraseStrength.objection(new char[0], "");
         assertTrue(empty.contains("is empty"), empty);

@@ -42,23 +42,23 @@ class PathCheckTest
 
     @ParameterizedTest
     @CsvSource({
-        // owner, mode, forbidden, on a host, in a pod
-        "5001, 040700, 0022,  0,   0",  // a directory of one's own
+        // The columns are owner, mode, forbidden bits, and the expected violations on a host and in a pod.
+        "5001, 040700, 0022,  0,   0",  // A directory owned by the current user.
         "5001, 040755, 0022,  0,   0",
-        "5001, 042770, 0022, 20,   0",  // after the kubelet gave its volume to fsGroup
+        "5001, 042770, 0022, 20,   0",  // A volume after the kubelet has applied fsGroup.
         "5001, 040777, 0022, 22,   2",
-        "   0, 040777, 0022, 22,   0",  // a host's /scratch, the root of a pod's emptyDir
-        "   0, 041777, 0022, 22,   0",  // anybody could add files to it
-        "   0, 041777, 1022,  0,   0",  // /tmp and /dev/shm on the way
+        "   0, 040777, 0022, 22,   0",  // A world-writable directory, such as a pod's emptyDir volume.
+        "   0, 041777, 0022, 22,   0",  // Any user can add files to a sticky directory.
+        "   0, 041777, 1022,  0,   0",  // A sticky parent directory, such as /tmp or /dev/shm.
         "   0, 040777, 1022, 22,   0",
-        "5001, 120777, 1022,  0,   0",  // a link has no permissions
-        "5001, 100600, 0077,  0,   0",  // secrets
+        "5001, 120777, 1022,  0,   0",  // The permissions of a symbolic link are ignored.
+        "5001, 100600, 0077,  0,   0",  // Secret files must not be accessible to other users.
         "5001, 100640, 0077, 40,   0",
         "5001, 100644, 0077, 44,   4",
-        "   0, 100440, 0077,  0,   0",  // defaultMode with fsGroup, or root:hearsay on a host
+        "   0, 100440, 0077,  0,   0",  // A root-owned secret that is shared with the node's group.
         "   0, 100460, 0077, 20,   0",
-        "   0, 100444, 0077,  4,   4",  // the default of defaultMode
-        "5001, 100644, 0022,  0,   0",  // segments of a journal
+        "   0, 100444, 0077,  4,   4",  // A Kubernetes Secret is world-readable by default.
+        "5001, 100644, 0022,  0,   0",  // Other users may read journal segments, but not write them.
         "5001, 100666, 0022, 22,   2"})
     void shouldFindWhatOthersCanDo(
         final String owner, final String mode, final String forbidden, final String onHost, final String inPod)
@@ -108,7 +108,7 @@ class PathCheckTest
         chmod(directory, "rwxrwxrwx");
 
         assertRefused(
-            "can be changed by others (mode 777): choose another place, or run chmod +t " + directory,
+            "is writable by other users (mode 777). Choose another location, or run 'chmod +t " + directory,
             () -> PathCheck.ofProcess().createDirectory(directory.resolve("a").resolve("b")));
         assertTrue(Files.notExists(directory.resolve("a")));
     }
@@ -141,10 +141,10 @@ class PathCheckTest
 
         chown(link, MALLORY);
         assertRefused(
-            "belongs to 5002, who can change it: choose another place, or run this as 5002",
+            "belongs to 5002, who could modify it. Choose another location, or run the command as 5002",
             () -> root.requireDirectory(link.resolve("inner")));
-        assertRefused("choose another place, or let root run chown", () -> HOST.requireDirectory(link));
-        assertRefused("set runAsUser: 5002", () -> POD.requireDirectory(link));
+        assertRefused("Choose another location, or run 'chown", () -> HOST.requireDirectory(link));
+        assertRefused("Set runAsUser: 5002", () -> POD.requireDirectory(link));
 
         chown(directory, MALLORY);
         assertRefused("belongs to 5002", () -> root.requireDirectory(inner));
@@ -167,8 +167,8 @@ class PathCheckTest
         HOST.requireSecret(file);
 
         chmod(secret, "r--r--r--");
-        assertRefused("(mode 444): set defaultMode: 0440", () -> POD.requireSecret(file));
-        assertRefused("(mode 444): run chmod 600 " + secret, () -> HOST.requireSecret(file));
+        assertRefused("(mode 444). Set defaultMode: 0440", () -> POD.requireSecret(file));
+        assertRefused("(mode 444). Run 'chmod 600 " + secret, () -> HOST.requireSecret(file));
     }
 
     @Test
@@ -185,7 +185,7 @@ class PathCheckTest
 
     private void assumeRoot() throws IOException
     {
-        assumeTrue(Files.getAttribute(parent, "unix:uid").equals(0), "only root can give files away");
+        assumeTrue(Files.getAttribute(parent, "unix:uid").equals(0), "only root can change file ownership");
     }
 
     private static void assertRefused(final String message, final Executable check)

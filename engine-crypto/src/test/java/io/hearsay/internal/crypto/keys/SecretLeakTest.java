@@ -29,7 +29,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Whatever a public object or an error says, it says nothing of a key or a passphrase.
+ * Verifies that no {@code toString} result or exception reveals a key or passphrase.
  */
 class SecretLeakTest
 {
@@ -149,16 +149,16 @@ class SecretLeakTest
             final String lower = text.toLowerCase(Locale.ROOT);
             for (int at = 0; at + 16 <= HEX.length(); at += 2)
             {
-                assertFalse(lower.contains(HEX.substring(at, at + 16)), "the key in hexadecimal");
+                assertFalse(lower.contains(HEX.substring(at, at + 16)), "leaked the key in hexadecimal");
             }
-            assertFalse(text.contains(listed.substring(1, 30)), "the key in decimal");
-            assertFalse(text.contains(signs.substring(0, 8)), "the key itself");
-            assertFalse(text.contains(base64.substring(0, 10)), "the key in base 64");
+            assertFalse(text.contains(listed.substring(1, 30)), "leaked the key in decimal");
+            assertFalse(text.contains(signs.substring(0, 8)), "leaked the raw key");
+            assertFalse(text.contains(base64.substring(0, 10)), "leaked the key in base 64");
             for (final String word : PASSPHRASE.split(" "))
             {
-                assertFalse(word.length() > 4 && text.contains(word), "the passphrase");
+                assertFalse(word.length() > 4 && text.contains(word), "leaked the passphrase");
             }
         }
-        assertTrue(said.stream().noneMatch(String::isEmpty), "something said nothing at all");
+        assertTrue(said.stream().noneMatch(String::isEmpty), "a captured output is empty");
     }
 }

@@ -21,7 +21,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 /**
- * Keys go with the agent, whatever else goes wrong.
+ * Verifies that closing the agent wipes its keys, even if another resource fails to close.
  */
 class AgentCloseTest
 {
@@ -42,6 +42,6 @@ class AgentCloseTest
 
         agent.onClose();
         assertThrows(IllegalStateException.class, () -> TestProtection.seal(
-            protection, PacketFlyweight.PUSH_MESSAGE, 1, 1, 1), "the keys are still there");
+            protection, PacketFlyweight.PUSH_MESSAGE, 1, 1, 1), "the keys were not wiped");
     }
 }

@@ -20,7 +20,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * A node sends in its own algorithm, whatever its peers and its enemies use.
+ * Verifies that a node always sends with its configured algorithm, regardless of the algorithms that it receives.
  */
 class AlgorithmScenarioTest
 {
@@ -37,11 +37,11 @@ class AlgorithmScenarioTest
             cluster.run(300 * MS_NS);
             for (int i = 0; i < 20; i++)
             {
-                peer.client().offer("asked " + i);
-                node.client().offer("answered " + i);
+                peer.client().offer("request " + i);
+                node.client().offer("response " + i);
                 cluster.run(10 * MS_NS);
             }
-            // Pull as well: a node that joins late has everything to ask for.
+            // A late joiner has to pull all messages, which exercises the remaining packet types.
             final SimulatedNode joiner =
                 cluster.add(TestProtection.build(theirs, TestProtection.KEY, cluster.settings(), ours));
             cluster.run(2_000 * MS_NS, MS_NS);
@@ -59,9 +59,7 @@ class AlgorithmScenarioTest
         }
     }
 
-    /**
-     * A node that does not accept an algorithm is silent towards it, even to a holder of the key.
-     */
+    /** A node must not respond to packets that use an unaccepted algorithm, even if the sender has the key. */
     @ParameterizedTest(allowZeroInvocations = true)
     @MethodSource("pairs")
     void shouldNotFallBackToAnAlgorithmThatIsNotAccepted(final Algorithm ours, final Algorithm theirs)

@@ -16,9 +16,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
- * What seals and opens packets allocates nothing once it is warm, but for what the JDK's own GCM and ChaCha20-Poly1305
- * do, which is bounded whatever the packet's length. The JIT compiler's work may show up as a few bytes once, so one of
- * several batches must be clean: what a packet allocates would be in each.
+ * Verifies that packet protection does not allocate after warmup, apart from a fixed amount per packet in the JDK's GCM
+ * and ChaCha20-Poly1305 ciphers. JIT compilation can allocate occasionally, so only one of several batches has to stay
+ * within the limit.
  */
 class AllocationTest
 {
@@ -29,7 +29,8 @@ class AllocationTest
     private static final int[] BODY_LENGTHS = {0, 20, 64, 1_400, 8_000};
 
     /**
-     * Bytes for one packet, sealed and opened, or refused. Measured on JDK 17 and 25: 2.3 and 2.0 KB, 3.6 and 4.5 KB.
+     * Allocation limits in bytes per packet. On JDK 17 and 25, GCM allocates 2.3 and 2.0 KB, and ChaCha20-Poly1305
+     * allocates 3.6 and 4.5 KB.
      */
     private static final Map<Algorithm, Integer> LIMITS =
         Map.of(Algorithm.AES_256_GCM, 3_000, Algorithm.CHACHA20_POLY1305, 6_000);
@@ -92,9 +93,7 @@ class AllocationTest
         return accepted;
     }
 
-    /**
-     * The last packet again, and (where there is a tag to break) one with the next number.
-     */
+    /** Submits replayed packets and, if the algorithm has a tag, forged packets. Returns the number rejected. */
     private long refuse(final PacketProtection receiver, final int rounds)
     {
         final boolean hasTag = receiver.overheadLength() > 0;

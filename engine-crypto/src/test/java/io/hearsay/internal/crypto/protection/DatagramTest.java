@@ -30,7 +30,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * The bytes of whole datagrams, and what becomes of them when somebody changes one.
+ * Tests the exact bytes of protected datagrams and the rejection of modified datagrams.
  */
 class DatagramTest
 {
@@ -208,7 +208,7 @@ class DatagramTest
             assertEquals(UNKNOWN_KEY, TestPacket.sealed(clear, SENDER, 1, SENT_AT_US).open(receiver, true));
             assertEquals(UNKNOWN_KEY, TestPacket.sealed(clearToo, SENDER, 1, SENT_AT_US).open(clear, true));
 
-            // With the right key id, but another key: what somebody without the key could do.
+            // An attacker without the key can still copy the correct key ID into a packet.
             final TestPacket forged = TestPacket.sealed(other, SENDER, 77, SENT_AT_US);
             forged.buffer.putBytes(
                 TestPacket.OFFSET + PacketFlyweight.KEY_ID_OFFSET, packet.bytes(PacketFlyweight.KEY_ID_OFFSET, 4));

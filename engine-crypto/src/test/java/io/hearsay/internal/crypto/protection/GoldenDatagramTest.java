@@ -25,7 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 /**
- * The golden datagrams are what another implementation makes of their inputs, and what this one makes.
+ * Verifies that the engine and the reference implementation both reproduce the golden datagrams.
  */
 class GoldenDatagramTest
 {
@@ -72,9 +72,7 @@ class GoldenDatagramTest
         }
     }
 
-    /**
-     * What lies between the inputs and the datagram.
-     */
+    /** Checks the intermediate values: key ID, packet key and nonce. */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void shouldDeriveGoldenValues(final Algorithm algorithm)

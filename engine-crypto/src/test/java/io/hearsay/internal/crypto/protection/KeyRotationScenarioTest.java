@@ -22,7 +22,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * A whole cluster, with real keys, that changes its key and its algorithm while every node publishes.
+ * Rotates the key of a simulated cluster with real encryption while every node publishes.
  */
 class KeyRotationScenarioTest
 {
@@ -44,7 +44,7 @@ class KeyRotationScenarioTest
         everywhere((ring) -> ring.useKey(idOf(KEY_B)));
         final long openedBefore = openedUnder(idOf(KEY_A));
         cluster.run(STEP_NS);
-        assertEquals(openedBefore, openedUnder(idOf(KEY_A)), "nobody sends under the old key");
+        assertEquals(openedBefore, openedUnder(idOf(KEY_A)), "no node may still send with the old key");
         everywhere((ring) -> ring.removeKey(idOf(KEY_A)));
 
         assertEverythingArrives();
@@ -71,7 +71,7 @@ class KeyRotationScenarioTest
             ring(node).useKey(idOf(KEY_B));
         }
         cluster.run(STEP_NS);
-        assertEquals(0, cluster.sum(CounterDescriptor.REJECTED_UNKNOWN_KEY), "all of it is still accepted");
+        assertEquals(0, cluster.sum(CounterDescriptor.REJECTED_UNKNOWN_KEY), "both keys are still accepted");
 
         for (int i = 0; i < 3; i++)
         {
@@ -133,9 +133,7 @@ class KeyRotationScenarioTest
         }
     }
 
-    /**
-     * A person goes from node to node, in an order of his own.
-     */
+    /** Applies a keyring change to every node at a random time, as an operator would. */
     private void everywhere(final Consumer<Keyring> change)
     {
         for (final SimulatedNode node : cluster.nodes())

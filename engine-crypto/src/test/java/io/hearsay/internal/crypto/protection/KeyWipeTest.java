@@ -32,8 +32,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Looks for keys in everything that can be reached in this JVM, with the protections that had them still there: what
- * was not overwritten is found.
+ * Searches heap dumps for key material to verify that retired keys are zeroed while their keyrings remain reachable.
  */
 class KeyWipeTest
 {
@@ -47,9 +46,7 @@ class KeyWipeTest
 
     private final List<Secret> secrets = new ArrayList<>();
 
-    /**
-     * 32 bytes that are looked for; inverted, so that this is not found itself.
-     */
+    /** A 32-byte secret to search for. Its bits are stored inverted, so that the search does not find this copy. */
     private record Secret(int key, String name, long[] inverted)
     {
     }
@@ -66,7 +63,7 @@ class KeyWipeTest
             rings.add(ring(algorithm));
         }
         exchange(rings, 1);
-        assertFound(OLD, "in use");
+        assertFound(OLD, "the search must find active keys");
 
         for (int i = 0; i < rings.size(); i++)
         {
@@ -85,15 +82,15 @@ class KeyWipeTest
             }
         }
         exchange(rings, 3);
-        assertEquals(Set.of(), found(OLD), "of keys that were removed");
-        assertFound(NEW, "in use");
+        assertEquals(Set.of(), found(OLD), "removed keys remain in the heap");
+        assertFound(NEW, "the search must find active keys");
 
         rings.forEach(Keyring::close);
-        assertEquals(Set.of(), found(NEW), "after the close");
+        assertEquals(Set.of(), found(NEW), "keys remain in the heap after close");
         Reference.reachabilityFence(rings);
     }
 
-    /** Otherwise what was recorded could be opened for as long as a node runs. */
+    /** Forward secrecy requires that a replaced sender key does not remain in memory. */
     @Test
     void shouldLeaveNoKeyThatANodeDoesNotUseAnyMore() throws IOException
     {
@@ -108,7 +105,7 @@ class KeyWipeTest
         }
         give(keys);
         exchange(rings, 1);
-        assertFound(OLD, "in use");
+        assertFound(OLD, "the search must find active keys");
 
         keys.forEach(NodeKeys::draw);
         give(keys);
@@ -117,14 +114,14 @@ class KeyWipeTest
         {
             exchange(rings, i * SWEEP_NS);
         }
-        assertEquals(Set.of(), found(OLD), "of keys that were replaced");
-        assertFound(NEW, "in use");
+        assertEquals(Set.of(), found(OLD), "replaced keys remain in the heap");
+        assertFound(NEW, "the search must find active keys");
         rings.forEach(Keyring::close);
-        assertEquals(Set.of(), found(NEW), "after the close");
+        assertEquals(Set.of(), found(NEW), "keys remain in the heap after close");
         Reference.reachabilityFence(rings);
     }
 
-    /** Each first of two gives its keys to the second one. */
+    /** Copies the sender keys of the first node in each pair to the second node. */
     private static void give(final List<NodeKeys> keys)
     {
         for (int i = 0; i < keys.size(); i += 2)
@@ -133,7 +130,7 @@ class KeyWipeTest
         }
     }
 
-    /** A ring of a node whose own keys are the old and the new one. */
+    /** Creates a keyring whose first two generated sender keys are {@code OLD} and {@code NEW}. */
     private static Keyring nodeRing(final Algorithm algorithm, final List<NodeKeys> keys)
     {
         final Iterator<Integer> seeds = List.of(OLD, NEW).iterator();
@@ -142,7 +139,7 @@ class KeyWipeTest
             @Override
             public long nextLong()
             {
-                throw new IllegalStateException("only keys are drawn");
+                throw new IllegalStateException("Only nextBytes is supported.");
             }
 
             @Override
@@ -196,9 +193,7 @@ class KeyWipeTest
         }
     }
 
-    /**
-     * Each first of two sends to the second one; and there is a forged packet of an unknown sender.
-     */
+    /** Sends one forged and one genuine packet from the first keyring in each pair to the second. */
     private static void exchange(final List<Keyring> rings, final long packetNumber)
     {
         for (int i = 0; i < rings.size(); i += 2)

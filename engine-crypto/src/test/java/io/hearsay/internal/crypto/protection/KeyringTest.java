@@ -83,7 +83,7 @@ class KeyringTest
         for (int i = 0; i < 5 * DerivationBudget.LIMIT; i++)
         {
             sender.useKey(id(i % 2 == 0 ? B : A));
-            assertEquals(LENGTH, send(), "both keys stay at hand: no budget is used");
+            assertEquals(LENGTH, send(), "cached packet keys must not use the derivation budget");
         }
     }
 
@@ -99,7 +99,7 @@ class KeyringTest
         add(receiver, A);
         final TestPacket packet = sealed();
         assertEquals(LENGTH, packet.open(receiver, true));
-        assertEquals(REPLAYED, packet.open(receiver, true), "the replay window survives the key");
+        assertEquals(REPLAYED, packet.open(receiver, true), "the replay window must survive key removal");
         assertEquals(NOT_AUTHENTIC, sealed().flipped(8 * (LENGTH + 20)).open(receiver, true));
     }
 
@@ -152,7 +152,7 @@ class KeyringTest
             assertEquals(one.id(), other.id());
             receiver.addKey(one);
             receiver.addKey(one);
-            assertRefused(() -> receiver.addKey(other), "another key in the ring has the id adca11ba");
+            assertRefused(() -> receiver.addKey(other), "different key in the keyring has the ID adca11ba");
             assertEquals(2, receiver.entries().size());
         }
     }
@@ -169,9 +169,9 @@ class KeyringTest
         {
             assertEquals(1, clear.entries().size());
             assertTrue(clear.entries().get(0).isSending());
-            assertRefused(() -> add(clear, A), "clear text");
-            assertRefused(() -> clear.useKey(0), "clear text");
-            assertRefused(() -> clear.removeKey(clear.entries().get(0).keyId()), "clear text");
+            assertRefused(() -> add(clear, A), "sends plaintext");
+            assertRefused(() -> clear.useKey(0), "sends plaintext");
+            assertRefused(() -> clear.removeKey(clear.entries().get(0).keyId()), "sends plaintext");
         }
     }
 

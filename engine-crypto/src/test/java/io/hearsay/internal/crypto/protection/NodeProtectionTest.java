@@ -17,7 +17,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Nodes that seal under keys of their own, without the handshakes that exchange these. */
+/**
+ * Tests per-node sender keys. The keys are copied between nodes directly instead of through handshakes.
+ */
 class NodeProtectionTest
 {
     private static final long ALICE = 0xA1;
@@ -83,9 +85,9 @@ class NodeProtectionTest
         assertEquals(PacketProtection.UNKNOWN_KEY, sealed(ALICE).open(bob, true));
         giveKeys();
         assertEquals(BODY_LENGTH, sealed(ALICE).open(bob, true));
-        assertEquals(PacketProtection.UNKNOWN_KEY, sealed(BOB).open(bob, true), "in another node's name");
+        assertEquals(PacketProtection.UNKNOWN_KEY, sealed(BOB).open(bob, true), "spoofed sender ID");
         bobsKeys.forget(id -> id == ALICE);
-        assertEquals(PacketProtection.UNKNOWN_KEY, sealed(ALICE).open(bob, true), "removed");
+        assertEquals(PacketProtection.UNKNOWN_KEY, sealed(ALICE).open(bob, true), "revoked sender");
     }
 
     @Test
@@ -102,10 +104,10 @@ class NodeProtectionTest
             final TestPacket exchange = TestPacket.sealed(
                 thief, PacketFlyweight.KEY_EXCHANGE, ALICE, Long.MAX_VALUE, TestPacket.NOW_US, new byte[BODY_LENGTH]);
             assertEquals(BODY_LENGTH, exchange.open(bob, true));
-            assertEquals(BODY_LENGTH, sealed(ALICE).open(bob, true), "its replay window is another one");
+            assertEquals(BODY_LENGTH, sealed(ALICE).open(bob, true), "handshakes must not advance the replay window");
             assertEquals(BODY_LENGTH, TestPacket.sealed(
                 alice, PacketFlyweight.KEY_EXCHANGE, ALICE, packetNumber, TestPacket.NOW_US, new byte[BODY_LENGTH])
-                .open(bob, true), "whatever numbers the thief used");
+                .open(bob, true), "the attacker's packet numbers must not block handshakes");
         }
     }
 
@@ -120,7 +122,7 @@ class NodeProtectionTest
         for (int i = 0; i < 10; i++)
         {
             sweep();
-            assertEquals(BODY_LENGTH, sealed(ALICE).open(bob, true), "it is still used");
+            assertEquals(BODY_LENGTH, sealed(ALICE).open(bob, true), "the previous key is still active");
         }
 
         final TestPacket late = sealed(ALICE);
@@ -142,7 +144,7 @@ class NodeProtectionTest
         alicesKeys.use();
         giveKeys();
         bobsKeys.put(ALICE, late);
-        assertEquals(BODY_LENGTH, sealed(ALICE).open(bob, true), "under the key before");
+        assertEquals(BODY_LENGTH, sealed(ALICE).open(bob, true), "the displaced key must still be accepted");
         giveKeys();
         assertEquals(alicesKeys.ownKeyId(), bobsKeys.keyId(ALICE));
         assertEquals(BODY_LENGTH, sealed(ALICE).open(bob, true));

@@ -19,7 +19,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 /**
- * Two implementations of the wire format open each other's datagrams, which are the same byte for byte.
+ * Verifies that the engine and the reference implementation produce identical datagrams and can decrypt each other's.
  */
 class ReferenceDatagramTest
 {
@@ -74,7 +74,7 @@ class ReferenceDatagramTest
         if (algorithm.isKeyed())
         {
             datagram[datagram.length - 1] ^= 1;
-            assertNull(theirs.open(datagram), "the second implementation checks, too");
+            assertNull(theirs.open(datagram), "the reference implementation must reject an invalid tag");
         }
     }
 

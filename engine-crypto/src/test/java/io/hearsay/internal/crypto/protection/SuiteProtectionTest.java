@@ -27,7 +27,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * What a receiver remembers and when it refuses, with both algorithms where it is the same.
+ * Tests replay protection, timestamp checks, sender eviction and key derivation limits.
  */
 class SuiteProtectionTest
 {
@@ -91,9 +91,7 @@ class SuiteProtectionTest
         assertEquals(REPLAYED, packet(1, 1).open(receiver, true));
     }
 
-    /**
-     * An earlier life of this node may have accepted it.
-     */
+    /** The receiver may already have accepted such a packet before a restart. */
     @ParameterizedTest
     @EnumSource
     void shouldRefuseStalePacketThatMayBeFromBeforeItsSenderWasMet(final Algorithm algorithm)
@@ -107,7 +105,7 @@ class SuiteProtectionTest
         advance(100 * SECOND_NS);
         assertEquals(STALE, packet(1, 7, NOW_US + 60 * SECOND_US).open(receiver, true));
 
-        // But it was not sent before, if its sender's clock was no further ahead than it may be.
+        // Even with the maximum clock skew, this packet was sent after first contact, so the replay window covers it.
         assertEquals(BODY_LENGTH, packet(1, 7, NOW_US + 61 * SECOND_US).open(receiver, true));
     }
 
@@ -120,7 +118,7 @@ class SuiteProtectionTest
         {
             recorded[i] = packet(1, 1 + i, NOW_US - 50 * SECOND_US + i);
         }
-        assertEquals(BODY_LENGTH, recorded[0].open(receiver, true), "young enough after a restart");
+        assertEquals(BODY_LENGTH, recorded[0].open(receiver, true), "the first packet is still fresh");
         for (int i = 1; i < recorded.length; i++)
         {
             advance(110 * SECOND_NS);
@@ -165,7 +163,7 @@ class SuiteProtectionTest
             assertEquals(BODY_LENGTH, packet(id++, 1).open(receiver, true));
         }
         assertEquals(DERIVATIONS_EXHAUSTED, packet(id, 1).open(receiver, true));
-        assertEquals(BODY_LENGTH, packet(id - 1, 2).open(receiver, false), "known ones need none");
+        assertEquals(BODY_LENGTH, packet(id - 1, 2).open(receiver, false), "known senders need no derivation");
 
         advance(1);
         assertEquals(BODY_LENGTH, packet(id, 1).open(receiver, false));
@@ -209,7 +207,8 @@ class SuiteProtectionTest
             {
                 assertEquals(BODY_LENGTH, packet(1, boundary + i).open(receiver, true));
             }
-            // Late ones, in both epochs by turns: without a new derivation although the budget is spent.
+            // Late packets from both epochs use cached keys, so they are accepted although the derivation budget is
+            // exhausted.
             spendDerivations();
             for (int i = -39; i < 40; i += 2)
             {
@@ -264,7 +263,7 @@ class SuiteProtectionTest
         assertEquals(STALE, ahead.open(receiver, true));
     }
 
-    /** Else somebody who has the key could fill the table for an hour. */
+    /** Future timestamps delay eviction, so a key holder could use them to fill the sender table for an hour. */
     @Test
     void shouldRefuseWhatAStrangerSendsFromTheFuture()
     {
@@ -277,15 +276,16 @@ class SuiteProtectionTest
     void shouldExplainWhatAPersonCanMend()
     {
         launch(Algorithm.AES_256_OCB);
-        assertExplained("uses key 00000007, accepted are key ", UNKNOWN_KEY, packet(1, 1), Algorithm.AES_256_OCB);
-        assertExplained("sends in clear text", UNKNOWN_KEY, packet(1, 1), Algorithm.NONE);
         assertExplained(
-            "a clock that is 61000 ms behind", STALE, packet(1, 1, NOW_US - 61 * SECOND_US), Algorithm.AES_256_OCB);
+            "uses key 00000007, but this node accepts only key ", UNKNOWN_KEY, packet(1, 1), Algorithm.AES_256_OCB);
+        assertExplained("sender uses plaintext", UNKNOWN_KEY, packet(1, 1), Algorithm.NONE);
+        assertExplained(
+            "sender's clock is 61000 ms behind", STALE, packet(1, 1, NOW_US - 61 * SECOND_US), Algorithm.AES_256_OCB);
         assertNull(receiver.explain(REPLAYED, packet(1, 1).buffer, TestPacket.OFFSET));
         receiver.close();
 
         launch(Algorithm.NONE);
-        assertExplained("is of another cluster", UNKNOWN_KEY, packet(1, 1), Algorithm.NONE);
+        assertExplained("belongs to another cluster", UNKNOWN_KEY, packet(1, 1), Algorithm.NONE);
     }
 
     private void assertExplained(final String expected, final int code, final TestPacket packet, final Algorithm named)
@@ -325,7 +325,7 @@ class SuiteProtectionTest
             assertEquals(
                 NOT_AUTHENTIC,
                 forged(4, 2 + i, NOW_US + 100 * SECOND_US).open(receiver, true),
-                "keeps nobody alive");
+                "forged packet");
         }
         advance(21 * SECOND_NS);
 
@@ -347,7 +347,7 @@ class SuiteProtectionTest
         advance(121 * SECOND_NS);
         assertEquals(1, receiver.senderCount());
         advance(879 * SECOND_NS);
-        assertEquals(REPLAYED, ahead.open(receiver, true), "its time has come, and it is still known");
+        assertEquals(REPLAYED, ahead.open(receiver, true), "the sender must be retained while the packet is fresh");
         advance(61 * SECOND_NS);
         assertEquals(0, receiver.senderCount());
         assertEquals(STALE, ahead.open(receiver, true));
@@ -451,7 +451,7 @@ class SuiteProtectionTest
 
     private TestPacket packet(final long id, final long packetNumber, final long sentAtUs)
     {
-        // A new protection for each, since one never seals a number twice.
+        // Use a new instance for each packet, because an instance never reuses a packet number.
         try (SuiteProtection once = new SuiteProtection(settings, ring(algorithm)))
         {
             return TestPacket.sealed(once, id, packetNumber, sentAtUs);

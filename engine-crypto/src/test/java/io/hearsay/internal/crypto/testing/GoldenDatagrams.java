@@ -18,9 +18,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * The golden datagrams: a text file for implementations in any language (its README.md says how to read it), made by
- * {@link ReferenceDatagram} and BouncyCastle alone. To write it anew, after a change of the wire format, run
- * {@link #main}.
+ * Generates and parses the golden datagram file, which contains test vectors for other implementations. The vectors are
+ * computed by {@link ReferenceDatagram}. Run {@link #main} to regenerate the file after a wire format change.
  */
 public final class GoldenDatagrams
 {
@@ -41,19 +40,17 @@ public final class GoldenDatagrams
     }
 
     /**
-     * Write the file.
+     * Writes the golden datagram file.
      *
-     * @param args its path.
-     * @throws IOException if it can not be written.
+     * @param args the output path.
+     * @throws IOException if the file cannot be written.
      */
     public static void main(final String[] args) throws IOException
     {
         Files.writeString(Path.of(args[0]), text(), US_ASCII);
     }
 
-    /**
-     * @return what the file should hold.
-     */
+    /** Generates the expected contents of the golden file. */
     public static String text()
     {
         final StringBuilder text = new StringBuilder("# Golden datagrams, wire format version 1; see README.md.\n");
@@ -73,9 +70,7 @@ public final class GoldenDatagrams
         return text.toString();
     }
 
-    /**
-     * @return what the file holds.
-     */
+    /** Returns the contents of the checked-in golden file. */
     public static String resource()
     {
         try (InputStream in = GoldenDatagrams.class.getResourceAsStream(RESOURCE))
@@ -88,9 +83,7 @@ public final class GoldenDatagrams
         }
     }
 
-    /**
-     * @return the records of one algorithm, each as values by names.
-     */
+    /** Returns the golden records of one algorithm, each as a map from field name to value. */
     public static List<Map<String, String>> records(final Algorithm algorithm)
     {
         final List<Map<String, String>> records = new ArrayList<>();
@@ -163,9 +156,7 @@ public final class GoldenDatagrams
         text.append(name).append(value.isEmpty() ? "" : " ").append(value).append('\n');
     }
 
-    /**
-     * A group of one message: the sender's own first one, on topic 7.
-     */
+    /** Returns a batch that contains the sender's first message, on topic 7. */
     private static byte[] message(final int flags)
     {
         final byte[] payload = "Hearsay".getBytes(US_ASCII);
@@ -180,9 +171,7 @@ public final class GoldenDatagrams
             .array();
     }
 
-    /**
-     * Two groups: the first two parts of a message of 1 900 bytes; a short one has the sequence in between.
-     */
+    /** Returns two batches with the first two fragments of a 1,900-byte message, at sequence numbers 1 and 3. */
     private static byte[] parts()
     {
         final ByteBuffer body = ByteBuffer.allocate(2 * (GROUP_LENGTH + PART_HEADER_LENGTH + PART_LENGTH));
@@ -202,9 +191,7 @@ public final class GoldenDatagrams
         return body.array();
     }
 
-    /**
-     * Two ranges: 48 bytes, three whole blocks of AES.
-     */
+    /** Returns a PullSync body with two ranges, which is exactly three AES blocks long. */
     private static byte[] sync()
     {
         return ByteBuffer.allocate(48)

@@ -11,8 +11,8 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A received datagram in off-heap memory, between guard bytes. The buffer that is opened ends with the datagram, so
- * that reading beyond it fails; what is written beyond it shows in the guards.
+ * Places a received datagram between guard bytes in off-heap memory. Reading past the datagram fails a bounds check,
+ * and writing outside it changes the guard bytes.
  */
 public final class GuardedDatagram
 {
@@ -33,10 +33,11 @@ public final class GuardedDatagram
     }
 
     /**
-     * Receive and open a datagram; whatever comes out, check what must be so.
+     * Opens a datagram and asserts that the guard bytes and header are unchanged, as is the body of a rejected
+     * datagram.
      *
-     * @param prefix how far from the start of its buffer the datagram lies.
-     * @return what {@link PacketProtection#open} said.
+     * @param prefix the datagram's offset in its buffer.
+     * @return the result of {@link PacketProtection#open}.
      */
     public int open(
         final PacketProtection protection, final byte[] datagram, final int prefix, final boolean discovered)
@@ -53,8 +54,9 @@ public final class GuardedDatagram
         final int opened = PacketFlyweight.BODY_OFFSET + result;
         if (result < 0)
         {
-            assertTrue(result >= PacketProtection.MALFORMED, () -> "unknown code " + result);
-            assertArrayEquals(datagram, bytes(0, datagram.length), () -> "changed although refused with " + result);
+            assertTrue(result >= PacketProtection.MALFORMED, () -> "unknown result " + result);
+            assertArrayEquals(
+                datagram, bytes(0, datagram.length), () -> "modified although rejected with result " + result);
         }
         else
         {
@@ -67,9 +69,7 @@ public final class GuardedDatagram
         return result;
     }
 
-    /**
-     * What lies there now.
-     */
+    /** Returns a copy of a range of the datagram's current contents. */
     public byte[] bytes(final int from, final int length)
     {
         final byte[] bytes = new byte[length];
@@ -85,8 +85,8 @@ public final class GuardedDatagram
     private void assertGuards()
     {
         memory.getBytes(0, guard);
-        assertArrayEquals(INTACT, guard, "a byte in front of the datagram was changed");
+        assertArrayEquals(INTACT, guard, "a byte before the datagram was changed");
         memory.getBytes(GUARD_LENGTH + received.length, guard);
-        assertArrayEquals(INTACT, guard, "a byte behind the datagram was changed");
+        assertArrayEquals(INTACT, guard, "a byte after the datagram was changed");
     }
 }

@@ -4,7 +4,7 @@ import java.util.HexFormat;
 import java.util.Locale;
 
 /**
- * Bytes in tests.
+ * Converts between byte arrays and hexadecimal strings.
  */
 public final class Hex
 {

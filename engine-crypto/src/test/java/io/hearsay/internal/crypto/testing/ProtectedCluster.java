@@ -21,7 +21,7 @@ import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 
 /**
- * A simulated cluster with real protection, and an attacker who hears every datagram.
+ * A simulated cluster with real encryption and an attacker who can capture and inject datagrams.
  */
 public final class ProtectedCluster implements AutoCloseable
 {
@@ -33,7 +33,7 @@ public final class ProtectedCluster implements AutoCloseable
     private final Settings settings = new Settings().set(EngineOption.LOG_LENGTH, 1024 * 1024);
     private final List<Heard> heard = new ArrayList<>();
 
-    /** A datagram that was sent. */
+    /** A datagram captured from the simulated network. */
     public record Heard(String from, String to, byte[] datagram)
     {
         public byte type()
@@ -67,7 +67,7 @@ public final class ProtectedCluster implements AutoCloseable
         return settings.conclude();
     }
 
-    /** Start nodes that know each other. */
+    /** Starts the given number of nodes and lets them connect. */
     public ProtectedCluster start(final int count, final Algorithm algorithm)
     {
         cluster.protections((options) -> TestProtection.build(algorithm, TestProtection.KEY, options)).start(count);
@@ -76,7 +76,7 @@ public final class ProtectedCluster implements AutoCloseable
         return this;
     }
 
-    /** Start one more node, and tell all nodes of it. */
+    /** Starts another node and adds it to the discovery results of all nodes. */
     public SimulatedNode add(final PacketProtection protection)
     {
         final SimulatedNode node = cluster.protections((options) -> protection).add();
@@ -100,13 +100,13 @@ public final class ProtectedCluster implements AutoCloseable
         cluster.crash(index);
     }
 
-    /** Start a node that crashed again, at the same address. */
+    /** Restarts a crashed node at the same address. */
     public SimulatedNode restart(final int index)
     {
         return cluster.restart(index);
     }
 
-    /** Take what was sent since the last call. */
+    /** Returns the datagrams captured since the previous call. */
     public List<Heard> takeHeard()
     {
         final List<Heard> result = new ArrayList<>(heard);
@@ -129,13 +129,13 @@ public final class ProtectedCluster implements AutoCloseable
         run(durationNs, DUTY_CYCLE_NS);
     }
 
-    /** Let time pass, with an interval between the duty cycles of an idle node. */
+    /** Advances virtual time, running idle nodes at the given duty cycle interval. */
     public void run(final long durationNs, final long dutyCycleNs)
     {
         cluster.dutyCycle(dutyCycleNs).run(durationNs);
     }
 
-    /** Packets that a node refused before they had any effect, whatever the cause. */
+    /** Returns the total number of packets that a node rejected for any reason. */
     public static long refusedCount(final SimulatedNode node)
     {
         return CounterDescriptor.of(CounterScope.ENGINE).stream()

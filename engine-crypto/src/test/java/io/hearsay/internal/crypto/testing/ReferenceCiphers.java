@@ -21,7 +21,7 @@ import org.bouncycastle.crypto.params.KeyParameter;
 import org.bouncycastle.crypto.params.ParametersWithIV;
 
 /**
- * The algorithms once more, by BouncyCastle and by their numbers on the wire, sharing no code with the ones under test.
+ * Independent BouncyCastle implementations of all packet ciphers, selected by wire number.
  */
 public final class ReferenceCiphers
 {
@@ -31,9 +31,7 @@ public final class ReferenceCiphers
     {
     }
 
-    /**
-     * @return sealed body, tag included.
-     */
+    /** Encrypts a body and returns the ciphertext followed by the tag. */
     public static byte[] seal(
         final int algorithm, final byte[] key, final byte[] nonce, final byte[] aad, final byte[] body)
     {
@@ -52,9 +50,7 @@ public final class ReferenceCiphers
         }
     }
 
-    /**
-     * @return clear body, or null if it does not verify.
-     */
+    /** Decrypts a body. Returns null if authentication fails. */
     public static byte[] open(
         final int algorithm, final byte[] key, final byte[] nonce, final byte[] aad, final byte[] sealed)
     {
@@ -73,9 +69,7 @@ public final class ReferenceCiphers
         }
     }
 
-    /**
-     * @return the initialisation vector of algorithm 1.
-     */
+    /** Returns the AES-256-CBC initialization vector for a nonce. */
     public static byte[] vector(final byte[] key, final byte[] nonce)
     {
         final byte[] block = ByteBuffer.allocate(16).put(nonce).putInt(1).array();
@@ -86,9 +80,7 @@ public final class ReferenceCiphers
         return vector;
     }
 
-    /**
-     * @return HMAC-SHA-256 of several arrays.
-     */
+    /** Returns the HMAC-SHA-256 of the concatenated arrays. */
     public static byte[] hmac(final byte[] key, final byte[]... parts)
     {
         final HMac mac = new HMac(new SHA256Digest());

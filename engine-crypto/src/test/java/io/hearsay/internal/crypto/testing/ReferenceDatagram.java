@@ -11,8 +11,8 @@ import org.bouncycastle.crypto.generators.HKDFBytesGenerator;
 import org.bouncycastle.crypto.params.HKDFParameters;
 
 /**
- * Packet protection once more, written from PROTOCOL.md §2 and §3 alone with BouncyCastle and a ByteBuffer: everything
- * that is computed on the way from a clear packet to its datagram. Shares no code with what it is compared with.
+ * An independent implementation of packet protection, written from PROTOCOL.md §2 and §3 with BouncyCastle. It exposes
+ * all intermediate values and shares no code with the engine.
  */
 public final class ReferenceDatagram
 {
@@ -25,14 +25,16 @@ public final class ReferenceDatagram
     public final byte[] packetKey;
     public final byte[] nonce;
 
-    /** Of algorithm 1; empty for others. */
+    /** The initialization vector for AES-256-CBC, or an empty array for other algorithms. */
     public final byte[] vector;
 
     /**
-     * @param algorithm    its number.
-     * @param secret       cluster key; for algorithm 0 the cluster's name.
-     * @param sender       node id.
-     * @param packetNumber of the packet.
+     * Derives the key and nonce of one packet.
+     *
+     * @param algorithm the algorithm's wire number.
+     * @param secret the cluster key, or the cluster name if encryption is disabled.
+     * @param sender the sender's node ID.
+     * @param packetNumber the packet number.
      */
     public ReferenceDatagram(final int algorithm, final byte[] secret, final long sender, final long packetNumber)
     {
@@ -57,9 +59,7 @@ public final class ReferenceDatagram
         vector = algorithm == 1 ? ReferenceCiphers.vector(packetKey, nonce) : new byte[0];
     }
 
-    /**
-     * Key of a named cluster, from the bytes of a key file.
-     */
+    /** Derives the key of a named cluster from the bytes of a key file. */
     public static byte[] clusterKey(final byte[] keyFile, final String clusterName)
     {
         return clusterName.isEmpty() ?
@@ -75,9 +75,7 @@ public final class ReferenceDatagram
         return key;
     }
 
-    /**
-     * Read sender and number from a datagram.
-     */
+    /** Creates an instance for the sender and packet number in a datagram's header. */
     public static ReferenceDatagram of(final int algorithm, final byte[] secret, final byte[] datagram)
     {
         final ByteBuffer header = ByteBuffer.wrap(datagram);
@@ -110,9 +108,7 @@ public final class ReferenceDatagram
         return ByteBuffer.allocate(LABEL_LENGTH + size).put(front).put(sealed).array();
     }
 
-    /**
-     * @return the clear body, or null if the datagram is not one of this key's.
-     */
+    /** Returns the decrypted body, or null if the header does not match or authentication fails. */
     public byte[] open(final byte[] datagram)
     {
         final ByteBuffer buffer = ByteBuffer.wrap(datagram);

@@ -9,7 +9,7 @@ import io.hearsay.internal.crypto.keys.ClusterKey;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A datagram in tests, at an offset that is nothing special.
+ * A test datagram, stored at an unaligned buffer offset to expose offset bugs.
  */
 public final class TestPacket
 {
@@ -75,9 +75,7 @@ public final class TestPacket
         return body;
     }
 
-    /**
-     * Open a copy, so that this packet stays sealed.
-     */
+    /** Decrypts a copy, so that this packet remains encrypted. */
     public int open(final PacketProtection protection, final boolean discovered)
     {
         return copy().openInPlace(protection, discovered);
@@ -101,9 +99,7 @@ public final class TestPacket
         return packet;
     }
 
-    /**
-     * A copy of another length whose label says so.
-     */
+    /** Returns a truncated or extended copy with a matching size field. */
     public TestPacket resized(final int newLength)
     {
         final TestPacket packet = copy();

@@ -12,16 +12,16 @@ import io.hearsay.internal.crypto.protection.ClusterProtection;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Protections and sealed datagrams as an embedder would make them: through the public API alone.
+ * Creates packet protection instances and encrypted datagrams for tests, using only public classes.
  */
 public final class TestProtection
 {
     public static final long NOW_US = 1_700_000_000_000_000L;
 
-    /** Of the cluster that is attacked. */
+    /** Selects the key of the cluster under attack. */
     public static final int KEY = 1;
 
-    /** Of another cluster. */
+    /** Selects the key of an unrelated cluster. */
     public static final int OTHER_KEY = 101;
 
     private TestProtection()
@@ -43,9 +43,7 @@ public final class TestProtection
         return bytes;
     }
 
-    /**
-     * A protection that accepts every algorithm that may be combined with the one that it sends in.
-     */
+    /** Creates an instance that sends with the given algorithm and accepts all compatible algorithms. */
     public static PacketProtection open(final Algorithm algorithm, final int key, final Settings settings)
     {
         final Algorithm[] all = keyedAlgorithms().toArray(new Algorithm[0]);
@@ -62,9 +60,7 @@ public final class TestProtection
         }
     }
 
-    /**
-     * Seal one datagram with a protection of its own, since one never seals a number twice.
-     */
+    /** Encrypts one datagram with a temporary instance, so that tests can reuse packet numbers. */
     public static byte[] seal(
         final Algorithm algorithm,
         final int key,

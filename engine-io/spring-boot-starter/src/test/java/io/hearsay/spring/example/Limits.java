@@ -7,7 +7,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 
 /**
- * The application that SPRING.md shows, without <code>final</code>.
+ * The example application in SPRING.md. The guide omits the {@code final} modifiers.
  */
 @SpringBootApplication
 public class Limits

@@ -19,7 +19,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * A cluster at work under a flood: who is a member goes on, and who is to become one gets in.
+ * Verifies that members keep communicating and new nodes can join during a flood of forged packets.
  */
 class FloodScenarioTest
 {
@@ -47,23 +47,23 @@ class FloodScenarioTest
                 }
                 if (i % 20 == 0)
                 {
-                    cluster.node(1).client().offer("of a member " + i);
-                    joiner.client().offer("of the new one " + i);
+                    cluster.node(1).client().offer("from member " + i);
+                    joiner.client().offer("from joiner " + i);
                 }
                 cluster.run(STEP_NS, STEP_NS);
             }
             cluster.run(10 * MS_NS);
 
             assertEquals(3, victim.counter(CounterDescriptor.PEERS_LIVE));
-            assertEquals(20, of(victim, "of a member "));
-            assertEquals(20, of(victim, "of the new one "));
+            assertEquals(20, of(victim, "from member "));
+            assertEquals(20, of(victim, "from joiner "));
             assertEquals(400L * FORGED_PER_STEP, victim.counter(CounterDescriptor.REJECTED_NOT_AUTHENTIC) +
                 victim.counter(CounterDescriptor.REJECTED_DERIVATIONS));
             assertTrue(victim.counter(CounterDescriptor.REJECTED_DERIVATIONS) > 10_000);
             assertEquals(List.of(), victim.errors());
             final List<ProtectedCluster.Heard> sent =
                 cluster.takeHeard().stream().filter((heard) -> heard.to().startsWith("10.8.")).toList();
-            assertEquals(0, sent.size(), "answered");
+            assertEquals(0, sent.size(), "the victim responded to forged packets");
         }
     }
 
@@ -95,7 +95,8 @@ class FloodScenarioTest
             assertEquals(20, of(victim, "genuine "));
             assertEquals(20, victim.client().texts().size());
             assertEquals(2, victim.counter(CounterDescriptor.PEERS_LIVE));
-            assertEquals(0, victim.counter(CounterDescriptor.REJECTED_TOO_OLD), "no forged number moved the window");
+            assertEquals(
+                0, victim.counter(CounterDescriptor.REJECTED_TOO_OLD), "a forged packet advanced the replay window");
         }
     }
 
@@ -117,16 +118,16 @@ class FloodScenarioTest
             for (int i = 0; i < 20; i++)
             {
                 cluster.node(1).client().offer("genuine " + i);
-                victim.client().offer("own " + i);
+                victim.client().offer("from victim " + i);
                 cluster.run(MS_NS);
             }
             cluster.run(10 * MS_NS);
             assertEquals(20, of(victim, "genuine "));
 
-            // It takes the strangers for peers until they fall silent, so what it says itself goes round by pulls.
+            // The victim pushes to the fake peers until they time out, so real peers may have to pull its messages.
             cluster.run(2_000 * MS_NS, MS_NS);
-            assertEquals(20, of(cluster.node(1), "own "));
-            assertEquals(20, of(cluster.node(2), "own "));
+            assertEquals(20, of(cluster.node(1), "from victim "));
+            assertEquals(20, of(cluster.node(2), "from victim "));
         }
     }
 

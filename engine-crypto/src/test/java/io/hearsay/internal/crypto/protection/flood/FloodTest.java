@@ -20,7 +20,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Forged datagrams in great numbers: bounded in key derivations, in memory, and in what they do to everybody else.
+ * Verifies that a flood of forged datagrams causes bounded CPU and memory use and does not block genuine senders.
  */
 class FloodTest
 {
@@ -62,9 +62,9 @@ class FloodTest
             assertEquals(
                 cycle * (FLOOD - STRANGERS_DERIVATIONS), counts[-PacketProtection.DERIVATIONS_EXHAUSTED]);
 
-            // No forged sender was added: there is room for as many genuine ones as the table has.
-            assertEquals(9, open(seal(algorithm, cycle, 1), true), "of a node that discovery names");
-            assertEquals(9, open(seal(algorithm, cycle, 2), false), "and from then on from anywhere");
+            // Forged senders are not added to the sender table, so genuine senders still fit.
+            assertEquals(9, open(seal(algorithm, cycle, 1), true), "new sender at a listed address");
+            assertEquals(9, open(seal(algorithm, cycle, 2), false), "known sender at an unlisted address");
         }
     }
 
@@ -83,7 +83,7 @@ class FloodTest
                 open(forgery.of(random.nextLong(), random.nextLong(), NOW_US), random.nextBoolean());
             }
             assertEquals(cycle * DERIVATIONS, counts[-PacketProtection.NOT_AUTHENTIC]);
-            assertEquals(9, open(seal(algorithm, 1, 1 + cycle), false), "known ones need no derivation");
+            assertEquals(9, open(seal(algorithm, 1, 1 + cycle), false), "known senders need no derivation");
         }
     }
 
@@ -100,7 +100,8 @@ class FloodTest
             cycle();
             for (int i = 0; i < FLOOD; i++)
             {
-                // The next numbers, numbers far ahead, other epochs: none may move the window or push out a key.
+                // No forged packet number, whether near or in another epoch, may advance the replay window or evict a
+                // key.
                 final long forged = switch (i % 3)
                 {
                     case 0 -> number + random.nextInt(100);
@@ -113,12 +114,10 @@ class FloodTest
             assertEquals(9, open(seal(algorithm, 7, number++), false));
         }
         cycle();
-        assertEquals(9, open(seal(algorithm, 7, (1L << 32) - 1), false), "its epoch before");
+        assertEquals(9, open(seal(algorithm, 7, (1L << 32) - 1), false), "packet from the previous key epoch");
     }
 
-    /**
-     * Somebody who has the key fills half of the table: the other half is for senders that discovery names.
-     */
+    /** Half of the sender table is reserved for addresses that discovery lists. */
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
     void shouldKeepRoomForDiscoveredSendersWhenAHolderOfTheKeyFillsTheTable(final Algorithm algorithm)
@@ -150,13 +149,10 @@ class FloodTest
         }
         assertEquals(9, open(TestProtection.seal(
             algorithm, TestProtection.KEY, PUSH, 9, 2, NOW_US + nowNs / 1_000, new byte[9]), true),
-            "when they fell silent");
+            "after idle senders were evicted");
     }
 
-    /**
-     * What a forged datagram makes the receiver allocate, in a flood of those that cost most, is garbage of one
-     * derivation at most. That it does not stay is shown above: no sender is added.
-     */
+    /** The most expensive forged datagram may allocate no more than one key derivation does. */
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
     void shouldAllocateLittleForAForgedDatagram(final Algorithm algorithm)
@@ -185,7 +181,7 @@ class FloodTest
 
     private void cycle()
     {
-        // Long enough to earn the derivations of a cycle; DerivationBudgetTest has what happens in shorter ones.
+        // Advance far enough to refill the key derivation budget for a full duty cycle.
         nowNs += 8_000_000;
         receiver.onCycle(nowNs, NOW_US + nowNs / 1_000);
     }

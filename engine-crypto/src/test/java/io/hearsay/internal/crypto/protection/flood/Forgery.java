@@ -7,7 +7,7 @@ import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.testing.TestProtection;
 
 /**
- * Datagrams of somebody who knows everything but the key. Their tags are as good as random.
+ * Creates datagrams with a valid header and key ID but an invalid tag, as an attacker without the key could.
  */
 final class Forgery
 {

@@ -18,7 +18,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 /**
- * Packet numbers where a sender's key changes, each 2^32 packets, and where they end.
+ * Tests the packet key change after every 2^32 packets, and the exhaustion of packet numbers.
  */
 class KeyEpochTest
 {

@@ -18,13 +18,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /**
- * A receiver that restarted and a sender that did not: what was recorded before.
+ * Replays old packets to a receiver that has restarted while their sender kept running.
  */
 class ReplayAfterRestartScenarioTest
 {
     /**
-     * The sender still lives, and its recordings are behind its present packet number but not behind the window: they
-     * are as old as those of a sender that is not known.
+     * The recorded packet number is inside the new replay window, so only the timestamp check can reject the packet.
      */
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
@@ -38,7 +37,7 @@ class ReplayAfterRestartScenarioTest
 
             final SimulatedNode reborn = cluster.restart(0);
             cluster.run(300 * MS_NS);
-            assertEquals(1, reborn.counter(CounterDescriptor.PEERS_LIVE), "its sender is known");
+            assertEquals(1, reborn.counter(CounterDescriptor.PEERS_LIVE), "the sender must be a live peer");
             final long refusedBefore = ProtectedCluster.refusedCount(reborn);
             cluster.inject(ProtectedCluster.STRANGER, reborn, recorded);
             cluster.run(10 * MS_NS);
@@ -48,9 +47,7 @@ class ReplayAfterRestartScenarioTest
         }
     }
 
-    /**
-     * What has left every log is not what a late joiner gets.
-     */
+    /** A replay must not resurrect a message that every node has already evicted from its log. */
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
     void shouldNotDeliverAfterARestartWhatNobodyRetains(final Algorithm algorithm)
@@ -73,12 +70,12 @@ class ReplayAfterRestartScenarioTest
             cluster.inject(ProtectedCluster.STRANGER, reborn, recorded);
             cluster.run(SECOND_NS);
 
-            assertFalse(reborn.client().texts().isEmpty(), "what is retained");
-            assertFalse(reborn.client().texts().contains("old"), "delivered although it was in nobody's log");
+            assertFalse(reborn.client().texts().isEmpty(), "retained messages must be delivered");
+            assertFalse(reborn.client().texts().contains("old"), "an evicted message was delivered");
         }
     }
 
-    /** Publish a message, and keep what the other node gets. */
+    /** Publishes a message and returns the datagram that carried it. */
     private static byte[] recordMessage(final ProtectedCluster cluster)
     {
         cluster.takeHeard();

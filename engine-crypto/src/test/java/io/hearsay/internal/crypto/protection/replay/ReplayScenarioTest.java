@@ -21,7 +21,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * What somebody without the key can do with recordings: nodes with real protection, in virtual time.
+ * Tests replay attacks by an attacker without the key against a simulated cluster with real encryption.
  */
 class ReplayScenarioTest
 {
@@ -37,10 +37,10 @@ class ReplayScenarioTest
             final SimulatedNode victim = cluster.node(0);
             final SimulatedNode peer = cluster.node(1);
             cluster.takeHeard();
-            peer.client().offer("the one that is replayed");
+            peer.client().offer("replayed message");
             cluster.run(MS_NS);
             final byte[] recorded = toVictim(cluster, PacketFlyweight.PUSH_MESSAGE, victim).get(0);
-            assertEquals(List.of("the one that is replayed"), victim.client().texts());
+            assertEquals(List.of("replayed message"), victim.client().texts());
 
             expectRefused(cluster, recorded, CounterDescriptor.REJECTED_REPLAYED);
             talk(cluster, REPLAY_WINDOW / 2);
@@ -48,7 +48,7 @@ class ReplayScenarioTest
             talk(cluster, 3 * REPLAY_WINDOW);
             expectRefused(cluster, recorded, CounterDescriptor.REJECTED_TOO_OLD);
 
-            assertEquals(1, victim.client().texts().stream().filter((text) -> text.startsWith("the one")).count());
+            assertEquals(1, victim.client().texts().stream().filter((text) -> text.startsWith("replayed")).count());
         }
     }
 
@@ -63,11 +63,11 @@ class ReplayScenarioTest
             for (int i = 0; i < 10; i++)
             {
                 cluster.node(1).client().offer("old " + i);
-                first.client().offer("answer " + i);
+                first.client().offer("reply " + i);
                 cluster.run(10 * MS_NS);
             }
             final List<byte[]> recorded = toVictim(cluster, (byte)0, first);
-            assertTrue(recorded.size() > 15, "too little recorded");
+            assertTrue(recorded.size() > 15, "too few packets recorded");
             cluster.crash(1);
             cluster.run(61 * SECOND_NS, MS_NS);
             cluster.crash(0);
@@ -83,9 +83,7 @@ class ReplayScenarioTest
         }
     }
 
-    /**
-     * A recording that is young enough brings what a late joiner gets anyway, and each message once.
-     */
+    /** Recent packets replayed to a restarted node deliver only the messages that a late joiner receives, once each. */
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
     void shouldGetNoMoreFromYoungRecordingsThanALateJoinerGets(final Algorithm algorithm)
@@ -117,7 +115,7 @@ class ReplayScenarioTest
             final List<String> actual = new ArrayList<>(reborn.client().texts());
             expected.sort(null);
             actual.sort(null);
-            assertEquals(20, expected.size(), "what a late joiner gets");
+            assertEquals(20, expected.size(), "messages delivered to a late joiner");
             assertEquals(expected, actual);
         }
     }
@@ -131,7 +129,8 @@ class ReplayScenarioTest
             final SimulatedNode victim = cluster.node(0);
             final SimulatedNode peer = cluster.node(1);
             cluster.takeHeard();
-            // What the peer sends is kept from the victim and comes from the attacker instead: not even a replay.
+            // The attacker intercepts the peer's packets and forwards them, so the victim does not see them as
+            // duplicates.
             cluster.network().filter(
                 (from, to, packet) -> !from.equals(peer.address()) || !to.equals(victim.address()));
             final List<byte[]> diverted = new ArrayList<>();
@@ -146,21 +145,21 @@ class ReplayScenarioTest
                 }
             }
             cluster.run(20 * MS_NS);
-            assertTrue(diverted.size() > 30, "too little diverted");
-            assertEquals(30, victim.client().texts().size(), "what is authentic is accepted from anywhere");
+            assertTrue(diverted.size() > 30, "too few packets diverted");
+            assertEquals(30, victim.client().texts().size(), "authentic packets are accepted from any address");
             assertEquals(0, victim.counter(CounterDescriptor.PEERS_MOVED));
 
             cluster.network().filter(null);
             cluster.takeHeard();
             diverted.forEach((datagram) -> cluster.inject(ProtectedCluster.STRANGER, victim, datagram));
-            victim.client().offer("for the peer alone");
+            victim.client().offer("for the peer");
             cluster.run(200 * MS_NS);
 
             final List<ProtectedCluster.Heard> sent =
                 cluster.takeHeard().stream().filter((heard) -> heard.from().equals(victim.address())).toList();
             assertTrue(sent.stream().noneMatch((heard) -> heard.to().equals(ProtectedCluster.STRANGER)));
             assertTrue(sent.stream().anyMatch((heard) -> heard.to().equals(peer.address())));
-            assertTrue(peer.client().texts().contains("for the peer alone"));
+            assertTrue(peer.client().texts().contains("for the peer"));
             assertEquals(0, victim.counter(CounterDescriptor.PEERS_MOVED));
             assertEquals(diverted.size(), victim.counter(CounterDescriptor.REJECTED_REPLAYED));
         }
@@ -195,7 +194,7 @@ class ReplayScenarioTest
         }
     }
 
-    /** What was sent to the victim since the last call; of one type, or of all if that is 0. */
+    /** Returns the datagrams sent to the victim since the previous call, filtered by type unless the type is 0. */
     private static List<byte[]> toVictim(final ProtectedCluster cluster, final byte type, final SimulatedNode victim)
     {
         return select(cluster, (heard) -> heard.to().equals(victim.address()) && (type == 0 || heard.type() == type));

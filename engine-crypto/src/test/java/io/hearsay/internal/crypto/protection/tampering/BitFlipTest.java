@@ -19,8 +19,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * What becomes of datagrams of any algorithm when somebody changes them on their way, through the public API. (Under
- * NONE nothing but label and key id can be found to be wrong.)
+ * Verifies that every algorithm rejects datagrams that were modified in transit. Without encryption, only changes to
+ * the algorithm, size and key ID can be detected.
  */
 class BitFlipTest
 {
@@ -58,9 +58,7 @@ class BitFlipTest
         assertEquals(BODY_LENGTH, TestPacket.sealed(sender, SENDER, 0, NOW_US).open(receiver, true));
     }
 
-    /**
-     * A forgery just before the genuine packet, of a sender that is known, and of one that is not.
-     */
+    /** Covers both an unknown sender (the first iteration) and a known sender. */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void shouldAcceptGenuinePacketRightAfterItsForgeries(final Algorithm algorithm)

@@ -11,7 +11,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Reads every field of a valid body, as the engine does. A field beyond its end makes the buffer throw.
+ * Reads every field of a decrypted packet body, as the engine does. An out-of-bounds read throws an exception.
  */
 final class BodyReader
 {
@@ -19,11 +19,7 @@ final class BodyReader
     {
     }
 
-    /**
-     * Read a body that {@link PacketValidator} let through.
-     *
-     * @return the offset behind its last record.
-     */
+    /** Reads a body that {@link PacketValidator} accepted and returns the offset after its last record. */
     static int read(final byte type, final DirectBuffer body)
     {
         switch (type)

@@ -15,9 +15,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /**
- * Two receivers that hear the same genuine datagrams; one of them is sent hostile ones as well. What is refused must
- * have changed nothing: so from then on, both give the same answers and the same clear text. What is accepted, under
- * NONE or because it was sealed with the key, is told to the other one too.
+ * Compares an attacked receiver with a control receiver. Both receive all genuine datagrams, but the control receives a
+ * malicious datagram only if the attacked receiver accepted it. Their results must stay identical, which shows that
+ * rejected datagrams change no state.
  */
 final class DifferentialReceivers implements AutoCloseable
 {
@@ -39,9 +39,7 @@ final class DifferentialReceivers implements AutoCloseable
         this(algorithm, new GuardedDatagram(), new GuardedDatagram());
     }
 
-    /**
-     * Create twins that work in memory which there is already.
-     */
+    /** Creates the receivers with existing datagram buffers, to avoid allocating off-heap memory per fuzzer input. */
     DifferentialReceivers(final Algorithm algorithm, final GuardedDatagram hostile, final GuardedDatagram genuine)
     {
         this.hostile = hostile;
@@ -54,9 +52,7 @@ final class DifferentialReceivers implements AutoCloseable
         advance(0);
     }
 
-    /**
-     * Microseconds since the epoch, now.
-     */
+    /** Returns the simulated time in microseconds since the Unix epoch. */
     long nowUs()
     {
         return TestProtection.NOW_US + passedUs;
@@ -69,18 +65,14 @@ final class DifferentialReceivers implements AutoCloseable
         spared.onCycle(START_NS + passedUs * 1_000, nowUs());
     }
 
-    /**
-     * A hostile datagram comes in.
-     *
-     * @return what the attacked one said.
-     */
+    /** Submits a malicious datagram and returns the attacked receiver's result. */
     int receiveHostile(final byte[] datagram, final boolean discovered)
     {
         final int result = hostile.open(attacked, datagram, PREFIXES[count++ % PREFIXES.length], discovered);
         if (result >= 0)
         {
             advance(0);
-            assertEquals(result, genuine.open(spared, datagram, 0, discovered), "accepted by one of the two");
+            assertEquals(result, genuine.open(spared, datagram, 0, discovered), "accepted by only one receiver");
             assertArrayEquals(genuine.body(result), hostile.body(result));
             assertBodyIsReadable(datagram[PacketFlyweight.TYPE_OFFSET], hostile.body(result));
             assertEquals(PacketProtection.REPLAYED, hostile.open(attacked, datagram, 0, discovered), "accepted twice");
@@ -89,15 +81,14 @@ final class DifferentialReceivers implements AutoCloseable
     }
 
     /**
-     * A genuine datagram comes in, in a new cycle: what hostile ones may use up is a cycle's budget.
-     *
-     * @return what both said.
+     * Submits a genuine datagram to both receivers and returns their common result. Starts a new duty cycle first,
+     * because malicious datagrams may have exhausted the key derivation budget.
      */
     int receiveGenuine(final byte[] datagram)
     {
         advance(0);
         final int result = hostile.open(attacked, datagram, 0, true);
-        assertEquals(genuine.open(spared, datagram, 0, true), result, "hostile datagrams made a difference");
+        assertEquals(genuine.open(spared, datagram, 0, true), result, "a rejected datagram changed state");
         if (result >= 0)
         {
             assertArrayEquals(genuine.body(result), hostile.body(result));
@@ -107,9 +98,7 @@ final class DifferentialReceivers implements AutoCloseable
         return result;
     }
 
-    /**
-     * The clear body of the last datagram that both opened.
-     */
+    /** Returns the decrypted body of the last datagram that both receivers accepted. */
     byte[] lastBody(final int length)
     {
         return genuine.body(length);
@@ -122,9 +111,7 @@ final class DifferentialReceivers implements AutoCloseable
         spared.close();
     }
 
-    /**
-     * What the validator lets through can be read to its end, and no further.
-     */
+    /** Asserts that a body that passes validation can be parsed exactly to its end. */
     private static void assertBodyIsReadable(final byte type, final byte[] bytes)
     {
         final UnsafeBuffer body = new UnsafeBuffer(bytes);

@@ -8,35 +8,35 @@ import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.testing.TestProtection;
 
 /**
- * What a fuzzer's bytes mean. A fuzzer can not forge tags, so it may have its datagram sealed:
+ * Decodes fuzzer input into a datagram. A fuzzer cannot forge tags, so an input can request encryption with the key:
  * <pre>
- *     algorithm (1)   flags (1)   datagram                                                     as it is
- *     algorithm (1)   flags (1)   type (1) sender (8) packetNumber (8) sentAt (8) body         if SEALED
- *     algorithm (1)   flags (1)   position (2) mask (1)   type (1) … as above                  if SEALED and SPOILT
+ *     algorithm (1)   flags (1)   datagram                                              raw
+ *     algorithm (1)   flags (1)   type (1) sender (8) packetNumber (8) sentAt (8) body  if SEALED
+ *     algorithm (1)   flags (1)   position (2) mask (1)   type (1) … as above           if SEALED and CORRUPTED
  * </pre>
- * What is missing at the end is 0. Numbers are big-endian; an algorithm that is not known means the default one.
+ * Missing trailing bytes are zero. Numbers are big-endian, and an unknown algorithm selects the default algorithm.
  */
 final class FuzzInput
 {
-    /** The datagram is sealed with the key. */
+    /** Flag: the datagram is encrypted with the cluster key. */
     static final int SEALED = 1;
 
-    /** The receiver has met {@link #SENDER}. */
+    /** Flag: the receiver has already accepted a packet from {@link #SENDER}. */
     static final int MET = 2;
 
-    /** It comes from an address that discovery names. */
+    /** Flag: the datagram arrives from an address that discovery lists. */
     static final int DISCOVERED = 4;
 
-    /** One byte is changed after sealing. */
+    /** Flag: one byte is modified after encryption. */
     static final int SPOILT = 8;
 
-    /** Another cluster's key sealed it, and it names our key. */
+    /** Flag: the datagram is encrypted with the wrong key but carries the correct key ID. */
     static final int FORGED = 16;
 
-    /** Of the genuine datagrams. */
+    /** The sender ID of the genuine datagrams. */
     static final long SENDER = 0x1122_3344_5566_7788L;
 
-    /** The number of the first of them. */
+    /** The packet number of the first genuine datagram. */
     static final long FIRST_NUMBER = 100_000;
 
     private static final int HEADER_LENGTH = 2;
@@ -54,18 +54,14 @@ final class FuzzInput
             .filter((known) -> known.number() == this.input[0]).findFirst().orElse(Algorithm.AES_256_OCB);
     }
 
-    /**
-     * Write an input that is a datagram.
-     */
+    /** Encodes a fuzzer input that contains a raw datagram. */
     static byte[] datagram(final Algorithm algorithm, final int flags, final byte... datagram)
     {
         return ByteBuffer.allocate(HEADER_LENGTH + datagram.length)
             .put(algorithm.number()).put((byte)flags).put(datagram).array();
     }
 
-    /**
-     * Write an input that is sealed when it is used.
-     */
+    /** Encodes a fuzzer input whose datagram is encrypted when the input is decoded. */
     static byte[] sealed(
         final Algorithm algorithm,
         final int flags,
@@ -90,9 +86,7 @@ final class FuzzInput
         return (flags & flag) != 0;
     }
 
-    /**
-     * Whether the receiver must refuse it, whatever else it says: no holder of the key sealed it.
-     */
+    /** Returns true if the datagram is forged or corrupted and must therefore be rejected. */
     boolean isForgery()
     {
         return algorithm.isKeyed() && has(SEALED) && (has(FORGED) || has(SPOILT) && mask() != 0);

@@ -13,7 +13,7 @@ import static io.hearsay.internal.core.wire.PacketFlyweight.LABEL_LENGTH;
 import static io.hearsay.internal.core.wire.PacketFlyweight.SIZE_OFFSET;
 
 /**
- * What somebody without the key can make of genuine datagrams.
+ * The modifications that an attacker without the key can apply to captured datagrams.
  */
 enum Mutation
 {
@@ -156,12 +156,12 @@ enum Mutation
     };
 
     /**
-     * Make a hostile datagram.
+     * Creates a mutated copy of a datagram.
      *
-     * @param one    genuine datagram, not changed.
-     * @param other  another one.
-     * @param random to choose with.
-     * @return a datagram, by bad luck a genuine one.
+     * @param one the genuine datagram, which is not modified.
+     * @param other a second genuine datagram from which fields may be copied.
+     * @param random the source of randomness.
+     * @return the mutated datagram, which may happen to equal a genuine datagram.
      */
     abstract byte[] spoil(byte[] one, byte[] other, SplittableRandom random);
 

@@ -16,7 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /**
- * What must be so whatever a receiver is sent. One input, in its own world: each starts with new receivers.
+ * Checks the invariants of packet protection for one fuzzer input, using new receivers each time.
  */
 final class OpenCheck
 {
@@ -31,10 +31,10 @@ final class OpenCheck
     }
 
     /**
-     * Check one input.
+     * Checks one input.
      *
-     * @param bytes as {@link FuzzInput} reads them.
-     * @return what became of the datagram in it.
+     * @param bytes the input in the format of {@link FuzzInput}.
+     * @return the decrypted body length, or a negative rejection reason.
      */
     static int check(final byte[] bytes)
     {
@@ -52,7 +52,8 @@ final class OpenCheck
             assertFalse(result >= 0 && input.isForgery(), "a forgery was accepted");
             if (result >= 0 && input.algorithm().isKeyed())
             {
-                assertArrayEquals(sealedAgain(datagram, twins.lastBody(result)), datagram, "nobody sealed this");
+                assertArrayEquals(
+                    sealedAgain(datagram, twins.lastBody(result)), datagram, "the accepted datagram is not authentic");
             }
 
             for (final byte[] next : genuine)
@@ -65,7 +66,7 @@ final class OpenCheck
     }
 
     /**
-     * The only datagram with this header and this body that a holder of the key would have made.
+     * Encrypts the body again with the same header. Encryption is deterministic, so an authentic datagram must match.
      */
     private static byte[] sealedAgain(final byte[] datagram, final byte[] body)
     {
@@ -82,9 +83,7 @@ final class OpenCheck
             body);
     }
 
-    /**
-     * Two datagrams of one sender and one of another.
-     */
+    /** Returns two genuine datagrams from one sender and a third from another sender. */
     private static List<byte[]> genuine(final Algorithm algorithm)
     {
         final byte push = PacketFlyweight.PUSH_MESSAGE;

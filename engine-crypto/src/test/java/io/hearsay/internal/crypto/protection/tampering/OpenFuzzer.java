@@ -6,13 +6,13 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Looks for a datagram that breaks a property of {@link OpenCheck}, guided by coverage:
+ * Runs a coverage-guided search for a datagram that violates an invariant of {@link OpenCheck}:
  * <pre>
  *     mvn -Pfuzz -pl engine-crypto -am test -Dfuzz.target=OpenFuzzer -Dfuzz.seconds=600
  * </pre>
- * That keeps what it learnt in <code>engine-crypto/.cifuzz-corpus</code>, and puts an input that breaks a property into
- * the test resources, where {@link OpenSeedsTest} finds it in every build. Not itself a part of the build: its agent
- * would change the byte code of all tests in the same JVM.
+ * The corpus is stored in <code>engine-crypto/.cifuzz-corpus</code>. Failing inputs are saved as test resources, which
+ * {@link OpenSeedsTest} replays. The normal build skips this class, because the fuzzer would instrument all tests in
+ * the same JVM.
  */
 class OpenFuzzer
 {

@@ -10,7 +10,7 @@ import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.testing.TestProtection;
 
 /**
- * Inputs that a fuzzer begins with, for every algorithm that there is.
+ * The seed corpus of {@link OpenFuzzer}.
  */
 final class OpenSeeds
 {
@@ -22,10 +22,7 @@ final class OpenSeeds
     {
     }
 
-    /**
-     * Of each algorithm and type: a datagram, cut ones, one with a wrong size, and inputs to be sealed that lead to
-     * each of the reasons to refuse one.
-     */
+    /** Returns a valid datagram for each algorithm and packet type, and inputs that trigger the rejection reasons. */
     static List<byte[]> all()
     {
         final List<byte[]> seeds = new ArrayList<>();

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs what {@link OpenFuzzer} begins with and what it found, without the fuzzer.
+ * Replays the seeds and saved findings of {@link OpenFuzzer} without running the fuzzer.
  */
 class OpenSeedsTest
 {
@@ -43,7 +43,7 @@ class OpenSeedsTest
     void shouldHoldForTheCorpus(final Path file) throws IOException
     {
         final byte[] input = Files.readAllBytes(file);
-        assertEquals(OpenCheck.check(input), OpenCheck.check(input), "the same input twice");
+        assertEquals(OpenCheck.check(input), OpenCheck.check(input), "the result must be deterministic");
     }
 
     private static boolean needsMoreThanOneDatagram(final int code)

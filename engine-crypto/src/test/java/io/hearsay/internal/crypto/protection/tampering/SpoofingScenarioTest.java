@@ -23,7 +23,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Packets in a node's own name, and packets of which the clear text makes no sense; with real protection.
+ * Tests a cluster with real encryption against reflected packets, spoofed IDs and addresses, and malformed bodies.
  */
 class SpoofingScenarioTest
 {
@@ -46,7 +46,7 @@ class SpoofingScenarioTest
                 .filter((heard) -> heard.from().equals(victim.address()))
                 .map(ProtectedCluster.Heard::datagram).distinct().toList();
             final long sent = own.stream().map(SpoofingScenarioTest::number).distinct().count();
-            assertTrue(sent >= 10, "too few: " + sent);
+            assertTrue(sent >= 10, "too few packets: " + sent);
 
             final long before = victim.counter(CounterDescriptor.REFLECTED);
             own.forEach((datagram) -> cluster.inject(ProtectedCluster.STRANGER, victim, datagram));
@@ -55,11 +55,12 @@ class SpoofingScenarioTest
             assertEquals(sent, victim.counter(CounterDescriptor.REFLECTED) - before);
             assertEquals(List.of(), victim.client().texts());
             assertEquals(2, victim.counter(CounterDescriptor.PEERS_LIVE));
-            victim.client().offer("it goes on");
+            victim.client().offer("still running");
             cluster.run(10 * MS_NS);
-            assertTrue(cluster.node(2).client().texts().contains("it goes on"));
+            assertTrue(cluster.node(2).client().texts().contains("still running"));
             assertTrue(cluster.takeHeard().stream()
-                .noneMatch((heard) -> heard.to().equals(ProtectedCluster.STRANGER)), "answered");
+                .noneMatch((heard) -> heard.to().equals(ProtectedCluster.STRANGER)),
+                    "the victim responded to the attacker");
         }
     }
 
@@ -78,9 +79,9 @@ class SpoofingScenarioTest
             assertNotEquals(id, victim.agent().nodeId());
 
             cluster.takeHeard();
-            victim.client().offer("it goes on");
+            victim.client().offer("still running");
             cluster.run(10 * MS_NS);
-            assertEquals(List.of("it goes on"), cluster.node(1).client().texts());
+            assertEquals(List.of("still running"), cluster.node(1).client().texts());
             assertTrue(cluster.takeHeard().stream().filter((heard) -> heard.from().equals(victim.address()))
                 .noneMatch((heard) -> PacketFlyweight.sender(new UnsafeBuffer(heard.datagram()), 0) == id));
         }
@@ -104,15 +105,13 @@ class SpoofingScenarioTest
             }
 
             assertEquals(20, victim.counter(CounterDescriptor.REJECTED_NOT_AUTHENTIC));
-            victim.client().offer("it goes on");
+            victim.client().offer("still running");
             cluster.run(10 * MS_NS);
-            assertEquals(List.of("it goes on"), cluster.node(1).client().texts());
+            assertEquals(List.of("still running"), cluster.node(1).client().texts());
         }
     }
 
-    /**
-     * Genuine packets of a node that the victim never met, caught on their way and sent on from a peer's address.
-     */
+    /** The attacker captures genuine packets of an unknown node and resends them from a live peer's address. */
     @ParameterizedTest
     @EnumSource
     void shouldNotDriveALivePeerOutOfItsAddress(final Algorithm algorithm)
@@ -138,16 +137,15 @@ class SpoofingScenarioTest
             assertEquals(1, victim.counter(CounterDescriptor.PEERS_LIVE));
             assertEquals(50, peer.client().texts().size());
             assertEquals(50, victim.client().texts().size());
-            assertTrue(victim.counter(CounterDescriptor.PROBES_SENT) < 10, "one probe an interval");
+            assertTrue(victim.counter(CounterDescriptor.PROBES_SENT) < 10, "at most one probe per interval");
             assertEquals(0, peer.counter(CounterDescriptor.ACKS_UNSOLICITED));
             assertEquals(
-                0, victim.counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY), "the peer stays one that is asked");
+                0, victim.counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY),
+                "the peer must keep acknowledging pushes");
         }
     }
 
-    /**
-     * An acknowledgement that was withheld and sent on from another peer's address says nothing about that one.
-     */
+    /** An intercepted ACK that is resent from another peer's address must not count as that peer's ACK. */
     @ParameterizedTest
     @EnumSource
     void shouldNotTakeAnAckOfOnePeerForThatOfAnother(final Algorithm algorithm)
@@ -179,9 +177,7 @@ class SpoofingScenarioTest
         }
     }
 
-    /**
-     * Packets of somebody who has the key, with a body against the format behind one that is in order.
-     */
+    /** A key holder sends truncated bodies. Even the valid records before the truncation must be ignored. */
     @ParameterizedTest
     @EnumSource
     void shouldHandOnNothingOfAPacketWhoseClearTextIsMalformed(final Algorithm algorithm)
@@ -207,7 +203,7 @@ class SpoofingScenarioTest
             }
 
             final long sent = number - 1;
-            assertTrue(sent > 200, "too few: " + sent);
+            assertTrue(sent > 200, "too few packets: " + sent);
             assertEquals(sent, victim.counter(CounterDescriptor.MALFORMED_BODY));
             assertNoEffect(cluster, victim);
         }

@@ -24,8 +24,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Genuine traffic of several senders, and in between what somebody without the key makes of it. With a key, nothing of
- * that is ever accepted, and nothing of it makes a difference to what is genuine.
+ * Interleaves genuine traffic with mutated copies. With encryption, no mutated datagram may be accepted or affect the
+ * handling of genuine datagrams.
  */
 class TamperingPropertyTest
 {
@@ -50,7 +50,7 @@ class TamperingPropertyTest
         if (algorithm.isKeyed())
         {
             assertEquals(0, acceptedCount);
-            assertTrue(genuineCount > SEEDS * ROUNDS / 2, "too few genuine ones were accepted: " + genuineCount);
+            assertTrue(genuineCount > SEEDS * ROUNDS / 2, "too few genuine datagrams were accepted: " + genuineCount);
             for (int code = PacketProtection.MALFORMED; code < 0; code++)
             {
                 assertTrue(all.contains(code) || code == PacketProtection.SENDERS_FULL, code + " is not in " + all);
@@ -108,14 +108,12 @@ class TamperingPropertyTest
             else
             {
                 acceptedCount++;
-                assertFalse(algorithm.isKeyed(), () -> "accepted although made by " + spoiler);
+                assertFalse(algorithm.isKeyed(), () -> "accepted a datagram mutated by " + spoiler);
             }
         }
     }
 
-    /**
-     * Senders who hold the key, each with its own protection and in any algorithm that the receiver accepts.
-     */
+    /** Generates authentic datagrams from several senders, using a mix of accepted algorithms. */
     private static final class GenuineTraffic implements AutoCloseable
     {
         private final List<PacketProtection> speakers = new ArrayList<>();
@@ -139,7 +137,7 @@ class TamperingPropertyTest
             final int sender = random.nextInt(SENDERS);
             final byte[] body = new byte[random.nextInt(1 << random.nextInt(1, 10))];
             random.nextBytes(body);
-            // now and then so far ahead that those which were not delivered are behind the window
+            // Occasionally jump far enough ahead that undelivered packets fall outside the replay window.
             numbers[sender] += random.nextInt(10) == 0 ? DifferentialReceivers.REPLAY_WINDOW : random.nextInt(1, 3);
             return TestProtection.seal(
                 speakers.get(sender), PacketFlyweight.PUSH_MESSAGE, 1 + sender, numbers[sender], nowUs, body);

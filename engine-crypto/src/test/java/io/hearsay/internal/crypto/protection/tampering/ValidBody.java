@@ -7,7 +7,7 @@ import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 
 /**
- * A clear body of each type, as a peer would send it.
+ * Creates a valid plaintext body for each packet type.
  */
 final class ValidBody
 {
