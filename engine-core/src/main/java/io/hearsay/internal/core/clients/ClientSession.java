@@ -57,7 +57,7 @@ final class ClientSession
     private final ClientPublication publication;
     private final TopicFilter topics;
     private final JournalCursor journalCursor;
-    private final Stall stall;
+    private final StallDetector stall;
 
     /** True if the client tails the journal, so its ring only carries gaps and membership events. */
     private final boolean followsJournal;
@@ -111,7 +111,7 @@ final class ClientSession
         this.members = members;
         this.journalCursor = journalCursor;
         claimTimeoutNs = settings.get(EngineOption.CLIENT_LIVENESS_TIMEOUT);
-        stall = new Stall(claimTimeoutNs, log.capacity());
+        stall = new StallDetector(claimTimeoutNs, log.capacity());
         reader = new RingReader(port.publication());
         receipts = new ReceiptMarks(publisher.receipts(), port);
         publication = new ClientPublication(

@@ -30,7 +30,7 @@ public final class JournalCursor
     private final MessageJournal journal;
     private final EngineCounters counters;
     private final LogCursor cursor = new LogCursor();
-    private final Stall stall;
+    private final StallDetector stall;
     private boolean isCutOff;
     private long skippedCount;
 
@@ -45,7 +45,7 @@ public final class JournalCursor
         this.log = store.log();
         this.journal = store.journal();
         this.counters = counters;
-        stall = new Stall(settings.get(EngineOption.CLIENT_LIVENESS_TIMEOUT), log.capacity());
+        stall = new StallDetector(settings.get(EngineOption.CLIENT_LIVENESS_TIMEOUT), log.capacity());
         log.add(cursor, log.head());
     }
 

@@ -28,7 +28,7 @@ class ClientSessionTest
     private final TestPort port = new TestPort().following();
 
     @Test
-    void shouldDeliverGapsAloneToWhoFollowsTheJournal()
+    void shouldDeliverGapsButNoMessagesToJournalFollower()
     {
         appendGap();
         final Publisher publisher = new Publisher(

@@ -65,7 +65,7 @@ class DeliveryRingTest
     }
 
     @Test
-    void shouldBeReadByAgronaWithAllThatItCanDo()
+    void shouldInteroperateWithAgronaReader()
     {
         Seeded.run(200, (random) ->
         {
@@ -123,7 +123,7 @@ class DeliveryRingTest
     }
 
     @Test
-    void shouldWriteEveryLengthAtEveryPlace()
+    void shouldWriteEveryLengthAtEveryOffset()
     {
         for (int length = 0; length <= MAX_LENGTH; length++)
         {
@@ -152,7 +152,7 @@ class DeliveryRingTest
     }
 
     @Test
-    void shouldSayThatItIsFullUntilTheClientReads()
+    void shouldRejectWritesWhileFull()
     {
         for (int i = 0; i < 8; i++)
         {
@@ -168,7 +168,7 @@ class DeliveryRingTest
     }
 
     @Test
-    void shouldShowNothingBeforeItIsCommitted()
+    void shouldHideRecordUntilCommitted()
     {
         final int at = ring.tryClaim(3, 20);
         assertEquals(0, client.read((typeId, from, index, length) -> {}));
@@ -181,7 +181,7 @@ class DeliveryRingTest
     }
 
     @Test
-    void shouldNotBelieveAHeadThatMakesNoSense()
+    void shouldDetectInvalidHead()
     {
         // The writer has written nine records and has seen the client consume the first.
         final long tail = 9 * MAX_LENGTH;
@@ -206,7 +206,7 @@ class DeliveryRingTest
     }
 
     @Test
-    void shouldNotBeginWhereHeadAndTailMakeNoSense()
+    void shouldDetectInvalidInitialPositions()
     {
         final long[][] heads = {{-8, 0}, {0, -8}, {8, 0}, {0, CAPACITY + 8}, {4, 8}, {8, 12}, {0, Long.MIN_VALUE}};
         for (final long[] positions : heads)
@@ -220,7 +220,7 @@ class DeliveryRingTest
     }
 
     @Test
-    void shouldSayThatARecordNeverFits()
+    void shouldMarkRingCorruptWhenRecordIsTooLarge()
     {
         assertTrue(ring.write(1, source, 0, CAPACITY / 2 - HEADER_LENGTH));
         assertFalse(ring.write(1, source, 0, CAPACITY / 2 - HEADER_LENGTH + 1));
@@ -228,7 +228,7 @@ class DeliveryRingTest
     }
 
     @Test
-    void shouldWriteNowhereElseWhateverTheClientWrites()
+    void shouldStayWithinBoundsOfCorruptRing()
     {
         final int[] corrupt = new int[1];
         Seeded.run(2_000, (random) ->

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class TopicFilterTest
 {
     @Test
-    void shouldWantWhatIsListedAndNothingElse()
+    void shouldMatchOnlyListedTopics()
     {
         Seeded.run(200, (random) ->
         {
@@ -28,7 +28,7 @@ class TopicFilterTest
     }
 
     @Test
-    void shouldWantAllWhereNoneAreNamed()
+    void shouldMatchAllTopicsForNullList()
     {
         final TopicFilter filter = new TopicFilter(null);
         assertTrue(filter.isWanted(0) && filter.isWanted(Integer.MIN_VALUE) && filter.isWanted(-1));
@@ -36,7 +36,7 @@ class TopicFilterTest
     }
 
     @Test
-    void shouldWantNothingOfAnEmptyList()
+    void shouldMatchNoTopicsForEmptyList()
     {
         final TopicFilter filter = new TopicFilter(new int[0]);
         assertTrue(filter.isEmpty());
@@ -44,7 +44,7 @@ class TopicFilterTest
     }
 
     @Test
-    void shouldNotCareWhatBecomesOfTheArray()
+    void shouldCopyTheTopicArray()
     {
         final int[] topics = {3};
         final TopicFilter filter = new TopicFilter(topics);

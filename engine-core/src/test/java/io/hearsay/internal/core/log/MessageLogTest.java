@@ -41,7 +41,7 @@ class MessageLogTest
     });
 
     @Test
-    void shouldRefuseBadCapacities()
+    void shouldRejectInvalidCapacities()
     {
         final EvictionHandler none = null;
         assertThrows(IllegalArgumentException.class, () -> new MessageLog(MessageLog.MIN_CAPACITY / 2, none));
@@ -49,7 +49,7 @@ class MessageLogTest
     }
 
     @Test
-    void shouldMoveWhatIsToBeKeptThoughNothingHoldsIt()
+    void shouldRelocateRecordsThatTheHandlerKeeps()
     {
         final int offset = log.claim(HEADER + 100, 0);
         log.append(offset, HEADER + 100, RecordDescriptor.BATCH, 0, KEPT_ORIGIN, 0);
@@ -66,7 +66,7 @@ class MessageLogTest
     }
 
     @Test
-    void shouldKeepWhatACursorHasNotPassed()
+    void shouldNotEvictUnreadRecords()
     {
         final LogCursor cursor = new LogCursor();
         log.add(cursor, log.head());
@@ -91,7 +91,7 @@ class MessageLogTest
     }
 
     @Test
-    void shouldLeaveTheRoomThatOthersNeed()
+    void shouldLeaveReservedSpaceFree()
     {
         final LogCursor cursor = new LogCursor();
         log.add(cursor, log.head());
@@ -111,7 +111,7 @@ class MessageLogTest
     }
 
     @Test
-    void shouldNotAppendWhatIsOnlyClaimed()
+    void shouldNotAdvanceHeadOnClaim()
     {
         final long head = log.head();
         assertEquals(0, log.claim(100, 0));
@@ -138,7 +138,7 @@ class MessageLogTest
     }
 
     @Test
-    void shouldNotGrowIntoTheReserveOrOverTheEnd()
+    void shouldNotGrowIntoTheReserveOrPastTheBufferEnd()
     {
         final LogCursor cursor = new LogCursor();
         log.add(cursor, log.head());
@@ -173,7 +173,7 @@ class MessageLogTest
     }
 
     @Test
-    void shouldLetTheOldestLeaveForOneThatGrows()
+    void shouldEvictOldRecordsToGrowTheLastRecord()
     {
         while (log.tail() < log.capacity() || log.offset(log.head()) > log.capacity() / 2)
         {
@@ -200,7 +200,7 @@ class MessageLogTest
     }
 
     @Test
-    void shouldMoveNothingForOneThatGrows()
+    void shouldNotRelocateRecordsToGrowTheLastRecord()
     {
         final long held = append(500, RecordDescriptor.UNACKED);
         long last = append(1_000, 0);
@@ -220,7 +220,7 @@ class MessageLogTest
     }
 
     @Test
-    void shouldNotGrowOneThatIsAllThereIsBeyondTheReserve()
+    void shouldNotEvictTheGrowingRecord()
     {
         final long only = append(1_000, 0);
         while (log.grow(only, 1_000))
@@ -255,7 +255,7 @@ class MessageLogTest
     }
 
     @Test
-    void shouldMoveHeldRecordsAndLetThemLeaveOnceFree()
+    void shouldRelocateUnackedRecordsUntilReleased()
     {
         final long position = append(500, RecordDescriptor.UNACKED);
         log.buffer().setMemory(log.offset(position) + HEADER, 500 - HEADER, (byte)7);
@@ -280,7 +280,7 @@ class MessageLogTest
     }
 
     @Test
-    void shouldAdmitTheLargestRecordWhileHalfIsHeld()
+    void shouldAcceptTheLargestRecordWhileHalfOfTheLogIsUnacked()
     {
         Seeded.run(20, (random) ->
         {

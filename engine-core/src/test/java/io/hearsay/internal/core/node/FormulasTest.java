@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 class FormulasTest
 {
     @Test
-    void shouldGiveAMessageTheRoundsOfAHotOriginToSpread()
+    void shouldDeriveSpreadTimeFromGossipRounds()
     {
         assertEquals(8 * 220_000, Formulas.spreadNs(8, 220_000, 300 * MS_NS));
-        assertEquals(300 * MS_NS, Formulas.spreadNs(8, 100 * MS_NS, 300 * MS_NS), "then it is pushed again");
+        assertEquals(300 * MS_NS, Formulas.spreadNs(8, 100 * MS_NS, 300 * MS_NS), "capped at the ACK timeout");
     }
 
     @Test
@@ -28,7 +28,7 @@ class FormulasTest
     }
 
     @Test
-    void shouldSyncForTheLogarithmOfTheClusterAndThreeRounds()
+    void shouldScaleGossipRoundsLogarithmically()
     {
         assertEquals(3, Formulas.rounds(0));
         assertEquals(3, Formulas.rounds(1));
@@ -48,7 +48,7 @@ class FormulasTest
     }
 
     @Test
-    void shouldSyncEachRoundTripWhenThereIsNoNews()
+    void shouldSyncEveryRoundTripWithoutNewMessages()
     {
         assertEquals(10 * MS_NS, Formulas.quietSyncIntervalNs(0));
         assertEquals(100_000, Formulas.quietSyncIntervalNs(1));
@@ -56,7 +56,7 @@ class FormulasTest
     }
 
     @Test
-    void shouldBoundDeadlines()
+    void shouldBoundTimeouts()
     {
         assertEquals(300 * MS_NS, Formulas.ackDeadlineNs(0, 500_000, 300 * MS_NS));
         assertEquals(5 * MS_NS, Formulas.ackDeadlineNs(1, 500_000, 300 * MS_NS));
@@ -69,18 +69,17 @@ class FormulasTest
         assertEquals(300 * MS_NS, Formulas.pullDeadlineNs(101 * MS_NS, false, 300 * MS_NS));
         assertEquals(300 * MS_NS, Formulas.pullDeadlineNs(0, true, 300 * MS_NS));
         assertEquals(2 * MS_NS, Formulas.pullDeadlineNs(1, true, 300 * MS_NS));
-        assertEquals(30 * MS_NS, Formulas.pullDeadlineNs(10 * MS_NS, true, 300 * MS_NS), "far away");
+        assertEquals(30 * MS_NS, Formulas.pullDeadlineNs(10 * MS_NS, true, 300 * MS_NS), "high RTT");
     }
 
     @Test
-    void shouldDoubleTheWaitAfterTwoRequestsInVain()
+    void shouldBackOffExponentiallyAfterTwoFailedRequests()
     {
-        final long ms = 1_000_000;
         assertEquals(0, Formulas.backOffNs(1));
         assertEquals(0, Formulas.backOffNs(2));
-        assertEquals(10 * ms, Formulas.backOffNs(3));
-        assertEquals(20 * ms, Formulas.backOffNs(4));
-        assertEquals(2_560 * ms, Formulas.backOffNs(11));
-        assertEquals(2_560 * ms, Formulas.backOffNs(127));
+        assertEquals(10 * MS_NS, Formulas.backOffNs(3));
+        assertEquals(20 * MS_NS, Formulas.backOffNs(4));
+        assertEquals(2_560 * MS_NS, Formulas.backOffNs(11));
+        assertEquals(2_560 * MS_NS, Formulas.backOffNs(127));
     }
 }

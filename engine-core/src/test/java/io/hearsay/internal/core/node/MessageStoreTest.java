@@ -24,7 +24,7 @@ class MessageStoreTest
     private NodeComponents node;
 
     @Test
-    void shouldForgetAnIdleOriginWhereverItIsAndLeaveTheLogAlone()
+    void shouldEvictIdleOriginWithoutEvictingRecords()
     {
         for (int idle = 1; idle < MAX_ORIGINS; idle += 26)
         {
@@ -41,19 +41,20 @@ class MessageStoreTest
 
             assertNull(node.store.origins().find(idle));
             assertEquals(idle == 1 ? 1 : 1 + (idle - 1) / 26, fixture.count(CounterDescriptor.ORIGINS_EVICTED));
-            assertEquals(0, node.store.log().tail(), "the log was emptied for nothing");
+            assertEquals(0, node.store.log().tail(), "no record should be evicted");
         }
     }
 
     @Test
-    void shouldForgetAllIdleOriginsInOneCycleBeforeTheLogIsTouched()
+    void shouldEvictAllIdleOriginsBeforeEvictingRecords()
     {
         fill();
         append(node.store.origins().find(150));
         for (int i = 0; i < MAX_ORIGINS - 2; i++)
         {
             assertTrue(node.store.makeOriginRoom());
-            node.store.origins().add(1_000_000 + i, 0, 0).accept(2, 2, 0); // something is missing
+            // Sequence 1 is missing, so the new origin is not idle.
+            node.store.origins().add(1_000_000 + i, 0, 0).accept(2, 2, 0);
         }
         assertNotNull(node.store.origins().find(150));
         assertEquals(0, node.store.log().tail());

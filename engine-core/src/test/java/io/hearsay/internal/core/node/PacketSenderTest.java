@@ -21,14 +21,14 @@ class PacketSenderTest
     private final AgentFixture fixture = new AgentFixture(new Settings());
 
     @Test
-    void shouldNotLetADatagramWaitForAnAddressThatNobodyKeeps()
+    void shouldDropBackPressuredDatagramForUnretainedAddress()
     {
         fixture.discover(3);
         fixture.receive(3, fixture.node.from(PEER, PUSH));
         fixture.run(10 * MS_NS);
         fixture.node.transport.takeSent();
 
-        // it moves: it is probed at an address whose handle is valid in this cycle only
+        // The peer moves, and is probed at an address whose handle is only valid in this cycle.
         fixture.node.transport.sendResult(PacketTransport.BACK_PRESSURED);
         fixture.receive(5, fixture.node.from(PEER, SYNC));
         assertEquals(1, fixture.count(CounterDescriptor.SEND_ABANDONED));
@@ -44,7 +44,7 @@ class PacketSenderTest
     }
 
     @Test
-    void shouldLetADatagramWaitForAPeer()
+    void shouldRetryBackPressuredDatagramForPeer()
     {
         fixture.discover(3);
         fixture.receive(3, fixture.node.from(PEER, PUSH));

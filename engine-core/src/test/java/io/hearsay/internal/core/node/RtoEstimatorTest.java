@@ -11,7 +11,7 @@ class RtoEstimatorTest
     private final RtoEstimator answerTime = new RtoEstimator();
 
     @Test
-    void shouldKnowNothingAtFirst()
+    void shouldReturnZeroWithoutSamples()
     {
         assertEquals(0, answerTime.overdueNs());
     }
@@ -24,7 +24,7 @@ class RtoEstimatorTest
     }
 
     @Test
-    void shouldComeCloseToWhatAlwaysTakesTheSame()
+    void shouldConvergeToConstantRtt()
     {
         for (int i = 0; i < 100; i++)
         {
@@ -34,17 +34,17 @@ class RtoEstimatorTest
     }
 
     @Test
-    void shouldCoverWhatVariesAndForgetIt()
+    void shouldRiseAndFallWithRttVariance()
     {
         for (int i = 0; i < 100; i++)
         {
             answerTime.onSample(i % 2 == 0 ? MS_NS : 20 * MS_NS);
         }
-        assertTrue(answerTime.overdueNs() > 40 * MS_NS, "overdue after " + answerTime.overdueNs());
+        assertTrue(answerTime.overdueNs() > 40 * MS_NS, "RTO: " + answerTime.overdueNs());
         for (int i = 0; i < 100; i++)
         {
             answerTime.onSample(MS_NS);
         }
-        assertTrue(answerTime.overdueNs() < 2 * MS_NS, "overdue after " + answerTime.overdueNs());
+        assertTrue(answerTime.overdueNs() < 2 * MS_NS, "RTO: " + answerTime.overdueNs());
     }
 }

@@ -13,7 +13,7 @@ class LostRangesTest
     private static final int SPAN = 400;
 
     @Test
-    void shouldKnowWhatIsLost()
+    void shouldTrackLostSequences()
     {
         Seeded.run(20, (random) ->
         {
@@ -34,7 +34,7 @@ class LostRangesTest
     }
 
     @Test
-    void shouldForgetTheLowestWhereThereAreTooMany()
+    void shouldEvictLowestRangeWhenFull()
     {
         final LostRanges ranges = new LostRanges();
         for (int i = 0; i < LostRanges.MAX_RANGES; i++)

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * An {@link Origin} beside sets of single sequences.
+ * Applies operations to an {@link Origin} and checks it against sets of individual sequences.
  */
 final class OriginModel
 {
@@ -125,7 +125,7 @@ final class OriginModel
         final int expected = Long.bitCount(denied.getOrDefault(sequence, 0L));
         final int actual = Long.bitCount(hole.deniedBy());
         assertTrue(isExact ? actual == expected : actual <= expected,
-            "denials of " + sequence + ": " + actual + " instead of " + expected);
+            "unavailable votes for " + sequence + ": " + actual + " instead of " + expected);
     }
 
     private void accept(final long first, final long last)

@@ -20,7 +20,7 @@ class OriginTableTest
     private final OriginTable table = new OriginTable(4, 16, false);
 
     @Test
-    void shouldFindByIdAndIndexUntilForgotten()
+    void shouldFindByIdAndIndexUntilEvicted()
     {
         final Origin origin = table.add(-1, 10, 5);
         assertSame(origin, table.find(-1));
@@ -35,7 +35,7 @@ class OriginTableTest
     }
 
     @Test
-    void shouldBeFullAndReuseIndexes()
+    void shouldReuseIndexesOfEvictedOrigins()
     {
         for (long id = 0; id < 4; id++)
         {
@@ -52,7 +52,7 @@ class OriginTableTest
     }
 
     @Test
-    void shouldGoOnAboveTheTombstone()
+    void shouldResumeAfterTombstoneSequence()
     {
         for (final long base : new long[] {20, 70})
         {
@@ -61,15 +61,15 @@ class OriginTableTest
             table.forget(origin);
             final Origin again = table.add(base, base, 0);
             assertEquals(50, again.window.base());
-            assertEquals(0, table.tombstone(base), "the window knows it now");
+            assertEquals(0, table.tombstone(base), "the receive window replaces the tombstone");
             again.accept(71, 71, 0);
             assertEquals(20, again.window.missingCount());
-            assertFalse(again.window.isHistoryOpen(), "what was published meanwhile is owed");
+            assertFalse(again.window.isHistoryOpen(), "messages after the tombstone are required");
         }
     }
 
     @Test
-    void shouldFreeTheHolesOfAForgottenOrigin()
+    void shouldFreeHolesOfEvictedOrigin()
     {
         final int free = table.holes().freeCount();
         final Origin origin = table.add(9, 0, 0);
@@ -94,24 +94,24 @@ class OriginTableTest
     }
 
     @Test
-    void shouldKeepTheTombstoneOfAnOriginThatCameBackAsLongAsAnyOther()
+    void shouldRefreshTombstoneWhenOriginIsEvictedAgain()
     {
         addTombstone(1, 10);
         for (long id = 2; id <= 15; id++)
         {
             addTombstone(id, id);
         }
-        addTombstone(1, 20); // back and forgotten again: the youngest now
+        addTombstone(1, 20); // Origin 1 returns and is evicted again, so its tombstone becomes the newest.
         assertEquals(20, table.tombstone(1));
         for (long id = 100; id < 104; id++)
         {
             addTombstone(id, 1);
-            assertEquals(20, table.tombstone(1), "the youngest one was evicted for its old entry");
+            assertEquals(20, table.tombstone(1), "the refreshed tombstone must not be evicted");
         }
     }
 
     @Test
-    void shouldNeverLoseCountUnderRandomOperations()
+    void shouldStayConsistentUnderRandomOperations()
     {
         Seeded.run(20, (random) ->
         {

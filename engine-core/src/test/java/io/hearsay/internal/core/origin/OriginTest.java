@@ -34,7 +34,7 @@ class OriginTest
     }
 
     @Test
-    void shouldKeepItsWindowRightWhenHolesAreUsedUp()
+    void shouldKeepWindowConsistentWhenHolePoolIsExhausted()
     {
         Seeded.run(20, (random) ->
         {
@@ -49,7 +49,7 @@ class OriginTest
     }
 
     @Test
-    void shouldWaitWhileSomethingBeforeTheAcceptedIsMissing()
+    void shouldWaitWhileEarlierMessagesAreMissing()
     {
         origin.accept(101, 105, 0);
         origin.window.missingUpTo(110, 0, 1);
@@ -66,14 +66,14 @@ class OriginTest
     }
 
     @Test
-    void shouldRememberWhatWasRefusedUntilItIsHere()
+    void shouldTrackRejectedMessagesUntilAccepted()
     {
         origin.accept(101, 105, 0);
         origin.window.refused(106, 108, 1);
         origin.window.missingUpTo(108, 1, 1);
         assertTrue(origin.window.isRefused());
         origin.window.refused(107, 107, 5);
-        assertEquals(1, origin.window.firstHole().sinceNs(), "it says nothing about what comes next");
+        assertEquals(1, origin.window.firstHole().sinceNs(), "only the next expected sequence resets the age");
         origin.window.refused(106, 106, 6);
         assertEquals(6, origin.window.firstHole().sinceNs());
         origin.accept(106, 107, 7);
@@ -83,7 +83,7 @@ class OriginTest
     }
 
     @Test
-    void shouldKnowNothingBelowItsBase()
+    void shouldIgnoreSequencesBelowBase()
     {
         assertEquals(100, origin.window.contiguous());
         assertEquals(100, origin.window.highest());
@@ -93,13 +93,13 @@ class OriginTest
     }
 
     @Test
-    void shouldDropHistoryAndKeepWhatIsOwed()
+    void shouldDropHistoryButKeepRequiredMessages()
     {
         origin.begin(60, 111, 110, false, 0);
         origin.accept(111, 120, 0);
         assertTrue(origin.window.isHistoryOpen());
         assertEquals(111, origin.window.begin());
-        assertFalse(origin.window.isWaiting(), "order has not begun");
+        assertFalse(origin.window.isWaiting(), "ordered delivery has not started");
         origin.window.owe(101);
         assertEquals(101, origin.window.begin());
         assertEquals(40, origin.dropHistory());
@@ -111,18 +111,18 @@ class OriginTest
     }
 
     @Test
-    void shouldHaveNoHistoryOnceItsBeginningIsHere()
+    void shouldCloseHistoryWhenItsFirstMessageArrives()
     {
         origin.begin(60, 111, 110, false, 0);
         origin.accept(111, 120, 0);
         origin.accept(61, 70, 0);
-        assertFalse(origin.window.isHistoryOpen(), "what lies between is owed");
+        assertFalse(origin.window.isHistoryOpen(), "the remaining hole must be recovered");
         assertEquals(61, origin.window.begin());
         assertTrue(origin.window.isWaiting());
     }
 
     @Test
-    void shouldWantWhatComesBeforeWhatAnEarlierLifeAccepted()
+    void shouldAddHistoryBeforeRestoredMessages()
     {
         origin.accept(101, 120, 0);
         origin.window.addHistory(30, 5);
@@ -133,7 +133,7 @@ class OriginTest
     }
 
     @Test
-    void shouldCountAPeersDenialOnce()
+    void shouldCountOneUnavailableVotePerPeer()
     {
         origin.accept(111, 120, 0);
         origin.window.deny(1, 1_000, 5, false);
@@ -146,7 +146,7 @@ class OriginTest
     }
 
     @Test
-    void shouldDateAHoleFromItsLastProgress()
+    void shouldResetHoleAgeOnProgress()
     {
         origin.accept(111, 120, 10);
         assertEquals(10, origin.window.firstHole().sinceNs());
@@ -157,7 +157,7 @@ class OriginTest
     }
 
     @Test
-    void shouldTrackWhatIsRetained()
+    void shouldTrackRetainedMessages()
     {
         final RetainedIndex index = new RetainedIndex(8);
         origin.accept(101, 110, 0);

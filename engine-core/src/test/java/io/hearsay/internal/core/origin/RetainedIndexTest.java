@@ -19,7 +19,7 @@ class RetainedIndexTest
     private final RetainedIndex index = new RetainedIndex(512);
 
     @Test
-    void shouldFindTheFirstRecordOfTheLogAndTheLast()
+    void shouldIndexLowestAndHighestLogOffsets()
     {
         index.put(0, 1, 1, 0);
         index.put(0, 2, 1, (1 << 30) - 8);
@@ -31,7 +31,7 @@ class RetainedIndexTest
     }
 
     @Test
-    void shouldTellGapsFromMessages()
+    void shouldDistinguishGapsFromMessages()
     {
         index.putGap(3, 10, 0);
         index.put(3, 11, 2, 64);
@@ -48,7 +48,7 @@ class RetainedIndexTest
     }
 
     @Test
-    void shouldGivePagesBackAndKeepThemClean()
+    void shouldClearAndReusePages()
     {
         for (int round = 0; round < 100; round++)
         {
@@ -65,14 +65,14 @@ class RetainedIndexTest
             for (int page = 0; page < count; page++)
             {
                 index.remove(7, page * 128L + 1, 1);
-                index.remove(7, page * 128L + 1, 1); // already gone
+                index.remove(7, page * 128L + 1, 1); // Removing a sequence twice has no effect.
             }
             assertEquals(0, index.pagesInUse());
         }
     }
 
     @Test
-    void shouldLookAtABoundedNumberOfPages()
+    void shouldScanABoundedNumberOfPages()
     {
         index.put(0, 1, 1, 8);
         index.put(0, 100_000, 20_000, 16);
@@ -84,7 +84,7 @@ class RetainedIndexTest
     }
 
     @Test
-    void shouldHoldTheLastSequencesThatAWindowAdmits()
+    void shouldIndexSequencesUpToTheMaximum()
     {
         index.put(0, Origin.MAX_SEQUENCE - 200, 100, 8);
         index.put(0, Origin.MAX_SEQUENCE, 1, 16);
@@ -126,7 +126,7 @@ class RetainedIndexTest
         });
     }
 
-    /** In the model a gap is negative, as the complement of its offset. */
+    /** Applies a random change. The model stores a gap as the bitwise complement of its offset. */
     private static void change(
         final RetainedIndex tested,
         final TreeMap<Long, Integer> model,

@@ -33,7 +33,7 @@ class RetainedRangesTest
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldTellTheNewestRangesOfWhateverIsRetained(final boolean withJournal)
+    void shouldListNewestRetainedRanges(final boolean withJournal)
     {
         Seeded.run(20, (random) ->
         {
@@ -53,7 +53,7 @@ class RetainedRangesTest
     }
 
     @Test
-    void shouldTellALongRangeAboveTheFloorAsOne()
+    void shouldMergeContiguousRangesAboveTheFloor()
     {
         origin.init(7, 0, 0);
         accept(1, 1);
@@ -68,7 +68,7 @@ class RetainedRangesTest
     }
 
     @Test
-    void shouldRaiseTheFloorOverWhatIsNotHereAndNotMissing()
+    void shouldRaiseFloorOverSkippedLostAndEvictedMessages()
     {
         origin.begin(40, 51, 59, false, 0);
         assertEquals(40, origin.retainedFloor());
@@ -76,7 +76,7 @@ class RetainedRangesTest
         assertEquals(10, origin.dropHistory());
         assertEquals(50, origin.retainedFloor());
         origin.close(origin.window.firstHole());
-        assertEquals(59, origin.retainedFloor(), "what is lost is neither missing nor here");
+        assertEquals(59, origin.retainedFloor(), "lost messages raise the floor");
         evict(true);
         assertEquals(70, origin.retainedFloor());
     }
@@ -99,7 +99,8 @@ class RetainedRangesTest
     {
         if (random.nextInt(100) == 0)
         {
-            storedFrom = Math.max(storedFrom, origin.window.base() + random.nextInt(SPAN)); // retention took its share
+            // Simulate journal retention deleting old messages.
+            storedFrom = Math.max(storedFrom, origin.window.base() + random.nextInt(SPAN));
         }
         switch (random.nextInt(8))
         {
@@ -184,7 +185,7 @@ class RetainedRangesTest
         }
     }
 
-    /** The log, and of the journal what is above all that left it and above what is no longer known to be lost. */
+    /** Returns the sequences in the log, plus the journaled sequences above the retention and lost-range floors. */
     private BitSet here()
     {
         final BitSet here = new BitSet();

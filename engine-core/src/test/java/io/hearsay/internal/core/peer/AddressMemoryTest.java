@@ -13,24 +13,23 @@ import io.hearsay.internal.core.testing.MeasuredNode;
 import org.junit.jupiter.api.Test;
 
 /**
- * Cost of an address that discovery names and that is never heard from: all bytes that a whole agent allocates from the
- * first time that it takes the list until long after it has probed each of them. That is more than it keeps, never
- * less.
+ * Measures the memory cost of discovered addresses that never respond. The test counts all bytes that an agent
+ * allocates from discovery until probing has finished, which is an upper bound on the retained memory.
  */
 class AddressMemoryTest
 {
     private static final int COUNT = 10_000;
     private static final int MAX_BYTES_PER_ADDRESS = 16;
     private static final long CYCLE_NS = 10_000_000;
-    private static final int CYCLES = 40_000; // 400 s, of which 300 s are taken by three probes of each
+    private static final int CYCLES = 40_000; // These cycles cover 400 s. Probing each address three times takes 300 s.
 
     @Test
-    void shouldTakeAtMostSixteenBytesForAnAddressNeverHeardFrom()
+    void shouldUseAtMostSixteenBytesPerUnresponsiveAddress()
     {
         final String[] addresses = MeasuredNode.addresses(COUNT);
         MeasuredNode node = null;
         long allocated = 0;
-        for (int i = 0; i < 2; i++) // the first one loads classes
+        for (int i = 0; i < 2; i++) // The first iteration only loads classes.
         {
             final MeasuredNode measured = newNode();
             run(measured, new String[]{"n1:1"}, 200);
@@ -38,14 +37,14 @@ class AddressMemoryTest
             node = measured;
         }
 
-        assertEquals(0, node.agent().state().peers.candidateCount(), "each was probed three times");
+        assertEquals(0, node.agent().state().peers.candidateCount(), "all addresses must have timed out");
         assertTrue(
             allocated <= (long)MAX_BYTES_PER_ADDRESS * COUNT, (double)allocated / COUNT + " bytes for each address");
         assertTrue(node.agent().state().peers.addressBytes() <= allocated);
     }
 
     @Test
-    void shouldAllocateNothingWhenDiscoverySaysTheSameAgain()
+    void shouldNotAllocateForUnchangedDiscoveryResult()
     {
         final String[] addresses = MeasuredNode.addresses(COUNT);
         final MeasuredNode node = newNode();
@@ -63,12 +62,12 @@ class AddressMemoryTest
     }
 
     @Test
-    void shouldFollowAListWhateverItsOrder()
+    void shouldApplyDiscoveryResultInAnyOrder()
     {
         final MeasuredNode node = newNode();
         run(node, MeasuredNode.addresses(100), 1);
         final String[] some = Arrays.copyOfRange(MeasuredNode.addresses(1_000), 50, 1_000);
-        some[10] = some[500]; // and one of them twice
+        some[10] = some[500]; // Include one duplicate address.
         run(node, some, 1);
 
         assertEquals(949, node.agent().state().peers.candidateCount());

@@ -20,8 +20,8 @@ import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
- * A node that was not met yet speaks from the address of a peer that is live, as far as is known: its next life, or
- * somebody who sends on what was caught.
+ * Tests packets from an unknown node ID at the address of a live peer. The sender could be a new incarnation of the
+ * peer, or an attacker replaying captured packets.
  */
 class ContestedAddressTest
 {
@@ -38,12 +38,12 @@ class ContestedAddressTest
     private final AgentFixture fixture = new AgentFixture(new Settings().set(EngineOption.MAX_PEERS, 10));
 
     @Test
-    void shouldAnswerTheProbesOfTheNextLifeAndNothingElse()
+    void shouldRespondOnlyToProbesFromUnverifiedIncarnation()
     {
         meet(true);
         fixture.receive(ADDRESS, fixture.node.from(NEXT, PUSH));
         final List<FakeTransport.Packet> sent = fixture.node.transport.takeSent();
-        assertEquals(2, sent.size(), "the answer, and a probe of its own");
+        assertEquals(2, sent.size(), "expected an ACK and a verification probe");
         final UnsafeBuffer ack = new UnsafeBuffer(sent.get(0).bytes());
         assertEquals(ADDRESS, sent.get(0).address());
         assertEquals(ACK, sent.get(0).bytes()[0]);
@@ -58,12 +58,12 @@ class ContestedAddressTest
         fixture.receive(ADDRESS, fixture.node.from(NEXT, SYNC).range(NEXT, 1, 1));
         fixture.receive(ADDRESS, fixture.node.from(NEXT, REQUEST).to(NodeFixture.NODE_ID).range(NEXT, 1, 1));
         assertEquals(List.of(), fixture.node.transport.takeSent());
-        assertEquals(1, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH), "the content is taken");
+        assertEquals(1, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH), "the message is still accepted");
         assertEquals(4, fixture.count(CounterDescriptor.PEERS_CONTESTED));
     }
 
     @Test
-    void shouldNotLetAProbeMoveAnything()
+    void shouldNotReplacePeerOnIncomingProbe()
     {
         meet(true);
         for (int i = 0; i < 100; i++)
@@ -80,7 +80,7 @@ class ContestedAddressTest
     }
 
     @Test
-    void shouldMeetTheNextLifeOnceItAnswersAProbe()
+    void shouldAcceptNewIncarnationAfterProbeAck()
     {
         meet(true);
         fixture.receive(ADDRESS, fixture.node.from(NEXT, PUSH));
@@ -99,7 +99,7 @@ class ContestedAddressTest
     }
 
     @Test
-    void shouldNotAnswerWhereNobodyWasVerified()
+    void shouldNotRespondToUnverifiedAddress()
     {
         meet(false);
         fixture.receive(ADDRESS, fixture.node.from(NEXT, PUSH).run(NEXT, 1, 1, new byte[500]));
@@ -107,12 +107,12 @@ class ContestedAddressTest
         assertEquals(List.of(), fixture.takeSent(ACK));
 
         fixture.receive(11, fixture.node.from(NEXT, PUSH));
-        assertEquals(List.of(), fixture.node.transport.takeSent(), "no room for a peer");
+        assertEquals(List.of(), fixture.node.transport.takeSent(), "the peer table is full");
         assertEquals(1, fixture.count(CounterDescriptor.REJECTED_PEERS_FULL));
     }
 
     @Test
-    void shouldCountTheAnswerThatItCanNotSend()
+    void shouldCountAckDroppedUnderBackPressure()
     {
         meet(true);
         fixture.node.transport.sendResult(PacketTransport.BACK_PRESSURED);

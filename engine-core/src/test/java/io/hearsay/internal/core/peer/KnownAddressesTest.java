@@ -21,7 +21,7 @@ class KnownAddressesTest
     private static final int NONE = -1;
 
     @Test
-    void shouldKeepPeersAndLiveAddressesApartWhateverComesAndGoes()
+    void shouldTrackPeersAndCandidatesUnderRandomOperations()
     {
         Seeded.run(50, (random) ->
         {
@@ -82,7 +82,7 @@ class KnownAddressesTest
     }
 
     @Test
-    void shouldAnswerForAnyNumber()
+    void shouldTolerateOutOfRangeHandles()
     {
         final KnownAddresses tested = new KnownAddresses();
         for (final int address : new int[] {-1, Integer.MIN_VALUE, 16, 1_000_000, Integer.MAX_VALUE})
@@ -94,7 +94,7 @@ class KnownAddressesTest
     }
 
     @Test
-    void shouldTakeAtMostSixteenBytesForEachAddressHoweverManyThereAre()
+    void shouldUseAtMostSixteenBytesPerAddress()
     {
         final KnownAddresses tested = new KnownAddresses();
         for (int address = 0; address < 100_000; address++)

@@ -16,7 +16,8 @@ import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
- * A probe of a peer comes from where it is not believed to stand: it moved, or somebody sends on what was caught.
+ * Tests probes from a known peer at an unexpected address. Either the peer has moved, or an attacker is replaying
+ * captured packets.
  */
 class MovedPeerTest
 {
@@ -28,7 +29,7 @@ class MovedPeerTest
     private static final long PEER = 77;
     private static final long QUIET_NS = 1_000 * MS_NS;
     private static final long PROBE_INTERVAL_NS = 100 * MS_NS;
-    /** A tenth of <code>peerTimeout</code>. */
+    /** The time without probe ACKs after which an address is suspect: a tenth of <code>peerTimeout</code>. */
     private static final long MISSED_NS = 200 * MS_NS;
 
     private final AgentFixture fixture = new AgentFixture(new Settings()
@@ -37,33 +38,33 @@ class MovedPeerTest
         .set(EngineOption.PROBE_INTERVAL, PROBE_INTERVAL_NS));
 
     @Test
-    void shouldAnswerAPeerThatMayBeHeardFromWhereItIsKnownToBe()
+    void shouldAckToKnownAddressWhilePeerMayBeReachable()
     {
         fixture.discover(KNOWN, NAMED);
         fixture.receive(KNOWN, fixture.node.from(PEER, PUSH));
         fixture.run(QUIET_NS + MISSED_NS - 30 * MS_NS);
-        assertEquals(List.of(KNOWN), answersTo(NAMED), "a few probes are not answered, which may be on their way");
+        assertEquals(List.of(KNOWN), answersTo(NAMED), "probe ACKs may still be in flight");
         assertEquals(List.of(KNOWN), answersTo(UNNAMED));
     }
 
     @Test
-    void shouldAnswerAPeerThatIsMissedWhereItIsNow()
+    void shouldAckToNewAddressWhenKnownAddressIsUnresponsive()
     {
         fixture.discover(KNOWN, NAMED);
         fixture.receive(KNOWN, fixture.node.from(PEER, PUSH));
         fixture.run(QUIET_NS + MISSED_NS + 30 * MS_NS);
         assertEquals(List.of(NAMED), answersTo(NAMED));
-        assertEquals(List.of(KNOWN), answersTo(UNNAMED), "it may not be sent what did not come from there");
+        assertEquals(List.of(KNOWN), answersTo(UNNAMED), "an unverified address must not receive the ACK");
         fixture.run(10 * PROBE_INTERVAL_NS);
         assertEquals(List.of(NAMED), answersTo(NAMED), "no longer live");
 
         fixture.receive(KNOWN, fixture.node.from(PEER, PUSH));
-        assertEquals(List.of(KNOWN), answersTo(NAMED), "no longer missed");
+        assertEquals(List.of(KNOWN), answersTo(NAMED), "the known address responds again");
     }
 
-    /** A host with two addresses, both of which discovery names. */
+    /** The peer has two addresses, and discovery returns both. */
     @Test
-    void shouldTakeTheAnswerOfAPeerThatLeftFromAnotherAddress()
+    void shouldAcceptAckFromSecondAddressOfDepartedPeer()
     {
         fixture.discover(KNOWN, NAMED);
         final long probe = fixture.takeSent(PUSH).stream().filter((packet) -> packet.address() == NAMED)
@@ -77,7 +78,7 @@ class MovedPeerTest
         assertEquals(1, fixture.count(CounterDescriptor.ACKS_RECEIVED));
     }
 
-    /** Where answers go, if a probe of the peer comes from an address. */
+    /** Receives a probe from the given address and returns the destinations of the resulting ACKs. */
     private List<Integer> answersTo(final int address)
     {
         fixture.node.transport.takeSent();

@@ -10,23 +10,23 @@ class OpenProbesTest
     private final OpenProbes probes = new OpenProbes();
 
     @Test
-    void shouldKnowTheLatestTwoHundredAndFiftySix()
+    void shouldTrackTheLatest256Probes()
     {
         for (int i = 0; i < 300; i++)
         {
             probes.add(i % 7, i, SECOND_NS + i);
         }
-        assertEquals(PeerTable.NO_PROBE, probes.remove(43 % 7, 43), "one more than that are newer");
+        assertEquals(PeerTable.NO_PROBE, probes.remove(43 % 7, 43), "evicted by 256 newer probes");
         for (int i = 299; i >= 44; i--)
         {
-            assertEquals(PeerTable.NO_PROBE, probes.remove((i + 1) % 7, i), "of another address");
+            assertEquals(PeerTable.NO_PROBE, probes.remove((i + 1) % 7, i), "wrong address");
             assertEquals(SECOND_NS + i, probes.remove(i % 7, i));
-            assertEquals(PeerTable.NO_PROBE, probes.remove(i % 7, i), "acknowledged");
+            assertEquals(PeerTable.NO_PROBE, probes.remove(i % 7, i), "already acknowledged");
         }
     }
 
     @Test
-    void shouldCloseAllThatWereSentToAnAddress()
+    void shouldRemoveAllProbesToAnAddress()
     {
         for (int i = 0; i < 20; i++)
         {
@@ -40,10 +40,10 @@ class OpenProbesTest
     }
 
     @Test
-    void shouldTellWhenALaterOneToTheSameAddressIsOpen()
+    void shouldReportLateAckWhenNewerProbeIsPending()
     {
         probes.add(1, 0, SECOND_NS);
-        probes.add(1, 1, SECOND_NS); // at the same time, to verify the address
+        probes.add(1, 1, SECOND_NS); // An address verification probe is sent at the same time.
         probes.add(2, 2, 2 * SECOND_NS);
         assertEquals(SECOND_NS, probes.remove(1, 0));
         probes.add(1, 3, 2 * SECOND_NS);

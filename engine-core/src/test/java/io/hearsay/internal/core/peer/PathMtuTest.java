@@ -17,7 +17,7 @@ class PathMtuTest
     private int probeCount;
 
     @Test
-    void shouldBelieveTheInterfaceOnceOneProbeIsAnswered()
+    void shouldConfirmInterfaceMtuWithOneProbe()
     {
         assertEquals(INTERFACE_LENGTH, path.length());
         assertEquals(1, search(INTERFACE_LENGTH));
@@ -26,7 +26,7 @@ class PathMtuTest
 
     @ParameterizedTest
     @ValueSource(ints = {508, 509, 972, 1_152, 1_372, 1_470, 1_471})
-    void shouldFindWhatThePathCarriesToTheByte(final int carried)
+    void shouldFindExactPathMtu(final int carried)
     {
         final int probes = search(carried);
 
@@ -48,7 +48,7 @@ class PathMtuTest
     }
 
     @Test
-    void shouldNotTakeTwoLossesForALimit()
+    void shouldNotReduceMtuAfterTwoLostProbes()
     {
         for (int i = 0; i < 2; i++)
         {
@@ -59,14 +59,14 @@ class PathMtuTest
         assertEquals(INTERFACE_LENGTH, path.next());
         probe(100);
         path.onAnswer(101);
-        path.onAnswer(100); // overtaken
+        path.onAnswer(100); // The probe's ACK arrives after the ACK of the control probe.
 
         assertEquals(PathMtu.FOUND, path.next());
         assertFalse(path.isThin());
     }
 
     @Test
-    void shouldLearnNothingFromAPeerThatDoesNotAnswerAtAll()
+    void shouldKeepMtuWhenPeerIsUnresponsive()
     {
         for (int i = 0; i < 100; i++)
         {
@@ -79,7 +79,7 @@ class PathMtuTest
     }
 
     @Test
-    void shouldSayOnceThatThePathIsTooThin()
+    void shouldReportMtuBelowMinimumOnce()
     {
         search(1_152);
         assertFalse(path.isNewlyTooThin());
@@ -97,7 +97,7 @@ class PathMtuTest
         assertFalse(path.isControlDue());
     }
 
-    /** Search to the end on a path that carries datagrams up to a length. */
+    /** Completes an MTU search on a path with the given MTU, and returns the number of probes. */
     private int search(final int carried)
     {
         path.begin(0);

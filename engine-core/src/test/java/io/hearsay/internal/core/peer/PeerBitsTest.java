@@ -11,7 +11,7 @@ class PeerBitsTest
     private final PeerBits bits = new PeerBits();
 
     @Test
-    void shouldGiveEachOfSixtyFourPeersABitOfItsOwn()
+    void shouldAssignDistinctBitsTo64Peers()
     {
         assertEquals(64, IntStream.range(0, 64).map((i) -> bits.take()).filter((bit) -> bit >= 0 && bit < 64)
             .distinct().count());
@@ -20,7 +20,7 @@ class PeerBitsTest
     }
 
     @Test
-    void shouldLetFurtherPeersShareThemEvenly()
+    void shouldShareBitsEvenlyBeyond64Peers()
     {
         final int[] peers = new int[64];
         for (int i = 0; i < 64 * 5; i++)

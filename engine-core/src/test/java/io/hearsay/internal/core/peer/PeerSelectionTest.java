@@ -17,7 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Who is chosen when something is sent to a few of many.
+ * Tests the random selection of gossip targets.
  */
 class PeerSelectionTest
 {
@@ -66,7 +66,7 @@ class PeerSelectionTest
     }
 
     @Test
-    void shouldSelectAllThatAreNotExcluded()
+    void shouldSelectAllPeersThatAreNotExcluded()
     {
         for (int address = 0; address < 5; address++)
         {
@@ -82,7 +82,7 @@ class PeerSelectionTest
     }
 
     @Test
-    void shouldChooseOnlyWhoWasHeardFrom()
+    void shouldSelectOnlyAddressesWithLivePeers()
     {
         final int[] selected = new int[3];
         for (int address = 0; address < 120; address++)
@@ -103,7 +103,7 @@ class PeerSelectionTest
     }
 
     @Test
-    void shouldNotChooseTheAddressThatAPeerLeft()
+    void shouldNotSelectOldAddressOfMovedPeer()
     {
         for (int address = 1; address < 5; address++)
         {
@@ -113,7 +113,7 @@ class PeerSelectionTest
         }
         table.onProbeSent(9, table.find(4), 40, nowNs);
         table.onProbeAck(4, 9, 40, nowNs);
-        assertTrue(table.isCandidate(4), "discovery still names it");
+        assertTrue(table.isCandidate(4), "discovery still returns the old address");
         assertEquals(new TreeSet<>(List.of(1, 2, 3, 9)), chosen());
         hear(4, 5);
         assertEquals(new TreeSet<>(List.of(1, 2, 3, 4, 9)), chosen());
@@ -142,7 +142,7 @@ class PeerSelectionTest
         table.onPacket(address, id, 100, nowNs);
     }
 
-    /** All that are chosen when three of the live addresses are, a thousand times. */
+    /** Selects three peers 1,000 times and returns every address that was selected. */
     private TreeSet<Integer> chosen()
     {
         final TreeSet<Integer> result = new TreeSet<>();

@@ -41,7 +41,7 @@ class PeerTableTest
         @Override
         public void onForgotten(final Peer peer)
         {
-            ended.add("forgotten " + peer.id());
+            ended.add("evicted " + peer.id());
         }
     };
     private final PeerTable table = newTable(new Settings().set(EngineOption.MAX_PEERS, 1_000), 1);
@@ -49,7 +49,7 @@ class PeerTableTest
     private long packetNumber;
 
     @Test
-    void shouldCountWhatDiscoveryNamesAsCandidateAndWhoSpeaksAsLive()
+    void shouldTreatDiscoveredAddressAsCandidateUntilFirstPacket()
     {
         assertEquals(1, table.clusterSize());
         table.discovery().discover(3);
@@ -68,7 +68,7 @@ class PeerTableTest
     }
 
     @Test
-    void shouldProbeASilentPeerMoreAndMoreOftenUntilThePeerTimeoutIsOver()
+    void shouldProbeUnresponsivePeerUntilPeerTimeout()
     {
         table.discovery().discover(3);
         hear(3, 77);
@@ -77,19 +77,19 @@ class PeerTableTest
         assertEquals(48, probesUntil(nowNs + 2_450 * MS_NS - 1).size());
         assertTrue(table.isCandidate(3));
         assertEquals(List.of(3), probesUntil(nowNs + 1));
-        assertFalse(table.isCandidate(3), "49 probes went unanswered, and the next one would be due after 5 s");
-        assertEquals(5, probesUntil(nowNs + 5 * SECOND_NS).size(), "one per probe interval from then on");
+        assertFalse(table.isCandidate(3), "the peer fails after 49 unacknowledged probes");
+        assertEquals(5, probesUntil(nowNs + 5 * SECOND_NS).size(), "a failed peer is probed once per interval");
         hear(3, 77);
         assertTrue(table.isCandidate(3));
         assertTrue(probesUntil(nowNs + 2 * SECOND_NS).isEmpty());
     }
 
     @Test
-    void shouldNotCountItsOwnPauseAsSilenceOfOthers()
+    void shouldNotFailPeersAfterLocalPause()
     {
         table.discovery().discover(3);
         hear(3, 77);
-        hear(9, 78); // discovery does not name this one
+        hear(9, 78); // Discovery does not return this address.
         nowNs += 3_600 * SECOND_NS;
         assertEquals(List.of(3, 9), probesUntil(nowNs));
         probesUntil(nowNs + SECOND_NS);
@@ -102,7 +102,7 @@ class PeerTableTest
     }
 
     @Test
-    void shouldProbeAnAddressNeverHeardFromAndTakeItOffAfterTwoProbes()
+    void shouldDropCandidateAfterTwoUnackedProbes()
     {
         table.discovery().discover(3);
         assertEquals(List.of(3), probesUntil(nowNs));
@@ -130,7 +130,7 @@ class PeerTableTest
     }
 
     @Test
-    void shouldProbeEachUnreachableAddressAsOftenAsTheOthers()
+    void shouldProbeUnreachableAddressesEvenly()
     {
         for (int address = 0; address < 300; address++)
         {
@@ -146,7 +146,7 @@ class PeerTableTest
     }
 
     @Test
-    void shouldProbeTheLongestSilentFirst()
+    void shouldProbeLeastRecentlySeenPeerFirst()
     {
         for (int address = 0; address < 5; address++)
         {
@@ -178,7 +178,7 @@ class PeerTableTest
     }
 
     @Test
-    void shouldNotChaseANodeThatDiscoveryNamesTwice()
+    void shouldLimitProbesToNodeWithTwoDiscoveredAddresses()
     {
         table.discovery().discover(3);
         table.discovery().discover(4);
@@ -201,7 +201,7 @@ class PeerTableTest
     }
 
     @Test
-    void shouldOnlyProbeASilentPeerThatDiscoveryNamesAnew()
+    void shouldNotReviveFailedPeerOnRediscovery()
     {
         hear(3, 77);
         probesUntil(nowNs + 4_960 * MS_NS);
@@ -219,7 +219,7 @@ class PeerTableTest
     }
 
     @Test
-    void shouldVerifyWhereAPeerWentThoughItsOldAddressIsProbedAsOftenAsMayBe()
+    void shouldVerifyNewAddressWhileOldAddressIsProbed()
     {
         table.discovery().discover(3);
         final Peer peer = hear(3, 77);
@@ -232,27 +232,27 @@ class PeerTableTest
         assertEquals(List.of(3), probesUntil(nowNs + SECOND_NS));
         assertSame(peer, table.toVerify(77, 9, nowNs));
         table.onProbeSent(9, peer, 40, nowNs);
-        assertNull(table.toVerify(77, 9, nowNs), "one probe an interval");
+        assertNull(table.toVerify(77, 9, nowNs), "at most one probe per interval");
         assertEquals(nowNs, table.onProbeAck(77, 9, 40, nowNs));
         assertSame(peer, table.at(9));
     }
 
     @Test
-    void shouldReplaceAnIncarnationAtTheSameAddressOnceTheNextOneAcknowledgedAProbe()
+    void shouldReplaceIncarnationAfterProbeAck()
     {
         table.discovery().discover(3);
         final Peer old = hear(3, 77);
-        assertNull(hear(3, 78), "anybody could have sent it from there");
+        assertNull(hear(3, 78), "the source address could be spoofed");
         assertEquals(1, counters.get(CounterDescriptor.PEERS_CONTESTED));
         assertSame(old, table.at(3));
         assertNull(table.find(78));
 
         assertSame(old, table.toVerify(78, 3, nowNs));
         table.onProbeSent(3, old, 40, nowNs);
-        assertNull(table.toVerify(78, 3, nowNs), "one probe an interval");
+        assertNull(table.toVerify(78, 3, nowNs), "at most one probe per interval");
         assertNull(hear(3, 78));
-        assertEquals(PeerTable.NO_PROBE, table.onProbeAck(78, 5, 40, nowNs), "from elsewhere");
-        assertEquals(PeerTable.NO_PROBE, table.onProbeAck(78, 3, 41, nowNs), "of another packet");
+        assertEquals(PeerTable.NO_PROBE, table.onProbeAck(78, 5, 40, nowNs), "wrong address");
+        assertEquals(PeerTable.NO_PROBE, table.onProbeAck(78, 3, 41, nowNs), "wrong packet number");
         assertSame(old, table.at(3));
 
         assertEquals(nowNs, table.onProbeAck(78, 3, 40, nowNs));
@@ -262,18 +262,18 @@ class PeerTableTest
         assertNull(table.find(77));
         assertTrue(next.isVerified());
         assertTrue(table.isCandidate(3));
-        assertNull(hear(3, 77), "a late packet of the old one");
+        assertNull(hear(3, 77), "a late packet from the old incarnation is ignored");
         assertSame(next, table.at(3));
         assertEquals(1, table.provenCount());
         assertEquals(1, table.candidateCount());
     }
 
     @Test
-    void shouldNotTakeALateAnswerOfAnIncarnationThatWasReplaced()
+    void shouldIgnoreLateAckFromReplacedIncarnation()
     {
         table.discovery().discover(3);
         final Peer old = hear(3, 77);
-        table.onProbeSent(3, old, 40, nowNs); // the old life answers this one, and its answer is late
+        table.onProbeSent(3, old, 40, nowNs); // The old incarnation's ACK for this probe will arrive late.
         hear(3, 78);
         table.onProbeSent(3, old, 41, nowNs);
         assertEquals(nowNs, table.onProbeAck(78, 3, 41, nowNs));
@@ -283,13 +283,13 @@ class PeerTableTest
         probesUntil(nowNs + 5 * SECOND_NS);
         table.onProbeSent(3, table.at(3), 42, nowNs);
         assertFalse(table.isCandidate(3));
-        assertEquals(79, hear(3, 79).id(), "it is silent, so the next one takes its place at once");
+        assertEquals(79, hear(3, 79).id(), "a failed peer is replaced immediately");
         assertEquals(PeerTable.NO_PROBE, table.onProbeAck(78, 3, 42, nowNs));
         assertEquals(79, table.at(3).id());
     }
 
     @Test
-    void shouldKeepThePeerWhenItIsItThatAcknowledges()
+    void shouldKeepCurrentIncarnationIfItAcksTheProbe()
     {
         final Peer peer = hear(3, 77);
         assertNull(hear(3, 78));
@@ -302,7 +302,7 @@ class PeerTableTest
     }
 
     @Test
-    void shouldReplaceAnIncarnationThatIsSilentAtOnce()
+    void shouldReplaceFailedIncarnationImmediately()
     {
         table.discovery().discover(3);
         final Peer old = hear(3, 77);
@@ -316,7 +316,7 @@ class PeerTableTest
     }
 
     @Test
-    void shouldMoveAnIdOnlyAfterAProbeWasAcknowledgedFromThere()
+    void shouldMovePeerOnlyAfterProbeAckFromNewAddress()
     {
         table.discovery().discover(3);
         transport.retain(3);
@@ -326,9 +326,9 @@ class PeerTableTest
         assertNull(table.at(5));
         assertSame(peer, table.toVerify(77, 5, nowNs));
         table.onProbeSent(5, peer, 40, nowNs);
-        assertNull(table.toVerify(77, 5, nowNs), "one probe an interval");
-        assertEquals(PeerTable.NO_PROBE, table.onProbeAck(77, 3, 40, nowNs), "from elsewhere");
-        assertEquals(PeerTable.NO_PROBE, table.onProbeAck(77, 5, 41, nowNs), "of another packet");
+        assertNull(table.toVerify(77, 5, nowNs), "at most one probe per interval");
+        assertEquals(PeerTable.NO_PROBE, table.onProbeAck(77, 3, 40, nowNs), "wrong address");
+        assertEquals(PeerTable.NO_PROBE, table.onProbeAck(77, 5, 41, nowNs), "wrong packet number");
         assertEquals(3, peer.address());
         assertEquals(nowNs, table.onProbeAck(77, 5, 40, nowNs));
         assertEquals(5, peer.address());
@@ -336,13 +336,13 @@ class PeerTableTest
         assertNull(table.at(3));
         assertTrue(transport.isRetained(5));
         assertTrue(table.isCandidate(5));
-        assertTrue(table.isCandidate(3), "discovery still names it");
+        assertTrue(table.isCandidate(3), "discovery still returns the old address");
         assertEquals(1, counters.get(CounterDescriptor.PEERS_MOVED));
-        assertEquals(PeerTable.NO_PROBE, table.onProbeAck(77, 5, 40, nowNs), "acknowledged once");
+        assertEquals(PeerTable.NO_PROBE, table.onProbeAck(77, 5, 40, nowNs), "duplicate ACK");
     }
 
     @Test
-    void shouldGiveAStrangerNoMoreThanItSentUntilItAcknowledgesAProbe()
+    void shouldLimitAmplificationUntilAddressIsVerified()
     {
         final Peer stranger = table.onPacket(9, 77, 100, nowNs);
         assertTrue(transport.isRetained(9));
@@ -362,7 +362,7 @@ class PeerTableTest
     }
 
     @Test
-    void shouldForgetASilentStranger()
+    void shouldEvictIdleUnlistedPeer()
     {
         table.onPacket(9, 77, 100, nowNs);
         probesUntil(nowNs + 5 * SECOND_NS + 10 * MS_NS);
@@ -374,19 +374,19 @@ class PeerTableTest
     }
 
     @Test
-    void shouldForgetWhoLeavesDiscoveryAndMeetItAgain()
+    void shouldEvictAndRediscoverPeer()
     {
         table.discovery().discover(3);
         transport.retain(3);
         table.discovery().undiscover(3);
-        assertFalse(table.isCandidate(3), "never heard from: at once");
+        assertFalse(table.isCandidate(3), "an address without a peer is removed immediately");
         assertFalse(transport.isRetained(3));
 
         table.discovery().discover(3);
         transport.retain(3);
         hear(3, 77);
         table.discovery().undiscover(3);
-        assertTrue(table.isCandidate(3), "it still speaks");
+        assertTrue(table.isCandidate(3), "a live peer is kept");
         probesUntil(nowNs + 5 * SECOND_NS + 10 * MS_NS);
         assertNull(table.at(3));
         assertFalse(transport.isRetained(3));
@@ -397,7 +397,7 @@ class PeerTableTest
     }
 
     @Test
-    void shouldKeepAwayFromItsOwnAddressForTenSeconds()
+    void shouldNotProbeLocalAddressForTenSeconds()
     {
         table.discovery().discover(3);
         table.onReflected(3, nowNs);
@@ -407,17 +407,17 @@ class PeerTableTest
         assertTrue(probesUntil(nowNs + 5 * SECOND_NS).isEmpty());
         table.onReflected(3, nowNs);
         assertTrue(probesUntil(endNs).isEmpty());
-        assertEquals(1, probesUntil(endNs + 10 * MS_NS).size(), "what comes from there meanwhile prolongs nothing");
+        assertEquals(1, probesUntil(endNs + 10 * MS_NS).size(), "further reflections do not extend the pause");
         assertTrue(table.isCandidate(3));
         table.onReflected(3, nowNs);
         hear(3, 77);
-        assertTrue(table.isCandidate(3), "another id speaks from it");
+        assertTrue(table.isCandidate(3), "another node now uses the address");
         table.onReflected(3, nowNs);
-        assertTrue(table.isCandidate(3), "a peer stands there");
+        assertTrue(table.isCandidate(3), "a reflection does not remove a live peer");
     }
 
     @Test
-    void shouldRefuseMoreAddressesThanAllowed()
+    void shouldRejectAddressesBeyondMaxPeers()
     {
         assertFalse(table.discovery().discover(1_000));
         assertNull(table.onPacket(1_000, 5, 100, nowNs));
@@ -428,7 +428,7 @@ class PeerTableTest
     }
 
     @Test
-    void shouldTakeTheSmallestOfTheRecentRoundTrips()
+    void shouldTrackMinimumRecentRtt()
     {
         final Peer peer = new Peer(1, 0, 0);
         assertEquals(0, peer.roundTripNs());
@@ -445,28 +445,28 @@ class PeerTableTest
     }
 
     @Test
-    void shouldNotAskWhoLeftThreePushesUnanswered()
+    void shouldStopExpectingAcksAfterThreeTimeouts()
     {
         table.discovery().discover(3);
         final Peer peer = hear(3, 77);
         for (int i = 0; i < 10; i++)
         {
-            peer.onAckTimeout(100, nowNs + i, nowNs + 300 * MS_NS); // one burst
+            peer.onAckTimeout(100, nowNs + i, nowNs + 300 * MS_NS); // Timeouts from a single burst count once.
         }
         peer.onAckTimeout(100, nowNs + 300 * MS_NS, nowNs + 600 * MS_NS);
         assertEquals(Integer.MAX_VALUE, peer.askedLength());
         peer.onAckTimeout(100, nowNs + 600 * MS_NS, nowNs + 900 * MS_NS);
         assertEquals(100, peer.askedLength());
         hear(3, 77);
-        assertEquals(100, peer.askedLength(), "that it speaks does not show that it gets anything");
+        assertEquals(100, peer.askedLength(), "inbound packets do not prove that pushes arrive");
         peer.onPushAck(99);
-        assertEquals(100, peer.askedLength(), "nor does the answer to a shorter one");
+        assertEquals(100, peer.askedLength(), "an ACK for a shorter push does not lift the limit");
         for (int i = 3; i < 6; i++)
         {
             assertEquals(100, peer.askedLength());
             peer.onAckTimeout(50, nowNs + i * 300 * MS_NS, nowNs + (i + 1) * 300 * MS_NS);
         }
-        assertEquals(0, peer.askedLength(), "nothing gets there");
+        assertEquals(0, peer.askedLength(), "short pushes time out too");
         peer.onPushAck(50);
         assertEquals(100, peer.askedLength());
         peer.onPushAck(100);
@@ -484,7 +484,7 @@ class PeerTableTest
         return table.onPacket(address, id, 100, nowNs);
     }
 
-    /** Addresses probed until a time, in steps of 10 ms. */
+    /** Advances time in steps of 10 ms and returns the addresses that were probed. */
     private List<Integer> probesUntil(final long untilNs)
     {
         final List<Integer> probed = new ArrayList<>();

@@ -16,7 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * More addresses want to be probed than a node sends probes: nobody waits for others for ever.
+ * Checks that no address is starved when more probes are due than the rate limit allows.
  */
 class ProbeScheduleTest implements PeerHandler
 {
@@ -33,7 +33,7 @@ class ProbeScheduleTest implements PeerHandler
     private long nowNs = 100 * SECOND_NS;
 
     @Test
-    void shouldProbeAPeerThatFallsSilentThoughManyAreDead()
+    void shouldProbeUnresponsivePeerDespiteManyFailedPeers()
     {
         addTombstone(0, DEAD_COUNT);
         discoverAndHear(1_000, 1_010);
@@ -46,7 +46,7 @@ class ProbeScheduleTest implements PeerHandler
     }
 
     @Test
-    void shouldProbeANewAddressAtOnceThoughManyAreDead()
+    void shouldProbeNewAddressPromptlyDespiteManyFailedPeers()
     {
         addTombstone(0, DEAD_COUNT);
         table.discovery().discover(1_000);
@@ -58,7 +58,7 @@ class ProbeScheduleTest implements PeerHandler
     }
 
     @Test
-    void shouldProbeTheDeadThoughManyWereNeverThere()
+    void shouldProbeFailedPeersDespiteManyUnusedAddresses()
     {
         addTombstone(0, 10);
         for (int address = 1_000; address < 1_500; address++)
@@ -73,7 +73,7 @@ class ProbeScheduleTest implements PeerHandler
     }
 
     @Test
-    void shouldShareTheProbesEvenlyAndWasteNone()
+    void shouldShareWholeProbeBudgetEvenly()
     {
         addTombstone(0, DEAD_COUNT);
         for (int address = 1_000; address < 1_400; address++)
@@ -91,14 +91,14 @@ class ProbeScheduleTest implements PeerHandler
     }
 
     @Test
-    void shouldForgetSilentStrangersThoughManyAreDead()
+    void shouldEvictIdleUnlistedPeersDespiteManyFailedPeers()
     {
         addTombstone(0, DEAD_COUNT);
         for (int address = 1_000; address < 1_100; address++)
         {
             table.onPacket(address, 10_000 + address, 100, nowNs);
         }
-        // each is probed five times, and the dead get half of the probes
+        // Each unlisted peer needs five probes, and the failed peers use half of the probe budget.
         runUntilNs(nowNs + 2_500 * MS_NS + 12 * SECOND_NS);
         assertEquals(DEAD_COUNT, table.provenCount());
     }

@@ -26,13 +26,13 @@ class RawAddressTest
         "10.0.0.5:-1", "10.0.0.5:+1", "10.0.0.5: 1", " 10.0.0.5:1", "10.0.0.5 :1", "10.0.0.5:1 ", "10.0.0.5:1\n",
         "::1:7400", "[::1]", "[::1]7400", "[]:7400", "[:7400", "]:7400", "[::1:7400", "::1]:7400", "a/b:1", "a@b:1",
         "h\u00e9:1", "a:\u0661", "a:7400:7400", "a\u0000:1"})
-    void shouldRefuseWhatIsNone(final String text)
+    void shouldRejectMalformedAddresses(final String text)
     {
         assertFalse(RawAddress.isValid(text));
     }
 
     @Test
-    void shouldRefuseEndlessText()
+    void shouldRejectOversizedHost()
     {
         assertFalse(RawAddress.isValid("a".repeat(100_000) + ":1"));
         assertTrue(RawAddress.isValid("a".repeat(255) + ":65535"));

@@ -30,9 +30,9 @@ class PathMtuProberTest
     {
     }
 
-    /** After a pause of this node all pushes seem to be unanswered, whatever the paths carry. */
+    /** After a local pause, pushes to all peers appear to have timed out, regardless of the path MTU. */
     @Test
-    void shouldNotTakePathsForThinBecauseManyAreProbedAtATime()
+    void shouldNotReduceMtuWhenProbingManyPeersConcurrently()
     {
         final int[] addresses = new int[PEERS];
         for (int i = 0; i < PEERS; i++)

@@ -26,7 +26,7 @@ class AdvertisedRangesTest
     private final Origin origin = node.store.origins().add(9, 0, 0);
 
     @Test
-    void shouldMergeWhatTouches()
+    void shouldMergeAdjacentRanges()
     {
         claims.add(origin, 3, 10, 20);
         claims.add(origin, 3, 21, 30);
@@ -44,7 +44,7 @@ class AdvertisedRangesTest
         claims.retract(origin, 3, 14, 15);
         assertEquals(List.of("4: 10-20", "3: 10-13", "3: 16-20"), list());
         final AdvertisedRange rest = origin.advertisedRanges.next().next().next();
-        assertEquals(1, rest.unanswered(), "the rest of a claim knows it too");
+        assertEquals(1, rest.unanswered(), "a split range inherits the timeout count");
         claims.retract(origin, 3, 1, 11);
         claims.retract(origin, 3, 18, 100);
         assertEquals(List.of("4: 10-20", "3: 12-13", "3: 16-17"), list());
@@ -54,7 +54,7 @@ class AdvertisedRangesTest
     }
 
     @Test
-    void shouldNotAskWhoDidNotAnswerThreeTimes()
+    void shouldStopRequestingAfterThreeTimeouts()
     {
         claims.add(origin, 3, 10, 20);
         claims.onUnanswered(origin, 3);
@@ -69,12 +69,12 @@ class AdvertisedRangesTest
         assertFalse(claims.isAnyAsked(origin));
         assertEquals(1, fixture.count(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
         claims.add(origin, 3, 10, 20);
-        assertTrue(claims.isAnyAsked(origin), "named again");
+        assertTrue(claims.isAnyAsked(origin), "the range was advertised again");
         assertEquals(List.of("3: 10-20"), list());
     }
 
     @Test
-    void shouldKeepTheClaimOfWhoIsNotAskedWhileSomethingIsMissing()
+    void shouldKeepRangeOfUnresponsivePeerWhileMessagesAreMissing()
     {
         node.peers.onPacket(3, 77, 100, 1);
         claims.add(origin, 3, 1, 2);
@@ -95,11 +95,11 @@ class AdvertisedRangesTest
         }
         origin.accept(1, 2, 0);
         claims.purge(origin);
-        assertTrue(list().isEmpty(), "nothing is missing, though more is claimed");
+        assertTrue(list().isEmpty(), "the range is purged once no holes remain");
     }
 
     @Test
-    void shouldGiveThePlaceOfWhoIsNotAskedToOthers()
+    void shouldReplaceRangeOfUnresponsivePeerWhenFull()
     {
         for (int peer = 0; peer < 64; peer++)
         {
@@ -118,7 +118,7 @@ class AdvertisedRangesTest
     }
 
     @Test
-    void shouldPurgeWhatIsNotLackingOrOfNobody()
+    void shouldPurgeReceivedRangesAndRangesOfUnknownPeers()
     {
         node.peers.onPacket(3, 77, 100, 1);
         claims.add(origin, 3, 10, 20);
@@ -134,7 +134,7 @@ class AdvertisedRangesTest
     }
 
     @Test
-    void shouldTellWhetherALivePeerClaimsAndWhetherItIsLacking()
+    void shouldFindMissingMessagesAdvertisedByLivePeers()
     {
         claims.add(origin, 3, 10, 20);
         assertFalse(claims.isClaimed(origin, 15, 15), "not live");
@@ -149,7 +149,7 @@ class AdvertisedRangesTest
     }
 
     @Test
-    void shouldBoundTheClaimsPerOriginAndInAll()
+    void shouldLimitRangesPerOriginAndInTotal()
     {
         for (int i = 0; i < 72; i++)
         {
@@ -165,7 +165,7 @@ class AdvertisedRangesTest
         claims.add(third, 3, 1, 2);
         assertNull(third.advertisedRanges.next());
         assertEquals(9, fixture.count(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
-        claims.retract(other, 3, 3, 3); // no room to split: the rest is let go
+        claims.retract(other, 3, 3, 3); // The pool is too full to split the range, so its upper half is dropped.
         assertFalse(claims.isLackingClaimed(other, 3, 3, 5));
         assertTrue(claims.isLackingClaimed(other, 3, 1, 2));
     }

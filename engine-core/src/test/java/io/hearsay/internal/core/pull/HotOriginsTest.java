@@ -18,7 +18,7 @@ class HotOriginsTest
     private long sequence;
 
     @Test
-    void shouldTellNewsAtOnceButNotMoreOftenThanEachIntervalOrEachSoManyNews()
+    void shouldAdvertiseImmediatelyAndThenEvery64Batches()
     {
         fixture.discover(3, 4, 5, 6, 7);
         for (int address = 4; address <= 7; address++)
@@ -27,9 +27,9 @@ class HotOriginsTest
         }
         fixture.takeSent(PacketFlyweight.PULL_SYNC);
 
-        assertEquals(FANOUT, syncsAfterNews(1), "at once");
+        assertEquals(FANOUT, syncsAfterNews(1), "the first batch is advertised immediately");
         assertEquals(0, syncsAfterNews(62));
-        assertEquals(FANOUT, syncsAfterNews(1), "what one interval may tell was told 64 news ago");
+        assertEquals(FANOUT, syncsAfterNews(1), "64 batches trigger an early sync");
         assertEquals(0, syncsAfterNews(63));
         assertEquals(FANOUT, syncsAfterNews(1));
     }
@@ -44,7 +44,7 @@ class HotOriginsTest
             fixture.agent.doWork();
         }
 
-        fixture.agent.doWork(); // without time passing
+        fixture.agent.doWork(); // Run another duty cycle without advancing the clock.
         return fixture.takeSent(PacketFlyweight.PULL_SYNC).size();
     }
 }

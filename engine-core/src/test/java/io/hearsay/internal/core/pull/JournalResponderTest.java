@@ -25,7 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * What a journal gives, cut into datagrams: over several cycles, each message once, and no nonsense.
+ * Checks that journal reads are validated, split into datagrams across duty cycles, and sent once.
  */
 class JournalResponderTest
 {
@@ -33,7 +33,7 @@ class JournalResponderTest
     private static final int PER_CYCLE = 8;
     private static final long ORIGIN = 9;
     private static final int LENGTH = 1_000;
-    /** A quarter of <code>gapTimeout</code>. */
+    /** The journal read timeout, which is a quarter of <code>gapTimeout</code>. */
     private static final long SILENCE = 2_500 * MS_NS;
 
     private final NodeFixture fixture = new NodeFixture();
@@ -49,7 +49,7 @@ class JournalResponderTest
     }
 
     @Test
-    void shouldSendLongRunsInManyDatagramsAndCycles()
+    void shouldSplitLargeBatchesAcrossDatagramsAndCycles()
     {
         journal.give(1, 7);
         journal.give(8, 7);
@@ -75,7 +75,7 @@ class JournalResponderTest
     }
 
     @Test
-    void shouldSendNoNonsense()
+    void shouldDiscardInvalidBatches()
     {
         journal.runs.add(new UnsafeBuffer(new byte[5]));
         journal.runs.add(new UnsafeBuffer(new byte[100]));
@@ -95,7 +95,7 @@ class JournalResponderTest
     }
 
     @Test
-    void shouldNotAnswerWhatIsNotAskedForAnyMore()
+    void shouldDiscardResultOfSupersededRequest()
     {
         final Peer peer = meet(3, 77);
         request(peer, 1, 5);
@@ -103,7 +103,7 @@ class JournalResponderTest
         request(peer, 10, 12);
         journal.give(1, 5);
         answerer.onCycle();
-        assertEquals(List.of(), responses(), "the first question was abandoned");
+        assertEquals(List.of(), responses(), "the first read was abandoned");
         journal.give(10, 3);
 
         cycles(4);
@@ -112,7 +112,7 @@ class JournalResponderTest
     }
 
     @Test
-    void shouldGoOnWithWhatIsAskedForAgain()
+    void shouldReusePendingReadForRepeatedRequest()
     {
         final Peer peer = meet(3, 77);
         request(peer, 1, 5);
@@ -132,7 +132,7 @@ class JournalResponderTest
     }
 
     @Test
-    void shouldAlsoAnswerWhatIsAskedForBeforeIt()
+    void shouldServeRangesThatPrecedeThePendingRead()
     {
         final Peer peer = meet(3, 77);
         request(peer, 100, 105);
@@ -155,7 +155,7 @@ class JournalResponderTest
     }
 
     @Test
-    void shouldGiveUpAQuestionThatDoesNotEndAndNotBelieveItsEndWhenItComesLate()
+    void shouldTimeOutReadAndIgnoreItsLateResult()
     {
         final Peer peer = meet(3, 77);
         request(peer, 1, 5);
@@ -166,7 +166,7 @@ class JournalResponderTest
         advance(1);
         cycles(2);
         assertEquals(1, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
-        assertEquals(1, syncs(), "it is told again what is stored");
+        assertEquals(1, syncs(), "the peer receives a new PullSync");
         assertEquals(Peer.NONE, peer.answer());
 
         request(peer, 1, 5);
@@ -174,7 +174,7 @@ class JournalResponderTest
         assertEquals(2, journal.askedCount);
         journal.give(1, 5);
         cycles(2);
-        assertEquals(List.of(), responses(), "that was for the old question");
+        assertEquals(List.of(), responses(), "the result belongs to the expired read");
         assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_READ_MISSES));
         journal.give(1, 5);
         cycles(2);
@@ -184,7 +184,7 @@ class JournalResponderTest
     }
 
     @Test
-    void shouldTakeLateAnswersAlsoWhenNobodyWaitsForAny()
+    void shouldDrainLateResultsWithoutPendingRequests()
     {
         request(meet(3, 77), 1, 5);
         answerer.onCycle();
@@ -192,11 +192,11 @@ class JournalResponderTest
         cycles(2);
         journal.give(1, 5);
         cycles(2);
-        assertTrue(journal.tokens.isEmpty() && journal.runs.isEmpty(), "they would be in the way of what follows");
+        assertTrue(journal.tokens.isEmpty() && journal.runs.isEmpty(), "late results would block later reads");
     }
 
     @Test
-    void shouldWaitForAJournalThatIsSlowButGives()
+    void shouldNotTimeOutWhileJournalMakesProgress()
     {
         request(meet(3, 77), 1, 50);
         answerer.onCycle();
@@ -222,7 +222,7 @@ class JournalResponderTest
     }
 
     @Test
-    void shouldNotTakeItsOwnBackPressureForTheJournalsSilence()
+    void shouldNotTimeOutDuringTransportBackPressure()
     {
         request(meet(3, 77), 1, 5);
         answerer.onCycle();
@@ -245,7 +245,7 @@ class JournalResponderTest
     }
 
     @Test
-    void shouldGiveUpAQuestionThatWasPassedOver()
+    void shouldAbandonReadOvertakenByLaterRead()
     {
         final Peer passedOver = meet(3, 77);
         request(passedOver, 1, 5);
@@ -262,14 +262,14 @@ class JournalResponderTest
     }
 
     @Test
-    void shouldGiveUpWhatTheJournalRefusesForTooLong()
+    void shouldTimeOutWhenJournalKeepsRejectingReads()
     {
         journal.isRefusing = true;
         final Peer peer = meet(3, 77);
         request(peer, 1, 5);
         answerer.onCycle();
         advance(SILENCE - 1);
-        request(peer, 1, 6); // a newer request waits no longer than the one before
+        request(peer, 1, 6); // A replacement request inherits the deadline of the previous request.
         cycles(2);
         assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
         advance(1);
@@ -279,7 +279,7 @@ class JournalResponderTest
     }
 
     @Test
-    void shouldWaitForItsTurnWhileTheJournalGivesToOthers()
+    void shouldNotTimeOutWhileJournalServesOtherPeers()
     {
         request(meet(3, 77), 1, 50);
         answerer.onCycle();
@@ -296,9 +296,9 @@ class JournalResponderTest
         assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
     }
 
-    /** Who asks for what is in the log, too, does not wait each time. */
+    /** An unresponsive journal must not delay every request, because requests may also cover messages in the log. */
     @Test
-    void shouldAskASilentJournalNowAndThen()
+    void shouldRateLimitReadsWhileJournalIsUnresponsive()
     {
         request(meet(3, 77), 1, 5);
         answerer.onCycle();
@@ -315,7 +315,7 @@ class JournalResponderTest
         answerer.onCycle();
         request(meet(50, 179), 7, 8);
         cycles(2);
-        assertEquals(3, journal.askedCount, "it has given something");
+        assertEquals(3, journal.askedCount, "reads resume after the journal responds");
     }
 
     private void advance(final long ns)
@@ -343,7 +343,7 @@ class JournalResponderTest
         return node.peers.onPacket(address, id, 100, 0);
     }
 
-    /** Ask for ranges, each given by its first and its last sequence. */
+    /** Requests ranges, given as pairs of first and last sequence. */
     private void request(final Peer peer, final long... ends)
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[ends.length / 2 * RangeFlyweight.LENGTH]);
@@ -354,7 +354,7 @@ class JournalResponderTest
         answerer.onRequest(peer, buffer, 0, buffer.capacity());
     }
 
-    /** Sequences of the messages in the responses sent. */
+    /** Returns the sequences of the messages that were sent in PullResponses. */
     private List<Long> responses()
     {
         final List<Long> sequences = new ArrayList<>();
@@ -375,7 +375,7 @@ class JournalResponderTest
         return sequences;
     }
 
-    /** Says to store all of an origin, and gives what a test wants, once that is there. */
+    /** A journal that advertises an origin's messages and completes reads with the batches that the test supplies. */
     private static final class Script extends AcceptingJournal
     {
         private final ArrayDeque<UnsafeBuffer> runs = new ArrayDeque<>();

@@ -26,7 +26,7 @@ class OriginLifecycleTest
     private static final long GAP_TIMEOUT_NS = SECOND_NS / 2;
 
     @Test
-    void shouldLoseNothingOfAnOriginThatReturnsThoughItsDatagramsAreReordered()
+    void shouldAcceptReorderedMessagesFromEvictedOrigin()
     {
         final AgentFixture fixture = new AgentFixture(new Settings()
             .set(EngineOption.LOG_LENGTH, 64 * 1024)
@@ -48,15 +48,15 @@ class OriginLifecycleTest
         assertEquals(0, fixture.count(CounterDescriptor.BELOW_BASE));
 
         fixture.receive(3, fixture.node.from(PEER, PUSH).run(ORIGIN, 1, 1, new byte[10], new byte[10]));
-        assertEquals(before + 3, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH), "it had these before");
+        assertEquals(before + 3, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH), "duplicates are ignored");
         assertEquals(2, fixture.count(CounterDescriptor.BELOW_BASE));
         fixture.run(20 * SECOND_NS);
         assertEquals(0, fixture.count(CounterDescriptor.GAPS_DECLARED));
-        assertEquals(0, fixture.count(CounterDescriptor.HISTORY_SKIPPED), "what is up to a tombstone was told");
+        assertEquals(0, fixture.count(CounterDescriptor.HISTORY_SKIPPED), "messages below a tombstone are not history");
     }
 
     @Test
-    void shouldTakeTheBeginOfABurstThatComesBehindMoreThanANarrowWindow()
+    void shouldAcceptStartOfBurstDelayedBeyondReceiveWindow()
     {
         final AgentFixture fixture = narrowWindow();
         for (int first = 101; first <= 1_500; first += 100)
@@ -67,7 +67,7 @@ class OriginLifecycleTest
         assertEquals(1_401, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH));
         fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 1_501, 1, new byte[1]));
         assertEquals(
-            1, fixture.count(CounterDescriptor.REJECTED_BEYOND_WINDOW), "the window is where something is missing");
+            1, fixture.count(CounterDescriptor.REJECTED_BEYOND_WINDOW), "the window starts at the first hole");
 
         fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 2, 1, new byte[99][1]));
         fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 1_501, 1, new byte[1]));
@@ -76,7 +76,7 @@ class OriginLifecycleTest
     }
 
     @Test
-    void shouldTakeTheBeginOfABurstWhoseEndComesFirst()
+    void shouldAcceptStartOfBurstAfterItsEnd()
     {
         final AgentFixture fixture = narrowWindow();
         fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 5_000, 1, new byte[1]));
@@ -86,7 +86,7 @@ class OriginLifecycleTest
     }
 
     @Test
-    void shouldNotBelieveInMessagesFarBelowTheFirst()
+    void shouldIgnoreMessagesFarBelowFirstReceivedSequence()
     {
         final AgentFixture fixture = narrowWindow();
         fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 2_000_000, 1, new byte[1]));
@@ -97,23 +97,24 @@ class OriginLifecycleTest
     }
 
     @Test
-    void shouldCountWhatIsOlderThanTheBeginOfANewWindow()
+    void shouldCountSkippedHistory()
     {
         final AgentFixture fixture = narrowWindow();
         fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 50, 1, new byte[1]));
         fixture.run(2 * SECOND_NS);
-        assertEquals(0, fixture.count(CounterDescriptor.HISTORY_SKIPPED), "nobody said that it is gone");
+        assertEquals(
+            0, fixture.count(CounterDescriptor.HISTORY_SKIPPED), "no peer has reported the history as unavailable");
 
         fixture.receive(3, fixture.node.from(PEER, SYNC).range(PEER, 42, 50));
         fixture.run(2 * MS_NS);
         assertEquals(41, fixture.count(CounterDescriptor.HISTORY_SKIPPED));
         fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 51, 1, new byte[1]));
         fixture.run(2 * SECOND_NS);
-        assertEquals(41, fixture.count(CounterDescriptor.HISTORY_SKIPPED), "once");
+        assertEquals(41, fixture.count(CounterDescriptor.HISTORY_SKIPPED), "history is counted once");
     }
 
     @Test
-    void shouldNotCountWhatPeersSaidThatAreNotLiveAnyMore()
+    void shouldIgnoreUnavailableVotesOfFailedPeers()
     {
         final AgentFixture fixture =
             new AgentFixture(new Settings().set(EngineOption.GAP_TIMEOUT, 3_600 * SECOND_NS));
@@ -127,7 +128,7 @@ class OriginLifecycleTest
             fixture.run(SECOND_NS);
         }
         assertEquals(1, fixture.count(CounterDescriptor.PEERS_LIVE));
-        assertEquals(0, fixture.count(CounterDescriptor.GAPS_DECLARED), "the live one was not asked");
+        assertEquals(0, fixture.count(CounterDescriptor.GAPS_DECLARED), "the live peer has not voted");
 
         fixture.receive(3, fixture.node.from(PEER, SYNC).range(ORIGIN, 3, 3));
         fixture.run(SECOND_NS);
@@ -135,7 +136,7 @@ class OriginLifecycleTest
     }
 
     @Test
-    void shouldAskForNothingThatWasBeforeItJoinedIfItIsToGetNoHistory()
+    void shouldNotRequestHistoryWhenDisabled()
     {
         final AgentFixture fixture = new AgentFixture(new Settings().set(EngineOption.JOIN_HISTORY, 0));
         fixture.discover(3);
@@ -144,15 +145,15 @@ class OriginLifecycleTest
         fixture.run(2 * SECOND_NS);
 
         assertEquals(List.of(), fixture.takeSent(REQUEST));
-        assertEquals(1, fixture.count(CounterDescriptor.BELOW_BASE), "not even if it is given");
+        assertEquals(1, fixture.count(CounterDescriptor.BELOW_BASE), "unsolicited history is ignored");
         assertEquals(90, fixture.count(CounterDescriptor.HISTORY_SKIPPED));
 
         fixture.receive(3, fixture.node.from(PEER, SYNC).range(ORIGIN, 1, 91));
-        assertEquals(1, fixture.takeSent(REQUEST).size(), "what is published from then on");
+        assertEquals(1, fixture.takeSent(REQUEST).size(), "new messages are requested");
     }
 
     @Test
-    void shouldTakeWhatIsOnItsWayWhenItJoins()
+    void shouldAcceptMessagesInFlightAtJoin()
     {
         final AgentFixture fixture = new AgentFixture(new Settings().set(EngineOption.JOIN_HISTORY, 0));
         fixture.discover(3);
@@ -168,10 +169,10 @@ class OriginLifecycleTest
         assertEquals(88 + 50, fixture.count(CounterDescriptor.HISTORY_SKIPPED));
     }
 
-    /** A peer that lies, or errs, has a window begin where nobody will ever publish: what comes is believed instead. */
+    /** A faulty peer advertises sequences that do not exist. Received messages must reposition the receive window. */
     @ParameterizedTest
     @ValueSource(longs = {0, 20, 1 << 18})
-    void shouldBelieveWhatComesAndNotWhatWasNamedBefore(final long joinHistory)
+    void shouldPreferReceivedMessagesToAdvertisedRanges(final long joinHistory)
     {
         final AgentFixture fixture = new AgentFixture(new Settings().set(EngineOption.JOIN_HISTORY, joinHistory));
         fixture.discover(3, 4);
@@ -192,13 +193,13 @@ class OriginLifecycleTest
     }
 
     @Test
-    void shouldBelieveWhatOthersNameOnceWhatWasNamedBeforeIsNotGiven()
+    void shouldUseOtherAdvertisementWhenFirstIsNotServed()
     {
         final AgentFixture fixture = new AgentFixture(new Settings());
         fixture.discover(3, 4);
         fixture.receive(3, fixture.node.from(PEER, SYNC).range(ORIGIN, 1L << 40, 1L << 41));
         fixture.receive(4, fixture.node.from(PEER + 1, SYNC).range(ORIGIN, 5, 9));
-        assertEquals(1, fixture.takeSent(REQUEST).size(), "the first claim counts");
+        assertEquals(1, fixture.takeSent(REQUEST).size(), "the first advertisement sets the window");
         fixture.run(2 * SECOND_NS);
         fixture.takeSent(REQUEST);
 
@@ -215,7 +216,7 @@ class OriginLifecycleTest
     }
 
     @Test
-    void shouldAskBackForAsMuchOfAnOriginWhoeverNamesMore()
+    void shouldKeepHistoryLimitWhenPeersAdvertiseMore()
     {
         final AgentFixture fixture = new AgentFixture(new Settings().set(EngineOption.JOIN_HISTORY, 20));
         fixture.discover(3, 4);
@@ -226,9 +227,11 @@ class OriginLifecycleTest
         assertEquals(70, fixture.count(CounterDescriptor.HISTORY_SKIPPED));
     }
 
-    /** What comes first takes longer than the timeout to come: what is asked for after it only waits for its turn. */
+    /**
+     * Recovering the first hole takes longer than the gap timeout. The next hole must not expire while it is queued.
+     */
     @Test
-    void shouldNotGiveUpWhatCanBeHadWhileWhatIsBeforeItComes()
+    void shouldNotDeclareAdvertisedMessageLostDuringRecovery()
     {
         final AgentFixture fixture = lackingMuchOfWhatAPeerClaims();
         for (int sequence = 2; sequence < 50; sequence++)
@@ -236,14 +239,14 @@ class OriginLifecycleTest
             fixture.receive(3, fixture.node.from(PEER, RESPONSE).run(ORIGIN, sequence, 1, new byte[1]));
             fixture.run(GAP_TIMEOUT_NS / 8);
         }
-        assertEquals(0, fixture.count(CounterDescriptor.GAPS_DECLARED), "101 can be had");
+        assertEquals(0, fixture.count(CounterDescriptor.GAPS_DECLARED), "sequence 101 is still advertised");
 
         fixture.run(2 * GAP_TIMEOUT_NS);
-        assertEquals(51, fixture.count(CounterDescriptor.GAPS_DECLARED), "nothing more comes");
+        assertEquals(51, fixture.count(CounterDescriptor.GAPS_DECLARED), "recovery has stalled");
     }
 
     @Test
-    void shouldGiveUpWhatNobodyHasThoughWhatIsBeforeItComes()
+    void shouldDeclareUnavailableMessageLostDuringRecovery()
     {
         final AgentFixture fixture = lackingMuchOfWhatAPeerClaims();
         for (int sequence = 2; sequence < 50; sequence++)

@@ -29,7 +29,7 @@ class PullResponderTest
         new SyncWriter(node.clock, node.store.ranges(), node.peers, node.sender, node.table, node.counters));
 
     @Test
-    void shouldNotSearchBelowWhatIsRetained()
+    void shouldStartSearchAtLowestRetainedSequence()
     {
         final Origin origin = node.store.origins().add(9, 0, 0);
         retain(origin, 200_000_000_000L);
@@ -41,7 +41,7 @@ class PullResponderTest
     }
 
     @Test
-    void shouldSearchForABoundedTimeInACycleAndServeOthersMeanwhile()
+    void shouldBoundSearchPerCycleAndServeOtherPeers()
     {
         final Origin origin = node.store.origins().add(9, 0, 0);
         final long last = 1L << 25;
@@ -56,15 +56,15 @@ class PullResponderTest
         List<String> responses = List.of();
         while (!responses.contains("3: " + last))
         {
-            assertTrue(cycles < 1_000, "never answered");
+            assertTrue(cycles < 1_000, "no response was sent");
             cycles++;
             answerer.onCycle();
             responses = responses();
             areOthersServed |= responses.contains("4: 1");
-            assertTrue(areOthersServed || cycles <= 2, "somebody else's search is waited for");
+            assertTrue(areOthersServed || cycles <= 2, "one search delayed other peers");
         }
 
-        assertTrue(cycles >= 32, "all at once, in cycles: " + cycles);
+        assertTrue(cycles >= 32, "the search used too few cycles: " + cycles);
     }
 
     private Peer meet(final int address, final long id)
@@ -94,7 +94,7 @@ class PullResponderTest
         origin.retained(sequence, 1);
     }
 
-    /** Address and first sequence of each response sent. */
+    /** Returns the destination address and first sequence of each PullResponse that was sent. */
     private List<String> responses()
     {
         return fixture.transport.takeSent().stream()

@@ -24,7 +24,7 @@ class SyncWriterTest
     private final Origin origin = node.store.origins().add(9, 0, 0);
 
     @Test
-    void shouldSayAllInOneRecordIfNothingIsMissing()
+    void shouldWriteOneRecordForContiguousRange()
     {
         begin(1_000);
         assertFalse(writer.add(origin, true, true), "nothing retained");
@@ -36,7 +36,7 @@ class SyncWriterTest
     }
 
     @Test
-    void shouldNameTheLowestRangeAndTheNewestWhileHot()
+    void shouldAdvertiseLowestAndNewestRangesOfHotOrigin()
     {
         retainRanges(50);
         begin(5 * RangeFlyweight.LENGTH);
@@ -45,7 +45,7 @@ class SyncWriterTest
     }
 
     @Test
-    void shouldLeaveHalfOfADatagramToOthers()
+    void shouldLeaveHalfOfDatagramForOtherOrigins()
     {
         retainRanges(50);
         begin(10 * RangeFlyweight.LENGTH);
@@ -55,7 +55,7 @@ class SyncWriterTest
     }
 
     @Test
-    void shouldNameAllRangesInRotationWhenIdle()
+    void shouldRotateThroughRangesInPeriodicSyncs()
     {
         retainRanges(20);
         final List<String> named = new ArrayList<>();
@@ -73,11 +73,11 @@ class SyncWriterTest
             expected.add((i * 10 + 1) + "-" + (i * 10 + 5));
         }
         assertEquals(expected, named.subList(0, 19));
-        assertEquals("11-15", named.get(19), "and again from the start");
+        assertEquals("11-15", named.get(19), "the rotation wraps around");
     }
 
     @Test
-    void shouldNotSpeakOfGapsAsHeld()
+    void shouldNotAdvertiseGaps()
     {
         retain(1, 5);
         origin.window.missingUpTo(9, 0, 1);
@@ -90,7 +90,7 @@ class SyncWriterTest
     }
 
     @Test
-    void shouldDenyWhatLiesBehindTheLowestRangeIfNothingIsLeftOut()
+    void shouldSplitLowestRangeWhenAllRangesFit()
     {
         retainRanges(3);
         for (final boolean isNewest : new boolean[]{true, false})
@@ -102,7 +102,7 @@ class SyncWriterTest
 
         begin(3 * RangeFlyweight.LENGTH);
         assertTrue(writer.add(origin, true, true));
-        assertEquals(List.of("1-5", "11-15", "21-25"), ranges(), "no place for one more record");
+        assertEquals(List.of("1-5", "11-15", "21-25"), ranges(), "an additional record does not fit");
     }
 
     @Test

@@ -21,8 +21,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Who said that it does not hold a message is kept in 64 bits. Whoever takes the place of a peer, or shares a bit with
- * it, has not said what that one said.
+ * Tests the 64-bit mask of peers that have reported a message as unavailable. A peer must not inherit the vote of a
+ * peer that it replaces or shares a bit with.
  */
 class UnavailableVotesTest
 {
@@ -37,7 +37,7 @@ class UnavailableVotesTest
         new AgentFixture(new Settings().set(EngineOption.GAP_TIMEOUT, 3_600 * SECOND_NS));
 
     @Test
-    void shouldNotTakeWhatAnEarlierLifeSaidForWhatTheNextOneSays()
+    void shouldDiscardVoteOfPreviousIncarnation()
     {
         meet(2);
         deny(FIRST + 1);
@@ -45,15 +45,15 @@ class UnavailableVotesTest
         deny(FIRST);
         fixture.run(SECOND_NS);
         assertEquals(2, fixture.count(CounterDescriptor.PEERS_LIVE));
-        assertGaps(0, "the new one may hold it");
+        assertGaps(0, "the new incarnation may have the message");
 
         deny(FIRST + 1, 200);
         fixture.run(SECOND_NS);
-        assertGaps(1, "both said so");
+        assertGaps(1, "both peers voted");
     }
 
     @Test
-    void shouldNotCountWhatAPeerSaidBeforeItFellSilent()
+    void shouldDiscardVoteWhenPeerFails()
     {
         meet(2);
         deny(FIRST + 1);
@@ -67,15 +67,15 @@ class UnavailableVotesTest
         deny(FIRST);
         fixture.run(SECOND_NS);
         assertEquals(2, fixture.count(CounterDescriptor.PEERS_LIVE));
-        assertGaps(0, "it may have got it meanwhile");
+        assertGaps(0, "the peer may have received the message since its vote");
 
         deny(FIRST + 1);
         fixture.run(SECOND_NS);
-        assertGaps(1, "it did not");
+        assertGaps(1, "the peer voted again");
     }
 
     @Test
-    void shouldCountAPeerOnceWhereverItStands()
+    void shouldCountMovedPeerOnce()
     {
         meet(2);
         deny(FIRST + 1);
@@ -83,19 +83,19 @@ class UnavailableVotesTest
         fixture.receive(moved, fixture.node.from(idOf(FIRST + 1), PUSH));
         acknowledgeProbe(moved, idOf(FIRST + 1));
         assertEquals(1, fixture.count(CounterDescriptor.PEERS_MOVED));
-        assertEquals(3, fixture.agent.state().peers.candidateCount(), "the address that it left is still named");
+        assertEquals(3, fixture.agent.state().peers.candidateCount(), "discovery still returns the old address");
         deny(moved, idOf(FIRST + 1));
         deny(FIRST);
         fixture.run(SECOND_NS);
-        assertGaps(0, "two of three said so, one of them twice");
+        assertGaps(0, "only two of three peers voted");
 
         deny(FIRST + 1, 200);
         fixture.run(SECOND_NS);
-        assertGaps(1, "all three said so");
+        assertGaps(1, "all three peers voted");
     }
 
     @Test
-    void shouldCountTwoThatShareABitAsOne()
+    void shouldCountOneVotePerSharedBit()
     {
         meet(MANY);
         final List<Peer> pair = pair();
@@ -113,7 +113,7 @@ class UnavailableVotesTest
     }
 
     @Test
-    void shouldNotTakeTheWordOfOneThatIsGoneForThatOfOneThatSharesItsBit()
+    void shouldNotTransferVoteToPeerSharingABit()
     {
         meet(MANY);
         final List<Peer> pair = pair();
@@ -124,15 +124,15 @@ class UnavailableVotesTest
         others.forEach(this::deny);
         fixture.run(SECOND_NS);
         assertTrue(fixture.agent.state().peers.isCandidate(pair.get(1).address()));
-        assertGaps(0, "the one that is left did not say so");
+        assertGaps(0, "the remaining peer has not voted");
 
         deny(pair.get(1).address());
         fixture.run(SECOND_NS);
-        assertGaps(1, "now it did");
+        assertGaps(1, "the remaining peer voted");
     }
 
     @Test
-    void shouldNotTakeTheWordOfADeadPeerForThatOfTheNextOneWithItsHandle()
+    void shouldNotTransferVoteToPeerReusingAnAddressHandle()
     {
         meet(1);
         fixture.receive(50, fixture.node.from(150, SYNC).range(ORIGIN, 3, 3));
@@ -146,10 +146,10 @@ class UnavailableVotesTest
         deny(FIRST);
         fixture.run(SECOND_NS);
         assertEquals(2, fixture.count(CounterDescriptor.PEERS_LIVE));
-        assertGaps(0, "the next one did not say so");
+        assertGaps(0, "the new peer has not voted");
     }
 
-    /** So many peers, and message 2 of an origin is missing. */
+    /** Adds live peers and creates an origin whose message 2 is missing. */
     private void meet(final int count)
     {
         fixture.discover(IntStream.range(FIRST, FIRST + count).toArray());
@@ -191,7 +191,7 @@ class UnavailableVotesTest
         fixture.receive(address, fixture.node.from(id, ACK).to(NodeFixture.NODE_ID).ack(number));
     }
 
-    /** Two peers that share a bit. */
+    /** Returns two peers that share a bit. */
     private List<Peer> pair()
     {
         final Peer[] byBit = new Peer[Long.SIZE];
@@ -206,7 +206,7 @@ class UnavailableVotesTest
         }
     }
 
-    /** Addresses of peers with as many other bits. */
+    /** Returns the addresses of peers whose bits differ from each other and from the bit of the given pair. */
     private List<Integer> others(final List<Peer> pair, final int count)
     {
         final List<Integer> result = new ArrayList<>();

@@ -34,10 +34,11 @@ class PusherTest
 
     private final AgentFixture fixture = new AgentFixture(new Settings().set(EngineOption.FULL_MESH_MAX_PEERS, 0), 128);
     private final TreeSet<Long> relayed = new TreeSet<>();
-    private final LinkedHashSet<Long> own = new LinkedHashSet<>(); // what nobody confirms is pushed again
+    // A set is needed because unacknowledged messages are retransmitted.
+    private final LinkedHashSet<Long> own = new LinkedHashSet<>();
 
     @Test
-    void shouldFinishARunThatIsNotToBePushedAnyMoreAndTheOwnOnesBehindIt()
+    void shouldFinishRelayedBatchAndLocalBatchesAfterClusterShrinks()
     {
         final TestPort client = new TestPort();
         fixture.agent.attach(client);
@@ -50,12 +51,12 @@ class PusherTest
         }
         fixture.receive(10, fixture.node.from(PEER, PUSH).run(ORIGIN, 1, 2, payloads));
         takePushes();
-        assertTrue(relayed.size() > 1 && relayed.size() < RUN_COUNT, "relayed at once: " + relayed.size());
+        assertTrue(relayed.size() > 1 && relayed.size() < RUN_COUNT, "initially relayed: " + relayed.size());
 
-        fixture.discover(10, 11); // in so small a cluster, two hops are too many
+        fixture.discover(10, 11); // In a cluster this small, messages with two hops are no longer relayed.
         for (int i = 1; i <= OWN_COUNT; i++)
         {
-            assertTrue(client.offer(payload(i + 1))); // sequence 1 is the member entry
+            assertTrue(client.offer(payload(i + 1))); // Sequence 1 is the member entry.
         }
         for (int i = 0; i < 60 && own.size() < OWN_COUNT; i++)
         {
@@ -68,10 +69,10 @@ class PusherTest
         assertEquals(
             LongStream.rangeClosed(2, OWN_COUNT + 1).boxed().toList(),
             List.copyOf(own),
-            "the push limit is not used up");
+            "the congestion window must not stay full");
     }
 
-    /** Each packet goes to several peers: its copies are one. */
+    /** Collects the pushed messages. A packet that was sent to several peers is counted once. */
     private void takePushes()
     {
         long lastNumber = -1;

@@ -19,26 +19,26 @@ class AcceptorTest
     private final AgentFixture fixture = new AgentFixture(new Settings().set(EngineOption.MAX_ORIGINS, 4));
 
     @Test
-    void shouldAcceptWhatNeedsNoHoleThoughAllAreUsedUp()
+    void shouldAcceptContiguousMessagesWhenHolePoolIsExhausted()
     {
         fixture.discover(ADDRESS);
         long sequence = 1;
         while (fixture.count(CounterDescriptor.REJECTED_HOLES_FULL) == 0)
         {
-            assertTrue(sequence < 10_000, "holes never end");
+            assertTrue(sequence < 10_000, "the hole pool was never exhausted");
             push(9, sequence);
             sequence += 2;
         }
         final long last = sequence - 4;
 
-        assertAccepted(0, 8, 5); // a new origin of which something is missing
-        assertEquals(0, fixture.count(CounterDescriptor.BELOW_BASE), "refused for want of room, not as known");
-        assertAccepted(1, 8, 1); // it begins
-        assertAccepted(1, 8, 2); // in order
-        assertAccepted(0, 8, 4); // leaves a hole
-        assertAccepted(1, 9, last + 1); // in order, behind many holes
-        assertAccepted(1, 9, 2); // fills a hole
-        assertAccepted(1, 8, 4); // so there is one for this
+        assertAccepted(0, 8, 5); // A new origin that starts above sequence 1 needs a hole.
+        assertEquals(0, fixture.count(CounterDescriptor.BELOW_BASE), "the message is not a duplicate");
+        assertAccepted(1, 8, 1); // The origin's first message needs no hole.
+        assertAccepted(1, 8, 2);
+        assertAccepted(0, 8, 4); // Skipping sequence 3 needs a hole.
+        assertAccepted(1, 9, last + 1); // Extending the highest range needs no additional hole.
+        assertAccepted(1, 9, 2); // This message fills a hole and returns it to the pool.
+        assertAccepted(1, 8, 4); // The freed hole is now available for sequence 3.
         assertAccepted(1, 8, 5);
         assertAccepted(0, 8, 10);
         assertEquals(0, fixture.count(CounterDescriptor.DUPLICATES_DROPPED));
@@ -49,8 +49,9 @@ class AcceptorTest
         final long accepted = fixture.count(CounterDescriptor.MESSAGES_BY_PUSH);
         final long refused = fixture.count(CounterDescriptor.REJECTED_HOLES_FULL);
         push(origin, sequence);
-        assertEquals(accepted + expected, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH), "of " + sequence);
-        assertEquals(refused + 1 - expected, fixture.count(CounterDescriptor.REJECTED_HOLES_FULL), "of " + sequence);
+        assertEquals(accepted + expected, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH), "sequence " + sequence);
+        assertEquals(
+            refused + 1 - expected, fixture.count(CounterDescriptor.REJECTED_HOLES_FULL), "sequence " + sequence);
     }
 
     private void push(final long origin, final long sequence)

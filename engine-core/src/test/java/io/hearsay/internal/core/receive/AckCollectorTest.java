@@ -37,12 +37,12 @@ class AckCollectorTest
     }
 
     @Test
-    void shouldSendTheFirstInTheCycleThatBringsNoOtherAndCollectTheNext()
+    void shouldSendFirstAckInNextIdleCycleAndDelayLaterAcks()
     {
         add(1, 3, false);
-        assertTrue(sent().isEmpty(), "not before what came is delivered");
+        assertTrue(sent().isEmpty(), "messages are delivered before the ACK is sent");
         collector.onCycle();
-        assertTrue(sent().isEmpty(), "others on this thread may have as much to do");
+        assertTrue(sent().isEmpty(), "the ACK waits for an idle cycle");
         collector.onCycle();
         assertEquals(List.of("1/3"), sent());
         add(2, 3, false);
@@ -62,7 +62,7 @@ class AckCollectorTest
     }
 
     @Test
-    void shouldNotDelayAnswersForWhichThePeerWaits()
+    void shouldNotDelayAcksWhenSenderWaitsForThem()
     {
         first();
         for (int round = 0; round < 3; round++)
@@ -78,13 +78,13 @@ class AckCollectorTest
                 add(i, 1, false);
                 collector.onCycle();
                 collector.onCycle();
-                assertEquals(1, sent().size(), "nothing came in the last delay");
+                assertEquals(1, sent().size(), "ACKs are immediate after a delay without further pushes");
             }
         }
     }
 
     @Test
-    void shouldDelayAnswersToPushesThatComeWithoutThem()
+    void shouldDelayAcksWhenSenderKeepsPushing()
     {
         first();
         for (int round = 0; round < 3; round++)
@@ -100,7 +100,7 @@ class AckCollectorTest
     }
 
     @Test
-    void shouldSendWhenEnoughPacketsWait()
+    void shouldFlushAtSixteenPendingAcks()
     {
         first();
         for (int i = 1; i <= 15; i++)
@@ -113,7 +113,7 @@ class AckCollectorTest
     }
 
     @Test
-    void shouldSendAFewInTheCycleThatBringsNoOther()
+    void shouldFlushFourPendingAcksInNextIdleCycle()
     {
         first();
         add(1, 1, false);
@@ -130,7 +130,7 @@ class AckCollectorTest
     }
 
     @Test
-    void shouldNotWaitForACycleThatBringsNoOtherForEver()
+    void shouldBoundWaitForIdleCycle()
     {
         first();
         fixture.advance(DELAY);
@@ -147,13 +147,13 @@ class AckCollectorTest
     }
 
     @Test
-    void shouldDropWhatIsForAPeerThatIsGone()
+    void shouldDropAcksForReplacedPeer()
     {
         first();
         add(1, 1, false);
         add(2, 1, false);
         node.peers.onProbeSent(3, peer, 1, fixture.nowNs);
-        node.peers.onProbeAck(78, 3, 1, fixture.nowNs); // another incarnation
+        node.peers.onProbeAck(78, 3, 1, fixture.nowNs); // A new incarnation replaces the peer.
         cycle(0);
         cycle(DELAY);
         assertTrue(sent().isEmpty());
@@ -161,12 +161,12 @@ class AckCollectorTest
     }
 
     @Test
-    void shouldKeepWhatCanNotBeSentNow()
+    void shouldRetryAcksAfterBackPressure()
     {
         fixture.transport.sendResult(PacketTransport.BACK_PRESSURED);
         add(0, 1, false);
         collector.onCycle();
-        collector.onCycle(); // waits in the sender
+        collector.onCycle(); // The first ACK is now queued in the packet sender.
         add(1, 1, false);
         cycle(DELAY);
         cycle(DELAY);
@@ -196,7 +196,7 @@ class AckCollectorTest
         collector.onCycle();
     }
 
-    /** Packet number and new count of each record sent. */
+    /** Returns the packet number and new count of each ACK record that was sent. */
     private List<String> sent()
     {
         final List<String> result = new ArrayList<>();

@@ -20,7 +20,7 @@ class RejectionsTest
     private final AgentFixture fixture = new AgentFixture(new Settings());
 
     @Test
-    void shouldTellOnceForEachAddressAndCause()
+    void shouldLogOncePerAddressAndCause()
     {
         fixture.discover(ADDRESS, OTHER_ADDRESS);
         for (int i = 0; i < 10; i++)
@@ -38,7 +38,7 @@ class RejectionsTest
     }
 
     @Test
-    void shouldTellOnceForAllStrangers()
+    void shouldLogOnceForAllUnlistedAddresses()
     {
         for (int i = 0; i < 100; i++)
         {
@@ -49,7 +49,7 @@ class RejectionsTest
     }
 
     @Test
-    void shouldTellOfAnotherVersion()
+    void shouldLogUnsupportedProtocolVersion()
     {
         fixture.discover(ADDRESS);
         final byte[] packet = fixture.node.from(77, PacketFlyweight.PUSH_MESSAGE).bytes();

@@ -28,15 +28,15 @@ class AckWindowsTest implements AckWindowHandler
     private final List<String> events = new ArrayList<>();
 
     @Test
-    void shouldEndWhenAMajorityFoundAllNew()
+    void shouldCompleteWhenAllMessagesAreNewToAMajority()
     {
         open(1, false, 0, 3, 5);
         assertTrue(ack(10, 1, 5));
-        assertEquals(List.of("answer 10"), take());
+        assertEquals(List.of("ack 10"), take());
         assertTrue(ack(12, 1, 5));
-        assertEquals(List.of("answer 12"), take());
+        assertEquals(List.of("ack 12"), take());
         assertEquals(1, counters.get(CounterDescriptor.PUSHES_ACKNOWLEDGED));
-        assertEquals(1, windows.openCount(), "a late answer still counts");
+        assertEquals(1, windows.openCount(), "the window stays open for late ACKs");
         assertTrue(ack(11, 1, 0));
         assertEquals(0, windows.openCount());
         assertEquals(1, counters.get(CounterDescriptor.PUSHES_ACKNOWLEDGED));
@@ -44,7 +44,7 @@ class AckWindowsTest implements AckWindowHandler
     }
 
     @Test
-    void shouldAddUpWhatWasNewToEach()
+    void shouldSumNewCountsAcrossPeers()
     {
         open(1, false, 0, 3, 3);
         assertTrue(ack(10, 1, 2));
@@ -52,12 +52,12 @@ class AckWindowsTest implements AckWindowHandler
         assertEquals(0, counters.get(CounterDescriptor.PUSHES_ACKNOWLEDGED));
         assertTrue(ack(12, 1, 2));
         assertEquals(
-            1, counters.get(CounterDescriptor.PUSHES_ACKNOWLEDGED), "as much as if all were new to two of three");
+            1, counters.get(CounterDescriptor.PUSHES_ACKNOWLEDGED), "the sum equals two complete ACKs");
         assertFalse(take().contains("missed 0"));
     }
 
     @Test
-    void shouldMissAllRunsWithoutAMajority()
+    void shouldReportAllBatchesWithoutAMajority()
     {
         final PushContent content = new PushContent();
         content.add(5, 1, 2, 0);
@@ -67,16 +67,16 @@ class AckWindowsTest implements AckWindowHandler
         ack(11, 1, 3);
         take();
         ack(12, 1, 0);
-        assertEquals(List.of("answer 12", "missed 5", "missed 6"), take());
+        assertEquals(List.of("ack 12", "missed 5", "missed 6"), take());
         assertEquals(1, counters.get(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
     }
 
     @Test
-    void shouldEndWhenAllAnsweredIfEverybodyIsAsked()
+    void shouldRequireAllAcksInFullMesh()
     {
         open(1, true, 0, 2, 2);
         ack(10, 1, 2);
-        assertEquals(0, counters.get(CounterDescriptor.PUSHES_ACKNOWLEDGED), "not by one of two");
+        assertEquals(0, counters.get(CounterDescriptor.PUSHES_ACKNOWLEDGED), "one of two ACKs is not enough");
         ack(11, 1, 0);
         assertEquals(1, counters.get(CounterDescriptor.PUSHES_ACKNOWLEDGED));
         assertFalse(take().contains("missed 0"));
@@ -84,68 +84,69 @@ class AckWindowsTest implements AckWindowHandler
         open(2, true, 0, 2, 2);
         ack(10, 2, 2);
         ack(11, 2, AckFlyweight.BACK_PRESSURE);
-        assertEquals(1, counters.get(CounterDescriptor.PUSHES_ACKNOWLEDGED), "one of them refused something");
-        assertTrue(take().containsAll(List.of("no room", "missed 0")));
+        assertEquals(1, counters.get(CounterDescriptor.PUSHES_ACKNOWLEDGED), "one peer reported back pressure");
+        assertTrue(take().containsAll(List.of("back pressure", "missed 0")));
     }
 
     @Test
-    void shouldIgnoreWhatItDidNotAskFor()
+    void shouldIgnoreUnsolicitedAcks()
     {
         open(7, false, 0, 2, 9);
         assertFalse(ack(10, 8, 9), "no such packet");
-        assertFalse(ack(12, 7, 9), "not asked");
-        assertFalse(ack(10, 7, 10), "more than there were");
+        assertFalse(ack(12, 7, 9), "no ACK is expected from this peer");
+        assertFalse(ack(10, 7, 10), "the new count exceeds the message count");
         assertTrue(take().isEmpty());
         assertTrue(ack(10, 7, 9));
-        assertFalse(ack(10, 7, 9), "a second answer");
-        assertEquals(List.of("answer 10"), take());
+        assertFalse(ack(10, 7, 9), "duplicate ACK");
+        assertEquals(List.of("ack 10"), take());
     }
 
     @Test
-    void shouldTellWhoHoldsOwnMessages()
+    void shouldReportPeersThatAckedLocalMessages()
     {
         final PushContent content = new PushContent();
         content.add(0, 100, 2, 20);
         content.add(0, 200, 1, 10);
         windows.open(1, content, new int[] {10, 11, 12}, 3, false, 0, TIMEOUT);
         ack(10, 1, 0);
-        assertEquals(List.of("held by 10: 0/100", "held by 10: 0/200", "answer 10"), take());
+        assertEquals(List.of("acked by 10: 0/100", "acked by 10: 0/200", "ack 10"), take());
         ack(11, 1, AckFlyweight.BACK_PRESSURE);
-        assertEquals(List.of("answer 11", "no room"), take());
+        assertEquals(List.of("ack 11", "back pressure"), take());
         ack(13, 1, 3);
-        assertEquals(List.of("held by 13: 0/100", "held by 13: 0/200"), take(), "though it was not asked");
+        assertEquals(
+            List.of("acked by 13: 0/100", "acked by 13: 0/200"), take(), "an unexpected ACK still confirms receipt");
         windows.onCycle(TIMEOUT);
-        assertEquals(List.of("unanswered 12", "missed 0", "missed 0", "own ended 30 expired"), take());
+        assertEquals(List.of("timeout 12", "missed 0", "missed 0", "local completed 30 expired"), take());
     }
 
     @Test
-    void shouldTellHoldersAfterTheEnd()
+    void shouldReportAcksAfterCompletion()
     {
         final PushContent content = new PushContent();
         content.add(0, 100, 1, 20);
         windows.open(1, content, new int[] {10, 11, 12}, 3, false, 0, TIMEOUT);
         ack(10, 1, 1);
         ack(11, 1, 1);
-        assertTrue(take().contains("own ended 20"));
+        assertTrue(take().contains("local completed 20"));
         assertTrue(ack(12, 1, 0));
-        assertEquals(List.of("held by 12: 0/100", "answer 12"), take());
+        assertEquals(List.of("acked by 12: 0/100", "ack 12"), take());
         windows.onCycle(2 * LINGER);
         assertTrue(take().isEmpty());
     }
 
     @Test
-    void shouldExpireInTheOrderOfOpening()
+    void shouldExpireInSendOrder()
     {
         final PushContent content = content(1);
         windows.open(1, content, new int[] {10}, 1, false, 0, 500);
-        windows.open(2, content, new int[] {11}, 1, false, 10, 100); // not before the first
+        windows.open(2, content, new int[] {11}, 1, false, 10, 100); // This window cannot expire before the first.
         windows.open(3, content, new int[] {12}, 1, false, 20, 1_000);
         assertEquals(0, windows.onCycle(499));
         assertEquals(2, windows.onCycle(500));
-        assertEquals(List.of("unanswered 10", "missed 0", "unanswered 11", "missed 0"), take());
+        assertEquals(List.of("timeout 10", "missed 0", "timeout 11", "missed 0"), take());
         assertEquals(0, windows.onCycle(1_019));
         assertEquals(1, windows.onCycle(1_020));
-        assertEquals(3, windows.openCount(), "late answers still count");
+        assertEquals(3, windows.openCount(), "the windows stay open for late ACKs");
         assertEquals(0, windows.onCycle(LINGER - 1));
         windows.onCycle(LINGER);
         assertEquals(2, windows.openCount());
@@ -154,24 +155,24 @@ class AckWindowsTest implements AckWindowHandler
     }
 
     @Test
-    void shouldTellHoldersAfterTheDeadline()
+    void shouldReportAcksAfterTimeout()
     {
         final PushContent content = new PushContent();
         content.add(0, 100, 1, 20);
         windows.open(1, content, new int[] {10, 11}, 2, true, 0, TIMEOUT);
         windows.onCycle(TIMEOUT);
-        assertEquals(List.of("unanswered 10", "unanswered 11", "missed 0", "own ended 20 expired"), take());
+        assertEquals(List.of("timeout 10", "timeout 11", "missed 0", "local completed 20 expired"), take());
         assertTrue(ack(11, 1, 1));
-        assertEquals(List.of("held by 11: 0/100", "answer 11"), take());
+        assertEquals(List.of("acked by 11: 0/100", "ack 11"), take());
         assertTrue(ack(10, 1, 1));
-        assertEquals(List.of("held by 10: 0/100", "answer 10"), take());
+        assertEquals(List.of("acked by 10: 0/100", "ack 10"), take());
         assertEquals(0, windows.openCount());
         assertEquals(1, counters.get(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
         assertEquals(0, counters.get(CounterDescriptor.PUSHES_ACKNOWLEDGED));
     }
 
     @Test
-    void shouldForgetTheOldestThatAreOverWhereRoomIsNeeded()
+    void shouldEvictOldestExpiredWindowsWhenFull()
     {
         for (int i = 0; i < 16; i++)
         {
@@ -184,14 +185,14 @@ class AckWindowsTest implements AckWindowHandler
             assertTrue(windows.hasRoom());
             open(i, false, TIMEOUT, 1, 1);
         }
-        assertFalse(windows.hasRoom(), "others are waited for");
+        assertFalse(windows.hasRoom(), "all remaining windows are awaiting ACKs");
         assertFalse(ack(10, 9, 1));
         assertTrue(ack(10, 10, 1));
         assertTrue(windows.hasRoom());
     }
 
     @Test
-    void shouldRefuseMoreThanItHasRoomFor()
+    void shouldReportFullAtWindowAndBatchLimits()
     {
         for (int i = 0; i < 16; i++)
         {
@@ -211,11 +212,11 @@ class AckWindowsTest implements AckWindowHandler
         {
             windows.open(100 + opened, many, new int[] {10}, 1, false, TIMEOUT, TIMEOUT);
         }
-        assertEquals(3, opened, "1 024 runs");
+        assertEquals(3, opened, "the limit is 1,024 batches");
     }
 
     @Test
-    void shouldBehaveLikeANaiveCountUnderRandomAnswers()
+    void shouldMatchSimpleCountUnderRandomAcks()
     {
         Seeded.run(10, (random) ->
         {
@@ -248,19 +249,19 @@ class AckWindowsTest implements AckWindowHandler
     @Override
     public void onAnswer(final int address, final int length, final long roundTripNs)
     {
-        events.add("answer " + address);
+        events.add("ack " + address);
     }
 
     @Override
     public void onUnanswered(final int address, final int length, final long sentNs)
     {
-        events.add("unanswered " + address);
+        events.add("timeout " + address);
     }
 
     @Override
     public void onNoRoom()
     {
-        events.add("no room");
+        events.add("back pressure");
     }
 
     @Override
@@ -272,13 +273,13 @@ class AckWindowsTest implements AckWindowHandler
     @Override
     public void onHeldBy(final int address, final int originIndex, final long firstSequence, final int count)
     {
-        events.add("held by " + address + ": " + originIndex + "/" + firstSequence);
+        events.add("acked by " + address + ": " + originIndex + "/" + firstSequence);
     }
 
     @Override
     public void onOwnEnded(final int length, final boolean isExpired, final long elapsedNs)
     {
-        events.add("own ended " + length + (isExpired ? " expired" : ""));
+        events.add("local completed " + length + (isExpired ? " expired" : ""));
         assertTrue(!isExpired || elapsedNs >= TIMEOUT, "expired after " + elapsedNs);
     }
 

@@ -26,7 +26,7 @@ class CongestionWindowTest
         assertFalse(limit.admits(DATAGRAM));
         limit.onEnded(DATAGRAM, false, ROUND_TRIP);
         assertEquals(30 * DATAGRAM, limit.inFlight());
-        assertFalse(limit.admits(DATAGRAM), "not for a single datagram");
+        assertFalse(limit.admits(DATAGRAM), "one free datagram does not reopen the window");
         limit.onEnded(3 * DATAGRAM - 1, false, ROUND_TRIP);
         assertFalse(limit.admits(DATAGRAM));
         limit.onEnded(1, false, ROUND_TRIP);
@@ -36,7 +36,7 @@ class CongestionWindowTest
     }
 
     @Test
-    void shouldStayWhileItIsNotReached()
+    void shouldNotGrowWhileApplicationLimited()
     {
         limit.onEnded(0, false, ROUND_TRIP);
         cycle();
@@ -44,7 +44,7 @@ class CongestionWindowTest
     }
 
     @Test
-    void shouldDoubleUntilHalvedAndGrowByADatagramAfterwards()
+    void shouldSwitchFromSlowStartToAdditiveIncrease()
     {
         reach();
         end(1, 0);
@@ -61,7 +61,7 @@ class CongestionWindowTest
     }
 
     @Test
-    void shouldNotGrowBeforeItHearsWhatTheLastStepDid()
+    void shouldNotGrowWithoutAckFeedback()
     {
         reach();
         cycle();
@@ -86,7 +86,7 @@ class CongestionWindowTest
     }
 
     @Test
-    void shouldFollowTheQueueOfTheQuickest()
+    void shouldAdaptToMinimumQueuingDelay()
     {
         reach();
         end(1, 0, ROUND_TRIP + MS_NS);
@@ -98,18 +98,18 @@ class CongestionWindowTest
         end(2, 0, ROUND_TRIP + 3 * MS_NS);
         nowNs += 10 * MS_NS;
         cycle();
-        assertEquals(64 * DATAGRAM, limit.limit(), "neither short nor long");
+        assertEquals(64 * DATAGRAM, limit.limit(), "moderate queuing keeps the window unchanged");
         end(2, 0, ROUND_TRIP + 3 * MS_NS + 1);
         nowNs += 10 * MS_NS;
         cycle();
-        assertEquals(56 * DATAGRAM, limit.limit(), "lowered, whether it was reached or not");
+        assertEquals(56 * DATAGRAM, limit.limit(), "high queuing delay shrinks the window");
         for (int i = 0; i < 100; i++)
         {
             end(1, 0, 10 * MS_NS);
             nowNs += 10 * MS_NS;
             cycle();
         }
-        assertEquals(SAFE, limit.limit(), "so much every socket takes");
+        assertEquals(SAFE, limit.limit(), "delay does not shrink the window below the safe size");
         limit.onNoRoom();
         nowNs += 10 * MS_NS;
         cycle();
@@ -117,24 +117,24 @@ class CongestionWindowTest
         end(1, 0, 10 * MS_NS);
         nowNs += 10 * MS_NS;
         cycle();
-        assertEquals(SAFE / 2 + DATAGRAM, limit.limit(), "whatever queues");
+        assertEquals(SAFE / 2 + DATAGRAM, limit.limit(), "a small window grows despite queuing");
     }
 
     @Test
-    void shouldHalveWhenMoreThanAQuarterExpired()
+    void shouldHalveWhenOverAQuarterOfPushesTimeOut()
     {
         end(3, 1);
         cycle();
-        assertEquals(32 * DATAGRAM, limit.limit(), "a quarter");
+        assertEquals(32 * DATAGRAM, limit.limit(), "exactly a quarter timed out");
         end(5, 2);
         cycle();
         assertEquals(16 * DATAGRAM, limit.limit());
         cycle();
-        assertEquals(16 * DATAGRAM, limit.limit(), "a new period");
+        assertEquals(16 * DATAGRAM, limit.limit(), "timeouts count for one period only");
     }
 
     @Test
-    void shouldDoubleAfterAnOutageUpToHalfOfWhatWorkedBefore()
+    void shouldSlowStartToHalfOfPreviousWindowAfterOutage()
     {
         for (int i = 0; i < 3; i++)
         {
@@ -160,7 +160,7 @@ class CongestionWindowTest
             end(1, 0);
             end(0, 10, nowNs - lastLostNs);
             cycle();
-            assertEquals((1 << i) * DATAGRAM, limit.limit(), "what was lost in the outage lowers it no further");
+            assertEquals((1 << i) * DATAGRAM, limit.limit(), "earlier losses must not shrink the window again");
         }
         reach();
         end(1, 0);
@@ -169,7 +169,7 @@ class CongestionWindowTest
     }
 
     @Test
-    void shouldComeBackToWhatWorkedInASecondWhereRoundTripsAreLong()
+    void shouldRecoverInAboutOneSecondWithHighRtt()
     {
         final long roundTripNs = 50 * MS_NS;
         final CongestionWindow far = new CongestionWindow(DATAGRAM, 1_000_000, SAFE);
@@ -190,7 +190,7 @@ class CongestionWindowTest
     }
 
     @Test
-    void shouldKeepItsBounds()
+    void shouldStayWithinBounds()
     {
         for (int i = 0; i < 10; i++)
         {
@@ -211,11 +211,11 @@ class CongestionWindowTest
     }
 
     @Test
-    void shouldNotOutrunWhatIsPulled()
+    void shouldNotExceedPullCapacity()
     {
         pulled = 20 * DATAGRAM;
         cycle();
-        assertEquals(20 * DATAGRAM, limit.limit(), "at once");
+        assertEquals(20 * DATAGRAM, limit.limit(), "the cap applies immediately");
         reach();
         end(1, 0);
         cycle();
@@ -227,7 +227,7 @@ class CongestionWindowTest
         reach();
         end(1, 0);
         cycle();
-        assertEquals(16 * DATAGRAM, limit.limit(), "everybody is asked again");
+        assertEquals(16 * DATAGRAM, limit.limit(), "the window grows once the cap is lifted");
     }
 
     @Test

@@ -29,7 +29,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class RetransmitBufferTest
 {
-    /** One sync confirms 256 runs. */
+    /** One PullSync confirms at most 256 batches. */
     private static final int RUNS = 3 * 256;
     private static final int SYNCS = 3;
     private static final int LENGTH = 20;
@@ -46,11 +46,11 @@ class RetransmitBufferTest
     {
         init(new Settings()
             .set(EngineOption.FULL_MESH_MAX_PEERS, 0).set(EngineOption.FANOUT, 4));
-        IntStream.range(20, 25).forEach(node.peers.discovery()::discover); // more candidates than the fanout
+        IntStream.range(20, 25).forEach(node.peers.discovery()::discover); // Discover more addresses than the fanout.
     }
 
     @Test
-    void shouldGrowARunWhileItIsTheLastRecord()
+    void shouldExtendBatchWhileItIsTheLastRecord()
     {
         drain("one", "two");
         drain("three");
@@ -58,7 +58,7 @@ class RetransmitBufferTest
     }
 
     @Test
-    void shouldBeginANewRunInTheNextMillisecond()
+    void shouldStartNewBatchInTheNextMillisecond()
     {
         node.onCycle(node.clock.nowNs(), 5_000);
         drain("one");
@@ -71,13 +71,13 @@ class RetransmitBufferTest
     }
 
     @Test
-    void shouldGrowARunInALogThatIsFullOfSingleMessages()
+    void shouldExtendBatchInLogFullOfSingleMessages()
     {
         init(new Settings().set(EngineOption.LOG_LENGTH, 64 * 1024));
-        node.peers.discovery().beginDiscovery(0); // nobody is named, so nothing is held
+        node.peers.discovery().beginDiscovery(0); // Discovery returns no peers, so messages do not wait for ACKs.
         node.peers.discovery().endDiscovery(true);
         final Origin other = node.store.origins().add(9, 0, 0);
-        // up to a place from which on the run fits before the end of the buffer
+        // Fill the log until it has wrapped and the next batch fits before the end of the buffer.
         for (int i = 1; node.store.log().tail() < node.store.log().capacity() ||
             node.store.log().offset(node.store.log().head()) > 32 * 1024; i++)
         {
@@ -93,7 +93,7 @@ class RetransmitBufferTest
     }
 
     @Test
-    void shouldBeginANewRunOnceSomethingWasAppendedBehindTheLast()
+    void shouldStartNewBatchAfterInterveningRecord()
     {
         final Origin other = node.store.origins().add(9, 0, 0);
         drain("one", "two");
@@ -121,7 +121,7 @@ class RetransmitBufferTest
     }
 
     @Test
-    void shouldConfirmWhatAMajorityHolds()
+    void shouldConfirmAfterMajorityAcks()
     {
         meet();
         assertHolders(0, 3);
@@ -131,7 +131,7 @@ class RetransmitBufferTest
     }
 
     @Test
-    void shouldHoldWhatAMajorityHasUntilOthersHadTimeToGetIt()
+    void shouldRetainAckedMessageForSpreadTime()
     {
         meet();
         drain("message");
@@ -148,7 +148,7 @@ class RetransmitBufferTest
     }
 
     @Test
-    void shouldNotCountAHolderThatIsNoMore()
+    void shouldDiscardAckOfRestartedPeer()
     {
         meet();
         assertHolders(0, 3, 4);
@@ -158,7 +158,7 @@ class RetransmitBufferTest
     }
 
     @Test
-    void shouldCountAHolderThatMovedOnce()
+    void shouldCountAckOfMovedPeerOnce()
     {
         meet();
         assertHolders(0, 3, 4);
@@ -170,7 +170,7 @@ class RetransmitBufferTest
     }
 
     @Test
-    void shouldNotTakeTheNextPeerWithABitForAHolder()
+    void shouldNotTransferAckToPeerReusingABit()
     {
         meet();
         assertHolders(0, 3, 4);
@@ -184,7 +184,7 @@ class RetransmitBufferTest
     }
 
     @Test
-    void shouldConfirmWhatAllHoldWhereEverybodyIsAsked()
+    void shouldConfirmAfterAllAcksInFullMesh()
     {
         init(new Settings());
         meet();
@@ -194,11 +194,11 @@ class RetransmitBufferTest
         node.peers.discovery().discover(7);
         node.peers.onPacket(7, 107, 100, node.clock.nowNs());
         assertHeldBy(1, 7);
-        assertHeldBy(2, 6); // whoever came later is not waited for
+        assertHeldBy(2, 6); // Confirmation does not wait for a peer that joined after the message was published.
     }
 
     @Test
-    void shouldNotWaitForWhoLeft()
+    void shouldNotWaitForReplacedPeer()
     {
         init(new Settings());
         meet();
@@ -212,7 +212,7 @@ class RetransmitBufferTest
     }
 
     @Test
-    void shouldNotWaitForWhoDoesNotAnswerAnyMore()
+    void shouldNotWaitForUnresponsivePeer()
     {
         init(new Settings());
         meet();
@@ -224,14 +224,15 @@ class RetransmitBufferTest
         }
         assertEquals(LENGTH, node.peers.at(6).askedLength());
         heldMessages.onCycle();
-        assertEquals(0, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED), "a pause is not a death");
+        assertEquals(
+            0, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED), "a briefly paused peer is still awaited");
         pass(300);
         heldMessages.onCycle();
         assertEquals(1, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
     }
 
     @Test
-    void shouldHoldWhileNobodyAnswers()
+    void shouldRetainMessagesWhileAllPeersAreUnresponsive()
     {
         init(new Settings());
         meet();
@@ -250,7 +251,7 @@ class RetransmitBufferTest
     }
 
     @Test
-    void shouldReadOnWhereAPeersLastSyncWasLeft()
+    void shouldResumeConfirmationAcrossSyncs()
     {
         init(new Settings());
         meet();
@@ -269,7 +270,7 @@ class RetransmitBufferTest
     }
 
     @Test
-    void shouldReadAllOfTheSyncOfANewPeerWithTheBitOfAnother()
+    void shouldResetSyncProgressWhenBitIsReused()
     {
         meet();
         assertHolders(0, 3);
@@ -284,7 +285,7 @@ class RetransmitBufferTest
     }
 
     @Test
-    void shouldNotTakeANameOfPartOfARunForAllOfIt()
+    void shouldNotConfirmPartiallyAdvertisedBatch()
     {
         init(new Settings());
         meet();
@@ -303,7 +304,7 @@ class RetransmitBufferTest
     }
 
     @Test
-    void shouldReleaseWhatTheMajorityOfThoseThatAnswerHas()
+    void shouldReleaseAfterMajorityOfResponsivePeersAcks()
     {
         meet();
         assertHolders(0, 3, 4);
@@ -320,7 +321,7 @@ class RetransmitBufferTest
     }
 
     @Test
-    void shouldSpareWhoConfirmed()
+    void shouldExcludeAcknowledgingPeersFromRetransmission()
     {
         init(new Settings());
         meet();
@@ -375,7 +376,7 @@ class RetransmitBufferTest
         assertEquals(newId, node.peers.at(address).id());
     }
 
-    /** A message that four peers were asked for is held by some. */
+    /** Publishes a message, acknowledges it from the given peers, and checks the number of new confirmations. */
     private void assertHolders(final long expected, final int... addresses)
     {
         drain("message");
@@ -394,14 +395,14 @@ class RetransmitBufferTest
         appendRemote(other, ++remoteSequence, "so that the next one begins a new record");
     }
 
-    /** Let as much time pass as a message takes to most nodes. */
+    /** Advances the clock by the time that gossip needs to reach most nodes. */
     private void spread()
     {
-        node.onCycle(node.clock.nowNs(), node.clock.nowUs()); // the spread time depends on the current cluster size
+        node.onCycle(node.clock.nowNs(), node.clock.nowUs()); // The spread time depends on the current cluster size.
         node.onCycle(node.clock.nowNs() + node.rtt.spreadNs(node.topology.rounds()), node.clock.nowUs());
     }
 
-    /** One more holds the latest one. */
+    /** Acknowledges the latest message from one peer and checks the total number of confirmations. */
     private void assertHeldBy(final long expected, final int address)
     {
         heldMessages.onHeldBy(
@@ -409,7 +410,7 @@ class RetransmitBufferTest
         assertEquals(expected, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
     }
 
-    /** Some peers name all that there is, which confirms so many messages in all. */
+    /** Advertises all local messages from the given peers and checks the total number of confirmations. */
     private void assertNamed(final long expected, final int... addresses)
     {
         for (final int address : addresses)
@@ -447,7 +448,7 @@ class RetransmitBufferTest
         node.store.log().append(offset, length, RecordDescriptor.BATCH, 0, origin.index(), 0);
     }
 
-    /** Origin, first sequence and messages of each record of the log. */
+    /** Returns the origin, first sequence and payloads of each log record. */
     private List<String> records()
     {
         final UnsafeBuffer log = node.store.log().buffer();

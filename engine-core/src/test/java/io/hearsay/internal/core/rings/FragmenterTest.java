@@ -28,7 +28,7 @@ class FragmenterTest
 
     /** Fragmented messages start at varying ring offsets and alternate with unfragmented messages. */
     @Test
-    void shouldWriteWhatTheReaderReads()
+    void shouldRoundTripFragmentedMessages()
     {
         final SplittableRandom random = new SplittableRandom(1);
         random.nextBytes(message.byteArray());
@@ -59,7 +59,7 @@ class FragmenterTest
 
     /** Simulates a client that died after committing all fragments except the first, whose length is still negative. */
     @Test
-    void shouldShowNothingBeforeTheFirstPartIsCommitted()
+    void shouldHideMessageUntilFirstFragmentIsCommitted()
     {
         assertTrue(Fragmenter.write(ring, 7, 0, message, 0, 20_000) > 0);
         final int length = ring.buffer().getInt(0);

@@ -24,7 +24,7 @@ class MessageAssemblerTest
     private final UnsafeBuffer part = new UnsafeBuffer(new byte[FragmentFlyweight.HEADER_LENGTH + LENGTH]);
 
     @Test
-    void shouldPutMessagesTogetherWhateverTheOrder()
+    void shouldReassembleFragmentsInAnyOrder()
     {
         final List<int[]> parts = new ArrayList<>();
         for (int message = 0; message < 20; message++)
@@ -59,7 +59,7 @@ class MessageAssemblerTest
     }
 
     @Test
-    void shouldCompleteARefusedMessageAgain()
+    void shouldCompleteMessageAgainWhenLastFragmentIsRetried()
     {
         assertFalse(add(1, 5, 5, 0, 900, (byte)1));
         assertTrue(add(1, 5, 6, 900, 100, (byte)1));
@@ -99,7 +99,7 @@ class MessageAssemblerTest
     }
 
     @Test
-    void shouldTellWhereIncompleteMessagesBegan()
+    void shouldReportStartPositionOfIncompleteMessages()
     {
         assembler.mark(10);
         add(1, 5, 5, 0, 100, (byte)0);
@@ -117,7 +117,7 @@ class MessageAssemblerTest
     }
 
     @Test
-    void shouldNotWaitForWhatBeganBeforeTheFirstMark()
+    void shouldIgnoreMessagesThatBeganBeforeTheFirstMark()
     {
         assembler.mark(10);
         add(1, 5, 6, 100, 100, (byte)0);

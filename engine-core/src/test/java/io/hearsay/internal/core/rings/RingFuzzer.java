@@ -43,7 +43,7 @@ class RingFuzzer implements ControlledMessageHandler
 
     @MethodSource("seeds")
     @FuzzTest(maxDuration = "5m")
-    void shouldBelieveNothing(final byte[] input)
+    void shouldTolerateArbitraryProducers(final byte[] input)
     {
         bytes = new FuzzBytes(input);
         RING.renew();

@@ -46,7 +46,7 @@ class RingReaderTest
     }
 
     @Test
-    void shouldDoWhatAgronaDoesByteForByte()
+    void shouldMatchAgronaReaderByteForByte()
     {
         Seeded.run(200, (random) ->
         {
@@ -121,7 +121,7 @@ class RingReaderTest
     }
 
     @Test
-    void shouldReadEveryLengthAtEveryPlace()
+    void shouldReadEveryLengthAtEveryOffset()
     {
         for (int length = 0; length <= MAX_LENGTH; length++)
         {
@@ -152,7 +152,7 @@ class RingReaderTest
     }
 
     @Test
-    void shouldStopAtTheLimitAndGiveBackWhatItRead()
+    void shouldStopAtLimitAndReleaseConsumedRecords()
     {
         for (int i = 0; i < 10; i++)
         {
@@ -168,7 +168,7 @@ class RingReaderTest
     }
 
     @Test
-    void shouldGiveBackAtOnceWhatTheHandlerCommits()
+    void shouldReleaseRecordsImmediatelyOnCommit()
     {
         for (int i = 0; i < 4; i++)
         {
@@ -189,7 +189,7 @@ class RingReaderTest
     }
 
     @Test
-    void shouldTakeNoticeOfALimitWhereOnlyAbortedClaimsStand()
+    void shouldCountAbortedClaimsTowardTheLimit()
     {
         for (int i = 0; i < 5; i++)
         {
@@ -204,7 +204,7 @@ class RingReaderTest
     }
 
     @Test
-    void shouldPassARecordWhoseHandlerThrows()
+    void shouldConsumeRecordWhenHandlerThrows()
     {
         write("bad");
         write("good");
@@ -220,7 +220,7 @@ class RingReaderTest
     }
 
     @Test
-    void shouldGoOnWhereTheLastReaderStopped()
+    void shouldResumeAtPreviousReaderPosition()
     {
         write("read before");
         ring.read((typeId, from, index, length) -> {});
@@ -231,7 +231,7 @@ class RingReaderTest
     }
 
     @Test
-    void shouldSayWhenALengthMakesNoSense()
+    void shouldDetectInvalidRecordLength()
     {
         for (final int length : new int[]{1, HEADER_LENGTH - 1, CAPACITY - 15, CAPACITY, Integer.MAX_VALUE})
         {
@@ -249,7 +249,7 @@ class RingReaderTest
     }
 
     @Test
-    void shouldSayWhenSomebodyElseMovesTheHead()
+    void shouldDetectOverwrittenHead()
     {
         for (final long head : new long[]{8, -8, 3, Long.MIN_VALUE})
         {
@@ -266,7 +266,7 @@ class RingReaderTest
     }
 
     @Test
-    void shouldPassAClaimThatIsLeftOpen()
+    void shouldSkipUncommittedClaims()
     {
         write("before");
         assertTrue(ring.tryClaim(1, 20) > 0);
@@ -290,7 +290,7 @@ class RingReaderTest
     }
 
     @Test
-    void shouldPassAHoleWhoseLengthNobodyWrote()
+    void shouldSkipClaimsWithoutLength()
     {
         claimAndDie(40);
         write("second");
@@ -308,7 +308,7 @@ class RingReaderTest
     }
 
     @Test
-    void shouldPassAHoleAtTheEndOfTheBuffer()
+    void shouldSkipUnwrittenClaimAcrossBufferEnd()
     {
         final int length = CAPACITY / 8;
         for (int i = 0; i < 7; i++)
@@ -329,7 +329,7 @@ class RingReaderTest
     }
 
     @Test
-    void shouldPassALongHoleInParts()
+    void shouldSkipLargeUnwrittenClaimIncrementally()
     {
         final int capacity = 1 << 20;
         final GuardedRing large = new GuardedRing(capacity);
@@ -351,7 +351,7 @@ class RingReaderTest
     }
 
     @Test
-    void shouldNotPassAClaimThatMakesNoSense()
+    void shouldDetectCorruptClaim()
     {
         for (final int length : new int[]{-1, -7, -33, -CAPACITY, Integer.MIN_VALUE})
         {
@@ -374,7 +374,7 @@ class RingReaderTest
     }
 
     @Test
-    void shouldComputeNoAddressOutsideTheRingWhateverItHolds()
+    void shouldStayWithinBoundsOfCorruptRing()
     {
         Seeded.run(3_000, (random) ->
         {
@@ -435,7 +435,7 @@ class RingReaderTest
     }
 
     @Test
-    void shouldBeginAgainWhenReset()
+    void shouldRecoverAfterReset()
     {
         write("thrown away");
         buffer.putInt(0, 5);

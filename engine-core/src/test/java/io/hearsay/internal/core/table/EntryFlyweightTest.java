@@ -21,7 +21,7 @@ class EntryFlyweightTest
     private static final long VERSION = 1_700_000_000_000_000L;
 
     @Test
-    void shouldBeAsTheProtocolShows() throws IOException
+    void shouldMatchProtocolExample() throws IOException
     {
         final String protocol = Files.readString(Path.of("PROTOCOL.md"), UTF_8).replaceAll("\\s", "");
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[100]);

@@ -20,7 +20,7 @@ class MemberEntryTest
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[8 * 1_024]);
 
     @Test
-    void shouldWriteWhatTheProtocolSays()
+    void shouldEncodeAsSpecified()
     {
         final Map<String, String> facts = new LinkedHashMap<>();
         facts.put(MemberEntry.NAME, "a");
@@ -38,7 +38,7 @@ class MemberEntryTest
     }
 
     @Test
-    void shouldReadWhateverAnotherNodeWrites()
+    void shouldDecodeArbitraryInput()
     {
         assertEquals(
             Map.of("a", "", "b", "="), read("x\n=y\na=\nb==\n\n".getBytes(StandardCharsets.UTF_8)).attributes());
@@ -66,7 +66,7 @@ class MemberEntryTest
     }
 
     @Test
-    void shouldRefuseTooMuchMetadata()
+    void shouldRejectOversizedMetadata()
     {
         final MemberEntry entry = new MemberEntry(Map.of(), new byte[0]);
         assertEquals("é".repeat(512), entry.with("é".repeat(512)).text());

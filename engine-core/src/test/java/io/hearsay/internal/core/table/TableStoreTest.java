@@ -51,7 +51,7 @@ class TableStoreTest
     }
 
     @Test
-    void shouldForgetARemovedKeyAfterADay()
+    void shouldExpireTombstonesAfter24Hours()
     {
         put("a", "1", 5, 1, 0);
         assertTrue(remove("a", 6, 6));
@@ -69,7 +69,7 @@ class TableStoreTest
     }
 
     @Test
-    void shouldAgreeOnADigestWhateverTheOrder()
+    void shouldComputeSameDigestInAnyInsertionOrder()
     {
         final TableStore other = new TableStore(2 * LENGTH, null, counters, errors::add);
         for (int i = 0; i < 300; i++)
@@ -93,7 +93,7 @@ class TableStoreTest
 
     /** Compares the table with a HashMap while the log wraps many times. */
     @Test
-    void shouldHoldWhatAMapHolds()
+    void shouldBehaveLikeAMapUnderRandomOperations()
     {
         final SplittableRandom random = new SplittableRandom(1);
         final Map<String, String> model = new HashMap<>();
@@ -160,7 +160,7 @@ class TableStoreTest
 
     /** Simulates a power failure, after which some pages on disk contain older data. */
     @Test
-    void shouldTakeWhatIsLeftOfADamagedMemory()
+    void shouldRecoverIntactEntriesFromDamagedMemory()
     {
         final SplittableRandom random = new SplittableRandom(6);
         final UnsafeBuffer before = new UnsafeBuffer(new byte[memory.capacity()]);
@@ -194,7 +194,7 @@ class TableStoreTest
     }
 
     @Test
-    void shouldBeginAnewWithACorruptMemory()
+    void shouldAcceptWritesAfterRestoringCorruptMemory()
     {
         final SplittableRandom random = new SplittableRandom(3);
         for (int i = 0; i < 300; i++)
@@ -214,7 +214,7 @@ class TableStoreTest
 
     /** The bucket hash is public, so users who control the keys can place any number of keys in one bucket. */
     @Test
-    void shouldFindKeysThatWereChosenToCollide()
+    void shouldKeepHashChainsShortForCollidingKeys()
     {
         final int length = 4 * 1024 * 1024;
         final UnsafeBuffer large = new UnsafeBuffer(new byte[TableStore.memoryLength(length)]);
@@ -246,7 +246,7 @@ class TableStoreTest
 
     /** Concurrent readers must never see a torn value, or a value older than the previous value of the same key. */
     @Test
-    void shouldBeReadWhileItChanges() throws InterruptedException
+    void shouldReadConsistentValuesDuringWrites() throws InterruptedException
     {
         final UnsafeBuffer shared = new UnsafeBuffer(BufferUtil.allocateDirectAligned(memory.capacity(), 64));
         final TableStore changing = new TableStore(LENGTH, shared, counters, errors::add);
@@ -337,7 +337,7 @@ class TableStoreTest
 
     /** Any node with the cluster key can send arbitrary payloads on the table topic. */
     @Test
-    void shouldTakeAnyMessages()
+    void shouldTolerateArbitraryPayloads()
     {
         final SplittableRandom random = new SplittableRandom(7);
         final byte[] bytes = new byte[1_100];
@@ -372,7 +372,7 @@ class TableStoreTest
 
     /** The reader cannot trust table memory, because another process writes it. */
     @Test
-    void shouldReadACorruptMemoryWithinItsBounds()
+    void shouldStayWithinBoundsOfCorruptMemory()
     {
         final SplittableRandom random = new SplittableRandom(4);
         for (int i = 0; i < 2_000; i++)
@@ -408,7 +408,7 @@ class TableStoreTest
     }
 
     @Test
-    void shouldRefuseWhatDoesNotFitAndKeepTheRest()
+    void shouldRejectNewKeysAndKeepExistingKeysWhenFull()
     {
         int count = 0;
         while (put("fill " + count, "x".repeat(100), 100, 1, 0))
@@ -430,7 +430,7 @@ class TableStoreTest
     }
 
     @Test
-    void shouldRefuseMalformedEntries()
+    void shouldRejectMalformedEntries()
     {
         final int length = write("key", "value", 1, 1, 0);
         for (int i = 0; i < EntryFlyweight.HEADER_LENGTH + NAME.length + 3; i++)

@@ -42,7 +42,7 @@ class BatchSliceTest
     }
 
     @Test
-    void shouldKeepTheProofOfAWholeRunOnly()
+    void shouldPreserveAuthenticatorOnlyForWholeBatch()
     {
         final int proof = putRun(3, 5);
         BatchFlyweight.hasAuthenticator(source, AT, true);

@@ -44,7 +44,7 @@ class FlyweightTest
     }
 
     @Test
-    void shouldReadWhatItWroteIntoLabelAndHeader()
+    void shouldRoundTripLabelAndHeader()
     {
         for (int i = 0; i < 1_000; i++)
         {
@@ -70,7 +70,7 @@ class FlyweightTest
     }
 
     @Test
-    void shouldNumberTheTypes()
+    void shouldUseSpecifiedConstants()
     {
         assertEquals(1, PacketFlyweight.PUSH_MESSAGE);
         assertEquals(2, PacketFlyweight.PUSH_ACK);
@@ -82,7 +82,7 @@ class FlyweightTest
     }
 
     @Test
-    void shouldWriteARun()
+    void shouldWriteABatch()
     {
         BatchFlyweight.putHeader(buffer, AT, ORIGIN, 0x0102_0304_0506_0708L, 0xCAFEBABE, 200, 0x0203);
         BatchFlyweight.publishedMs(buffer, AT, 0xA1A2_A3A4_A5A6L);
@@ -97,7 +97,7 @@ class FlyweightTest
     }
 
     @Test
-    void shouldReadWhatItWroteIntoARun()
+    void shouldRoundTripBatchHeader()
     {
         for (int i = 0; i < 1_000; i++)
         {
@@ -127,7 +127,7 @@ class FlyweightTest
     }
 
     @Test
-    void shouldWalkOverEntries()
+    void shouldSkipEntries()
     {
         final int[] lengths = {0, 7, 1, 0, 30};
         int at = AT;
@@ -146,7 +146,7 @@ class FlyweightTest
     }
 
     @Test
-    void shouldWriteAPart()
+    void shouldWriteAFragment()
     {
         BatchFlyweight.entryLength(buffer, AT, FragmentFlyweight.HEADER_LENGTH + 2);
         assertFalse(BatchFlyweight.isFragment(buffer, AT));

@@ -25,7 +25,7 @@ class PacketValidatorTest
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[16 * 1024]);
 
     @Test
-    void shouldAcceptAGoodHeaderOfEveryType()
+    void shouldAcceptValidHeaders()
     {
         for (byte type = PUSH_MESSAGE; type <= PULL_RESPONSE; type++)
         {
@@ -39,7 +39,7 @@ class PacketValidatorTest
     }
 
     @Test
-    void shouldRefuseAWrongLength()
+    void shouldRejectInvalidLength()
     {
         for (final int length : new int[]{0, 1, 6, 37, 8_193})
         {
@@ -52,7 +52,7 @@ class PacketValidatorTest
     }
 
     @Test
-    void shouldRefuseAnUnknownVersionOrType()
+    void shouldRejectUnknownVersionOrType()
     {
         putHeader(PUSH_MESSAGE, LENGTH);
         buffer.putByte(PacketFlyweight.VERSION_OFFSET, (byte)2);
@@ -74,7 +74,7 @@ class PacketValidatorTest
     }
 
     @Test
-    void shouldIgnoreUnknownFlagsOfTheLowerHalfOnly()
+    void shouldIgnoreOnlyNonCriticalUnknownFlags()
     {
         final int end = putRun(0, 1, 5);
         for (int bit = 0; bit < Byte.SIZE; bit++)
@@ -90,7 +90,7 @@ class PacketValidatorTest
     }
 
     @Test
-    void shouldAcceptAProofThatEndsWithTheRun()
+    void shouldValidateAuthenticatorLength()
     {
         final int end = putRun(0, 1, 5);
         BatchFlyweight.hasAuthenticator(buffer, 0, true);
@@ -106,7 +106,7 @@ class PacketValidatorTest
     }
 
     @Test
-    void shouldAcceptAProbeButNoEmptyResponse()
+    void shouldAcceptProbeAndRejectEmptyResponse()
     {
         assertTrue(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, 0));
         assertFalse(PacketValidator.isBodyValid(PULL_RESPONSE, buffer, 0, 0));
@@ -114,7 +114,7 @@ class PacketValidatorTest
     }
 
     @Test
-    void shouldAcceptRunsThatFillTheBodyExactly()
+    void shouldAcceptBatchesThatFillTheBodyExactly()
     {
         final int first = putRun(0, 1, 0, 5, 0);
         final int end = putRun(first, Long.MAX_VALUE, 3);
@@ -129,7 +129,7 @@ class PacketValidatorTest
     }
 
     @Test
-    void shouldRefuseRunsOfImpossibleSequences()
+    void shouldRejectBatchesWithInvalidSequences()
     {
         assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, putRun(0, 0, 1)));
         assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, putRun(0, -1, 1)));
@@ -139,7 +139,7 @@ class PacketValidatorTest
     }
 
     @Test
-    void shouldRefuseAMessageThatIsTooLong()
+    void shouldRejectOversizedPayload()
     {
         assertTrue(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, putRun(0, 1, 1_050)));
         assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, putRun(0, 1, 1_051)));
@@ -163,7 +163,7 @@ class PacketValidatorTest
         "9, 8, 640, 1000, 12, false, empty",
         "9, 8, 640, 1000, 3, false, shorter than its header"
     })
-    void shouldAcceptPartsWithinTheirMessageOnly(
+    void shouldValidateFragmentHeader(
         final long sequence,
         final int distance,
         final int offset,
@@ -180,7 +180,7 @@ class PacketValidatorTest
     }
 
     @Test
-    void shouldAcceptRangesInWholeRecordsOnly()
+    void shouldRejectTruncatedRangeRecords()
     {
         RangeFlyweight.put(buffer, 8, 1, 1, 1);
         RangeFlyweight.put(buffer, 32, 1, 5, Long.MAX_VALUE);
@@ -193,7 +193,7 @@ class PacketValidatorTest
     }
 
     @Test
-    void shouldRefuseImpossibleRanges()
+    void shouldRejectInvalidRanges()
     {
         assertFalse(isRangeValid(0, 5));
         assertFalse(isRangeValid(-3, 5));
@@ -216,7 +216,7 @@ class PacketValidatorTest
     }
 
     @Test
-    void shouldReadNothingBeyondABodyOfRandomBytes()
+    void shouldStayWithinBoundsOfRandomBody()
     {
         final SplittableRandom random = new SplittableRandom(5);
         int valid = 0;

@@ -17,7 +17,7 @@ class PacketValidityTest
     private static final int BODY = PacketFlyweight.BODY_OFFSET;
 
     @Test
-    void shouldRefuseEveryTruncation()
+    void shouldRejectTruncatedPackets()
     {
         truncate(of(PacketFlyweight.PUSH_MESSAGE).run(1, 1, 0, new byte[40]));
         truncate(of(PacketFlyweight.PULL_RESPONSE).run(1, 1, 0, new byte[4], new byte[40]));
@@ -27,7 +27,7 @@ class PacketValidityTest
     }
 
     @Test
-    void shouldNeverReadOutsideNorThrowOnRandomBytes()
+    void shouldNotOverrunOrThrowOnRandomBytes()
     {
         Seeded.run(20, (random) ->
         {

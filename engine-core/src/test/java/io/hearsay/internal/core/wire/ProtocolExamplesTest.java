@@ -46,7 +46,7 @@ class ProtocolExamplesTest
     }
 
     @Test
-    void shouldShowPush()
+    void shouldMatchPushExample()
     {
         int end = BODY_OFFSET;
         BatchFlyweight.putHeader(packet, end, A, 1, 7, 1, 2);
@@ -66,7 +66,7 @@ class ProtocolExamplesTest
     }
 
     @Test
-    void shouldShowAcknowledgementWithNoRoom()
+    void shouldMatchAckExample()
     {
         int end = BODY_OFFSET;
         packet.putLong(end, A, BIG_ENDIAN);
@@ -78,7 +78,7 @@ class ProtocolExamplesTest
     }
 
     @Test
-    void shouldShowSync()
+    void shouldMatchSyncExample()
     {
         RangeFlyweight.put(packet, BODY_OFFSET, A, 1, 10);
         RangeFlyweight.put(packet, BODY_OFFSET + RangeFlyweight.LENGTH, A, 21, 40);
@@ -87,7 +87,7 @@ class ProtocolExamplesTest
     }
 
     @Test
-    void shouldShowRequestAndResponse()
+    void shouldMatchRequestAndResponseExamples()
     {
         packet.putLong(BODY_OFFSET, B, BIG_ENDIAN);
         RangeFlyweight.put(packet, BODY_OFFSET + RangeFlyweight.TO_LENGTH, A, 11, 20);
@@ -101,7 +101,7 @@ class ProtocolExamplesTest
     }
 
     @Test
-    void shouldShowMessageToOneNode()
+    void shouldMatchPointToPointExample()
     {
         BatchFlyweight.putHeader(packet, BODY_OFFSET, B, BatchFlyweight.MAX_BROADCAST_SEQUENCE + 1, 7, 1, 1);
         BatchFlyweight.publishedMs(packet, BODY_OFFSET, PUBLISHED_MS);
@@ -112,7 +112,7 @@ class ProtocolExamplesTest
     }
 
     @Test
-    void shouldShowPaddedProbe()
+    void shouldMatchProbeExample()
     {
         final int end = BODY_OFFSET + 6;
         PacketFlyweight.putHeader(packet, 0, PUSH_MESSAGE, A, 6, 1_700_000_000_000_000L);

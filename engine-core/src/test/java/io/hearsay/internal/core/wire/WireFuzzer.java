@@ -17,7 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Checks that {@link PacketValidator} accepts the same datagrams as {@link SpecifiedPacket}, and that the flyweights
+ * Checks that {@link PacketValidator} accepts the same datagrams as {@link ReferenceValidator}, and that the flyweights
  * stay within a valid datagram. The input consists of the number of zeros to append (2 bytes), the buffer offset (1
  * byte), flags that correct the size and version fields (1 byte), and the datagram.
  */
@@ -29,7 +29,7 @@ class WireFuzzer
 
     @MethodSource("seeds")
     @FuzzTest(maxDuration = "5m")
-    void shouldReadWhatIsValidAndNothingElse(final byte[] input)
+    void shouldAcceptOnlyValidPackets(final byte[] input)
     {
         final FuzzBytes bytes = new FuzzBytes(input);
         final int padding = Math.min(bytes.nextShort(), MAX_PADDING);
@@ -42,7 +42,7 @@ class WireFuzzer
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[prefix + datagram.length]);
         buffer.putBytes(prefix, datagram);
         final boolean isHeaderValid = PacketValidator.checkHeader(buffer, prefix, datagram.length) == null;
-        assertEquals(SpecifiedPacket.isHeaderValid(datagram), isHeaderValid, "the header");
+        assertEquals(ReferenceValidator.isHeaderValid(datagram), isHeaderValid, "the header");
         if (datagram.length < PacketFlyweight.BODY_OFFSET)
         {
             return;
@@ -53,7 +53,7 @@ class WireFuzzer
         final int length = datagram.length - PacketFlyweight.BODY_OFFSET;
         final boolean isBodyValid = PacketValidator.isBodyValid(type, buffer, body, length);
         assertEquals(
-            SpecifiedPacket.isBodyValid(
+            ReferenceValidator.isBodyValid(
                 type, Arrays.copyOfRange(datagram, PacketFlyweight.BODY_OFFSET, datagram.length)),
             isBodyValid, "the body");
         if (isBodyValid)

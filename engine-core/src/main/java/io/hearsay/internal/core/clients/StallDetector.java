@@ -4,7 +4,7 @@ package io.hearsay.internal.core.clients;
  * Detects a log reader that is too slow. A reader is too slow if it causes the log to reject messages and then advances
  * by less than a quarter of the log within {@code clientLivenessTimeout}.
  */
-final class Stall
+final class StallDetector
 {
     private static final long NOT_STALLED = Long.MIN_VALUE;
 
@@ -14,7 +14,7 @@ final class Stall
     private long lastNs;
     private long startPosition;
 
-    Stall(final long timeoutNs, final int capacity)
+    StallDetector(final long timeoutNs, final int capacity)
     {
         this.timeoutNs = timeoutNs;
         enoughLength = capacity / 4;

@@ -6,14 +6,14 @@ import java.nio.ByteBuffer;
 /**
  * A reference implementation of the packet validity rules in PROTOCOL.md. It shares no code with the engine.
  */
-final class SpecifiedPacket
+final class ReferenceValidator
 {
     private static final int LABEL = 6;
     private static final int HEADER = 32;
     private static final int LONGEST_DATAGRAM = 8_192;
     private static final int LONGEST_PAYLOAD = 1_050;
 
-    private SpecifiedPacket()
+    private ReferenceValidator()
     {
     }
 
