@@ -5,16 +5,18 @@ import java.util.function.Consumer;
 
 import org.agrona.ErrorHandler;
 
-/** Finds the addresses of the cluster's nodes. Any thread except the agent's may call it; it may block. */
+/**
+ * A source of seed addresses for the cluster. Lookups may block, so they must not run on the agent thread.
+ */
 public interface AddressSource
 {
     /**
-     * Returns the raw addresses of the cluster, {@code host:port} or {@code [v6]:port}. This node's own may be among
-     * them. Each is validated; an invalid one is counted, reported once and skipped.
+     * Returns seed addresses as {@code host:port} or {@code [v6]:port}. The result may include the local node. The
+     * engine validates each address, and counts, reports and skips invalid addresses.
      *
-     * @param errorHandler told what could not be found out although the rest is known, or an earlier answer stands.
-     *     Each call counts as a failure. Not used after this method returns.
-     * @throws RuntimeException if nothing could be found out: counts as a failure, and the last answer stands.
+     * @param errorHandler receives failures that still allow a partial or previous result to be returned. Each call
+     *     counts as a discovery failure. The handler must not be used after this method returns.
+     * @throws RuntimeException if the lookup fails completely. The engine then keeps the previous result.
      */
     String[] addresses(ErrorHandler errorHandler);
 
@@ -33,7 +35,7 @@ public interface AddressSource
         return true;
     }
 
-    /** How often to ask again, or 0 if the answer never changes. */
+    /** Returns the interval between lookups in nanoseconds, or 0 if the result never changes. */
     default long refreshIntervalNs()
     {
         return 0;

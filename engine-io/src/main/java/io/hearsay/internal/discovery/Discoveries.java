@@ -7,8 +7,8 @@ import java.util.List;
 import io.hearsay.internal.net.AddressLiteral;
 
 /**
- * Parser of discoveries, for the command line and the property <code>hearsay.discovery</code>: parts separated by
- * commas, each <code>host:port</code>, <code>[v6]:port</code>, <code>file:PATH</code>, <code>dns:NAME:PORT</code> or
+ * Parses the <code>hearsay.discovery</code> option, which is a comma-separated list. Each entry is
+ * <code>host:port</code>, <code>[v6]:port</code>, <code>file:PATH</code>, <code>dns:NAME:PORT</code> or
  * <code>dns:SERVICE</code>.
  */
 public final class Discoveries
@@ -21,9 +21,9 @@ public final class Discoveries
     }
 
     /**
-     * Parses a text into independent sources. An empty text has none.
+     * Parses a discovery list into independent address sources. An empty string yields an empty list.
      *
-     * @throws IllegalArgumentException if a part is none of these.
+     * @throws IllegalArgumentException if an entry is malformed.
      */
     public static List<AddressSource> parse(final String text)
     {
@@ -46,8 +46,8 @@ public final class Discoveries
             }
             else if (!trimmed.isEmpty())
             {
-                throw new IllegalArgumentException("'" + trimmed + "' is no address, write " +
-                    "host:port, [v6]:port, file:PATH, dns:NAME:PORT or dns:SERVICE");
+                throw new IllegalArgumentException("'" + trimmed + "' is not a valid discovery entry. Expected " +
+                    "host:port, [v6]:port, file:PATH, dns:NAME:PORT or dns:SERVICE.");
             }
         }
 
@@ -71,7 +71,8 @@ public final class Discoveries
         }
         if (AddressLiteral.parse(text, 1) == null && !HostNames.isNamed(text))
         {
-            throw new IllegalArgumentException("'" + text + "' is no address, write host:port or [v6]:port");
+            throw new IllegalArgumentException(
+                "'" + text + "' is not a valid address. Expected host:port or [v6]:port.");
         }
         return StaticDiscovery.of(text);
     }
@@ -89,6 +90,7 @@ public final class Discoveries
             return DnsDiscovery.of(name.substring(0, colon), AddressLiteral.parsePort(name, colon + 1));
         }
 
-        throw new IllegalArgumentException("'" + part + "' is neither dns:NAME:PORT nor dns:SERVICE");
+        throw new IllegalArgumentException(
+            "'" + part + "' is not a valid DNS discovery entry. Expected dns:NAME:PORT or dns:SERVICE.");
     }
 }

@@ -15,9 +15,9 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
 
 /**
- * Addresses from DNS: those of a name (A, AAAA) with one port, or the targets of a service (SRV, RFC 2782, without
- * priorities and weights). A failed lookup is reported, keeps the last answer and is repeated within five seconds. Any
- * thread, one at a time; blocks.
+ * Discovers seeds from A and AAAA records with a fixed port, or from SRV records (RFC 2782), ignoring their priorities
+ * and weights. A failed lookup is reported and retried within five seconds, and the previous result remains in use.
+ * Lookups are synchronized and may block.
  */
 final class DnsDiscovery implements AddressSource
 {
@@ -48,22 +48,24 @@ final class DnsDiscovery implements AddressSource
     }
 
     /**
-     * All addresses of a name, for example of a headless Kubernetes service, each with this port.
+     * Creates a source that combines every address of a DNS name, such as a headless Kubernetes service, with a port.
      *
-     * @throws IllegalArgumentException if the port is not in 1 … 65535.
+     * @throws IllegalArgumentException if the port is not between 1 and 65535.
      */
     static DnsDiscovery of(final String name, final int port)
     {
         if (port < 1 || port > 0xFFFF)
         {
-            throw new IllegalArgumentException("port " + port + " is not in 1 … 65535");
+            throw new IllegalArgumentException("The port must be between 1 and 65535, but was " + port + ".");
         }
 
         return new DnsDiscovery(
             Objects.requireNonNull(name, "name"), port, null, REFRESH_INTERVAL_NS, SystemNanoClock.INSTANCE);
     }
 
-    /** All targets of a service; its name is fully qualified, for example <code>_hearsay._udp.example.com</code>. */
+    /**
+     * Creates a source for the targets of a fully qualified SRV name such as <code>_hearsay._udp.example.com</code>.
+     */
     static DnsDiscovery ofService(final String name)
     {
         return new DnsDiscovery(
@@ -85,7 +87,7 @@ final class DnsDiscovery implements AddressSource
             isFailed[0] = true;
             errorHandler.onError(error);
         });
-        isCached = !isFailed[0]; // a cached failure would look like a successful, possibly empty, result
+        isCached = !isFailed[0]; // A cached failure would look like a successful, possibly empty, result.
         nextNs = nowNs + intervalNs;
         return answer.clone();
     }
@@ -93,7 +95,8 @@ final class DnsDiscovery implements AddressSource
     @Override
     public long refreshIntervalNs()
     {
-        return Math.min(RETRY_INTERVAL_NS, intervalNs); // for retries; an answer that is still valid costs nothing
+        // Poll often enough to retry failed lookups. Successful results are served from the cache.
+        return Math.min(RETRY_INTERVAL_NS, intervalNs);
     }
 
     private String[] ask(final ErrorHandler errorHandler)

@@ -21,8 +21,9 @@ import javax.naming.directory.InitialDirContext;
 import io.hearsay.internal.net.AddressLiteral;
 
 /**
- * DNS client on the JDK's naming provider: UDP, or TCP for truncated answers. Names are fully qualified: no hosts
- * files, search lists or cache. Any thread; blocks for some seconds if no server answers.
+ * A DNS client based on JNDI, which uses UDP and falls back to TCP for truncated responses. Names must be fully
+ * qualified, because the hosts file, the search list and caches are bypassed. Queries are thread-safe, and block for
+ * several seconds if no server responds.
  */
 final class DnsQuery implements NameLookup
 {
@@ -31,7 +32,7 @@ final class DnsQuery implements NameLookup
 
     private final Hashtable<String, String> environment = new Hashtable<>();
 
-    /** Query a server, <code>host:port</code> or <code>[v6]:port</code>, or if it is null those of the system. */
+    /** Creates a client for the DNS server at <code>host:port</code>, or for the system's servers if it is null. */
     DnsQuery(final String server)
     {
         environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
@@ -40,7 +41,7 @@ final class DnsQuery implements NameLookup
         environment.put("com.sun.jndi.dns.timeout.retries", TRIES);
     }
 
-    /** Host and port of a service (RFC 2782). The name is complete, without the last dot. */
+    /** The target of an SRV record (RFC 2782). The host name is fully qualified and has no trailing dot. */
     record Target(String host, int port)
     {
     }
@@ -59,7 +60,7 @@ final class DnsQuery implements NameLookup
         {
             if (ex.getCause() instanceof CommunicationException)
             {
-                throw ex; // no server answers: do not wait twice
+                throw ex; // No DNS server responded, so skip the AAAA query to avoid a second timeout.
             }
             failure = ex;
             lacking = Inet4Address.class;
@@ -76,7 +77,7 @@ final class DnsQuery implements NameLookup
 
         if (found.isEmpty())
         {
-            throw failure != null ? failure : new IOException(name + " has no address");
+            throw failure != null ? failure : new IOException(name + " has no A or AAAA records in DNS.");
         }
         if (failure != null)
         {
@@ -102,13 +103,13 @@ final class DnsQuery implements NameLookup
         }
     }
 
-    /** Targets of a service, at least one. */
+    /** Returns the targets of an SRV name, or throws an exception if there are none. */
     List<Target> targets(final String name) throws IOException
     {
         final List<Target> found = new ArrayList<>();
         for (final String text : records(name, "SRV"))
         {
-            final String[] fields = text.split(" "); // priority weight port target
+            final String[] fields = text.split(" "); // The SRV fields are priority, weight, port and target.
             final int port = fields.length == 4 ? AddressLiteral.parsePort(fields[2], 0) : 0;
             final String host = port > 0 ? fields[3].replaceFirst("\\.$", "") : "";
             if (!host.isEmpty())
@@ -118,7 +119,7 @@ final class DnsQuery implements NameLookup
         }
         if (found.isEmpty())
         {
-            throw new IOException(name + " has no target");
+            throw new IOException(name + " has no usable SRV records in DNS.");
         }
 
         return found;
@@ -154,11 +155,12 @@ final class DnsQuery implements NameLookup
         }
         catch (final CommunicationException ex)
         {
-            throw new IOException(name + " cannot be looked up: no name server answers", ex);
+            throw new IOException(
+                name + " cannot be resolved: no DNS server responded. Check /etc/resolv.conf and the network.", ex);
         }
         catch (final NamingException ex)
         {
-            throw new IOException(name + " cannot be looked up: " + ex, ex);
+            throw new IOException(name + " cannot be resolved: " + ex, ex);
         }
         finally
         {

@@ -19,16 +19,19 @@ import io.hearsay.internal.shm.FileFailure;
 import org.agrona.ErrorHandler;
 
 /**
- * Addresses from a UTF-8 text file that is read again every second: a <code>host:port</code> or <code>[v6]:port</code>
- * a line, with a literal or a name as host; <code>#</code> begins a comment. Invalid lines are reported once. While the
- * file cannot be read, or is too long, the last content stands. Any thread, one at a time; blocks.
+ * Discovers seeds from a UTF-8 text file that is reread every second. Each line contains <code>host:port</code> or
+ * <code>[v6]:port</code>, and <code>#</code> starts a comment. Invalid lines are reported once per change of the file.
+ * While the file is unreadable or too large, its previous contents remain in use. Lookups are synchronized and may
+ * block.
  */
 final class FileDiscovery implements AddressSource
 {
-    /** Longest file, in bytes. */
+    /** Maximum length of the discovery file in bytes. */
     static final int MAX_LENGTH = 1 << 24;
 
-    /** Invalid lines reported one by one: the error log has room for some hundred errors. */
+    /**
+     * Number of invalid lines that are reported individually, because the error log holds only a few hundred entries.
+     */
     static final int MAX_REPORTED = 16;
 
     private static final char BYTE_ORDER_MARK = '\uFEFF';
@@ -46,7 +49,7 @@ final class FileDiscovery implements AddressSource
         names = new HostNames(lookup);
     }
 
-    /** Read a file, which may not exist yet. */
+    /** Creates a source for a discovery file, which does not have to exist yet. */
     static FileDiscovery of(final Path path)
     {
         return new FileDiscovery(path, InetAddress::getAllByName);
@@ -76,7 +79,9 @@ final class FileDiscovery implements AddressSource
         catch (final IOException ex)
         {
             errorHandler.onError(
-                new IOException(path + " cannot be read, its last content stands: " + FileFailure.describe(ex), ex));
+                new IOException(
+                    path + " cannot be read, so discovery keeps the previous addresses: " + FileFailure.describe(ex),
+                    ex));
         }
 
         return names.addresses(rawAddresses, errorHandler, partialResults);
@@ -120,13 +125,13 @@ final class FileDiscovery implements AddressSource
             {
                 final String shown = rawAddress.substring(0, Math.min(MAX_SHOWN, rawAddress.length()));
                 errorHandler.onError(new IllegalArgumentException(
-                    path + ":" + number + " is skipped, no address: " + shown));
+                    path + ":" + number + " is skipped because it is not a valid host:port address: " + shown));
             }
         }
         if (brokenCount > MAX_REPORTED)
         {
             errorHandler.onError(new IllegalArgumentException(
-                path + ": " + (brokenCount - MAX_REPORTED) + " more lines are skipped"));
+                path + ": " + (brokenCount - MAX_REPORTED) + " more lines with invalid addresses were skipped."));
         }
 
         return found;

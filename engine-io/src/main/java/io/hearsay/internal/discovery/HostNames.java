@@ -14,11 +14,13 @@ import java.util.function.Consumer;
 import io.hearsay.internal.net.AddressLiteral;
 import org.agrona.ErrorHandler;
 
-/** Resolves host names, and remembers the last answer of each, which stands while a lookup fails. Any thread. */
+/**
+ * Resolves host names, and falls back to the last successful result for a name if its lookup fails. Thread-safe.
+ */
 final class HostNames
 {
-    /** End of an error message that begins with the name. */
-    static final String NOT_KNOWN = " is not known to the name servers: check the name; it is asked for again";
+    /** Appended to a host name to form the error message for an unknown host. */
+    static final String NOT_KNOWN = " was not found in DNS. Check the name. The lookup will be retried.";
 
     private final NameLookup lookup;
     private final Map<String, InetAddress[]> lastFound = new ConcurrentHashMap<>();
@@ -28,7 +30,7 @@ final class HostNames
         this.lookup = lookup;
     }
 
-    /** Whether the host of an address is a name and no literal. */
+    /** Returns true if the address consists of a host name, as opposed to an IP address, and a valid port. */
     static boolean isNamed(final String rawAddress)
     {
         final int colon = AddressLiteral.portColon(rawAddress);
@@ -36,7 +38,10 @@ final class HostNames
             AddressLiteral.parsePort(rawAddress, colon + 1) > 0;
     }
 
-    /** Resolves a list. Literals and newly resolved names go to <code>partialResults</code> before the next lookup. */
+    /**
+     * Resolves a list of addresses. IP addresses and newly resolved names are passed to <code>partialResults</code>
+     * before the next lookup can block.
+     */
     String[] addresses(
         final Collection<String> rawAddresses,
         final ErrorHandler errorHandler,
@@ -61,7 +66,7 @@ final class HostNames
         return found.toArray(new String[0]);
     }
 
-    /** Resolve an address and add the results. Literals are added unchanged, names never resolved are left out. */
+    /** Resolves an address and adds the results. IP addresses are added unchanged, and unresolved names are omitted. */
     private void add(final String rawAddress, final Set<String> found, final ErrorHandler errorHandler)
     {
         if (!isNamed(rawAddress))
@@ -79,7 +84,7 @@ final class HostNames
         }
     }
 
-    /** Addresses of a host, or the last known ones, or null if it was never resolved. */
+    /** Returns a host's addresses. If the lookup fails, returns the previous result, or null if there is none. */
     InetAddress[] hosts(final String name, final ErrorHandler errorHandler)
     {
         try
@@ -97,7 +102,8 @@ final class HostNames
         }
         catch (final UnknownHostException ex)
         {
-            errorHandler.onError(new IOException(name + NOT_KNOWN, ex)); // its message may be just the name
+            // Wrap the JDK's exception, whose message may contain only the host name.
+            errorHandler.onError(new IOException(name + NOT_KNOWN, ex));
             return lastFound.get(name);
         }
         catch (final IOException ex)
@@ -107,7 +113,7 @@ final class HostNames
         }
     }
 
-    /** Forget all other names. */
+    /** Evicts the cached results of all host names that are not in the given collection. */
     void retain(final Collection<String> names)
     {
         lastFound.keySet().retainAll(names);

@@ -3,10 +3,16 @@ package io.hearsay.internal.discovery;
 import java.io.IOException;
 import java.net.InetAddress;
 
-/** Lookup of host names. Any thread; blocks. */
+/**
+ * Resolves host names. Implementations must be thread-safe and may block.
+ */
 @FunctionalInterface
 interface NameLookup
 {
-    /** All addresses of a host, at least one. A {@link PartialResult} is thrown if the lookup of one family failed. */
+    /**
+     * Returns all addresses of a host. The result is never empty.
+     *
+     * @throws PartialResult if the lookup succeeded for only one address family.
+     */
     InetAddress[] lookUp(String name) throws IOException;
 }

@@ -7,7 +7,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Answer with the addresses of one family, when the lookup of the other failed. Some name servers fail for every AAAA.
+ * Thrown when a DNS lookup succeeds for only one address family, and carries the addresses that were found. Some DNS
+ * servers fail every AAAA query.
  */
 final class PartialResult extends IOException
 {
@@ -23,7 +24,7 @@ final class PartialResult extends IOException
         this.lacking = lacking;
     }
 
-    /** The addresses found, and the last known ones of the lacking family. */
+    /** Returns the resolved addresses plus the previously known addresses of the family whose lookup failed. */
     InetAddress[] completedBy(final InetAddress[] before)
     {
         final List<InetAddress> all = new ArrayList<>(List.of(found));

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.agrona.ErrorHandler;
 
 /**
- * Fixed list of addresses. Host names are resolved again every 30 seconds into all of their addresses; while that fails
- * the last answer stands. Any thread; blocks while names are resolved.
+ * A fixed list of seed addresses. Each host name is expanded to all its addresses every 30 seconds, and keeps its
+ * previous addresses if the lookup fails. Lookups are thread-safe, and block while names are resolved.
  */
 final class StaticDiscovery implements AddressSource
 {
@@ -30,7 +30,7 @@ final class StaticDiscovery implements AddressSource
             Arrays.stream(this.rawAddresses).anyMatch(HostNames::isNamed) ? NAMES_REFRESH_INTERVAL_NS : 0;
     }
 
-    /** List of <code>host:port</code> or <code>[v6]:port</code>, each with a literal or a name as host. */
+    /** Creates a source from <code>host:port</code> or <code>[v6]:port</code> strings, which may contain host names. */
     static StaticDiscovery of(final String... rawAddresses)
     {
         return new StaticDiscovery(InetAddress::getAllByName, rawAddresses);
@@ -54,7 +54,7 @@ final class StaticDiscovery implements AddressSource
         return refreshIntervalNs > 0;
     }
 
-    /** 30 seconds if there are names; a list of literals never changes. */
+    /** Returns 30 seconds if the list contains host names, or 0 if it contains only IP addresses. */
     @Override
     public long refreshIntervalNs()
     {

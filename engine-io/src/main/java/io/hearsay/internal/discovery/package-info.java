@@ -1,6 +1,5 @@
 /**
- * Ways to find the other nodes: a fixed list, a file and DNS. All of them may block, and run outside the
- * agent's thread. Failures are reported to the error handler of the call, and the last answer stands: a short outage
- * forgets no peer.
+ * Seed discovery from a fixed list, a file or DNS. Lookups may block, so they run outside the agent thread. A failed
+ * lookup is reported and the previous result remains in use, so a short outage does not remove any peers.
  */
 package io.hearsay.internal.discovery;

@@ -8,7 +8,10 @@ import io.hearsay.internal.shm.ClientFileDescriptor;
 import io.hearsay.internal.shm.HeartbeatMonitor;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 
-/** The engine's view of an attached client. Its memory is released only after the rings are given up. */
+/**
+ * The engine's view of an attached client. The client's file stays mapped until the protocol agent has stopped using
+ * its ring buffers.
+ */
 final class AttachedClient implements ClientPort
 {
     final ClientFile file;
@@ -118,7 +121,8 @@ final class AttachedClient implements ClientPort
     public void onClosing(final int reason)
     {
         setClosed(isAbandoned ? ClientPort.CLOSED_TIMED_OUT : reason);
-        // A client commits, then reads its state: either it sees the close, or its commit is seen here.
+        // A client commits a message and then reads its state. This fence ensures that either the client sees that it
+        // was closed, or the engine sees the committed message.
         VarHandle.fullFence();
     }
 
@@ -134,19 +138,22 @@ final class AttachedClient implements ClientPort
         file.state(ClientFileDescriptor.STATE_CLOSED, reason);
     }
 
-    /** Whether the client was silent for too long and is still attached. */
+    /** Checks the client's heartbeat. Returns true if it has timed out while the client is still attached. */
     boolean fallsSilent(final long nowNs)
     {
         return !isClosed && !isLeaving && !life.isAlive(file.heartbeatMs(), nowNs);
     }
 
-    /** The client announced its detach, and need not send heartbeats any longer. */
+    /** Records that the client has requested to detach, so its heartbeat is no longer monitored. */
     void onLeaving()
     {
         isLeaving = true;
     }
 
-    /** The client counts as dead. If it is not, it must offer nothing more, as nobody would read it. */
+    /**
+     * Closes a client whose heartbeat has timed out. If the process is only paused, the closed state stops it from
+     * offering messages that the engine would never read.
+     */
     void onAbandoned()
     {
         isLeaving = true;
@@ -154,13 +161,16 @@ final class AttachedClient implements ClientPort
         setClosed(ClientPort.CLOSED_TIMED_OUT);
     }
 
-    /** Whether the protocol's agent has given up the rings, so that the memory may be released. */
+    /** Returns true once the protocol agent no longer uses the client's rings, so the file can be unmapped. */
     boolean isClosed()
     {
         return isClosed;
     }
 
-    /** Best-effort messages that the client dropped since the last call; never negative, whatever the client wrote. */
+    /**
+     * Returns the number of best-effort messages that the client has dropped since the previous call. The result is
+     * never negative, even if the client has corrupted its counter.
+     */
     long takeDropped()
     {
         final long dropped = file.dropped();

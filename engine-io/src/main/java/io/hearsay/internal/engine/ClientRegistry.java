@@ -17,16 +17,20 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.MessageHandler;
 import org.agrona.concurrent.NanoClock;
 
-/** The clients of an engine: obeys their commands and owns their memory. The protocol's agent limits their number. */
+/**
+ * Executes the attach and detach commands of clients and owns the mappings of their files. The protocol agent enforces
+ * the maximum number of clients.
+ */
 final class ClientRegistry implements MessageHandler
 {
-    /** Refusals reported one by one, so that clients cannot fill the log of distinct errors. */
+    /** Number of rejected client files that are reported in detail, so that clients cannot fill the error log. */
     private static final int MAX_DETAILED = 20;
     private static final String UNKNOWN_COMMAND =
-        "a process sent this engine a command that it does not know: is it of another version of Hearsay?";
+        "Received an unknown command from a local process. Use the same Hearsay version in all processes.";
 
     private static final IOException MORE_REFUSED =
-        new IOException("more clients are refused for what is in their files: see clients-rejected");
+        new IOException(
+            "More clients were rejected because their files are invalid. See the clients-rejected counter.");
 
     private final ArrayList<AttachedClient> clients = new ArrayList<>();
     private final Path directory;
@@ -35,7 +39,7 @@ final class ClientRegistry implements MessageHandler
     private final ErrorHandler errorHandler;
     private final NanoClock clock;
     private final long livenessTimeoutNs;
-    /** Null if there is none. */
+    /** The engine's journal, or null if journaling is disabled. */
     private final Journal journal;
     private int detailedCount;
     private boolean isLeaving;
@@ -69,7 +73,7 @@ final class ClientRegistry implements MessageHandler
         }
     }
 
-    /** Tell all clients that the engine leaves, and accept no others. */
+    /** Starts a graceful shutdown, which notifies the attached clients and rejects new clients. */
     void leave()
     {
         isLeaving = true;
@@ -86,7 +90,7 @@ final class ClientRegistry implements MessageHandler
     {
         if (find(clientId) != null)
         {
-            refuse("client " + clientId + " asked to attach, and is attached already");
+            refuse("Cannot attach client " + clientId + ": it is already attached.");
             return;
         }
 
@@ -146,7 +150,7 @@ final class ClientRegistry implements MessageHandler
         }
         catch (final IOException ignore)
         {
-            // There is no file to write to; the refusal is reported already.
+            // The client's file is not writable, and the rejection has already been logged.
         }
     }
 
@@ -178,7 +182,7 @@ final class ClientRegistry implements MessageHandler
         return null;
     }
 
-    /** Release the memory of closed clients. Returns their number. */
+    /** Unmaps and deletes the files of closed clients. Returns the number of clients removed. */
     int sweep()
     {
         int count = 0;
@@ -220,7 +224,7 @@ final class ClientRegistry implements MessageHandler
         }
     }
 
-    /** Add what the clients counted to the engine's counters. */
+    /** Adds each client's count of dropped messages to the engine's counter. */
     void foldCounters()
     {
         for (int i = 0; i < clients.size(); i++)
@@ -238,7 +242,7 @@ final class ClientRegistry implements MessageHandler
         }
     }
 
-    /** Close all clients. Call it after the protocol's agent is closed. */
+    /** Closes all clients. Must be called after the protocol agent has been closed. */
     void close()
     {
         for (int i = 0; i < clients.size(); i++)

@@ -8,13 +8,13 @@ import org.agrona.concurrent.MessageHandler;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
- * The engine's end of the command ring. Any process of the same user can write anything into it, so no length or
- * position is trusted: a corrupt ring is emptied, and a record that is not finished within {@link #STUCK_CHECKS} checks
- * is skipped. Other pending commands then get no answer.
+ * Reads the engine's command ring. Any process of the same user can write to the ring, so lengths and positions are
+ * validated. A corrupt ring is reset, which discards the pending commands without a response. A record that is not
+ * committed within {@link #STUCK_CHECKS} checks is skipped.
  */
 final class CommandRing implements ControlledMessageHandler
 {
-    /** Checks without progress after which the writer of a record counts as dead. */
+    /** Number of checks without progress after which the writer of an uncommitted record is presumed dead. */
     static final int STUCK_CHECKS = 100;
 
     private final RingReader reader;
@@ -54,7 +54,7 @@ final class CommandRing implements ControlledMessageHandler
         return Action.CONTINUE;
     }
 
-    /** Skip the record of a writer that died. Call it at each heartbeat. */
+    /** Skips a record whose writer died before committing it. Called once per heartbeat interval. */
     void checkStuck()
     {
         final long position = reader.position();
@@ -80,6 +80,6 @@ final class CommandRing implements ControlledMessageHandler
     {
         reader.reset();
         errorHandler.onError(new IllegalStateException(
-            "the engine's ring of commands was corrupt and is emptied: a client that got no answer connects again"));
+            "The engine's command ring was corrupt and has been reset. Clients that were attaching must retry."));
     }
 }

@@ -10,7 +10,9 @@ import io.hearsay.internal.status.EngineStatus;
 import io.hearsay.internal.status.MemberStatus;
 import io.hearsay.internal.status.StatusRow;
 
-/** Reads an engine's counters from any thread, and keeps their last values when the engine closes. */
+/**
+ * Provides thread-safe access to an engine's counters. Their final values remain readable after the engine closes.
+ */
 public final class CounterReader implements AutoCloseable
 {
     private EngineCounters counters;
@@ -24,31 +26,31 @@ public final class CounterReader implements AutoCloseable
         this.status = status;
     }
 
-    /** Where members say who they are, once that is open. */
+    /** Sets the reader of the replicated table that contains the membership entries. */
     public synchronized void table(final TableReader reader)
     {
         table = reader;
     }
 
-    /** Current value, or the last one if the engine is closed. */
+    /** Returns a counter's current value, or its final value if the engine is closed. */
     public synchronized long get(final CounterDescriptor descriptor)
     {
         return last == null ? counters.get(descriptor) : last[descriptor.ordinal()];
     }
 
-    /** A row for each peer, origin or client; none if the engine is closed. */
+    /** Returns one status row per peer, origin or client, or an empty list if the engine is closed. */
     public synchronized List<StatusRow> rows(final CounterScope scope)
     {
         return last == null ? status.rows(scope) : List.of();
     }
 
-    /** Members that the engine knows; none if it is closed. */
+    /** Returns the known cluster members, or an empty list if the engine is closed. */
     public synchronized List<MemberStatus> members()
     {
         return last == null ? status.members(table, 0) : List.of();
     }
 
-    /** Increment a counter that the agent's thread does not write. Without effect once the engine is closed. */
+    /** Increments a counter that the agent thread does not write. Has no effect once the engine is closed. */
     public synchronized void increment(final CounterDescriptor descriptor)
     {
         if (last == null)
@@ -57,7 +59,7 @@ public final class CounterReader implements AutoCloseable
         }
     }
 
-    /** Sets a counter that the agent's thread does not write. Has no effect once the engine is closed. */
+    /** Sets a counter that the agent thread does not write. Has no effect once the engine is closed. */
     public synchronized void set(final CounterDescriptor descriptor, final long value)
     {
         if (last == null)
@@ -66,7 +68,7 @@ public final class CounterReader implements AutoCloseable
         }
     }
 
-    /** Keep the last values; the engine calls this before it releases the memory. Idempotent. */
+    /** Copies the final counter values to the heap before the engine unmaps its file. Idempotent. */
     @Override
     public synchronized void close()
     {

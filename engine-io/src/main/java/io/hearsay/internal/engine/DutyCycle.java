@@ -3,7 +3,9 @@ package io.hearsay.internal.engine;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 
-/** Measures duty cycles from start to start, so pauses of the JVM and time without a core count too. */
+/**
+ * Measures the time between the starts of consecutive duty cycles, which includes JVM pauses and scheduling delays.
+ */
 final class DutyCycle
 {
     private final EngineCounters counters;

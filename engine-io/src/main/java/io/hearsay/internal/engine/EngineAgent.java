@@ -19,16 +19,17 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.MessageHandler;
 
 /**
- * The duty cycle of an engine: commands, heartbeat, then the protocol. It owns all memory and files of the engine, and
- * releases them after the protocol's agent has left: in {@link #onClose()}, or in a call of {@link #doWork()} after
- * {@link #requestClose()}.
+ * Runs the engine's duty cycle, which processes commands, updates the heartbeat and then runs the protocol agent.
+ * <p>
+ * This agent owns the engine's memory and files. It releases them once the node has left the cluster, either in
+ * {@link #onClose()} or in a call to {@link #doWork()} that follows {@link #requestClose()}.
  */
 public final class EngineAgent implements Agent
 {
     private static final long SLOW_CYCLE_THRESHOLD_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int COMMAND_LIMIT = 16;
     private static final long HEARTBEAT_INTERVAL_NS = 100_000_000L;
-    /** Extra time for the protocol's agent to end by its own timeout. */
+    /** Margin added to the close timeout, so that the protocol agent's timeout expires first. */
     private static final long CLOSE_SPARE_NS = 1_000_000_000L;
 
     private final EngineResources resources;
@@ -46,13 +47,16 @@ public final class EngineAgent implements Agent
     private final CountDownLatch released = new CountDownLatch(1);
     private long heartbeatDeadlineNs;
     private boolean isReleased;
-    /** After an error the protocol's state may be half changed: another cycle might deliver a message twice. */
+    /**
+     * Set after an {@link Error} in a duty cycle. The protocol state may then be inconsistent, so another cycle could
+     * deliver a message twice.
+     */
     private boolean isBroken;
     private volatile boolean isCloseRequested;
     private volatile Thread thread;
     private volatile long nodeId;
 
-    /** Takes over the resources and the keyring's commands. */
+    /** Creates an agent that takes ownership of the resources and the keyring command handler. */
     public EngineAgent(
         final EngineResources resources, final GossipAgent agent, final KeyringCommands keys, final String roleName)
     {
@@ -165,7 +169,10 @@ public final class EngineAgent implements Agent
         }
     }
 
-    /** Leave, within <code>closeTimeout</code>, and release everything. An interrupt does not shorten it. */
+    /**
+     * Leaves the cluster gracefully within <code>closeTimeout</code>, and then releases all resources. An interrupt
+     * does not shorten the wait.
+     */
     @Override
     public void onClose()
     {
@@ -196,7 +203,7 @@ public final class EngineAgent implements Agent
         }
     }
 
-    /** Release everything at once, as if the process had died. For the thread that runs the cycles. */
+    /** Releases all resources without leaving the cluster, as in a crash. Must be called on the agent thread. */
     public void abort()
     {
         isBroken = true;
@@ -240,36 +247,36 @@ public final class EngineAgent implements Agent
         }
         catch (final Throwable ex)
         {
-            // release the other resources all the same
+            // Report the failure and continue, so that the remaining resources are still released.
             errors.onError(ex);
         }
     }
 
-    /** Let the next duty cycles leave and release everything, unless the runner closes the agent before. Any thread. */
+    /** Requests a graceful shutdown, which the following duty cycles carry out. Thread-safe. */
     public void requestClose()
     {
         isCloseRequested = true;
     }
 
-    /** Whether the caller is the thread that ran the last cycle. */
+    /** Returns true if the calling thread ran the most recent duty cycle. */
     public boolean isCurrentThread()
     {
         return thread == Thread.currentThread();
     }
 
-    /** Longest time that {@link #onClose()} takes, with some to spare. */
+    /** Returns an upper bound for the duration of {@link #onClose()}, including a safety margin. */
     public long closeTimeoutMs()
     {
         return TimeUnit.NANOSECONDS.toMillis(resources.closeTimeoutNs() + 5 * CLOSE_SPARE_NS);
     }
 
-    /** Opens when everything is released. */
+    /** Returns a latch that is counted down when all resources have been released. */
     public CountDownLatch released()
     {
         return released;
     }
 
-    /** Id of the node as of the last heartbeat. Any thread. */
+    /** Returns the node ID as of the most recent heartbeat. Thread-safe. */
     public long nodeId()
     {
         return nodeId;

@@ -6,9 +6,11 @@ import org.agrona.concurrent.EpochMicroClock;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * The time of a duty cycle, read once at its start, in microseconds since the epoch without garbage: the monotonic
- * clock plus an offset. Each second the offset becomes the largest of a hundred samples, which is the one taken soonest
- * after a millisecond began. If the system's clock is set, the next cycle follows it: a nonce must not repeat.
+ * A cached, allocation-free clock that is updated at the start of each duty cycle.
+ * <p>
+ * Epoch microseconds are computed as the monotonic time plus an offset. The offset is recalibrated every second to the
+ * largest of 100 samples, because that sample was taken closest to a tick of the millisecond clock. A step of the
+ * system clock takes effect in the next cycle, so that the engine can change its node ID before a nonce is reused.
  */
 public final class EngineClock implements NanoClock, EpochMicroClock
 {
@@ -36,7 +38,7 @@ public final class EngineClock implements NanoClock, EpochMicroClock
         nowUs = offsetUs + nowNs / 1_000;
     }
 
-    /** Start a cycle. Returns the monotonic time in nanoseconds. */
+    /** Updates the cached time at the start of a duty cycle. Returns the monotonic time in nanoseconds. */
     long update()
     {
         final long ns = nanoSource.getAsLong();
@@ -64,7 +66,7 @@ public final class EngineClock implements NanoClock, EpochMicroClock
         return ns;
     }
 
-    /** The best of many samples: the milliseconds change at least once meanwhile, if the machine is not too slow. */
+    /** Calibrates the initial clock offset from enough samples to normally span a tick of the millisecond clock. */
     private long firstOffsetUs()
     {
         long best = sample();
@@ -76,7 +78,10 @@ public final class EngineClock implements NanoClock, EpochMicroClock
         return best;
     }
 
-    /** Never too large, because the monotonic clock is read last. */
+    /**
+     * Samples the offset between the wall clock and the monotonic clock. Reading the monotonic clock last ensures that
+     * the offset is never overestimated.
+     */
     private long sample()
     {
         final long milliseconds = milliSource.getAsLong();

@@ -12,13 +12,18 @@ import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.errors.DistinctErrorLog;
 
 /**
- * Writes errors to the distinct error log of <code>engine.dat</code>, then calls the embedder's handler, or, without
- * one, {@link ErrorLogger} once per distinct text. Any thread; a failure in here ends none of them. The lock keeps the
- * log from being written after its memory is released.
+ * Records errors in the distinct error log of <code>engine.dat</code> and forwards them to the application's error
+ * handler. If the application has no handler, each distinct error is logged once through {@link ErrorLogger}.
+ * <p>
+ * This class is thread-safe, and exceptions from the handler do not propagate to the caller. Synchronization prevents
+ * writes to the error log after its memory has been unmapped.
  */
 public final class EngineErrors implements ErrorHandler, AutoCloseable
 {
-    /** More than the log has room for. Further ones go to the embedder's handler only. */
+    /**
+     * Maximum number of distinct errors to track, which is more than the error log can store. Further errors are
+     * forwarded only to a handler that receives every occurrence.
+     */
     private static final int MAX_DISTINCT = 1_024;
 
     private final Map<String, Throwable> firstByText = new HashMap<>();
@@ -27,13 +32,13 @@ public final class EngineErrors implements ErrorHandler, AutoCloseable
     private final boolean isDistinctOnly;
     private DistinctErrorLog log;
 
-    /** Without a <code>next</code> handler, {@link ErrorLogger} gets each distinct error once. */
+    /** Forwards all errors to <code>next</code>, or distinct errors to {@link ErrorLogger} if it is null. */
     public EngineErrors(final AtomicBuffer buffer, final CounterReader counters, final ErrorHandler next)
     {
         this(buffer, counters, next == null ? ErrorLogger.INSTANCE : next, next == null);
     }
 
-    /** With <code>isDistinctOnly</code>, the <code>next</code> handler does not receive repetitions of an error. */
+    /** Forwards errors to <code>next</code>, omitting repeated errors if <code>isDistinctOnly</code> is set. */
     public EngineErrors(
         final AtomicBuffer buffer, final CounterReader counters, final ErrorHandler next, final boolean isDistinctOnly)
     {
@@ -58,7 +63,10 @@ public final class EngineErrors implements ErrorHandler, AutoCloseable
         }
     }
 
-    /** The log distinguishes errors by their stacks, so it gets the first one of each text again. */
+    /**
+     * Records an error and returns true if its text is new. Agrona's error log deduplicates by stack trace, so the
+     * first exception with the same text is recorded in place of a repetition.
+     */
     private synchronized boolean log(final Throwable throwable)
     {
         try
@@ -77,7 +85,7 @@ public final class EngineErrors implements ErrorHandler, AutoCloseable
         }
         catch (final OutOfMemoryError ignore)
         {
-            return true; // better reported twice than never
+            return true; // Prefer a duplicate report to a lost report.
         }
     }
 
@@ -97,7 +105,7 @@ public final class EngineErrors implements ErrorHandler, AutoCloseable
         }
     }
 
-    /** Stop writing to the log; its memory may be released. Idempotent. */
+    /** Stops writing to the error log, so that its memory can be unmapped. Idempotent. */
     @Override
     public synchronized void close()
     {

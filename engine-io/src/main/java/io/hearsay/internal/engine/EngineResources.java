@@ -6,7 +6,9 @@ import io.hearsay.internal.shm.EngineDirectory;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.TableFile;
 
-/** Resources that an {@link EngineAgent} owns and releases. There may be no log and no journal. */
+/**
+ * The resources that an {@link EngineAgent} owns and releases. The log, the table and the journal may be null.
+ */
 public record EngineResources(
     EngineDirectory directory,
     EngineFile file,

@@ -10,9 +10,15 @@ import io.hearsay.internal.core.spi.ClientPort;
 import org.agrona.concurrent.Agent;
 
 /**
- * Calls from the engine's agent to the protocol's. <code>attach</code> is false if the client is refused,
- * <code>detach</code> and <code>abandon</code> (of a dead client) if it is unknown. The duty cycles that follow
- * <code>leave</code> are needed until <code>hasLeft</code>.
+ * The operations that {@link EngineAgent} invokes on the gossip protocol. Tests supply fake implementations.
+ *
+ * @param agent runs the protocol's duty cycle.
+ * @param nodeId returns the current node ID.
+ * @param attach attaches a client, and returns false if the client is rejected.
+ * @param detach detaches a client gracefully, and returns false if the client ID is unknown.
+ * @param abandon detaches a client whose heartbeat has timed out, and returns false if the client ID is unknown.
+ * @param leave starts leaving the cluster.
+ * @param hasLeft returns true once the node has left and needs no further duty cycles.
  */
 record ProtocolAgent(
     Agent agent,

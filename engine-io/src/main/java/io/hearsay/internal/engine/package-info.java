@@ -1,7 +1,8 @@
 /**
- * The engine's side of shared memory: {@link EngineAgent} serves commands and heartbeats around the protocol's duty
- * cycle. Everything is called by the agent's thread, unless a comment says otherwise. May use
- * <code>io.hearsay.internal.file</code>, <code>io.hearsay.internal.keys</code> and engine-core; knows no sockets and no
- * launcher.
+ * Runs the gossip protocol on behalf of shared-memory clients. {@link EngineAgent} wraps the protocol's duty cycle with
+ * command processing, heartbeats, error logging and the release of resources.
+ * <p>
+ * Classes are confined to the agent thread unless documented otherwise. This package does not depend on the UDP
+ * transport or the launcher.
  */
 package io.hearsay.internal.engine;

@@ -2,7 +2,9 @@ package io.hearsay.internal.host;
 
 import org.agrona.ErrorHandler;
 
-/** Default error handler: the application's own log, through {@link System.Logger} {@value #NAME}. Any thread. */
+/**
+ * The default error handler, which writes to the {@link System.Logger} named {@value #NAME}. Thread-safe.
+ */
 public final class ErrorLogger implements ErrorHandler
 {
     public static final String NAME = "io.hearsay";

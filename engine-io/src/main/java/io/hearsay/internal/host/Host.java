@@ -17,24 +17,25 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * The machine that engines and clients run on: its clocks, randomness, threads and network. The methods here are those
- * of the real one; the test kit simulates another for each of its nodes.
+ * Provides clocks, randomness, threads and the network to engines and clients. The default methods use the real
+ * machine. The test kit overrides them to give each node a simulated machine.
  */
 public interface Host extends NanoClock, EpochClock
 {
-    /** This machine. */
+    /** The machine that this JVM runs on. */
     Host REAL = new Host() {};
 
-    /** Host of the engines and clients that a thread creates. */
+    /** The host used by the engines and clients that the current thread creates. */
     ThreadLocal<Host> CURRENT = new CurrentHost();
 
-    /** Result of a duty cycle: it was the last one. */
+    /** Returned by a duty cycle in place of a work count when its service has terminated. */
     int ENDED = -1;
 
     /**
-     * Where a node meets the network.
+     * A bound network endpoint.
      *
-     * @param address          that it is bound to.
+     * @param transport sends and receives datagrams.
+     * @param address the local address that the transport is bound to.
      * @param addressForOthers selects the address to advertise, given the seed addresses.
      */
     record Port(PacketTransport transport, String address, Function<List<String>, String> addressForOthers)
@@ -47,32 +48,35 @@ public interface Host extends NanoClock, EpochClock
         return System.nanoTime();
     }
 
-    /** Milliseconds since the epoch. */
+    /** Returns the current time in milliseconds since the epoch. */
     @Override
     default long time()
     {
         return System.currentTimeMillis();
     }
 
-    /** A random number that nobody can guess; never 0. */
+    /** Returns a cryptographically secure, nonzero random number. */
     default long random()
     {
         return new SecureRandom().longs().filter(number -> number != 0).findFirst().orElseThrow();
     }
 
-    /** A system property, or null. */
+    /** Returns the value of a system property, or null if it is not set. */
     default String property(final String key)
     {
         return System.getProperty(key);
     }
 
-    /** Returns the options that replace the application's, because its keys and addresses do not exist here. */
+    /**
+     * Returns options that override the application's configuration. A simulated host needs them because the
+     * application's key files and addresses do not exist in the simulation.
+     */
     default Map<EngineProperty, String> overrides()
     {
         return Map.of();
     }
 
-    /** Let the calling thread wait, at most about so long; 0 is a spin. */
+    /** Parks the calling thread for up to approximately the given duration, or spins once if the duration is 0. */
     default void pause(final long durationNs)
     {
         if (durationNs == 0)
@@ -86,11 +90,11 @@ public interface Host extends NanoClock, EpochClock
     }
 
     /**
-     * Take over the duty cycles of a service.
+     * Offers the duty cycle of a background service to this host, so that a simulation can run it without a thread.
      *
-     * @param cycle returns the work that it did, or {@link #ENDED}.
-     * @param abort releases memory and files as if the process had died.
-     * @return false if the service has to start a thread for them.
+     * @param cycle runs one duty cycle, and returns the work count or {@link #ENDED}.
+     * @param abort releases the service's memory and files as if the process had crashed.
+     * @return true if the host will run the service, or false if the caller must start a thread.
      */
     default boolean runs(final IntSupplier cycle, final Runnable abort)
     {
@@ -108,19 +112,19 @@ public interface Host extends NanoClock, EpochClock
         });
     }
 
-    /** Handler of what callbacks throw if the application has none. */
+    /** Returns the handler for exceptions from callbacks if the application has not configured an error handler. */
     default ErrorHandler errorHandler()
     {
         return ErrorLogger.INSTANCE;
     }
 
-    /** A future that the caller will complete, for whoever waits. */
+    /** Creates an incomplete future. A simulated host returns a future that advances the simulation while awaited. */
     default <T> CompletableFuture<T> newFuture()
     {
         return new CompletableFuture<>();
     }
 
-    /** Open a simulated port in the place of an address to bind. Null if there is a network. */
+    /** Opens a simulated endpoint for a bind address. Returns null if the caller must bind a real socket. */
     default Port open(final String bind)
     {
         return null;

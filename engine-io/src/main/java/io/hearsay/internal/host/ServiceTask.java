@@ -5,8 +5,8 @@ import java.util.Objects;
 import org.agrona.ErrorHandler;
 
 /**
- * The task of a service thread. It returns when its owner ends it. If it throws, the owner is notified first, so that
- * nothing relies on the thread any longer, and then the error handler.
+ * Wraps the main loop of a background thread to handle its failure. If the loop throws, the service is first marked as
+ * failed, so that callers stop relying on the thread, and then the error is reported.
  */
 public final class ServiceTask implements Runnable
 {
@@ -16,10 +16,12 @@ public final class ServiceTask implements Runnable
     private final ErrorHandler errorHandler;
 
     /**
-     * @param onFailed declares the service failed; it should allocate nothing, as an OutOfMemoryError may be the
-     * reason.
-     * @param consequence what no longer works and what to do, the end of a sentence.
-     * @param errorHandler gets a {@link ThreadTerminatedException}.
+     * Creates a task for a background thread.
+     *
+     * @param work the thread's main loop.
+     * @param onFailed marks the service as failed. It should not allocate, because the heap may be exhausted.
+     * @param consequence the end of the error message, which states what no longer works and how to recover.
+     * @param errorHandler receives a {@link ThreadTerminatedException} if the loop throws.
      */
     public ServiceTask(
         final Runnable work, final Runnable onFailed, final String consequence, final ErrorHandler errorHandler)
@@ -31,7 +33,7 @@ public final class ServiceTask implements Runnable
         this.errorHandler = errorHandler;
     }
 
-    /** Start a daemon thread for this task. */
+    /** Starts a daemon thread that runs this task. */
     public Thread start(final String name)
     {
         final Thread thread = new Thread(this, name);

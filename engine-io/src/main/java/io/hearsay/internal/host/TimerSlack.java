@@ -5,8 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * How late Linux may wake a thread that parks for some microseconds: 50 µs by default, which would be most of a
- * message's latency. See proc_pid_timerslack_ns(5).
+ * Controls the Linux timer slack, which is how late the kernel may wake a parked thread. The default of 50 µs would
+ * dominate message latency. See proc_pid_timerslack_ns(5).
  */
 public final class TimerSlack
 {
@@ -14,7 +14,7 @@ public final class TimerSlack
     {
     }
 
-    /** Let the current thread be woken in time. Without effect on other systems, and where /proc forbids it. */
+    /** Minimizes the current thread's timer slack. Has no effect on other systems or if /proc is not writable. */
     public static void remove()
     {
         try
@@ -24,7 +24,7 @@ public final class TimerSlack
         }
         catch (final IOException | RuntimeException ignore)
         {
-            // it only wakes later
+            // The thread keeps the default timer slack, which only affects latency.
         }
     }
 

@@ -6,7 +6,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Segment to write to. The journal's thread creates and closes it; in between, the agent's thread has it. */
+/**
+ * A journal segment that is mapped for writing. The maintenance thread creates and closes it, and the agent thread
+ * appends to it.
+ */
 final class ActiveSegment implements AutoCloseable
 {
     final Path path;
@@ -14,7 +17,7 @@ final class ActiveSegment implements AutoCloseable
     final int length;
     final SegmentMemory memory;
     final UnsafeBuffer buffer;
-    /** Checksum of its header when the segment was mapped. */
+    /** The checksum in the segment header at the time the segment was mapped. */
     final int crc;
     private final AtomicInteger endOffset;
     private volatile boolean isFull;
@@ -43,26 +46,26 @@ final class ActiveSegment implements AutoCloseable
         return firstPosition + endOffset.get();
     }
 
-    /** Publish the end of the complete records. Agent's thread. */
+    /** Publishes the end offset of the committed records. Called on the agent thread. */
     void endOffset(final int offset)
     {
         endOffset.setRelease(offset);
     }
 
-    /** Force everything before an offset to the disk. Journal's thread. */
+    /** Syncs all bytes before the offset to disk. Called on the maintenance thread. */
     void force(final int offset) throws IOException
     {
         memory.force(forcedOffset, offset);
         forcedOffset = offset;
     }
 
-    /** The agent's thread has given it up. */
+    /** Records that the agent thread will append no more records to this segment. */
     void full()
     {
         isFull = true;
     }
 
-    /** Its contents are lost: nobody accesses its memory any longer. Journal's thread. */
+    /** Records that the file was truncated, so its mapping must not be accessed. Called on the maintenance thread. */
     void lost()
     {
         isLost = true;

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
-/** Writes the blocks of a new segment, so that they are allocated before it is mapped. Tests fill the disk here. */
+/**
+ * Writes the blocks of a new segment to allocate them before it is mapped. Tests replace it to simulate a full disk.
+ */
 @FunctionalInterface
 interface BlockWriter
 {

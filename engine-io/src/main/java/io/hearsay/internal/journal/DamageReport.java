@@ -6,7 +6,8 @@ import io.hearsay.internal.shm.InvalidFileException;
 import org.agrona.ErrorHandler;
 
 /**
- * Counts damage in the files, and reports the first few cases in each. Written by one thread at a time, read by any.
+ * Counts corruption found in journal files, and reports the first eight occurrences per file. Only one thread at a time
+ * may report, but any thread may read the count.
  */
 final class DamageReport
 {
@@ -40,7 +41,7 @@ final class DamageReport
         if (countOfPath <= MAX_OF_A_FILE)
         {
             errorHandler.onError(new InvalidFileException(
-                countOfPath < MAX_OF_A_FILE ? message : message + " (and maybe more)"));
+                countOfPath < MAX_OF_A_FILE ? message : message + " (Further errors in this file are not reported.)"));
         }
     }
 

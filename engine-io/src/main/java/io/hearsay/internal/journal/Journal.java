@@ -18,12 +18,12 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Accepted messages in segments on the disk. The agent's thread calls the methods of {@link MessageJournal}, which cost
- * memory and a few instructions; a daemon thread, <code>hearsay-journal</code>, does everything else.
+ * Persists accepted messages in memory-mapped segment files. The agent thread calls the {@link MessageJournal} methods,
+ * which only access memory. The maintenance thread, <code>hearsay-journal</code>, performs the file I/O.
  * <p>
- * A message with a position from {@link #append} survives the death of the process; {@link #syncedPosition} tells which
- * ones survive that of the machine. If an error ends the journal's thread, the journal has failed and accepts nothing
- * more. Closed by any thread once the agent's calls have ended.
+ * A message survives a process crash once {@link #append} has returned its position, and survives a power failure once
+ * {@link #syncedPosition} has reached that position. If an error terminates the maintenance thread, the journal rejects
+ * further appends. Any thread may close the journal after the agent has stopped using it.
  */
 public final class Journal implements MessageJournal, AutoCloseable
 {
@@ -74,9 +74,10 @@ public final class Journal implements MessageJournal, AutoCloseable
     }
 
     /**
-     * Open a journal and recover its contents; damage is reported. The first segment of a new journal is created before
-     * this returns, unless the keeper is external. An IOException if another journal holds the directory, files cannot
-     * be read or written, or the JVM lacks flags.
+     * Opens a journal, recovers its contents and reports any corruption. Unless the caller runs the maintenance agent,
+     * a new journal's first segment is created before this method returns.
+     *
+     * @throws IOException if the directory is in use, a file operation fails, or required JVM flags are missing.
      */
     public static Journal open(final JournalContext context) throws IOException
     {
@@ -100,7 +101,7 @@ public final class Journal implements MessageJournal, AutoCloseable
         }
     }
 
-    /** A new journal has room from the start, unless the disk is full. */
+    /** Creates the first segment synchronously, so that the first append succeeds unless the disk is full. */
     private void prepare()
     {
         while (!writer.hasSegment() && !keeper.isDiskFull())
@@ -119,7 +120,7 @@ public final class Journal implements MessageJournal, AutoCloseable
         thread = new ServiceTask(
             this::keep,
             () -> isFailed = true,
-            "nothing is journaled any longer (journal-failed), and the node continues without: start it again",
+            "The node continues without journaling (journal-failed). Restart the node.",
             errorHandler).start(keeper.roleName());
     }
 
@@ -133,7 +134,7 @@ public final class Journal implements MessageJournal, AutoCloseable
         keeper.onClose();
     }
 
-    /** The work of the journal's thread, see {@link JournalContext#manualKeepAlive}. */
+    /** Returns the maintenance agent, which the caller must run if {@link JournalContext#manualKeepAlive} is set. */
     public Agent keeper()
     {
         return keeper;
@@ -151,7 +152,9 @@ public final class Journal implements MessageJournal, AutoCloseable
     {
         if (length > RecordDescriptor.MAX_BODY_LENGTH)
         {
-            throw new IllegalArgumentException("a run of " + length + " bytes is longer than a datagram");
+            throw new IllegalArgumentException(
+                "Cannot journal a batch of " + length + " bytes: the maximum is " + RecordDescriptor.MAX_BODY_LENGTH +
+                ".");
         }
 
         if (isFailed)
@@ -183,7 +186,7 @@ public final class Journal implements MessageJournal, AutoCloseable
         return writer.append(RecordDescriptor.GAP, (byte)0, timeMs, gap, 0, RecordDescriptor.GAP_LENGTH);
     }
 
-    /** Whether an error ended the journal's thread. Any thread. */
+    /** Returns true if an error has terminated the maintenance thread. Thread-safe. */
     @Override
     public boolean isFailed()
     {
@@ -216,61 +219,66 @@ public final class Journal implements MessageJournal, AutoCloseable
         return questions.poll(handler, limit);
     }
 
-    /** Position up to which messages survive the death of the machine. Any thread. */
+    /** Returns the position up to which messages are synced to disk and survive a power failure. Thread-safe. */
     public long syncedPosition()
     {
         return sync.syncedPosition();
     }
 
-    /** Whether the next segment cannot be created, for lack of room or another reason that was reported. Any thread. */
+    /** Returns true if the next segment cannot be created because of a full disk or another I/O error. Thread-safe. */
     public boolean isDiskFull()
     {
         return keeper.isDiskFull();
     }
 
-    /** How often {@link #append} and {@link #appendGap} had no room. Agent's thread. */
+    /** Returns the number of appends that failed because no segment had free space. Called on the agent thread. */
     public long noRoomCount()
     {
         return writer.noRoomCount();
     }
 
-    /** Damaged records, files and ends of files found since the start. Any thread. */
+    /** Returns the number of corrupt records and corrupt or truncated files found since startup. Thread-safe. */
     public long damageCount()
     {
         return damage.count();
     }
 
-    /** Failures to force data to the disk since the start. Any thread. */
+    /** Returns the number of failed disk syncs since startup. Thread-safe. */
     public long syncFailureCount()
     {
         return sync.failureCount();
     }
 
-    /** Length of all segments in bytes, including the prepared one. Any thread. */
+    /** Returns the total length of all segments in bytes, including the preallocated next segment. Thread-safe. */
     public long totalLength()
     {
         return catalog.totalLength();
     }
 
-    /** Segments removed by retention since the start. Any thread. */
+    /** Returns the number of segments removed by the retention policy since startup. Thread-safe. */
     public long removedSegmentCount()
     {
         return catalog.removedCount();
     }
 
-    /** Origins forgotten since the start, see {@link JournalContext#maxOrigins}. Any thread. */
+    /** Returns the number of origins evicted from the deduplication history since startup. Thread-safe. */
     public long forgottenOriginCount()
     {
         return history.forgottenCount();
     }
 
-    /** Holes counted as accepted since the start, see {@link JournalContext#maxRanges}. Any thread. */
+    /**
+     * Returns the number of sequence holes that were marked as accepted to stay within
+     * {@link JournalContext#maxRanges}. Thread-safe.
+     */
     public long closedHoleCount()
     {
         return history.closedHoleCount();
     }
 
-    /** Force what was appended, unless the policy is not to, and release the directory. Idempotent. */
+    /**
+     * Syncs the journal to disk unless the policy is {@link SyncPolicy#NONE}, and unlocks its directory. Idempotent.
+     */
     @Override
     public void close()
     {
@@ -301,7 +309,7 @@ public final class Journal implements MessageJournal, AutoCloseable
         }
     }
 
-    /** Without a timeout: until the thread has ended, the memory and the files are in use. */
+    /** Waits indefinitely for the maintenance thread, because it uses the mappings and files until it terminates. */
     private void awaitEnd()
     {
         boolean isInterrupted = false;
@@ -312,8 +320,8 @@ public final class Journal implements MessageJournal, AutoCloseable
                 thread.join(TimeUnit.SECONDS.toMillis(CLOSE_TIMEOUT_S));
                 if (thread.isAlive())
                 {
-                    errorHandler.onError(new TimeoutException("the journal is not written after " + CLOSE_TIMEOUT_S +
-                        " s, the disk is slow or hangs: still waiting"));
+                    errorHandler.onError(new TimeoutException("Still waiting for the journal to close after " +
+                        CLOSE_TIMEOUT_S + " s. Check for a slow or unresponsive disk."));
                 }
             }
             catch (final InterruptedException ignore)

@@ -12,7 +12,9 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 
-/** Options of a journal. One thread, before {@link Journal#open}. */
+/**
+ * The journal's configuration. It is not thread-safe, and must not be changed after {@link Journal#open}.
+ */
 public final class JournalContext
 {
     private static final int DEFAULT_SEGMENT_LENGTH = 64 * 1024 * 1024;
@@ -37,7 +39,7 @@ public final class JournalContext
     Host host = Host.REAL;
     boolean isExternalKeeper;
 
-    /** The directory is for the journal only, and is created if there is none. */
+    /** Creates a configuration for a dedicated journal directory, which is created on open if it does not exist. */
     public JournalContext(final Path directory)
     {
         this.directory = Objects.requireNonNull(directory);
@@ -45,23 +47,23 @@ public final class JournalContext
 
     void conclude()
     {
-        require(SegmentDescriptor.isLength(segmentLength), "the length of a segment is a power of two of " +
-            SegmentDescriptor.MIN_LENGTH + " to " + SegmentDescriptor.MAX_LENGTH + " bytes, not " + segmentLength);
-        require(retainedLength >= 0, "the length retained is not negative");
-        require(retainedMs > 0, "the age retained is positive");
-        require(syncIntervalNs > 0, "the interval of the sync policy is positive");
-        require(retryIntervalNs > 0, "the interval of retries is positive");
+        require(SegmentDescriptor.isLength(segmentLength), "segmentLength must be a power of two from " +
+            SegmentDescriptor.MIN_LENGTH + " to " + SegmentDescriptor.MAX_LENGTH + " bytes, but was " + segmentLength);
+        require(retainedLength >= 0, "retainedLength must not be negative, but was " + retainedLength);
+        require(retainedMs > 0, "retainedMs must be positive, but was " + retainedMs);
+        require(syncIntervalNs > 0, "syncIntervalNs must be positive, but was " + syncIntervalNs);
+        require(retryIntervalNs > 0, "retryIntervalNs must be positive, but was " + retryIntervalNs);
         require(maxOrigins >= 1 && maxOrigins <= MAX_MAX_ORIGINS,
-            "origins known are 1 to " + MAX_MAX_ORIGINS + ", not " + maxOrigins);
+            "maxOrigins must be from 1 to " + MAX_MAX_ORIGINS + ", but was " + maxOrigins);
         require(maxRanges >= 1 && maxRanges <= MAX_MAX_RANGES,
-            "ranges known of an origin are 1 to " + MAX_MAX_RANGES + ", not " + maxRanges);
+            "maxRanges must be from 1 to " + MAX_MAX_RANGES + ", but was " + maxRanges);
     }
 
     private static void require(final boolean isTrue, final String message)
     {
         if (!isTrue)
         {
-            throw new IllegalArgumentException("journal: " + message);
+            throw new IllegalArgumentException("Invalid journal configuration: " + message + ".");
         }
     }
 
@@ -70,27 +72,27 @@ public final class JournalContext
         return directory;
     }
 
-    /** Length of new segments in bytes: a power of two, 1 to 256 MiB, 64 MiB by default. */
+    /** Sets the length of new segments in bytes, which is a power of two from 1 to 256 MiB. The default is 64 MiB. */
     public JournalContext segmentLength(final int length)
     {
         segmentLength = length;
         return this;
     }
 
-    /** When messages are forced to the disk; {@link SyncPolicy#INTERVAL} by default. */
+    /** Sets when messages are synced to disk. The default is {@link SyncPolicy#INTERVAL}. */
     public JournalContext syncPolicy(final SyncPolicy policy)
     {
         syncPolicy = Objects.requireNonNull(policy);
         return this;
     }
 
-    /** Whether segments must be on the disk before they are complete. */
+    /** Returns true if a segment must be synced to disk before it is indexed. */
     boolean isForced()
     {
         return syncPolicy != SyncPolicy.NONE;
     }
 
-    /** Interval of {@link SyncPolicy#INTERVAL}; 1 s by default. */
+    /** Sets the time between disk syncs for {@link SyncPolicy#INTERVAL}. The default is one second. */
     public JournalContext syncIntervalNs(final long intervalNs)
     {
         syncIntervalNs = intervalNs;
@@ -98,8 +100,8 @@ public final class JournalContext
     }
 
     /**
-     * Length of all segments in bytes above which the oldest is removed; 8 GiB by default. The active and the prepared
-     * segment count, but are never removed.
+     * Sets the total length in bytes above which the oldest segment is removed. The default is 8 GiB. The active
+     * segment and the preallocated next segment count toward the total, but are never removed.
      */
     public JournalContext retainedLength(final long length)
     {
@@ -107,7 +109,7 @@ public final class JournalContext
         return this;
     }
 
-    /** Age of its newest record at which a segment is removed; unlimited by default. */
+    /** Sets how long a segment is retained after its newest record was appended. The default is unlimited. */
     public JournalContext retainedMs(final long timeMs)
     {
         retainedMs = timeMs;
@@ -115,8 +117,8 @@ public final class JournalContext
     }
 
     /**
-     * Origins whose accepted sequences are known; 65 536 by default. Those that were silent longest are forgotten
-     * first, and after a restart their messages would be accepted once more.
+     * Sets the maximum number of origins in the deduplication history. The default is 65,536. The least recently active
+     * origin is evicted first, and its messages may be accepted again after a restart.
      */
     public JournalContext maxOrigins(final int count)
     {
@@ -125,8 +127,9 @@ public final class JournalContext
     }
 
     /**
-     * Ranges of sequences known per origin; 64 by default. With more, the lowest hole counts as accepted: its messages
-     * are refused if they arrive after a restart, but none is accepted twice.
+     * Sets the maximum number of sequence ranges per origin in the deduplication history. The default is 64. Beyond
+     * this limit, the two lowest ranges are merged. The missing messages between them are then rejected as duplicates
+     * after a restart, but no message is accepted twice.
      */
     public JournalContext maxRanges(final int count)
     {
@@ -134,7 +137,7 @@ public final class JournalContext
         return this;
     }
 
-    /** Time until the next attempt after a file could not be written; 1 s by default. */
+    /** Sets the delay before a failed file operation is retried. The default is one second. */
     public JournalContext retryIntervalNs(final long intervalNs)
     {
         retryIntervalNs = intervalNs;
@@ -148,28 +151,28 @@ public final class JournalContext
         return this;
     }
 
-    /** Clock for the age of segments. */
+    /** Sets the wall clock that determines the age of segments. */
     public JournalContext epochClock(final EpochClock clock)
     {
         epochClock = Objects.requireNonNull(clock);
         return this;
     }
 
-    /** Clock for intervals. */
+    /** Sets the monotonic clock for the sync and retry intervals. */
     public JournalContext nanoClock(final NanoClock clock)
     {
         nanoClock = Objects.requireNonNull(clock);
         return this;
     }
 
-    /** Handler of errors on the disk, called by two threads. Prints to standard error by default. */
+    /** Sets the handler for I/O errors, which must be thread-safe. The default prints to standard error. */
     public JournalContext errorHandler(final ErrorHandler handler)
     {
         errorHandler = Objects.requireNonNull(handler);
         return this;
     }
 
-    /** Whether the caller runs {@link Journal#keeper()} instead of a thread of the journal. */
+    /** Sets whether the caller runs {@link Journal#keeper()}, in which case no maintenance thread is started. */
     public JournalContext manualKeepAlive(final boolean isExternal)
     {
         isExternalKeeper = isExternal;

@@ -15,7 +15,9 @@ import org.agrona.SystemUtil;
 
 import static java.nio.file.StandardOpenOption.READ;
 
-/** The directory of a journal and its files. */
+/**
+ * Locks, lists and syncs a journal directory.
+ */
 final class JournalDirectory
 {
     static final String LOCK_NAME = "lock";
@@ -24,7 +26,7 @@ final class JournalDirectory
     {
     }
 
-    /** Lock a directory for a journal, create it if there is none, and delete unfinished files in it. */
+    /** Creates the journal directory if necessary, locks it, and deletes leftover temporary files. */
     static DirectoryLock claim(final Path path) throws IOException
     {
         PathCheck.ofProcess().createDirectory(path);
@@ -32,8 +34,8 @@ final class JournalDirectory
         if (lock == null)
         {
             throw new FileSystemException(path.toString(), null, (DirectoryLock.isHeldHere(path) ?
-                "is a journal of this process already" : "is the journal of another process") +
-                ": two cannot write to one");
+                "is already locked by this process" : "is locked by another process") +
+                ". Each engine needs a separate journal directory.");
         }
 
         try
@@ -59,7 +61,7 @@ final class JournalDirectory
         }
     }
 
-    /** The files with a suffix by their first position; those with other names are ignored. */
+    /** Returns the journal files with the given suffix, keyed by their first position. Other files are ignored. */
     static TreeMap<Long, Path> list(final Path directory, final String suffix) throws IOException
     {
         PathCheck.ofProcess().requireDirectory(directory);
@@ -83,7 +85,7 @@ final class JournalDirectory
         return files;
     }
 
-    /** Force the names of the directory's files to the disk. */
+    /** Syncs the directory entries to disk, so that file creations and renames survive a power failure. */
     static void force(final Path directory) throws IOException
     {
         if (SystemUtil.isLinux() || SystemUtil.isMac())

@@ -2,22 +2,26 @@ package io.hearsay.internal.journal;
 
 import org.agrona.DirectBuffer;
 
-/** Receives the contents of a journal from a {@link JournalReader}, in order. */
+/**
+ * Receives journal records from a {@link JournalReader} in the order in which they were appended.
+ */
 public interface JournalHandler
 {
     /**
-     * Accepted messages, as a valid {@link io.hearsay.internal.core.wire.BatchFlyweight} with its entries, during the
-     * call.
+     * Called with a validated message batch, encoded as in {@link io.hearsay.internal.core.wire.BatchFlyweight}. The
+     * buffer is valid only during the call.
      *
-     * @param position of the record; {@link JournalReader#position()} is behind it.
-     * @param isOwn whether a client of the journal's engine published them.
-     * @param timeMs when they were appended, in milliseconds since the epoch.
+     * @param position the start of the record. {@link JournalReader#position()} returns its end.
+     * @param isOwn true if the messages were published on the node that wrote the journal.
+     * @param timeMs the time of the append, in milliseconds since the epoch.
      */
     void onRun(long position, boolean isOwn, long timeMs, DirectBuffer buffer, int offset, int length);
 
-    /** Messages are missing here, because there was no room for too long. */
+    /**
+     * Called for a gap record, which counts the messages that were omitted because the journal was full for too long.
+     */
     void onGap(long position, long count, long timeMs);
 
-    /** The reader skipped everything from one position to another. */
+    /** Called when the reader skips a range of positions whose records were removed or are corrupt. */
     void onSkip(long position, long nextPosition, SkipCause cause);
 }

@@ -11,7 +11,9 @@ import java.util.TreeMap;
 import io.hearsay.internal.shm.InvalidFileException;
 import org.agrona.ErrorHandler;
 
-/** Lists and verifies a journal that another process may be writing, without changing it. One thread. */
+/**
+ * Lists and verifies a journal without modifying it, even while another process is writing to it. Not thread-safe.
+ */
 public final class JournalInspector
 {
     private static final int MAX_ORIGINS = 65_536;
@@ -21,7 +23,7 @@ public final class JournalInspector
     private final DamageReport damage;
     private final SegmentScan scan;
 
-    /** Open a journal. The error handler gets the first few cases of damage in each file. */
+    /** Opens a journal for inspection. The error handler receives the first eight corruption reports per file. */
     public JournalInspector(final Path directory, final ErrorHandler errorHandler) throws IOException
     {
         requireJournal(directory);
@@ -31,29 +33,29 @@ public final class JournalInspector
         scan = new SegmentScan(damage);
     }
 
-    /** Check that a directory has a journal, damaged or not. */
+    /** Throws an exception unless the directory contains at least one segment or index file, even a corrupt file. */
     public static void requireJournal(final Path directory) throws IOException
     {
         if (JournalDirectory.list(directory, SegmentDescriptor.SEGMENT_SUFFIX).isEmpty() &&
             JournalDirectory.list(directory, SegmentDescriptor.INDEX_SUFFIX).isEmpty())
         {
-            throw new InvalidFileException(directory + " holds no journal");
+            throw new InvalidFileException(directory + " does not contain a journal.");
         }
     }
 
-    /** List the segments by their indexes; only segments without one are read. */
+    /** Summarizes the segments from their indexes. Only segments without a valid index are scanned. */
     public List<SegmentSummary> list() throws IOException
     {
         return summaries(false);
     }
 
-    /** Read and check all segments, and compare them with their indexes. */
+    /** Validates every record, and compares each segment with its index. */
     public List<SegmentSummary> verify() throws IOException
     {
         final List<SegmentSummary> summaries = summaries(true);
         for (final Map.Entry<Long, Path> index : indexes.entrySet())
         {
-            // A lone index holds the history of removed segments.
+            // An index without a segment preserves the deduplication history, so it is validated too.
             if (!segments.containsKey(index.getKey()))
             {
                 readIndex(index.getKey());
@@ -85,7 +87,7 @@ public final class JournalInspector
                 final int end = isScanned ? scan(segment, found) : RecordCursor.END;
                 if (end == RecordCursor.REMOVED)
                 {
-                    continue; // retention removed it
+                    continue; // The retention policy removed the segment during the scan.
                 }
                 if (isScanned && indexed != null)
                 {
@@ -95,7 +97,7 @@ public final class JournalInspector
             }
             catch (final NoSuchFileException ignore)
             {
-                // Retention removed it.
+                // The retention policy removed the segment after the directory was listed.
             }
             catch (final InvalidFileException ex)
             {
@@ -130,8 +132,8 @@ public final class JournalInspector
     {
         if (file.isTruncated())
         {
-            damage.onDamage(file.path(), file.fileLength(), "the file ends, it should have " + file.length() +
-                " bytes");
+            damage.onDamage(
+                file.path(), file.fileLength(), "The file is truncated. Expected " + file.length() + " bytes.");
         }
         try (SegmentMemory memory = file.mapReadOnly())
         {
@@ -143,8 +145,9 @@ public final class JournalInspector
     {
         if (found.endPosition != indexed.endPosition || found.recordCount != indexed.recordCount)
         {
-            damage.onDamage(found.path, 0, "its index knows " + indexed.recordCount + " records up to position " +
-                indexed.endPosition + ", but it holds " + found.recordCount + " up to " + found.endPosition);
+            damage.onDamage(found.path, 0, "The index lists " + indexed.recordCount + " records up to position " +
+                indexed.endPosition + ", but the segment has " + found.recordCount + " up to position " +
+                found.endPosition + ".");
         }
     }
 

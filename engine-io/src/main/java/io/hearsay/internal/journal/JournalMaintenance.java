@@ -9,13 +9,16 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 
 /**
- * Slow work of a journal: prepares the next segment, registers what was appended, forces, indexes, removes, and answers
- * questions. While it blocks in the file system, the agent has room in the prepared segment only. Each step can be
- * repeated after an OutOfMemoryError; a second one, or any other error, fails the journal.
+ * Performs the journal's blocking work: it preallocates the next segment, scans appended records, syncs and indexes
+ * segments, applies the retention policy, and serves read requests. While this work is blocked on I/O, appends can
+ * continue until the preallocated segment is full.
+ * <p>
+ * Every step can be retried after an {@link OutOfMemoryError}. A second consecutive occurrence, or any other unexpected
+ * error, fails the journal.
  */
 final class JournalMaintenance implements Agent
 {
-    /** Segments that the disk may lag behind before the agent has to wait. */
+    /** Maximum number of segments that are mapped or awaiting a disk sync before appends are back-pressured. */
     private static final int MAX_PENDING = 6;
 
     private final SegmentWriter writer;
@@ -59,7 +62,7 @@ final class JournalMaintenance implements Agent
         retryNs = context.nanoClock.nanoTime();
     }
 
-    /** Whether the last attempt to create a segment failed. Any thread. */
+    /** Returns true if the most recent attempt to create a segment failed. Thread-safe. */
     boolean isDiskFull()
     {
         return isDiskFull;
@@ -71,7 +74,7 @@ final class JournalMaintenance implements Agent
         return "hearsay-journal";
     }
 
-    /** An interrupt would close files that are being written, so it is deferred. */
+    /** Runs one maintenance cycle. A pending interrupt is deferred, because it would close the open file channels. */
     @Override
     public int doWork()
     {
@@ -112,8 +115,7 @@ final class JournalMaintenance implements Agent
         lookup.leaveSegment();
         tail.release();
         context.errorHandler.onError(new IllegalStateException(
-            "the journal found no memory and tries again soon, if there is none then it fails: give the JVM more" +
-            " (-Xmx)",
+            "The journal ran out of memory and will retry once before failing. Increase the heap size (-Xmx).",
             error));
     }
 
@@ -133,7 +135,7 @@ final class JournalMaintenance implements Agent
         }
     }
 
-    /** Give up segments whose file was truncated before their memory is accessed, which would be a fault. */
+    /** Abandons segments whose files have been truncated, because accessing their mappings would cause a SIGBUS. */
     private void checkLengths()
     {
         for (int i = 0; i < pending.size(); i++)
@@ -175,8 +177,9 @@ final class JournalMaintenance implements Agent
             {
                 isDiskFull = true;
                 context.errorHandler.onError(new IOException(
-                    "journal " + context.directory() + " cannot create its next segment, retrying: " +
-                    FileFailure.describe(ex) + ". Messages are journaled only while the current segment has room", ex));
+                    "Journal " + context.directory() + " cannot create its next segment and will retry: " +
+                    FileFailure.describe(ex) +
+                    ". Journaling pauses when the current segment is full. Check the free disk space.", ex));
             }
             return 0;
         }
@@ -203,14 +206,14 @@ final class JournalMaintenance implements Agent
         return workCount;
     }
 
-    /** Close the memory of segments that are full and registered. */
+    /** Unmaps the segments that are full and have been scanned completely. */
     private int releaseAll()
     {
         int count = 0;
         for (int i = 0; i < pending.size(); i++)
         {
             final StoredSegment segment = pending.get(i);
-            // Check isFull first: after that the end no longer moves.
+            // Check isFull first, because the end offset is stable only once the segment is full.
             if (segment.active != null && segment.active.isFull() && segment.isTakenIn() && !lookup.isIn(segment))
             {
                 tail.release();
@@ -222,7 +225,7 @@ final class JournalMaintenance implements Agent
         return count;
     }
 
-    /** Complete segments that have no memory any longer, and are forced if they have to be. */
+    /** Removes segments from the pending list once they are unmapped and, if the policy requires it, synced to disk. */
     private int complete()
     {
         int count = 0;
@@ -261,7 +264,7 @@ final class JournalMaintenance implements Agent
         return 1;
     }
 
-    /** Everything that was appended before a question is registered before its answer. */
+    /** Serves a read request. Records appended before the request are scanned first, so the response includes them. */
     private int answer()
     {
         if (!lookup.isOpen())
@@ -305,14 +308,16 @@ final class JournalMaintenance implements Agent
         return true;
     }
 
-    /** Call it after the agent's thread has ended. */
+    /** Syncs and unmaps all segments. Must be called after the agent thread has stopped appending. */
     @Override
     public void onClose()
     {
         uninterrupted(this::end);
     }
 
-    /** After an error: force what was appended and release all memory. The next start scans the segments. */
+    /**
+     * Syncs and unmaps all segments after a failure, without indexing them. Recovery scans them at the next startup.
+     */
     void abandon()
     {
         uninterrupted(() ->
@@ -350,7 +355,7 @@ final class JournalMaintenance implements Agent
         removeUnused();
         while (!isTakenIn(Long.MAX_VALUE) && follow() > 0)
         {
-            // register everything
+            // Keep scanning until every appended record has been processed.
         }
         lookup.leaveSegment();
         lookup.unmap();

@@ -9,8 +9,9 @@ import java.util.TreeMap;
 import io.hearsay.internal.shm.InvalidFileException;
 
 /**
- * Reads a journal from any process, also while it is written: it stops at the end, and continues when there is more.
- * Takes no lock and changes nothing. Maps one segment at a time; invalid and removed parts are skipped. One thread.
+ * Reads a journal from any process, even while it is being written. The reader takes no locks, modifies no files and
+ * maps one segment at a time. It skips corrupt and removed records. After reaching the end, it can be polled again for
+ * new records. Not thread-safe.
  */
 public final class JournalReader implements AutoCloseable
 {
@@ -28,7 +29,7 @@ public final class JournalReader implements AutoCloseable
         this.directory = directory;
     }
 
-    /** Open a journal at its oldest record. */
+    /** Opens a reader that is positioned at the oldest record. */
     public static JournalReader open(final Path directory) throws IOException
     {
         SegmentMemory.requireFlags();
@@ -43,7 +44,7 @@ public final class JournalReader implements AutoCloseable
         seek(files.isEmpty() ? 0 : files.firstKey());
     }
 
-    /** Go to a position, or to the first record behind it. */
+    /** Moves to the first record that starts at or after the given position. */
     public void seek(final long newPosition)
     {
         unmap();
@@ -51,20 +52,25 @@ public final class JournalReader implements AutoCloseable
         fromMs = Long.MIN_VALUE;
     }
 
-    /** Go to a position; an IOException if it is behind the end, or the journal cannot be read. */
+    /**
+     * Moves to a position after checking that it is within the journal.
+     *
+     * @throws IOException if the position is beyond the end of the journal, or the journal cannot be read.
+     */
     public void seekWithin(final long newPosition) throws IOException
     {
         final long end = endPosition();
         if (newPosition > end)
         {
             throw new IOException(
-                "position " + newPosition + " is behind the end of the journal in " + directory + ", " + end);
+                "Position " + newPosition + " is beyond the end of the journal in " + directory +
+                ", which ends at " + end + ".");
         }
 
         seek(newPosition);
     }
 
-    /** Position behind the last record. */
+    /** Returns the position after the last record. */
     public long endPosition() throws IOException
     {
         long blankEnd = 0;
@@ -81,7 +87,7 @@ public final class JournalReader implements AutoCloseable
             }
             catch (final InvalidFileException | NoSuchFileException ignore)
             {
-                // Invalid or deleted: try the previous segment.
+                // This segment is invalid or was deleted, so try the previous segment.
             }
         }
 
@@ -107,7 +113,10 @@ public final class JournalReader implements AutoCloseable
         }
     }
 
-    /** Go to the first record that is not older than a time in milliseconds since the epoch; later ones may be. */
+    /**
+     * Moves to the first record appended at or after the given time, in milliseconds since the epoch. Subsequent
+     * records are not filtered, and can have earlier timestamps after a clock step.
+     */
     public void seekToTime(final long timeMs) throws IOException
     {
         long target = -1;
@@ -124,7 +133,9 @@ public final class JournalReader implements AutoCloseable
         fromMs = timeMs;
     }
 
-    /** Read the first record of a segment; nothing if the file is invalid. */
+    /**
+     * Reads the timestamp of a segment's first record and returns the cursor result. An invalid file counts as empty.
+     */
     private int peek(final Map.Entry<Long, Path> file) throws IOException
     {
         try (SegmentMemory other = SegmentFile.read(file.getValue(), file.getKey()).mapReadOnly())
@@ -144,19 +155,25 @@ public final class JournalReader implements AutoCloseable
         }
     }
 
-    /** Position of the next record, or the end. */
+    /** Returns the position of the next record to read, or the end position if all records have been read. */
     public long position()
     {
         return position;
     }
 
-    /** Whether the mapped memory holds more. If not, there may be another segment, which only {@link #poll} finds. */
+    /**
+     * Returns true if the mapped segment has another committed record. Even if it does not, {@link #poll} may find
+     * records in a later segment.
+     */
     public boolean isMore()
     {
         return memory != null && cursor.isMore();
     }
 
-    /** Read on. The limit counts invalid records and ends of segments, too. Returns the number read, 0 at the end. */
+    /**
+     * Reads up to <code>limit</code> records, counting corrupt records and segment ends. Returns the number read, which
+     * is 0 at the end of the journal.
+     */
     public int poll(final JournalHandler handler, final int limit) throws IOException
     {
         int count = 0;
@@ -180,7 +197,7 @@ public final class JournalReader implements AutoCloseable
                 {
                     return count;
                 }
-                // Read again: the record may have been completed before the writer moved to the next segment.
+                // Read again, because the writer may have committed the record before it moved to the next segment.
                 if (isOpen(cursor.next()))
                 {
                     leave(handler, segment.isTruncated() ? SkipCause.CORRUPT : null);
@@ -232,7 +249,7 @@ public final class JournalReader implements AutoCloseable
         }
     }
 
-    /** Whether the writer has continued in a later segment, because this one was damaged or its journal died. */
+    /** Returns true if the writer has moved to a later segment, as it may after corruption or a crash. */
     private boolean isLeft() throws IOException
     {
         for (final Map.Entry<Long, Path> file : files().tailMap(segment.firstPosition(), false).entrySet())
@@ -246,14 +263,14 @@ public final class JournalReader implements AutoCloseable
             }
             catch (final InvalidFileException | NoSuchFileException ignore)
             {
-                // Not a later segment.
+                // Ignore segment files that are invalid or have been deleted.
             }
         }
 
         return false;
     }
 
-    /** The cause is null if nothing is skipped. */
+    /** Moves past the current segment. Reports its remainder as skipped unless the cause is null. */
     private void leave(final JournalHandler handler, final SkipCause cause)
     {
         final long end = segment.firstPosition() + segment.length();
@@ -266,7 +283,10 @@ public final class JournalReader implements AutoCloseable
         unmap();
     }
 
-    /** Map the segment of the position, or the next one with records: an empty one may be created anew. */
+    /**
+     * Maps the first nonempty segment at or after the current position, and returns false if there is none. Empty
+     * segments are not mapped, because a restarting engine may delete and recreate them.
+     */
     private boolean enter(final JournalHandler handler) throws IOException
     {
         SegmentFile blank = null;
@@ -279,7 +299,7 @@ public final class JournalReader implements AutoCloseable
                 {
                     if (found.firstPosition() + found.length() > position)
                     {
-                        // A segment that was just prepared may have been filled since.
+                        // The writer may have filled an earlier segment since this loop found it empty.
                         final boolean isFilled =
                             blank != null && SegmentFile.read(blank.path(), blank.firstPosition()).isBegun();
                         map(isFilled ? blank : found, handler);
@@ -293,7 +313,7 @@ public final class JournalReader implements AutoCloseable
             }
             catch (final InvalidFileException | NoSuchFileException ignore)
             {
-                // Its contents are skipped once a later segment has records.
+                // The unreadable segment is reported as skipped once a later segment contains records.
             }
         }
 
@@ -325,7 +345,7 @@ public final class JournalReader implements AutoCloseable
                 break;
             }
         }
-        // Data of a removed segment means nothing; the next step detects that, too.
+        // Ignore offsets read from a removed segment. The next read detects and reports the removal.
         position = cursor.isRemoved() ? position : cursor.nextPosition();
     }
 

@@ -13,10 +13,13 @@ import java.util.List;
 
 import org.agrona.SystemUtil;
 
-/** Forces segments to the disk by a policy. Journal's thread. A failure is reported once until a retry succeeds. */
+/**
+ * Syncs segments to disk according to the {@link SyncPolicy}. Only the first of several consecutive failures is
+ * reported. Runs on the maintenance thread.
+ */
 final class JournalSync
 {
-    /** A file can be forced without permission to write on systems that allow it. */
+    /** The mode for opening a file to sync it. Linux and macOS allow fsync on a read-only descriptor. */
     private static final OpenOption MODE =
         SystemUtil.isLinux() || SystemUtil.isMac() ? StandardOpenOption.READ : StandardOpenOption.WRITE;
 
@@ -33,7 +36,7 @@ final class JournalSync
         nextNs = nowNs;
     }
 
-    /** Position up to which this journal has forced everything to the disk. */
+    /** Returns the position up to which all records have been synced to disk. */
     long syncedPosition()
     {
         return syncedPosition;
@@ -44,7 +47,7 @@ final class JournalSync
         return failureCount;
     }
 
-    /** Force what the policy requires of the pending segments, in order. Returns the number of segments forced. */
+    /** Syncs the pending segments in order, as far as the policy requires. Returns the number of segments synced. */
     int sync(final List<StoredSegment> pending, final long nowNs)
     {
         final boolean isEarly = nextNs - nowNs > 0;
@@ -54,7 +57,7 @@ final class JournalSync
         }
 
         final int count = force(pending, isEarly, nowNs);
-        // Data behind a complete segment is recent: the interval starts again.
+        // Syncing a completed segment also restarts the interval, because any remaining unsynced data is recent.
         nextNs = !isFailing && (count > 0 || !isEarly) ? nowNs + context.syncIntervalNs : nextNs;
         return count;
     }
@@ -78,7 +81,10 @@ final class JournalSync
         return count;
     }
 
-    /** A complete segment is forced at once, but it is cheaper to wait until its memory is released. */
+    /**
+     * Returns true if syncing a segment should be deferred. A full segment is deferred until it can be unmapped, which
+     * makes the sync cheaper. The active segment is deferred until the sync interval has elapsed.
+     */
     private boolean isWaitedWith(final StoredSegment segment, final boolean isEarly)
     {
         final ActiveSegment active = segment.active;
@@ -95,7 +101,7 @@ final class JournalSync
         return segment.active == null ? segment.unforcedEnd > 0 : isDirty(segment.active);
     }
 
-    /** Whether a full segment has to be forced after its memory is released. */
+    /** Returns true if a full segment must be synced to disk after it is unmapped. */
     boolean isToBeForced(final ActiveSegment active)
     {
         return context.syncPolicy != SyncPolicy.NONE && isDirty(active);
@@ -140,7 +146,7 @@ final class JournalSync
         }
     }
 
-    /** Force a file that is not mapped: forcing a mapped page costs an interrupt of all processors. */
+    /** Syncs an unmapped file. Syncing mapped pages is slower, because each page requires a TLB shootdown. */
     static void forceFile(final Path path) throws IOException
     {
         try (FileChannel channel = FileChannel.open(path, MODE, LinkOption.NOFOLLOW_LINKS))
@@ -153,7 +159,7 @@ final class JournalSync
             {
                 throw ex;
             }
-            // It was deleted: there is nothing to force.
+            // The file was deleted or replaced, so there is nothing to sync.
         }
     }
 
@@ -169,7 +175,7 @@ final class JournalSync
         }
     }
 
-    /** Force everything at the end, unless the policy is not to. */
+    /** Syncs all pending segments at shutdown, unless the policy is {@link SyncPolicy#NONE}. */
     void syncAll(final List<StoredSegment> pending, final long nowNs)
     {
         nextNs = nowNs;

@@ -5,12 +5,13 @@ import java.util.Arrays;
 import io.hearsay.internal.core.spi.MessageJournal.RangeHandler;
 
 /**
- * Sequences of one origin as ranges: ascending, disjoint, not adjacent. Above a limit of ranges, the lowest hole is
- * closed as if its messages had been accepted: they are refused if they arrive, but none is accepted twice. One thread.
+ * A set of one origin's sequence numbers, stored as sorted ranges that neither overlap nor touch. If there are too many
+ * ranges, the two lowest are merged. The missing messages between them are then treated as duplicates, which ensures
+ * that no message is accepted twice. Not thread-safe.
  */
 final class OriginRanges
 {
-    /** Neighbours in the ring of a {@link RangeTable}. */
+    /** Links in the circular LRU list of the owning {@link RangeTable}. */
     OriginRanges older = this;
     OriginRanges newer = this;
 
@@ -51,7 +52,10 @@ final class OriginRanges
         return bounds[2 * count - 1];
     }
 
-    /** Add sequences, of which some may be present. Returns whether a hole had to be closed. */
+    /**
+     * Adds a sequence range, which may overlap existing ranges. Returns true if the two lowest ranges had to be merged
+     * to stay within <code>maxCount</code>.
+     */
     boolean add(final long first, final long last, final int maxCount)
     {
         int from = count;
@@ -92,7 +96,7 @@ final class OriginRanges
         count = newCount;
     }
 
-    /** How many of these sequences are present; at most the greatest long. */
+    /** Returns how many sequence numbers in the given inclusive range are in this set. */
     long countWithin(final long first, final long last)
     {
         long sum = 0;
@@ -105,7 +109,10 @@ final class OriginRanges
         return sum;
     }
 
-    /** The highest sequence here that the others lack, or 0. The others may be null. */
+    /**
+     * Returns the highest sequence number in this set that is not in the other set, or 0 if there is none. A null
+     * argument is treated as an empty set.
+     */
     long highestNotIn(final OriginRanges others)
     {
         for (int i = count - 1; i >= 0; i--)

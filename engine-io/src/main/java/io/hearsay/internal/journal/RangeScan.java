@@ -10,9 +10,10 @@ import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
- * Answers questions one after the other: the indexes tell which segments hold the requested sequences, and each of
- * these is scanned until it has yielded as much. A node that catches up asks in sequence, so a scan starts where the
- * last one for the same origin ended. A step is bounded. Journal's thread.
+ * Serves journal read requests one at a time, in bounded steps on the maintenance thread. The indexes identify the
+ * segments that contain the requested sequence range, and each segment is scanned until all its matching messages have
+ * been found. A peer that is catching up requests consecutive ranges, so each scan starts where the previous scan for
+ * the same origin stopped.
  */
 final class RangeScan
 {
@@ -26,7 +27,7 @@ final class RangeScan
     private final DamageReport damage;
     private final MessageHandler handler = this::onQuestion;
     private final RecordCursor cursor = new RecordCursor();
-    /** By origin, the end of its last scan. */
+    /** The journal position at which the previous scan stopped, for each origin. */
     private final Long2LongHashMap hints = new Long2LongHashMap(NONE);
 
     private boolean isOpen;
@@ -56,7 +57,7 @@ final class RangeScan
         return isOpen;
     }
 
-    /** Take the next question, if none is being answered. Returns whether there is one now. */
+    /** Dequeues the next read request, and returns false if there is none. No request may be in progress. */
     boolean take()
     {
         questionRing.read(handler, 1);
@@ -74,7 +75,7 @@ final class RangeScan
         isOpen = true;
     }
 
-    /** Continue with the current question. Returns 0 if the agent has to take answers first. */
+    /** Continues the current read request. Returns the work count, which is 0 if the response ring is full. */
     int step()
     {
         if (segment == null && !nextSegment())
@@ -178,7 +179,10 @@ final class RangeScan
         }
     }
 
-    /** Next record; behind the end the scan wraps to the beginning, until it is back at its start. */
+    /**
+     * Advances to the next record, wrapping around at the end of the segment. Returns false once the whole segment has
+     * been scanned.
+     */
     private boolean find()
     {
         if (cursor.nextPosition() >= segment.endPosition || isWrapped && cursor.nextOffset() >= startOffset)
@@ -244,13 +248,13 @@ final class RangeScan
         return 1;
     }
 
-    /** Whether a segment is being scanned, so that its memory must stay. */
+    /** Returns true if the segment is being scanned and must therefore stay mapped. */
     boolean isIn(final StoredSegment stored)
     {
         return segment == stored;
     }
 
-    /** A segment was removed: the rest of an answer from it is missing, and its memory is released. */
+    /** Stops scanning a removed segment and unmaps it. Its remaining messages are omitted from the response. */
     void onRemoved(final StoredSegment stored)
     {
         if (segment == stored)

@@ -10,20 +10,20 @@ import io.hearsay.internal.core.spi.MessageJournal.RangeHandler;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Ranges of sequences of many origins, ordered by their last addition. One thread, except for the counts. Bounded: an
- * origin or a range above the limits evicts the origin that was added to longest ago. An origin takes about 100 bytes,
- * and each range but the first up to 32.
+ * A bounded map from origins to their sequence ranges. When the number of origins or ranges exceeds its limit, the
+ * least recently updated origin is evicted. An origin uses about 100 bytes, and each additional range up to 32 bytes.
+ * Only the eviction and closed-hole counters may be read from other threads.
  */
 final class RangeTable
 {
-    /** Limit of all origins' ranges, or two for each if that is more. */
+    /** Maximum number of ranges across all origins. The limit is raised if necessary to allow two ranges per origin. */
     private static final int MAX_TOTAL = 128 * 1024;
 
     private final int maxOrigins;
     private final int maxRanges;
     private final int maxTotal;
     private final Long2ObjectHashMap<OriginRanges> byOrigin = new Long2ObjectHashMap<>();
-    /** Closes the ring of all origins by age: the oldest one is its newer neighbour, the newest one its older. */
+    /** Sentinel of the circular LRU list. Its newer link is the oldest origin, and its older link is the newest. */
     private final OriginRanges ends = new OriginRanges(0);
     private int total;
     private volatile long forgottenCount;
@@ -45,7 +45,7 @@ final class RangeTable
             if (ranges == null)
             {
                 ranges = new OriginRanges(origin);
-                link(ranges); // before the map grows, which may throw an OutOfMemoryError
+                link(ranges); // Link the entry first, because growing the map may throw an OutOfMemoryError.
                 byOrigin.put(SecretHash.mix(origin), ranges);
             }
             else
@@ -90,13 +90,13 @@ final class RangeTable
         return new RangeTable(maxOrigins, maxRanges);
     }
 
-    /** All ranges, least recently added to first. */
+    /** Visits all ranges, starting with the least recently updated origin. */
     void forEach(final RangeHandler handler)
     {
         byAge().forEach(ranges -> ranges.forEach(handler));
     }
 
-    /** The origins' ranges by ascending id. */
+    /** Returns the ranges of all origins, sorted by origin ID. */
     OriginRanges[] sorted()
     {
         final OriginRanges[] sorted = byOrigin.values().toArray(new OriginRanges[0]);
@@ -109,7 +109,7 @@ final class RangeTable
         return byOrigin.get(SecretHash.mix(origin));
     }
 
-    /** The origins' ranges, least recently added to first. */
+    /** Returns the ranges of all origins, starting with the least recently updated origin. */
     List<OriginRanges> byAge()
     {
         final List<OriginRanges> all = new ArrayList<>(size());
@@ -126,7 +126,7 @@ final class RangeTable
         return byOrigin.size();
     }
 
-    /** Number of ranges of all origins. */
+    /** Returns the total number of ranges across all origins. */
     int total()
     {
         return total;

@@ -9,16 +9,19 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
-/** The agent's end of the questions: a ring to the journal's thread and one back, on which that thread waits. */
+/**
+ * The agent's interface for asynchronous journal reads. One ring buffer carries requests to the maintenance thread, and
+ * another carries responses back. A scan pauses while the response ring is full.
+ */
 final class ReadRequests
 {
-    /** Token, origin, first and last sequence. */
+    /** Message type of a read request, which contains a token, an origin, and the first and last sequence numbers. */
     static final int QUESTION = 1;
 
-    /** Part of an answer: token, then a stored run. */
+    /** Message type of a partial response, which contains the request token and one stored message batch. */
     static final int RUN = 2;
 
-    /** End of an answer: token. */
+    /** Message type that completes a response and contains only the request token. */
     static final int END = 3;
 
     static final int TOKEN_OFFSET = 0;
@@ -79,7 +82,7 @@ final class ReadRequests
         int read;
         do
         {
-            // A read ends at the end of the ring's memory.
+            // A single read stops where the ring buffer wraps around, so keep reading.
             read = answerRing.controlledRead(answerHandler, limit - count);
             count += read;
         }

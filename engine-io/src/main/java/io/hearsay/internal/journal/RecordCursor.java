@@ -7,33 +7,34 @@ import io.hearsay.internal.core.wire.PacketValidator;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Iterates over the records of a segment whose contents are untrusted and may change at any time, so a record is copied
- * before it is checked. Each step advances by at least one record or returns why it cannot. One thread.
+ * Iterates over the records of a journal segment. The file is untrusted and may change concurrently, so each record is
+ * copied before it is validated. Each step either advances or returns a result code that explains why it cannot. Not
+ * thread-safe.
  */
 final class RecordCursor
 {
-    /** A valid run or gap. */
+    /** The cursor read a valid batch record or gap record. */
     static final int RECORD = 0;
 
-    /** The segment is complete. */
+    /** The cursor reached the end of a completed segment. */
     static final int END = 1;
 
-    /** Nothing was written here yet. The cursor stays. */
+    /** No record has been written at this offset yet. The cursor does not advance. */
     static final int OPEN = 2;
 
-    /** A record is incomplete, perhaps forever. The cursor stays. */
+    /** The record is still being written, or its writer crashed. The cursor does not advance. */
     static final int TORN = 3;
 
-    /** A record with a wrong checksum or an invalid body was skipped. */
+    /** The cursor skipped a record with a checksum mismatch or an invalid body. */
     static final int CORRUPT = 4;
 
-    /** The length is impossible, so nothing behind it can be found. The cursor stays. */
+    /** The record length is invalid, so later records cannot be located. The cursor does not advance. */
     static final int BROKEN = 5;
 
-    /** The file was reused for another segment: what was read since is not of this one. */
+    /** The file has been reused for another segment, so the data just read must be discarded. */
     static final int REMOVED = 6;
 
-    /** A record's header and run header, which tell whose messages it holds. */
+    /** Combined length of the record header and the batch header, which contains the origin and sequence range. */
     private static final int PREFIX_LENGTH = RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH;
 
     private final RecordImage image = new RecordImage();
@@ -46,7 +47,7 @@ final class RecordCursor
     private int nextOffset;
     private int length;
 
-    /** Start at the offset of a record. */
+    /** Positions the cursor in a segment at an offset that must be the start of a record. */
     void wrap(final SegmentMemory memory, final long first, final int atOffset)
     {
         segment = memory.buffer;
@@ -62,14 +63,14 @@ final class RecordCursor
         nextOffset = atOffset;
     }
 
-    /** Whether the next record is complete. */
+    /** Returns true if the writer has committed the next record. */
     boolean isMore()
     {
         return limit - nextOffset >= RecordDescriptor.MIN_ALIGNED_LENGTH &&
             segment.getIntVolatile(nextOffset + RecordDescriptor.LENGTH_OFFSET) > 0;
     }
 
-    /** Release the segment's memory. The last record's copy stays. */
+    /** Drops the reference to the segment's mapping. The copy of the current record remains valid. */
     void release()
     {
         segment = null;
@@ -93,7 +94,7 @@ final class RecordCursor
         return image.crc(length, segmentCrc) == record.getInt(RecordDescriptor.CRC_OFFSET) ? contents() : CORRUPT;
     }
 
-    /** Advance to the next record, if there can be one here. */
+    /** Advances to the next record if its length field is valid, and returns a result code. */
     private int enter()
     {
         offset = nextOffset;
@@ -120,7 +121,10 @@ final class RecordCursor
         return RECORD;
     }
 
-    /** Next record of what this process wrote, without checking the body; or {@link #END}, or another state. */
+    /**
+     * Works like {@link #next}, but reads only the headers and skips the checksum. Use this only for records that this
+     * process has written.
+     */
     int nextOwn()
     {
         final int state = enter();
@@ -137,17 +141,20 @@ final class RecordCursor
         return kind() == RecordDescriptor.RUN && length < PREFIX_LENGTH ? CORRUPT : RECORD;
     }
 
-    /** Whether the file belongs to another segment by now. Check after a read: a new owner changes the header first. */
+    /**
+     * Returns true if the file has been reused for another segment. Reuse overwrites the header first, so calling this
+     * after a read shows whether the data was still valid.
+     */
     boolean isRemoved()
     {
         VarHandle.loadLoadFence();
-        // Check the magic, too: a header of zeros has the first position of the first segment.
+        // Check the magic number too, because a zeroed header would otherwise match the segment at position 0.
         return segment.getLong(SegmentDescriptor.MAGIC_OFFSET) != SegmentDescriptor.MAGIC ||
             segment.getInt(SegmentDescriptor.CRC_OFFSET) != segmentCrc ||
             segment.getLong(SegmentDescriptor.FIRST_OFFSET) != firstPosition;
     }
 
-    /** The most negative number stays negative, and is invalid. */
+    /** Returns true if a record length is within bounds. Negating Integer.MIN_VALUE overflows, and is rejected here. */
     private boolean isPlausible(final int value)
     {
         return value >= RecordDescriptor.BODY_OFFSET && value <= RecordDescriptor.MAX_LENGTH &&
@@ -173,7 +180,10 @@ final class RecordCursor
         }
     }
 
-    /** Copy of the current record until the next step; after {@link #nextOwn} only its headers. */
+    /**
+     * Returns a copy of the current record that is valid until the cursor advances. After {@link #nextOwn}, the copy
+     * contains only the headers.
+     */
     UnsafeBuffer buffer()
     {
         return record;
@@ -189,7 +199,7 @@ final class RecordCursor
         return segment;
     }
 
-    /** Offset of what the last step found. */
+    /** Returns the offset of the current record within the segment. */
     int offset()
     {
         return offset;
@@ -210,7 +220,7 @@ final class RecordCursor
         return firstPosition + nextOffset;
     }
 
-    /** Length of the current record with its header; negative if it is torn. */
+    /** Returns the length of the current record including its header, which is negative if it is not committed. */
     int length()
     {
         return length;

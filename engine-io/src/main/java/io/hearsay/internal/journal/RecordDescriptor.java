@@ -3,37 +3,37 @@ package io.hearsay.internal.journal;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 
 /**
- * Record of a segment. Native byte order, aligned to 8 bytes and padded with zeros.
+ * Layout of a journal record. Records use native byte order, and are padded with zeros to a multiple of 8 bytes.
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
  *  +---------------------------------------------------------------+
- *  |     length with this header, negative while being written     |
+ *  |       length including header, negative until committed       |
  *  +---------------------------------------------------------------+
- *  |   CRC-32C of all that follows to the length, xor the header's   |
+ *  |   CRC-32C of the remaining bytes XOR the segment header CRC   |
  *  +---------------------------------------------------------------+
  *  |                  time, ms since the epoch (8)                 |
  *  +---------------+---------------+-------------------------------+
  *  |      kind     |     flags     |               0               |
  *  +---------------+---------------+-------------------------------+
- *  |   body: a run as on the wire, the count of a gap (8), or nothing
+ *  |   body: wire-format batch, gap count (8), or empty           ...
  *  +---------------------------------------------------------------+
  * </pre>
- * The negative length is stored first, the positive one last: a process that dies in between leaves a negative one,
- * with only zeros behind that record.
+ * The writer stores the negated length first, and commits the record by storing the positive length last. A process
+ * crash in between leaves a record with a negative length that is followed only by zeros.
  */
 final class RecordDescriptor
 {
-    /** Kind: a run of messages. */
+    /** Kind of record that contains a batch of messages. */
     static final byte RUN = 1;
 
-    /** Kind: messages are missing here. */
+    /** Kind of record that contains the number of messages omitted from the journal at this position. */
     static final byte GAP = 2;
 
-    /** Kind: the next record is in the next segment. */
+    /** Kind of record that marks the end of a segment. */
     static final byte END = 3;
 
-    /** Flag: a client of this engine published the messages. */
+    /** Flag that marks messages as published by a client of the local engine. */
     static final byte OWN = 1;
 
     static final int ALIGNMENT = 8;
@@ -48,7 +48,7 @@ final class RecordDescriptor
     static final int MAX_BODY_LENGTH = PacketFlyweight.MAX_PACKET_LENGTH;
     static final int MAX_LENGTH = BODY_OFFSET + MAX_BODY_LENGTH;
 
-    /** With less room than this, a segment ends without an END record. */
+    /** Length of the smallest record. A segment with less free space than this ends without an END record. */
     static final int MIN_ALIGNED_LENGTH = 24;
 
     private RecordDescriptor()

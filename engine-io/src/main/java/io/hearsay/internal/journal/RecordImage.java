@@ -7,8 +7,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Copy of one record, protected from changes to the file. Its checksum combines that of its bytes with that of the
- * segment's header, so records left in a reused file by its former segment are invalid. One thread.
+ * A private copy of one journal record, which is unaffected by concurrent changes to the file. The record checksum is
+ * XORed with the segment header's checksum, so stale records in a reused file fail validation. Not thread-safe.
  */
 final class RecordImage
 {
@@ -16,13 +16,13 @@ final class RecordImage
     final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
     private final CRC32C crc = new CRC32C();
 
-    /** Copy a record, or the beginning of one. */
+    /** Copies a record, or a prefix of it, into this buffer. */
     void take(final DirectBuffer source, final int offset, final int length)
     {
         buffer.putBytes(0, source, offset, length);
     }
 
-    /** Checksum for the record's header, from its whole length and the checksum in the segment's header. */
+    /** Computes the record checksum, given the record's total length and the segment header's checksum. */
     int crc(final int length, final int segmentCrc)
     {
         bytes.limit(length).position(RecordDescriptor.TIME_OFFSET);

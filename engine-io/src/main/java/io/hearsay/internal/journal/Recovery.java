@@ -12,9 +12,9 @@ import io.hearsay.internal.shm.InvalidFileException;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 /**
- * Finds out what a directory holds when a journal is opened, from the indexes of complete segments and by scanning all
- * others. An unfinished record at the end becomes zeros again, and segments that were never written to are removed. All
- * other damage is reported and stays.
+ * Rebuilds a journal's state at startup by reading the indexes and scanning the segments that have no valid index.
+ * Recovery zeroes an uncommitted final record and deletes unused preallocated segments. Any other corruption is
+ * reported and left unchanged.
  */
 final class Recovery
 {
@@ -22,7 +22,7 @@ final class Recovery
     private final SegmentScan scan;
     private final RangeTable history;
     private final boolean isForced;
-    /** In order; the last one may be active. */
+    /** The recovered segments in position order. The last segment may be open for appending. */
     final ArrayDeque<StoredSegment> segments = new ArrayDeque<>();
     private final TreeMap<Long, Path> files;
     private final TreeMap<Long, Path> indexes;
@@ -40,7 +40,9 @@ final class Recovery
         indexes = JournalDirectory.list(directory, SegmentDescriptor.INDEX_SUFFIX);
     }
 
-    /** Recover, and fill the history with everything that was ever accepted, as far as it is known. */
+    /**
+     * Recovers the journal, and fills the deduplication history with the sequence ranges accepted before the restart.
+     */
     static Recovery run(final JournalContext context, final RangeTable history, final DamageReport damage)
         throws IOException
     {
@@ -54,7 +56,10 @@ final class Recovery
         return recovery;
     }
 
-    /** From the newest valid index. */
+    /**
+     * Loads the deduplication history from the newest valid index. Returns the first position of that index's segment,
+     * or -1 if there is no valid index.
+     */
     private long readHistory() throws IOException
     {
         for (final Map.Entry<Long, Path> index : indexes.descendingMap().entrySet())
@@ -75,7 +80,7 @@ final class Recovery
         return -1;
     }
 
-    /** Segments are prepared ahead. If nothing was written to one, the previous one continues. */
+    /** Deletes preallocated segments that contain no records, so that appending resumes in the preceding segment. */
     private void removeBlanks() throws IOException
     {
         while (!files.isEmpty())
@@ -98,7 +103,7 @@ final class Recovery
             }
             catch (final InvalidFileException ignore)
             {
-                return; // reported when it is read
+                return; // The invalid segment is reported later, by recover().
             }
         }
     }
@@ -111,7 +116,7 @@ final class Recovery
             file = SegmentFile.read(path, first);
             if (!segments.isEmpty() && first < segments.getLast().nextPosition())
             {
-                throw new InvalidFileException(path + " begins within the segment before it");
+                throw new InvalidFileException(path + " overlaps the previous journal segment and is ignored.");
             }
         }
         catch (final InvalidFileException ex)
@@ -124,7 +129,7 @@ final class Recovery
         nextFirst = Math.max(nextFirst, first + file.length());
         if (file.isTruncated())
         {
-            damage.onDamage(path, file.fileLength(), "the file ends, it should have " + file.length() + " bytes");
+            damage.onDamage(path, file.fileLength(), "The file is truncated. Expected " + file.length() + " bytes.");
         }
         if (!isIndexed(file, isBehindHistory))
         {
@@ -139,7 +144,7 @@ final class Recovery
             new StoredSegment(path, first, (int)Math.min(length, SegmentDescriptor.MAX_LENGTH), history.emptyCopy());
         segment.lastMs = Files.getLastModifiedTime(path, NOFOLLOW_LINKS).toMillis();
         segment.isReadable = false;
-        // It may have had any length.
+        // The length of the unreadable segment is unknown, so assume the maximum to avoid reusing its positions.
         nextFirst = Math.max(nextFirst, first + SegmentDescriptor.MAX_LENGTH);
         segments.addLast(segment);
     }
@@ -163,7 +168,7 @@ final class Recovery
         }
         catch (final IOException ex)
         {
-            // Otherwise it was reported by readHistory.
+            // Invalid indexes that follow the newest valid index have already been reported by readHistory().
             if (!isBehindHistory)
             {
                 damage.onUnusable(index, ex);
@@ -194,7 +199,7 @@ final class Recovery
         }
     }
 
-    /** At once, so that the heap never holds the ranges of more than one segment. */
+    /** Indexes a scanned segment immediately, so that the heap holds the sequence ranges of one segment at a time. */
     private void index(final StoredSegment segment)
     {
         try
@@ -207,11 +212,14 @@ final class Recovery
         }
         catch (final IOException ignore)
         {
-            // The journal's thread retries, and reports a failure.
+            // The maintenance thread retries writing the index, and reports the error if it fails again.
         }
     }
 
-    /** A segment without room for another record has no END record, which the writer detects. */
+    /**
+     * Returns true if the segment can be reopened for appending. This includes a segment that is too full for an END
+     * record, because the writer detects that case and rolls to the next segment.
+     */
     private boolean isOpen(final int end, final SegmentFile file)
     {
         return end == RecordCursor.OPEN || end == RecordCursor.TORN ||
@@ -224,7 +232,7 @@ final class Recovery
         final SegmentMemory memory = file.map();
         if (isTorn)
         {
-            // Clear the length last: after a crash in between, the next start repeats this.
+            // Clear the record length last, so that the next recovery repeats this cleanup if the process crashes now.
             final int length = -memory.buffer.getInt(endOffset + RecordDescriptor.LENGTH_OFFSET);
             memory.buffer.setMemory(
                 endOffset + RecordDescriptor.CRC_OFFSET,
@@ -236,19 +244,19 @@ final class Recovery
         return new ActiveSegment(file.path(), file.firstPosition(), file.length(), memory, endOffset);
     }
 
-    /** The segment to continue in; null if a new one has to be created. */
+    /** Returns the segment in which appending resumes, or null if a new segment must be created. */
     ActiveSegment active()
     {
         return segments.isEmpty() ? null : segments.getLast().active;
     }
 
-    /** First position of the next segment, behind everything that ever was. */
+    /** Returns the first position of the next segment, which follows every position used so far. */
     long nextFirst()
     {
         return nextFirst;
     }
 
-    /** Indexes of removed segments, by first position. */
+    /** Returns the index files whose segments have been removed, keyed by first position. */
     TreeMap<Long, Path> orphanedIndexes()
     {
         final TreeMap<Long, Path> orphans = new TreeMap<>(indexes);

@@ -9,7 +9,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
-/** Tells the agent's thread which sequences are no longer stored, before their segment is removed. */
+/**
+ * Notifies the agent thread of the sequence ranges that become unavailable, before their segment is removed.
+ */
 final class RemovalNotices
 {
     private static final int RING_LENGTH = 64 * 1024;
@@ -31,7 +33,10 @@ final class RemovalNotices
         this.stored = stored;
     }
 
-    /** Send the notices of a segment, the same one until this returns true. Journal's thread. */
+    /**
+     * Queues a removal notice for each sequence range in a segment. Returns false if the queue is full, in which case
+     * the call must be repeated with the same segment. Called on the maintenance thread.
+     */
     boolean tell(final StoredSegment removed) throws IOException
     {
         if (segment != removed)
@@ -55,7 +60,7 @@ final class RemovalNotices
         return true;
     }
 
-    /** Receive notices. Agent's thread. */
+    /** Applies the queued removal notices. Called on the agent thread. */
     void listen()
     {
         ring.read(handler);

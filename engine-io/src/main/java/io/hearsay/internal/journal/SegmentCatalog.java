@@ -7,17 +7,20 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.TreeMap;
 
-/** The segments on the disk, their indexes, and their retention. One index always stays, for what it knows. */
+/**
+ * Tracks the segments on disk, writes their indexes and applies the retention policy. The newest index is kept even if
+ * its segment is removed, because it contains the deduplication history.
+ */
 final class SegmentCatalog
 {
     private final JournalContext context;
     private final RangeTable history;
     final ArrayDeque<StoredSegment> segments;
-    /** Incomplete segments at the end: in memory, or still to be forced. */
+    /** The newest segments, which are still mapped or not yet synced to disk. */
     final ArrayList<StoredSegment> pending = new ArrayList<>();
     private final TreeMap<Long, Path> orphanedIndexes;
     private final RemovalNotices notices;
-    /** Keeps the file of a removed segment. */
+    /** Keeps the file of a removed segment for reuse. */
     final SpareFile spare;
     private volatile long totalLength;
     private volatile long removedCount;
@@ -48,19 +51,22 @@ final class SegmentCatalog
         totalLength = sum;
     }
 
-    /** Start of the first segment that an earlier life may not have forced, or the position if there is none. */
+    /**
+     * Returns the start of the first segment that may not have been synced before the restart, or the given position if
+     * all segments are synced.
+     */
     long forcedPosition(final long position)
     {
         return pending.isEmpty() ? position : pending.get(0).firstPosition;
     }
 
-    /** Length of all segments in bytes. Any thread. */
+    /** Returns the total length of all segments in bytes. Thread-safe. */
     long totalLength()
     {
         return totalLength;
     }
 
-    /** Segments removed since the start. Any thread. */
+    /** Returns the number of segments removed since startup. Thread-safe. */
     long removedCount()
     {
         return removedCount;
@@ -76,7 +82,7 @@ final class SegmentCatalog
         totalLength = totalLength + segment.length;
     }
 
-    /** Remove a prepared segment that is not needed. */
+    /** Removes the unused preallocated segment from the catalog. */
     void removeLast()
     {
         final StoredSegment unused = segments.removeLast();
@@ -84,7 +90,7 @@ final class SegmentCatalog
         totalLength = totalLength - unused.length;
     }
 
-    /** Write the index of each complete segment that has none. False if that failed. */
+    /** Writes the missing indexes of all completed segments. Returns false if a write fails. */
     boolean index()
     {
         for (final StoredSegment segment : segments)
@@ -122,7 +128,10 @@ final class SegmentCatalog
         }
     }
 
-    /** Remove the oldest segment if retention requires it, once the agent is notified. Returns it, or null. */
+    /**
+     * Removes the oldest segment if it exceeds the retention limits, after notifying the agent thread. Returns the
+     * removed segment, or null if none was removed.
+     */
     StoredSegment retain(final long nowMs)
     {
         final StoredSegment oldest = segments.peekFirst();
@@ -140,7 +149,7 @@ final class SegmentCatalog
         }
         catch (final IOException ex)
         {
-            // The agent then asks for missing messages, which the answers lack.
+            // Remove the segment anyway. The agent may then request removed messages, which the responses will omit.
             context.errorHandler.onError(ex);
         }
 

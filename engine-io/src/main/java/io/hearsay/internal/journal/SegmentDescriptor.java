@@ -7,9 +7,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Header of a segment, and names of the files. Native byte order: on a machine with the other one the magic differs.
- * Positions count all bytes of all segments, including headers, so the offset in a file is the position minus the first
- * position.
+ * Defines the segment header layout and the journal's file names. The header uses native byte order, so the magic
+ * number does not match on a machine with the opposite order. A position counts the bytes of all segments, including
+ * their headers. The offset within a file is therefore the position minus the segment's first position.
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
@@ -18,13 +18,13 @@ import org.agrona.MutableDirectBuffer;
  *  +---------------------------------------------------------------+
  *  |                        layout version                         |
  *  +---------------------------------------------------------------+
- *  |                     length of the segment                     |
+ *  |                         segment length                        |
  *  +---------------------------------------------------------------+
  *  |                      first position (8)                       |
  *  +---------------------------------------------------------------+
  *  |               created, ms since the epoch (8)                 |
  *  +---------------------------------------------------------------+
- *  |                    CRC-32C of what is above                   |
+ *  |                CRC-32C of the preceding fields                |
  *  +---------------------------------------------------------------+
  *  |                      ...  0 to offset 64                      |
  *  +---------------------------------------------------------------+
@@ -32,7 +32,7 @@ import org.agrona.MutableDirectBuffer;
  */
 final class SegmentDescriptor
 {
-    /** "HEARSAYJ" read as a number. */
+    /** The ASCII bytes of "HEARSAYJ" as a big-endian long. */
     static final long MAGIC = 0x4845_4152_5341_594AL;
 
     static final int VERSION = 3;
@@ -47,7 +47,7 @@ final class SegmentDescriptor
     static final int MIN_LENGTH = 1024 * 1024;
     static final int MAX_LENGTH = 256 * 1024 * 1024;
 
-    /** No journal gets beyond this, so sums of positions and lengths cannot overflow. */
+    /** Upper bound for journal positions, which ensures that adding a length to a position cannot overflow. */
     static final long MAX_POSITION = 1L << 60;
 
     static final String SEGMENT_SUFFIX = ".journal";
@@ -72,24 +72,28 @@ final class SegmentDescriptor
         header.putInt(CRC_OFFSET, crc(header));
     }
 
-    /** What is wrong with a header, or null. The file's name gives the first position. */
+    /**
+     * Validates a segment header against the first position from its file name. Returns a description of the problem,
+     * or null if the header is valid.
+     */
     static String violation(final DirectBuffer header, final long firstPosition)
     {
         if (header.getLong(MAGIC_OFFSET) != MAGIC)
         {
-            return "is no segment of a journal";
+            return "is not a valid journal segment.";
         }
         if (header.getInt(VERSION_OFFSET) != VERSION)
         {
-            return "has layout version " + header.getInt(VERSION_OFFSET) + ", this program understands " + VERSION;
+            return "has layout version " + header.getInt(VERSION_OFFSET) + ", but only version " + VERSION +
+                " is supported.";
         }
         if (header.getInt(CRC_OFFSET) != crc(header))
         {
-            return "has a header whose CRC is wrong";
+            return "has a CRC mismatch in its segment header.";
         }
         if (!isLength(header.getInt(LENGTH_OFFSET)) || header.getLong(FIRST_OFFSET) != firstPosition)
         {
-            return "has an invalid header";
+            return "has an invalid length or first position in its segment header.";
         }
 
         return null;
@@ -125,7 +129,7 @@ final class SegmentDescriptor
         return "0".repeat(DIGITS - digits.length()) + digits;
     }
 
-    /** First position of a segment from the name of a file; -1 if the suffix is another. */
+    /** Parses a segment's first position from a file name. Returns -1 if the name is invalid or has another suffix. */
     static long firstPosition(final String name, final String suffix)
     {
         if (name.length() != DIGITS + suffix.length() || !name.endsWith(suffix))

@@ -9,13 +9,21 @@ import io.hearsay.internal.shm.InvalidFileException;
 import io.hearsay.internal.shm.MappedFiles;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A segment's file, checked before it is mapped. It is begun if anything was written to it yet. */
+/**
+ * A segment file whose header has been validated, so that it is safe to map.
+ *
+ * @param isBegun true if the writer has started at least one record in the segment.
+ */
 record SegmentFile(Path path, long firstPosition, int length, long fileLength, boolean isBegun)
 {
-    /** The header, and the length of the first record. */
+    /** Combined length of the segment header and the first record's length field. */
     private static final int PREFIX_LENGTH = SegmentDescriptor.HEADER_LENGTH + Integer.BYTES;
 
-    /** Read the header; an {@link InvalidFileException} if the file is no segment, or others can change it. */
+    /**
+     * Reads and validates a segment header.
+     *
+     * @throws InvalidFileException if the file is not a valid segment, or other users can modify it.
+     */
     static SegmentFile read(final Path path, final long firstPosition) throws IOException
     {
         final ByteBuffer header = ByteBuffer.allocate(PREFIX_LENGTH);
@@ -24,11 +32,12 @@ record SegmentFile(Path path, long firstPosition, int length, long fileLength, b
             final long fileLength = channel.size();
             while (header.hasRemaining() && channel.read(header, header.position()) >= 0)
             {
-                // until the buffer is full, or the file ends
+                // Read until the buffer is full or the end of the file is reached.
             }
             if (header.position() < SegmentDescriptor.HEADER_LENGTH)
             {
-                throw new InvalidFileException(path + " has " + fileLength + " bytes: it is no segment of a journal");
+                throw new InvalidFileException(
+                    path + " is not a valid journal segment: it has only " + fileLength + " bytes.");
             }
 
             final UnsafeBuffer buffer = new UnsafeBuffer(header.array());
@@ -52,7 +61,7 @@ record SegmentFile(Path path, long firstPosition, int length, long fileLength, b
         return fileLength < length;
     }
 
-    /** Map as much as the file has. */
+    /** Maps the segment in read-only mode. If the file is truncated, only the remaining bytes are accessible. */
     SegmentMemory mapReadOnly() throws IOException
     {
         return SegmentMemory.map(path, length, (int)Math.min(length, fileLength), true);

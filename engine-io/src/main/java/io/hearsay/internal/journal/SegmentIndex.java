@@ -26,13 +26,13 @@ import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 /**
- * Index of a complete segment: the sequences of each origin in it, and all that are known at its end. It stays in its
- * file, of which one block is in memory. The file appears complete: written under another name, forced, renamed.
- * JOURNAL.md has the format. One thread.
+ * The index of a completed segment. It lists the sequence ranges stored in the segment, followed by the deduplication
+ * history of the whole journal. Only one block of the file is cached in memory. The file is written under a temporary
+ * name and renamed atomically. JOURNAL.md specifies the format. Not thread-safe.
  */
 final class SegmentIndex
 {
-    /** "HEARSAYI" read as a number. */
+    /** The ASCII bytes of "HEARSAYI" as a big-endian long. */
     static final long MAGIC = 0x4845_4152_5341_5949L;
 
     static final int VERSION = 2;
@@ -48,7 +48,7 @@ final class SegmentIndex
     private static final int KNOWN_OFFSET = STORED_OFFSET + Integer.BYTES;
     private static final int HEADER_LENGTH = KNOWN_OFFSET + Integer.BYTES;
 
-    /** More ranges than any journal knows. */
+    /** Sanity limit for the range counts in an index header, which no valid journal reaches. */
     private static final int MAX_COUNT = 4 * 1024 * 1024;
 
     private static final int BLOCK_COUNT = 512;
@@ -56,9 +56,9 @@ final class SegmentIndex
     private final Path path;
     private final int storedCount;
     private final int knownCount;
-    /** Last origin of each block of the segment's ranges. */
+    /** The last origin ID in each block of sequence ranges, which is used to find the block to search. */
     private final long[] lastOrigins;
-    /** The block that was read last; in a cluster of some hundred nodes, the only one. */
+    /** The most recently read index block. With up to a few hundred origins, the whole index fits in one block. */
     private final UnsafeBuffer block;
     private int blockNumber = -1;
 
@@ -72,8 +72,8 @@ final class SegmentIndex
     }
 
     /**
-     * Write the index of a complete segment, with all that is known. After an exception the previous file is unchanged.
-     * If it is not forced to the disk, the death of the machine may leave an invalid one.
+     * Writes the index of a completed segment, including the deduplication history. A failed write leaves any previous
+     * index unchanged. Unless the index is synced to disk, a power failure may corrupt it.
      */
     static SegmentIndex write(final StoredSegment segment, final RangeTable history, final boolean isForced)
         throws IOException
@@ -132,7 +132,9 @@ final class SegmentIndex
     }
 
     /**
-     * Read and check an index. Returns the segment that it describes; an {@link InvalidFileException} if it is invalid.
+     * Reads and validates an index, and returns the segment that it describes.
+     *
+     * @throws InvalidFileException if the index is corrupt.
      */
     static StoredSegment read(final Path path, final long firstPosition) throws IOException
     {
@@ -142,7 +144,7 @@ final class SegmentIndex
             read(path, channel, 0, header, HEADER_LENGTH);
             if (header.getLong(0, BIG_ENDIAN) != MAGIC || header.getInt(VERSION_OFFSET, BIG_ENDIAN) != VERSION)
             {
-                throw new InvalidFileException(path + " is no index, or of another version");
+                throw new InvalidFileException(path + " is not a journal index, or has an unsupported version.");
             }
 
             final int length = header.getInt(LENGTH_OFFSET, BIG_ENDIAN);
@@ -154,7 +156,7 @@ final class SegmentIndex
                 stored < 0 || stored > MAX_COUNT || known < 0 || known > MAX_COUNT ||
                 channel.size() != HEADER_LENGTH + (long)(stored + known) * RangeFlyweight.LENGTH + Integer.BYTES)
             {
-                throw new InvalidFileException(path + " is corrupt");
+                throw new InvalidFileException(path + " is corrupt: the index header is invalid.");
             }
 
             final StoredSegment segment = new StoredSegment(
@@ -193,11 +195,11 @@ final class SegmentIndex
         read(path, channel, HEADER_LENGTH + (long)count * RangeFlyweight.LENGTH, trailer, Integer.BYTES);
         if (trailer.getInt(0, BIG_ENDIAN) != (int)crc.getValue())
         {
-            throw new InvalidFileException(path + " has a CRC that is wrong");
+            throw new InvalidFileException(path + " is corrupt: the index has a CRC mismatch.");
         }
         if (!areRanges)
         {
-            throw new InvalidFileException(path + " holds invalid ranges");
+            throw new InvalidFileException(path + " is corrupt: the index contains invalid sequence ranges.");
         }
     }
 
@@ -220,12 +222,12 @@ final class SegmentIndex
         {
             if (channel.read(bytes, position + bytes.position()) < 0)
             {
-                throw new InvalidFileException(path + " is truncated");
+                throw new InvalidFileException(path + " is truncated.");
             }
         }
     }
 
-    /** Offset of a range in its block, which is read if it is not the current one. */
+    /** Returns the offset of a sequence range within its index block, and loads the block if it is not cached. */
     private int offset(final int i) throws IOException
     {
         if (i / BLOCK_COUNT != blockNumber)
@@ -239,7 +241,7 @@ final class SegmentIndex
         return i % BLOCK_COUNT * RangeFlyweight.LENGTH;
     }
 
-    /** Number of ranges in the segment, ascending by origin. */
+    /** Returns the number of sequence ranges in the segment. The ranges are sorted by origin ID. */
     int count()
     {
         return storedCount;
@@ -290,7 +292,7 @@ final class SegmentIndex
         return sum;
     }
 
-    /** Number of the first range in a block whose origin is not lower. */
+    /** Searches an index block for the first range whose origin ID is at least the given ID, and returns its index. */
     private int lowest(final int number, final long origin) throws IOException
     {
         final int from = number * BLOCK_COUNT;
@@ -299,7 +301,7 @@ final class SegmentIndex
             return storedCount;
         }
 
-        offset(from); // read the block
+        offset(from); // Load the index block.
         int low = 0;
         int high = Math.min(BLOCK_COUNT, storedCount - from);
         while (low < high)
@@ -317,13 +319,13 @@ final class SegmentIndex
         return from + low;
     }
 
-    /** All ranges in the segment, by origin. */
+    /** Visits the sequence ranges stored in the segment, in order of origin ID. */
     void forEach(final RangeHandler handler) throws IOException
     {
         forEach(0, storedCount, handler);
     }
 
-    /** All ranges that are known at the end of the segment, least recently added to first. */
+    /** Visits the sequence ranges of the deduplication history, starting with the least recently updated origin. */
     void forEachKnown(final RangeHandler handler) throws IOException
     {
         forEach(storedCount, storedCount + knownCount, handler);

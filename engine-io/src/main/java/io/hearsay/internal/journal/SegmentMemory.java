@@ -16,22 +16,22 @@ import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A segment, mapped by chronicle-bytes, so that it is unmapped when it is released and not when it is collected.
- * Created, forced and closed by one thread; until then another may use its memory.
+ * A segment mapped with Chronicle Bytes, which unmaps it on release instead of on garbage collection. One thread
+ * creates, syncs and closes the mapping. Another thread may access the memory while the mapping is open.
  */
 final class SegmentMemory implements AutoCloseable
 {
     private static final String FILE_OF_PROPERTIES = "system.properties";
     private static final String NO_FILE = "/dev/null";
     private static final String LIBRARY =
-        "a journal needs net.openhft:chronicle-bytes on the class path; hearsay-bom has its version";
-    private static final String FLAGS = "a journal needs the JVM's flags" +
+        "The journal requires net.openhft:chronicle-bytes on the class path. Use the version from hearsay-bom.";
+    private static final String FLAGS = "The journal requires the JVM flags" +
         " --add-exports java.base/sun.nio.ch=ALL-UNNAMED --add-exports java.base/jdk.internal.ref=ALL-UNNAMED" +
         " --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.base/java.lang.reflect=ALL-UNNAMED";
 
     static
     {
-        // Otherwise chronicle-bytes loads a file of that name in the working directory as system properties.
+        // Prevent Chronicle Bytes from loading a system.properties file from the working directory.
         if (System.getProperty(FILE_OF_PROPERTIES) == null)
         {
             System.setProperty(FILE_OF_PROPERTIES, NO_FILE);
@@ -55,7 +55,7 @@ final class SegmentMemory implements AutoCloseable
         buffer = new UnsafeBuffer(store.addressForRead(0), length);
     }
 
-    /** Check that this JVM can map segments; the exception says why not. */
+    /** Throws a descriptive exception if Chronicle Bytes or the JVM flags that it requires are missing. */
     static void requireFlags() throws IOException
     {
         final Module base = Object.class.getModule();
@@ -75,16 +75,14 @@ final class SegmentMemory implements AutoCloseable
         throw new IOException(FLAGS);
     }
 
-    /**
-     * Map a segment. The limit is the end of the data that the file really has: an access behind it would be a fault.
-     */
+    /** Maps a segment. The limit must not exceed the file length, because an access beyond the file causes a SIGBUS. */
     static SegmentMemory map(final Path path, final int length, final int limit, final boolean isReadOnly)
         throws IOException
     {
         MappedFile file = null;
         try
         {
-            // Not a single mapping (MappedFile.ofSingle), which 2026.4 never unmaps.
+            // Avoid MappedFile.ofSingle, whose mapping is never released in Chronicle Bytes 2026.4.
             file = MappedFile.of(path.toFile(), length, 0, isReadOnly);
             final ReferenceOwner opening = ReferenceOwner.temporary("open");
             final MappedBytesStore store = file.acquireByteStore(opening, 0);
@@ -112,8 +110,8 @@ final class SegmentMemory implements AutoCloseable
     }
 
     /**
-     * Force a range to the disk, and no more: a forced page is write-protected until the next access faults, and an
-     * append into such pages takes forty times as long.
+     * Syncs only the given byte range to disk. The kernel write-protects synced pages, so syncing the unused pages too
+     * would cause page faults that make later appends about 40 times slower.
      */
     void force(final int from, final int to) throws IOException
     {
@@ -123,10 +121,10 @@ final class SegmentMemory implements AutoCloseable
             {
                 if (isCut())
                 {
-                    // Mapping it would extend the file again.
-                    throw new IOException(file.file() + " was cut while it was written");
+                    // Mapping the truncated file would extend it again and hide the data loss.
+                    throw new IOException(file.file() + " was truncated while the journal was writing to it.");
                 }
-                // A mapping only for this call, never accessed: MappedBytes.sync does nothing without JNA.
+                // This second mapping is used only for syncing, because MappedBytes.sync has no effect without JNA.
                 forced = file.raf().getChannel().map(FileChannel.MapMode.READ_WRITE, 0, length);
             }
             forced.force(from, to - from);
@@ -137,7 +135,7 @@ final class SegmentMemory implements AutoCloseable
         }
     }
 
-    /** Whether the file was truncated: an access behind its end would be a fault. */
+    /** Returns true if the file has been truncated, in which case accessing the mapping can cause a SIGBUS. */
     boolean isCut()
     {
         try
@@ -150,14 +148,14 @@ final class SegmentMemory implements AutoCloseable
         }
     }
 
-    /** Unmap it, and wait until that is done, which chronicle-bytes leaves to a thread. Idempotent. */
+    /** Unmaps the segment and waits for the background release by Chronicle Bytes to complete. Idempotent. */
     void unmap()
     {
         close();
         BackgroundResourceReleaser.releasePendingResources();
     }
 
-    /** Have it unmapped later. Idempotent; the memory must not be accessed afterwards. */
+    /** Schedules the segment to be unmapped. Its memory must not be accessed afterward. Idempotent. */
     @Override
     public void close()
     {

@@ -18,13 +18,14 @@ import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 /**
- * Creates the next segment in steps: blocks of zeros under another name, then its name, then a mapping with all pages
- * present. In a sparse file, the agent's thread would fault when the disk is full. Journal's thread.
+ * Preallocates the next segment in bounded steps on the maintenance thread. It fills a temporary file with zeros,
+ * renames it, maps it and touches every page. A sparse file would instead cause a SIGBUS on the agent thread when the
+ * disk is full.
  */
 final class SegmentPreparation implements AutoCloseable
 {
     private static final int BLOCK_LENGTH = 1024 * 1024;
-    /** A step writes more than the agent appends meanwhile, so that the next segment is ready in time. */
+    /** Blocks written per step. Preallocation must outpace appends, so that the next segment is ready in time. */
     private static final int MAX_STEP_BLOCKS = 8;
     private static final int PAGE_LENGTH = 4_096;
 
@@ -51,7 +52,7 @@ final class SegmentPreparation implements AutoCloseable
         return channel != null;
     }
 
-    /** Start with a segment. After an exception no file is left. */
+    /** Starts preallocating a segment. If this fails, no temporary file remains. */
     void begin(final long first, final long nowMs) throws IOException
     {
         firstPosition = first;
@@ -73,11 +74,11 @@ final class SegmentPreparation implements AutoCloseable
         {
             if (context.isForced())
             {
-                // Otherwise, after a power failure, the file may have its former name without its contents.
+                // Persist the rename first. Otherwise a power failure could leave overwritten data under the old name.
                 JournalDirectory.force(context.directory());
             }
             channel = FileChannel.open(temporary, WRITE, NOFOLLOW_LINKS);
-            // Readers of a reused file check its header after they have copied a record, so the header changes first.
+            // Clear the header first, because readers detect file reuse by checking it after copying a record.
             block.clear().limit(SegmentDescriptor.HEADER_LENGTH);
             BlockWriter.writeFully(channel, block, 0);
             return true;
@@ -93,7 +94,7 @@ final class SegmentPreparation implements AutoCloseable
         }
     }
 
-    /** Do a part. Returns the segment when it is ready, else null. After an exception no file is left. */
+    /** Writes the next blocks. Returns the segment if it is ready, or null. If this fails, the file is deleted. */
     ActiveSegment step() throws IOException
     {
         try
@@ -136,7 +137,7 @@ final class SegmentPreparation implements AutoCloseable
         {
             if (context.isForced())
             {
-                // Force the name: forcing a file's contents does not include it.
+                // Sync the directory, because syncing a file does not persist its directory entry.
                 JournalDirectory.force(context.directory());
             }
             memory = SegmentMemory.map(path, length, length, false);
@@ -151,7 +152,7 @@ final class SegmentPreparation implements AutoCloseable
         return new ActiveSegment(path, firstPosition, length, memory, SegmentDescriptor.HEADER_LENGTH);
     }
 
-    /** Write to each page, so that the agent's thread need not take the fault. */
+    /** Writes to every page in advance, so that appends on the agent thread do not cause page faults. */
     private void touch(final UnsafeBuffer buffer)
     {
         for (int offset = PAGE_LENGTH - Long.BYTES; offset < length; offset += PAGE_LENGTH)
@@ -160,7 +161,7 @@ final class SegmentPreparation implements AutoCloseable
         }
     }
 
-    /** Delete an unfinished segment. */
+    /** Deletes the temporary file of a partially preallocated segment. */
     @Override
     public void close()
     {
@@ -177,7 +178,7 @@ final class SegmentPreparation implements AutoCloseable
             }
             catch (final IOException ignore)
             {
-                // The next start deletes it.
+                // The temporary file will be deleted at the next startup.
             }
             channel = null;
             temporary = null;

@@ -2,7 +2,9 @@ package io.hearsay.internal.journal;
 
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Reads all records of a segment when a journal starts, reports damage, and determines how it ends. One thread. */
+/**
+ * Validates all records of a segment during recovery or inspection, and reports any corruption. Not thread-safe.
+ */
 final class SegmentScan
 {
     private final DamageReport damage;
@@ -14,9 +16,12 @@ final class SegmentScan
     }
 
     /**
-     * Scan a segment; the history may be null. Returns {@link RecordCursor#END}, {@link RecordCursor#OPEN} (only zeros
-     * follow), {@link RecordCursor#TORN} (only zeros follow an incomplete record), {@link RecordCursor#BROKEN}, which
-     * is reported, or {@link RecordCursor#REMOVED}: ignore what was found.
+     * Scans a segment, and adds its sequence ranges to the deduplication history unless that is null.
+     *
+     * @return {@link RecordCursor#END} if the segment is complete, {@link RecordCursor#OPEN} if only zeros follow the
+     *     last record, {@link RecordCursor#TORN} if only zeros follow an uncommitted record,
+     *     {@link RecordCursor#BROKEN} if the remainder is corrupt, or {@link RecordCursor#REMOVED} if the file was
+     *     reused and the results must be discarded.
      */
     int scan(final SegmentMemory memory, final StoredSegment segment, final RangeTable history)
     {
@@ -28,7 +33,7 @@ final class SegmentScan
             int offset = -1;
             while (garbage >= 0 && offset != cursor.offset())
             {
-                // The writer has continued meanwhile.
+                // The unexpected bytes may be records that were appended during the scan, so resume scanning.
                 offset = cursor.offset();
                 result = walk(segment, history);
                 garbage = garbageBehind(result);
@@ -40,12 +45,13 @@ final class SegmentScan
             }
             if (result == RecordCursor.BROKEN)
             {
-                damage.onDamage(segment.path, cursor.offset(), "no record, the rest of the segment is given up");
+                damage.onDamage(
+                    segment.path, cursor.offset(), "Invalid record length. The rest of the segment is skipped.");
             }
             else if (garbage >= 0)
             {
-                damage.onDamage(segment.path, garbage, "something behind the last record at offset " +
-                    cursor.offset() + ", the rest of the segment is given up");
+                damage.onDamage(segment.path, garbage, "Unexpected data after the last record at offset " +
+                    cursor.offset() + ". The rest of the segment is skipped.");
                 return RecordCursor.BROKEN;
             }
             return result;
@@ -63,7 +69,8 @@ final class SegmentScan
         {
             if (result == RecordCursor.CORRUPT)
             {
-                damage.onDamage(segment.path, cursor.offset(), "the CRC or the body of a record is wrong");
+                damage.onDamage(
+                    segment.path, cursor.offset(), "Skipped a record with a CRC mismatch or an invalid body.");
             }
             else
             {
@@ -86,13 +93,16 @@ final class SegmentScan
         };
     }
 
-    /** End of the last scan, behind everything that has a length. */
+    /** Returns the offset at which the most recent scan stopped. */
     int endOffset()
     {
         return cursor.offset();
     }
 
-    /** Offset within 8 bytes of the first byte that is not zero, or -1. It starts at a multiple of 8. */
+    /**
+     * Returns the offset of the first nonzero 8-byte word or trailing byte, or -1 if all remaining bytes are zero. The
+     * start offset must be a multiple of 8.
+     */
     static int firstNotZero(final UnsafeBuffer buffer, final int from)
     {
         int at = from;

@@ -3,11 +3,11 @@ package io.hearsay.internal.journal;
 import java.nio.file.Path;
 
 /**
- * Description of a segment, for people who inspect a journal. Only valid records count; origins are counted up to 65
- * 536.
+ * Summarizes a segment for the journal inspection commands. Only valid records are counted, and the origin count is
+ * capped at 65,536.
  *
- * @param length of its file in bytes.
- * @param firstMs when the first record was appended, in milliseconds since the epoch; 0 if there is none.
+ * @param length the file length in bytes.
+ * @param firstMs the time of the first record in milliseconds since the epoch, or 0 if the segment is empty.
  */
 public record SegmentSummary(
     Path path,
@@ -21,16 +21,15 @@ public record SegmentSummary(
     State state,
     long damageCount)
 {
-    /** How a segment ends. */
     public enum State
     {
-        /** Full, or given up. */
+        /** The segment is full, or was abandoned because of corruption. */
         COMPLETE,
 
-        /** Written to now or later, or when its journal died. */
+        /** The segment is preallocated, is being written, or was being written when the engine stopped. */
         OPEN,
 
-        /** Its header is invalid. */
+        /** The segment header is invalid. */
         UNREADABLE
     }
 }

@@ -1,7 +1,8 @@
 package io.hearsay.internal.journal;
 
 /**
- * Follows the agent through a segment and registers what it wrote, from the headers of the records. Journal's thread.
+ * Scans the headers of newly appended records to collect their sequence ranges for the index and the deduplication
+ * history. Runs on the maintenance thread.
  */
 final class SegmentTail
 {
@@ -18,7 +19,7 @@ final class SegmentTail
         this.damage = damage;
     }
 
-    /** Register more of a segment. Returns the number of bytes. */
+    /** Scans a bounded number of newly appended records. Returns the number of bytes scanned. */
     int follow(final StoredSegment stored)
     {
         final ActiveSegment active = stored.active;
@@ -36,15 +37,17 @@ final class SegmentTail
             if (result == RecordCursor.RECORD)
             {
                 segment.onRecord(cursor, history);
-                // Last: after an OutOfMemoryError, the record is registered again.
+                // Advance the offset last, so that the record is scanned again after an OutOfMemoryError.
                 segment.takenInOffset = cursor.nextOffset();
             }
             else
             {
                 if (result != RecordCursor.END)
                 {
-                    // Another process wrote into the file of a running engine.
-                    damage.onDamage(stored.path, cursor.offset(), "what was appended has changed");
+                    // Another process has overwritten the segment file while this engine was running.
+                    damage.onDamage(
+                        stored.path, cursor.offset(),
+                        "A journal record was modified by another process after it was appended.");
                 }
                 cursor.moveTo(active.endOffset());
             }
@@ -54,19 +57,23 @@ final class SegmentTail
         return cursor.nextOffset() - from;
     }
 
-    /** Whether the file of a segment was truncated while it was written. If so, the segment is given up. */
+    /**
+     * Returns true if an active segment's file has been truncated. The first detection marks the segment as lost and
+     * reports the error.
+     */
     boolean isCut(final StoredSegment stored)
     {
         if (!stored.active.isLost() && stored.active.memory.isCut())
         {
             stored.active.lost();
-            damage.onDamage(stored.path, 0, "the file was cut while it was written, what it held is lost");
+            damage.onDamage(
+                stored.path, 0, "The file was truncated while the journal was writing to it. Its records are lost.");
         }
 
         return stored.active.isLost();
     }
 
-    /** Release a segment whose memory is about to be closed. */
+    /** Drops the reference to the current segment before it is unmapped. */
     void release()
     {
         segment = null;

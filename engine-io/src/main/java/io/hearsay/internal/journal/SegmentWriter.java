@@ -7,7 +7,10 @@ import io.hearsay.internal.core.spi.MessageJournal;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Appends records. Agent's thread, except for {@link #offer}. Without a next segment there is no room. */
+/**
+ * Appends records to the active segment. An append fails if that segment is full and the next segment is not ready.
+ * Methods are called on the agent thread unless documented otherwise.
+ */
 final class SegmentWriter
 {
     private final AtomicReference<ActiveSegment> next = new AtomicReference<>();
@@ -16,32 +19,35 @@ final class SegmentWriter
     private long position;
     private long noRoomCount;
 
-    /** Continue behind the last record. The segment is null if there is none yet. */
+    /** Creates a writer that appends at the given position. The active segment is null if none exists yet. */
     SegmentWriter(final ActiveSegment active, final long position)
     {
         this.active = active;
         this.position = position;
     }
 
-    /** Provide the next segment. Journal's thread. */
+    /** Supplies the preallocated next segment. Called on the maintenance thread. */
     void offer(final ActiveSegment segment)
     {
         next.set(segment);
     }
 
-    /** Whether the next segment was taken, so that another one is needed. Journal's thread. */
+    /** Returns true if the writer needs another preallocated segment. Called on the maintenance thread. */
     boolean wantsNext()
     {
         return next.get() == null;
     }
 
-    /** Whether there is a segment to write to. Call it before the agent's thread starts. */
+    /** Returns true if a segment is available for appending. Must be called before the agent thread starts. */
     boolean hasSegment()
     {
         return active != null || next.get() != null;
     }
 
-    /** Take back the next segment if it was not taken, or null. Journal's thread, after the agent's has ended. */
+    /**
+     * Removes and returns the unused preallocated segment, or null if there is none. Called on the maintenance thread
+     * after the agent has stopped.
+     */
     ActiveSegment takeBack()
     {
         return next.getAndSet(null);
@@ -52,7 +58,7 @@ final class SegmentWriter
         return position;
     }
 
-    /** How often there was no room. Agent's thread. */
+    /** Returns the number of appends that failed because no segment had free space. */
     long noRoomCount()
     {
         return noRoomCount;
@@ -83,7 +89,7 @@ final class SegmentWriter
         return commit(length, kind, flags, timeMs);
     }
 
-    /** Complete a record whose body is written. */
+    /** Adds the header to the buffered record body, writes the record to the segment, and returns its end position. */
     private long commit(final int length, final byte kind, final byte flags, final long timeMs)
     {
         final ActiveSegment segment = active;
@@ -103,7 +109,7 @@ final class SegmentWriter
     private static void store(final UnsafeBuffer segment, final int offset, final UnsafeBuffer record, final int length)
     {
         segment.putInt(offset + RecordDescriptor.LENGTH_OFFSET, -length);
-        // The length must reach the file before the rest, also for a reader after a crash.
+        // Store the negative length before the contents, so that recovery can recognize a partially written record.
         VarHandle.storeStoreFence();
         segment.putBytes(
             offset + RecordDescriptor.CRC_OFFSET,
@@ -132,7 +138,7 @@ final class SegmentWriter
         next.set(null);
         if (segment.isLost())
         {
-            // Truncated before anything was written to it.
+            // The preallocated segment was truncated before its first use.
             segment.full();
             active = null;
             return false;

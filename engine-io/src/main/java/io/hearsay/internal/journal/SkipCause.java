@@ -1,11 +1,13 @@
 package io.hearsay.internal.journal;
 
-/** Reason why a reader skipped a part of the journal. */
+/**
+ * The reason why a reader skipped a range of journal positions.
+ */
 public enum SkipCause
 {
-    /** Retention removed it, or a damaged journal continued behind it. */
+    /** The retention policy removed the range, or recovery skipped it after finding an unreadable segment. */
     REMOVED,
 
-    /** There is no valid record. */
+    /** The range does not contain a valid record. */
     CORRUPT
 }

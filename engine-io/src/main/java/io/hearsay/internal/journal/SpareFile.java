@@ -10,24 +10,29 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.Set;
 
-/** The file of a removed segment, kept for the next one: overwriting takes a third of the time. At most one. */
+/**
+ * Keeps at most one removed segment file for reuse, because overwriting a file is about three times as fast as
+ * allocating a new file.
+ */
 final class SpareFile implements AutoCloseable
 {
-    /** Of POSIX file systems. A file with another link, for example of a snapshot, must not be overwritten. */
+    /**
+     * The attributes checked before reuse. A file with another hard link, such as a backup, must not be overwritten.
+     */
     private static final String ATTRIBUTES = "unix:isRegularFile,size,nlink,permissions";
-    /** Permissions of a new file: if others may read this one, it must not hold new messages. */
+    /** The permissions required for reuse. New messages must not be written to a file that other users can read. */
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rw-------");
 
     private final int length;
     private Path path;
 
-    /** The length is that of new segments. */
+    /** Creates an empty holder that accepts only files of the given segment length. */
     SpareFile(final int length)
     {
         this.length = length;
     }
 
-    /** Keep the file of a removed segment. False if it cannot be used and has to be deleted; it is unchanged then. */
+    /** Renames a removed segment's file to keep it for reuse. Returns false if the caller must delete it instead. */
     boolean keep(final StoredSegment segment)
     {
         if (path != null || !segment.isReadable || !isUsable(segment.path))
@@ -43,7 +48,7 @@ final class SpareFile implements AutoCloseable
         }
         catch (final IOException ignore)
         {
-            return false; // a longer name may need room on a full disk
+            return false; // Renaming can fail on a full disk, because the longer name may need more space.
         }
         path = temporary;
         return true;
@@ -63,7 +68,11 @@ final class SpareFile implements AutoCloseable
         }
     }
 
-    /** Take the file to overwrite it; null if there is none. An IOException if it can be neither used nor deleted. */
+    /**
+     * Returns the spare file for reuse, or null if there is none.
+     *
+     * @throws IOException if the file has become unusable and cannot be deleted.
+     */
     Path take() throws IOException
     {
         final Path taken = path;
@@ -73,7 +82,7 @@ final class SpareFile implements AutoCloseable
             return taken;
         }
 
-        // Nobody links to a temporary name, so the check above is not outdated.
+        // The file has changed since it was set aside, for example because a backup linked it just before the rename.
         Files.deleteIfExists(taken);
         return null;
     }

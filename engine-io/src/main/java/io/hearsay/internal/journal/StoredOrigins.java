@@ -6,8 +6,9 @@ import io.hearsay.internal.core.ids.SecretHash;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * For each origin, the sequence from which it is stored without a hole, for immediate answers. Agent's thread;
- * allocates nothing after its construction. With too many origins, the least recently added to counts as not stored.
+ * Tracks the sequence number from which the journal retains each origin's messages, so that the agent can check
+ * availability without I/O. When the table is full, the least recently updated origin is evicted and reported as not
+ * stored. This class is confined to the agent thread, and does not allocate after startup.
  */
 final class StoredOrigins
 {
@@ -22,12 +23,12 @@ final class StoredOrigins
     private final int[] older;
     private final int[] newer;
     private int count;
-    /** Closes the ring of all slots by age: the oldest one is its newer neighbour, the newest one its older. */
+    /** Sentinel slot of the circular LRU list. Its newer link is the oldest slot, and its older link is the newest. */
     private final int ends;
 
     StoredOrigins(final int capacity)
     {
-        // Room for one more than the limit, since an origin is added before another is removed.
+        // Size the map with spare capacity, so that it never has to grow.
         slots = new Long2LongHashMap(2 * Integer.highestOneBit(capacity + 1) * 2, LOAD_FACTOR, NONE);
         origins = new long[capacity];
         lowest = new long[capacity];
@@ -40,7 +41,7 @@ final class StoredOrigins
         newer[ends] = ends;
     }
 
-    /** Load what was stored before this start, from the segments in order and everything that was ever accepted. */
+    /** Rebuilds the table at startup from the recovered segments, in position order, and the deduplication history. */
     void restore(final Iterable<StoredSegment> segments, final RangeTable history) throws IOException
     {
         final RangeTable union = history.emptyCopy();
@@ -78,7 +79,7 @@ final class StoredOrigins
         }
     }
 
-    /** A sequence is no longer stored, and lower ones may not be. */
+    /** Records that a message was removed. The origin's lower sequence numbers are then also treated as unavailable. */
     void onRemoved(final long origin, final long sequence)
     {
         final int slot = (int)slots.get(SecretHash.mix(origin));
@@ -88,7 +89,9 @@ final class StoredOrigins
         }
     }
 
-    /** Sequence from which an origin is stored; {@link Long#MAX_VALUE} if it is not. */
+    /**
+     * Returns the sequence number from which an origin's messages are retained, or {@link Long#MAX_VALUE} if none are.
+     */
     long storedFrom(final long origin)
     {
         final int slot = (int)slots.get(SecretHash.mix(origin));

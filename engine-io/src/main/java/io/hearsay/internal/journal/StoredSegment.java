@@ -5,31 +5,33 @@ import java.nio.file.Path;
 
 import io.hearsay.internal.core.spi.MessageJournal.RangeHandler;
 
-/** The journal's knowledge of a segment on the disk. Journal's thread. */
+/**
+ * The in-memory metadata of a segment on disk. Confined to the maintenance thread.
+ */
 final class StoredSegment
 {
     final Path path;
     final long firstPosition;
     final int length;
-    /** Its contents while it has no index, else null. */
+    /** The sequence ranges in the segment, or null once they have been written to the index. */
     RangeTable ranges;
-    /** Null while it is incomplete. */
+    /** The segment's index, or null until the segment is complete and indexed. */
     SegmentIndex index;
-    /** Its memory while the agent may write to it, or until everything in it is registered; else null. */
+    /** The writable mapping, or null once the segment is full and all its records have been scanned. */
     ActiveSegment active;
-    /** Whether its header was valid; otherwise nothing in it is used. */
+    /** False if the segment header is invalid, in which case the contents are ignored. */
     boolean isReadable = true;
-    /** Behind the last registered record. */
+    /** The journal position after the last scanned record. */
     long endPosition;
-    /** Position up to which it must be forced although it has no memory any longer; 0 if it need not. */
+    /** The position up to which this unmapped segment still has to be synced to disk, or 0 if no sync is needed. */
     long unforcedEnd;
-    /** Offset up to which its records are registered. */
+    /** The offset up to which the segment's records have been scanned. */
     int takenInOffset = SegmentDescriptor.HEADER_LENGTH;
     long firstMs;
     long lastMs;
     long recordCount;
 
-    /** @param ranges for the contents until there is an index. */
+    /** Creates the metadata of an empty segment. The range table collects its sequence ranges until it is indexed. */
     StoredSegment(final Path path, final long firstPosition, final int length, final RangeTable ranges)
     {
         this.path = path;
@@ -39,7 +41,7 @@ final class StoredSegment
         this.ranges = ranges;
     }
 
-    /** Register the cursor's current record, also in the history of all segments unless that is null. */
+    /** Adds the cursor's current record to this metadata, and to the deduplication history unless that is null. */
     void onRecord(final RecordCursor cursor, final RangeTable history)
     {
         if (cursor.kind() == RecordDescriptor.RUN)
@@ -62,7 +64,9 @@ final class StoredSegment
         return firstPosition + length;
     }
 
-    /** How many of these sequences it holds, as far as that is known. */
+    /**
+     * Returns how many of an origin's messages in the given inclusive sequence range are known to be in the segment.
+     */
     long countWithin(final long origin, final long first, final long last) throws IOException
     {
         if (index != null)
@@ -91,7 +95,7 @@ final class StoredSegment
         }
     }
 
-    /** Release the memory, once everything in it is registered. If it is to be forced, it is not complete before. */
+    /** Unmaps a fully scanned segment. If a disk sync is required, the segment stays pending until it is synced. */
     void close(final boolean isToBeForced)
     {
         unforcedEnd = isToBeForced ? active.endPosition() : 0;
@@ -99,19 +103,19 @@ final class StoredSegment
         active = null;
     }
 
-    /** Whether everything that the agent has written is registered. Only with an {@link #active} segment. */
+    /** Returns true if all appended records have been scanned. Requires {@link #active} to be non-null. */
     boolean isTakenIn()
     {
         return active.isLost() || takenInOffset >= active.endOffset();
     }
 
-    /** Whether it has an index, or needs none. */
+    /** Returns true if the segment has an index, or needs no index because it is unreadable. */
     boolean isIndexed()
     {
         return index != null || !isReadable;
     }
 
-    /** From now on the index describes its contents, and not the heap. */
+    /** Replaces the sequence ranges on the heap with the index on disk. */
     void indexed(final SegmentIndex segmentIndex)
     {
         index = segmentIndex;

@@ -1,14 +1,17 @@
 package io.hearsay.internal.journal;
 
-/** When appended messages are forced to the disk. An append never waits; only a dying machine loses any. */
+/**
+ * Determines when appended messages are synced to disk. Appends never wait for a sync. Unsynced messages survive a
+ * process crash, but can be lost in a power failure or kernel crash.
+ */
 public enum SyncPolicy
 {
-    /** Left to the operating system. */
+    /** Never syncs explicitly, and relies on the operating system's writeback. */
     NONE,
 
-    /** At an interval. */
+    /** Syncs at a fixed interval. */
     INTERVAL,
 
-    /** Again as soon as the previous force has ended. */
+    /** Syncs continuously: the next sync starts as soon as the previous sync has completed and there is new data. */
     EACH_BATCH
 }

@@ -1,9 +1,10 @@
 /**
- * Accepted messages in files, behind {@link io.hearsay.internal.core.spi.MessageJournal}. JOURNAL.md has the formats.
+ * The file-based implementation of {@link io.hearsay.internal.core.spi.MessageJournal}. JOURNAL.md specifies the file
+ * formats.
  * <p>
- * The agent's thread writes into the active segment and never touches the file system. The journal's thread prepares
- * segments, forces, indexes, removes and looks up. Readers, in any process, use files that others write and remove. No
- * byte of a file is trusted. Chronicle-bytes maps the segments, in one class, so that it is loaded only when a journal
- * is opened or read.
+ * The agent thread appends to a memory-mapped segment and makes no file system calls. The maintenance thread
+ * preallocates, syncs, indexes and removes segments, and serves read requests. Readers in any process can access the
+ * files concurrently, and validate everything that they read. Only <code>SegmentMemory</code> uses Chronicle Bytes, so
+ * that optional dependency is loaded only when a journal is opened.
  */
 package io.hearsay.internal.journal;

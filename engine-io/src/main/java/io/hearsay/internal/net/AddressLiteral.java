@@ -7,9 +7,9 @@ import java.net.UnknownHostException;
 import java.util.regex.Pattern;
 
 /**
- * Parses and formats addresses: <code>10.0.0.5:7400</code>, <code>[::1]:7400</code>, <code>[fe80::1%eth0]:7400</code>.
- * Strict, and never asks a name server (RFC 4291 §2.2 for the text of IPv6, RFC 4007 §11 for its scopes, RFC 5952 for
- * the format). Stateless.
+ * Parses and formats literal socket addresses such as <code>10.0.0.5:7400</code>, <code>[::1]:7400</code> and
+ * <code>[fe80::1%eth0]:7400</code>. Parsing is strict and never performs a DNS lookup. IPv6 syntax follows RFC 4291
+ * §2.2, scopes follow RFC 4007 §11, and formatting follows RFC 5952. Thread-safe.
  */
 public final class AddressLiteral
 {
@@ -23,7 +23,7 @@ public final class AddressLiteral
     {
     }
 
-    /** Parse an address; null if the text is none, or its port is lower than the minimum. */
+    /** Parses a literal address. Returns null if the text is invalid or the port is below <code>minPort</code>. */
     public static InetSocketAddress parse(final String text, final int minPort)
     {
         final int colon = portColon(text);
@@ -42,7 +42,7 @@ public final class AddressLiteral
         return host == null ? null : new InetSocketAddress(host, port);
     }
 
-    /** Index of the colon between host and port, or -1 if one of them is missing. */
+    /** Returns the index of the colon between the host and the port, or -1 if either is missing. */
     public static int portColon(final String text)
     {
         if (text == null)
@@ -61,7 +61,10 @@ public final class AddressLiteral
         return isWhole ? colon : -1;
     }
 
-    /** Whether the host can be a name. A last label that is a number would be a mistyped literal. */
+    /**
+     * Returns true if the text before the colon is syntactically a host name. A numeric last label is rejected because
+     * it indicates a mistyped IP address.
+     */
     public static boolean isName(final String text, final int colon)
     {
         boolean isNumber = true;
@@ -80,7 +83,7 @@ public final class AddressLiteral
         return !isNumber;
     }
 
-    /** Parse decimal digits without a leading zero; -1 if the text is no port. */
+    /** Parses a decimal port number without leading zeros. Returns -1 if the text is not a valid port. */
     public static int parsePort(final String text, final int start)
     {
         return parseDecimal(text, start, text.length(), MAX_PORT);
@@ -93,7 +96,7 @@ public final class AddressLiteral
             ":" + address.getPort();
     }
 
-    /** The JDK parses a literal without asking a name server; an IPv6 one must be in brackets. */
+    /** Parses an IPv4 address or a bracketed IPv6 address. Checking the syntax first prevents a DNS lookup. */
     private static InetAddress parseHost(final String text)
     {
         final boolean isV6 = text.charAt(0) == '[';

@@ -12,17 +12,19 @@ import io.hearsay.internal.core.ids.SecretHash;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * Maps addresses to dense numbers, the handles of {@link io.hearsay.internal.core.spi.PacketTransport}. Bounded; an
- * unknown sender borrows a free handle while its datagram is handled. Lookups allocate nothing, except for an IPv6
- * sender other than that of the previous datagram. Scopes do not distinguish addresses, as in
- * {@link java.net.Inet6Address#equals}.
+ * A bounded map from socket addresses to the small integer handles of
+ * {@link io.hearsay.internal.core.spi.PacketTransport}. An unknown sender has a provisional handle while its datagram
+ * is processed.
+ * <p>
+ * A lookup allocates only if the sender is an IPv6 address that differs from the previous sender. As in
+ * {@link java.net.Inet6Address#equals}, IPv6 scopes are ignored.
  */
 final class AddressTable
 {
     private static final int INITIAL_CAPACITY = 64;
 
     private final int limit;
-    /** Retained handles by {@link #key}. */
+    /** Maps the hash of each retained address, computed by {@link #key}, to its handle. */
     private final Long2LongHashMap retained = new Long2LongHashMap(NULL_ADDRESS);
     private InetSocketAddress lastFound;
     private int lastHandle;
@@ -37,22 +39,22 @@ final class AddressTable
         this.limit = limit;
     }
 
-    /** Address of a handle; null if the handle is not in use. */
+    /** Returns the address for a handle, or null if the handle is not in use. */
     InetSocketAddress get(final int handle)
     {
         return handle >= 0 && handle < end ? addresses[handle] : null;
     }
 
-    /** Whether a handle is in use and not provisional. */
+    /** Returns true if the handle is in use and is not provisional. */
     boolean isRetained(final int handle)
     {
         return handle != provisional && get(handle) != null;
     }
 
-    /** Handle of a retained address, or NULL_ADDRESS. */
+    /** Returns the handle of a retained address, or NULL_ADDRESS if the address is not retained. */
     int find(final InetSocketAddress address)
     {
-        if (address != lastFound) // a socket returns the same object until the sender changes
+        if (address != lastFound) // The JDK returns the same address object until the sender changes.
         {
             final int handle = (int)retained.get(key(address));
             lastHandle = address.equals(get(handle)) ? handle : NULL_ADDRESS;
@@ -67,19 +69,22 @@ final class AddressTable
         return retained.size();
     }
 
-    /** Highest handle ever used + 1. */
+    /** Returns one more than the highest handle that has ever been assigned. */
     int end()
     {
         return end;
     }
 
-    /** All handles are below this. It grows only when an address is retained or provisional for the first time. */
+    /** Returns an exclusive upper bound for all handles. The bound can grow only when a handle is assigned. */
     int capacity()
     {
         return addresses.length;
     }
 
-    /** Give an unknown sender a handle until {@link #endProvisional()}; NULL_ADDRESS if the table is full. */
+    /**
+     * Assigns an unknown sender a handle that is valid until {@link #endProvisional()}. Returns NULL_ADDRESS if the
+     * table is full.
+     */
     int beginProvisional(final InetSocketAddress address)
     {
         if (retained.size() >= limit)
@@ -100,7 +105,7 @@ final class AddressTable
         }
     }
 
-    /** Retain an address. Returns its handle, or NULL_ADDRESS if the table is full. */
+    /** Adds an address if it is absent. Returns its handle, or NULL_ADDRESS if the table is full. */
     int retain(final InetSocketAddress address)
     {
         final int known = find(address);
@@ -126,7 +131,7 @@ final class AddressTable
         return handle;
     }
 
-    /** Retain a provisional handle. Without effect on others. */
+    /** Keeps a provisional handle valid until it is released. Has no effect on any other handle. */
     void retain(final int handle)
     {
         if (handle == provisional && handle != NULL_ADDRESS)
@@ -136,7 +141,7 @@ final class AddressTable
         }
     }
 
-    /** Release a retained handle. False, and without effect, for others. */
+    /** Releases a retained handle. Returns false and has no effect if the handle is not retained. */
     boolean release(final int handle)
     {
         if (!isRetained(handle))
@@ -157,15 +162,16 @@ final class AddressTable
     }
 
     /**
-     * Secret, because a sender with forged addresses could make the public hashes of the JDK collide. Two IPv6
-     * addresses have the same key once in 2^64; then one of them is not found.
+     * Hashes an address with a secret key, because an attacker could spoof addresses whose JDK hash codes collide. Two
+     * IPv6 addresses collide with a probability of 2^-64, in which case lookups of one address fail.
      */
     private static long key(final InetSocketAddress address)
     {
         final InetAddress ip = address.getAddress();
         if (ip instanceof Inet4Address)
         {
-            return SecretHash.mix((long)ip.hashCode() << Short.SIZE | address.getPort()); // the address itself
+            // The hash code of an IPv4 address is its 32-bit value.
+            return SecretHash.mix((long)ip.hashCode() << Short.SIZE | address.getPort());
         }
 
         final ByteBuffer bytes = ByteBuffer.wrap(ip.getAddress());

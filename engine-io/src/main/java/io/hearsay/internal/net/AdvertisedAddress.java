@@ -81,7 +81,7 @@ public final class AdvertisedAddress
         {
             selected = candidates.isEmpty() ? null : candidates.get(0);
         }
-        return selected == null ? // both wildcard addresses accept IPv4
+        return selected == null ? // Both the IPv4 and the IPv6 wildcard accept IPv4 traffic.
             "127.0.0.1:" + bound.getPort() : AddressLiteral.format(new InetSocketAddress(selected, bound.getPort()));
     }
 
@@ -108,7 +108,7 @@ public final class AdvertisedAddress
     {
         try (DatagramSocket socket = new DatagramSocket())
         {
-            socket.connect(target); // sends nothing
+            socket.connect(target); // Connecting a UDP socket selects a route without sending a packet.
             return socket.getLocalAddress();
         }
         catch (final SocketException | UncheckedIOException ex)
@@ -131,7 +131,8 @@ public final class AdvertisedAddress
                 {
                     for (final InetAddress address : Collections.list(candidate.getInetAddresses()))
                     {
-                        addresses.add(InetAddress.getByAddress(address.getAddress())); // without the IPv6 scope
+                        // Rebuilding the address from its bytes removes the IPv6 scope.
+                        addresses.add(InetAddress.getByAddress(address.getAddress()));
                     }
                 }
             }

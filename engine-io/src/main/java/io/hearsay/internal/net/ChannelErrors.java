@@ -3,13 +3,15 @@ package io.hearsay.internal.net;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 
-/** Receives the errors of channels. */
+/**
+ * Receives errors that occur on UDP channels.
+ */
 interface ChannelErrors
 {
-    /** The peer's port is closed. */
+    /** Called when a connected channel receives an ICMP port unreachable error. */
     void onUnreachable(UdpChannel channel);
 
-    /** The kernel refused a datagram. */
+    /** Called when the kernel fails to send a datagram. */
     void onSendFailed(InetSocketAddress peer, IOException error);
 
     void onError(IOException error);

@@ -8,7 +8,10 @@ import java.nio.channels.DatagramChannel;
 import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
 
-/** Datagrams for one peer that leave with one call, see {@link UdpSegmentation}. Only the last may be shorter. */
+/**
+ * Buffers datagrams for one peer, so that they can be sent in a single system call with UDP generic segmentation
+ * offload (GSO). GSO requires datagrams of equal length, except that the last may be shorter.
+ */
 final class DatagramBatch
 {
     private final ByteBuffer bytes;
@@ -19,7 +22,7 @@ final class DatagramBatch
     private int segmentLength;
     private int socketLength;
 
-    /** The limit of datagrams is in [2, {@link UdpSegmentation#MAX_SEGMENTS}]; the channel is connected. */
+    /** Creates a batch for a connected channel, with a limit of 2 to {@link UdpSegmentation#MAX_SEGMENTS} datagrams. */
     DatagramBatch(final DatagramChannel channel, final int limit, final int maxDatagramLength)
     {
         this.channel = channel;
@@ -33,7 +36,7 @@ final class DatagramBatch
         return count;
     }
 
-    /** Whether a datagram can join the batch; else write the batch first. */
+    /** Returns true if a datagram of this length can be added, or false if the batch must be written first. */
     boolean hasRoom(final int length)
     {
         return count == 0 ||
@@ -41,7 +44,7 @@ final class DatagramBatch
             bytes.position() == count * segmentLength;
     }
 
-    /** Add a copy of a datagram, after {@link #hasRoom}. */
+    /** Copies a datagram into the batch. The caller must check {@link #hasRoom} first. */
     void add(final DirectBuffer packet, final int offset, final int length)
     {
         if (count++ == 0)
@@ -52,7 +55,10 @@ final class DatagramBatch
         packet.getBytes(offset, bytes, length);
     }
 
-    /** Write all of it, or nothing. Empty afterwards unless there was an error. False if the socket has no room. */
+    /**
+     * Sends all datagrams and clears the batch. Returns false and keeps the datagrams if the socket's send buffer is
+     * full. The datagrams are also kept if an exception is thrown.
+     */
     boolean write() throws IOException
     {
         final int end = bytes.position();
@@ -71,22 +77,22 @@ final class DatagramBatch
         return isWritten;
     }
 
-    /** Prepare the socket to write a datagram that is not part of the batch. */
+    /** Configures the socket so that GSO does not split a datagram that is sent outside the batch. */
     void beforeLone(final int length) throws IOException
     {
         prepare(length, false);
     }
 
-    /** A datagram of the batch: a direct buffer with position and limit around it. */
+    /** Returns a direct buffer whose position and limit delimit the datagram at the given index. */
     ByteBuffer datagram(final int index)
     {
         final int end = bytes.position();
         final int start = index * segmentLength;
-        final ByteBuffer datagram = bytes.duplicate(); // only after the kernel refused
+        final ByteBuffer datagram = bytes.duplicate(); // This allocation occurs only after a send has failed.
         return datagram.limit(Math.min(end, start + segmentLength)).position(start);
     }
 
-    /** Send one datagram at a time from now on. */
+    /** Disables GSO permanently for this channel, so that datagrams are sent one at a time. */
     void onRefused()
     {
         limit = 1;
@@ -103,7 +109,10 @@ final class DatagramBatch
         BufferUtil.free(bytes);
     }
 
-    /** A datagram that is sent alone must not be segmented, and may be refused while segmentation is on. */
+    /**
+     * Updates the socket's GSO segment length if necessary. For a single datagram, GSO is turned off if it would split
+     * the datagram or if the kernel has previously rejected a GSO send.
+     */
     private void prepare(final int length, final boolean isCut) throws IOException
     {
         if (isCut ? socketLength != length : socketLength != 0 && (socketLength < length || limit == 1))

@@ -8,14 +8,14 @@ import java.util.Map;
 import org.agrona.ErrorHandler;
 
 /**
- * Limits the reports of errors that may come with every datagram: the 1st, 2nd, 4th, 8th, … occurrence of each distinct
- * error is reported. Distinguishes 32 errors by class, message and peer, and counts all others as one.
+ * Rate-limits socket errors, which can occur on every datagram, by reporting an error only when its occurrence count is
+ * a power of two. Up to 32 errors are distinguished by class, message and peer. All further errors share one count.
  */
 final class ErrorReporter
 {
     private static final int MAX_DISTINCT = 32;
 
-    /** Counts all causes above the limit. */
+    /** The shared key for errors that occur after the limit of distinct errors has been reached. */
     private static final Cause OTHERS = new Cause(null, null, null);
 
     private final ErrorHandler errorHandler;
@@ -32,12 +32,12 @@ final class ErrorReporter
         this.local = local;
     }
 
-    /** A socket failed. */
+    /** Reports a socket error that is not specific to a peer. */
     void onError(final Throwable error)
     {
         if (isDue(error, null))
         {
-            errorHandler.onError(new IOException("socket at " + local + " failed: " + error.getMessage(), error));
+            errorHandler.onError(new IOException("Socket at " + local + " failed: " + error.getMessage(), error));
         }
     }
 

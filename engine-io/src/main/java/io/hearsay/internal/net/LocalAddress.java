@@ -18,7 +18,9 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The address that a transport is bound to, which decides what other addresses it can reach. Immutable. */
+/**
+ * The address that a transport is bound to, which determines the remote addresses that it can reach. Immutable.
+ */
 public final class LocalAddress
 {
     private static final long LOOKUP_TIMEOUT_MS = 5_000;
@@ -27,17 +29,17 @@ public final class LocalAddress
     private final Set<InetAddress> broadcasts;
     private final String otherFamily;
 
-    /** As reported by the kernel after the bind. */
+    /** Wraps the local address that the kernel reported after binding the socket. */
     LocalAddress(final InetSocketAddress address)
     {
         this.address = address;
         this.broadcasts = broadcasts();
         final boolean isV4 = address.getAddress() instanceof Inet4Address;
-        otherFamily = "this node is bound to " + this + ", which reaches " + (isV4 ? "IPv4" : "IPv6") +
-            " alone: bind it to [::]:" + address.getPort() + " to reach both";
+        otherFamily = "this node is bound to " + this + ", which reaches only " + (isV4 ? "IPv4" : "IPv6") +
+            " addresses. Bind to [::]:" + address.getPort() + " to use both IPv4 and IPv6";
     }
 
-    /** Parse an address to bind to; the port may be 0. Waits at most five seconds for a host name lookup. */
+    /** Parses a bind address, whose port may be 0. Waits at most five seconds for a host name lookup. */
     public static InetSocketAddress parseBind(final String text)
     {
         final InetSocketAddress literal = AddressLiteral.parse(text, 0);
@@ -45,7 +47,8 @@ public final class LocalAddress
         {
             if (literal.getAddress().isMulticastAddress())
             {
-                throw new IllegalArgumentException("cannot bind to " + text + ": it is a multicast address");
+                throw new IllegalArgumentException(
+                    "Cannot bind to " + text + ": it is a multicast address. Use the address of a local interface.");
             }
             return literal;
         }
@@ -55,7 +58,7 @@ public final class LocalAddress
         if (port < 0 || !AddressLiteral.isName(text, colon))
         {
             throw new IllegalArgumentException(
-                "cannot bind to \"" + text + "\": not an address like 10.0.0.5:7400 or [::1]:7400");
+                "Cannot bind to \"" + text + "\": expected host:port, such as 10.0.0.5:7400 or [::1]:7400.");
         }
 
         return new InetSocketAddress(
@@ -76,17 +79,17 @@ public final class LocalAddress
         catch (final ExecutionException ex)
         {
             throw new IllegalArgumentException(
-                "cannot bind to " + text + ": the host's name is unknown", ex.getCause());
+                "Cannot bind to " + text + ": the host name could not be resolved.", ex.getCause());
         }
         catch (final TimeoutException ex)
         {
-            throw new IllegalArgumentException("cannot bind to " + text + ": the DNS lookup timed out after " +
+            throw new IllegalArgumentException("Cannot bind to " + text + ": the DNS lookup timed out after " +
                 timeoutMs + " ms. Check the DNS server, or bind to an IP address.", ex);
         }
         catch (final InterruptedException ex)
         {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("cannot bind to " + text + ": interrupted during the DNS lookup", ex);
+            throw new IllegalStateException("Cannot bind to " + text + ": interrupted during the DNS lookup.", ex);
         }
     }
 
@@ -95,26 +98,26 @@ public final class LocalAddress
         final String message = String.valueOf(cause.getMessage());
         final boolean isAddress = cause instanceof BindException;
         final String reason = isAddress && message.contains("in use") ?
-            "the port is taken, by another engine or program: take another one, or 0 for any free one" :
+            "the port is already in use. Choose another port, or 0 for any free port." :
             isAddress && !isLocal(address.getAddress()) ?
-            "no interface of this machine has this address: take one that 'ip address' shows, or 0.0.0.0" :
+            "no local interface has this address. Use an address listed by 'ip address', or 0.0.0.0." :
             message.contains("Permission denied") ?
-            "this user may not take port " + address.getPort() + ": take one above 1023" : message;
-        return new UncheckedIOException("cannot bind to " + AddressLiteral.format(address) + ": " + reason, cause);
+            "permission denied for port " + address.getPort() + ". Choose a port above 1023." : message;
+        return new UncheckedIOException("Cannot bind to " + AddressLiteral.format(address) + ": " + reason, cause);
     }
 
-    /** Error for a datagram that the kernel refused, with both addresses and the remedy. */
+    /** Creates an exception for a failed send that states both addresses, the likely cause and the remedy. */
     IOException sendFailure(final InetSocketAddress peer, final IOException cause)
     {
         final String message = String.valueOf(cause.getMessage());
         final String reason = address.getAddress().isLoopbackAddress() && !peer.getAddress().isLoopbackAddress() ?
-            "a loopback address reaches this machine alone: bind to one of the network, or to 0.0.0.0" :
+            "a loopback address cannot reach other hosts. Bind to a network address or to 0.0.0.0." :
             message.contains("not permitted") || message.contains("Permission denied") ?
-            "a firewall of this machine refuses it: let UDP to that address pass" :
+            "a local firewall blocked the datagram. Allow outbound UDP to that address." :
             message.contains("unreachable") || message.contains("No route") ?
-            "this machine has no route there: check the address and the network" : message;
+            "no route to host. Check the address and the routing table." : message;
         return new IOException(
-            "cannot send to " + AddressLiteral.format(peer) + " from " + this + ": " + reason, cause);
+            "Cannot send to " + AddressLiteral.format(peer) + " from " + this + ": " + reason, cause);
     }
 
     boolean canReach(final InetSocketAddress remote)
@@ -122,7 +125,10 @@ public final class LocalAddress
         return objection(remote) == null;
     }
 
-    /** Why no datagrams can be sent to an address; null if they can. Only the IPv6 wildcard reaches both families. */
+    /**
+     * Returns the reason why this socket cannot send to an address, or null if it can. Only a socket bound to the IPv6
+     * wildcard can reach both address families.
+     */
     String objection(final InetSocketAddress remote)
     {
         final InetAddress host = remote.getAddress();
@@ -131,7 +137,7 @@ public final class LocalAddress
         if (host.isAnyLocalAddress() || host.isMulticastAddress() || broadcasts.contains(host) ||
             isV4 && (bytes[0] == 0 || (bytes[0] & bytes[1] & bytes[2] & bytes[3]) == -1))
         {
-            return "it is no single machine's address";
+            return "it is not a unicast address";
         }
 
         final boolean isBoundToV4 = address.getAddress() instanceof Inet4Address;
@@ -174,7 +180,7 @@ public final class LocalAddress
         }
         catch (final SocketException ignore)
         {
-            // the kernel refuses to send to them anyway
+            // An incomplete list is harmless, because the kernel also rejects sends to broadcast addresses.
         }
 
         return found;

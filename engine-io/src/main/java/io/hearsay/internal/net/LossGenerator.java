@@ -2,19 +2,21 @@ package io.hearsay.internal.net;
 
 import java.util.SplittableRandom;
 
-/** Decides which datagrams are lost. Must not allocate. */
+/**
+ * Selects the datagrams to drop when packet loss is injected. Implementations must not allocate.
+ */
 @FunctionalInterface
 public interface LossGenerator
 {
-    /** Whether to drop the next datagram; the address is the handle of its sender. */
+    /** Returns true if a datagram should be dropped, given the sender's address handle and the length in bytes. */
     boolean shouldDrop(int address, int length);
 
-    /** Drop each datagram with the same probability, 0 … 1. The same seed gives the same decisions. */
+    /** Creates a generator that drops each datagram with a probability from 0 to 1. The seed makes it deterministic. */
     static LossGenerator uniform(final double share, final long seed)
     {
         if (!(share >= 0.0 && share <= 1.0))
         {
-            throw new IllegalArgumentException("share of lost datagrams " + share + " is not in 0 … 1");
+            throw new IllegalArgumentException("The loss probability must be between 0 and 1, but was " + share + ".");
         }
 
         final SplittableRandom random = new SplittableRandom(seed);

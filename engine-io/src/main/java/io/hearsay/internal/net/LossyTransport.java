@@ -10,7 +10,9 @@ import io.hearsay.internal.core.spi.PacketTransport;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** Drops received datagrams on purpose, and counts them. They use up the limit of a poll. */
+/**
+ * Injects packet loss by dropping received datagrams. Dropped datagrams count toward the limit of a poll.
+ */
 public final class LossyTransport implements PacketTransport
 {
     private final PacketTransport delegate;
@@ -20,7 +22,7 @@ public final class LossyTransport implements PacketTransport
     private PacketHandler handler;
     private int droppedCount;
 
-    /** Closes the delegate with itself. */
+    /** Wraps a transport, which is closed when this transport is closed. */
     public LossyTransport(
         final PacketTransport delegate, final LossGenerator lossGenerator, final EngineCounters counters)
     {

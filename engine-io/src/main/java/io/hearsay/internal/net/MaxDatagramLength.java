@@ -8,23 +8,26 @@ import java.util.Collections;
 
 import io.hearsay.internal.core.wire.PacketFlyweight;
 
-/** Longest datagram that an interface carries unfragmented: its MTU without the headers of IP and UDP. */
+/**
+ * Computes the largest UDP payload that an interface can send without IP fragmentation, which is its MTU minus the IP
+ * and UDP headers.
+ */
 final class MaxDatagramLength
 {
-    /** Lower limit: what every IPv4 host must accept (576 bytes, RFC 1122 §3.3.2) without the longest headers. */
+    /** The 576 bytes that every IPv4 host must accept (RFC 1122 §3.3.2), minus the largest IP and UDP headers. */
     static final int MIN_LENGTH = 508;
 
-    private static final int V4_HEADERS_LENGTH = 20 + 8; // RFC 791, RFC 768
-    private static final int V6_HEADERS_LENGTH = 40 + 8; // RFC 8200, RFC 768
+    private static final int V4_HEADERS_LENGTH = 20 + 8; // IPv4 (RFC 791) and UDP (RFC 768) headers.
+    private static final int V6_HEADERS_LENGTH = 40 + 8; // IPv6 (RFC 8200) and UDP (RFC 768) headers.
 
-    /** If no interface has an MTU: the minimum of links that carry IPv6 (RFC 8200 §5). */
+    /** The minimum IPv6 link MTU (RFC 8200 §5), which is assumed if no interface reports an MTU. */
     private static final int FALLBACK_MTU = 1_280;
 
     private MaxDatagramLength()
     {
     }
 
-    /** Batch length of an MTU, 508 … 8 192 bytes. */
+    /** Returns the maximum datagram length for an MTU, clamped to between 508 and 8,192 bytes. */
     static int of(final int mtu, final boolean isV6)
     {
         final int length = mtu - (isV6 ? V6_HEADERS_LENGTH : V4_HEADERS_LENGTH);
@@ -32,9 +35,9 @@ final class MaxDatagramLength
     }
 
     /**
-     * Batch length of a bound address, 508 … 8 192 bytes. A wildcard address takes the smallest MTU of the interfaces
-     * that are up and not loopback, since a push is sealed once and its copies may leave through any of them; loopback
-     * counts only if there is no other.
+     * Returns the maximum datagram length for a bind address. A wildcard address uses the smallest MTU of the active
+     * interfaces, because the same encrypted datagram may be sent through any of them. The loopback interface is
+     * considered only if no other interface is active.
      */
     static int of(final InetAddress bound)
     {
@@ -45,7 +48,7 @@ final class MaxDatagramLength
         }
         catch (final SocketException ignore)
         {
-            // the interface has no MTU, or has just disappeared
+            // The interface reports no MTU or has just been removed, so use the fallback MTU.
         }
 
         return of(mtu > 0 ? mtu : FALLBACK_MTU, !(bound instanceof Inet4Address));
@@ -59,7 +62,7 @@ final class MaxDatagramLength
             return networkInterface.getMTU();
         }
 
-        // all of 127/8 can be bound, although the interface only has 127.0.0.1
+        // Any address in 127.0.0.0/8 can be bound, although the loopback interface lists only 127.0.0.1.
         return bound.isLoopbackAddress() ? smallestMtu(true) : 0;
     }
 

@@ -9,15 +9,17 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** A multicast group, and the interface that it is heard and sent on. Immutable. */
+/**
+ * A multicast group address, with the network interface and the TTL to use for it.
+ */
 record MulticastGroup(InetSocketAddress address, NetworkInterface networkInterface, int ttl)
 {
     /**
-     * Parse <code>239.1.2.3:7401</code> or <code>[ff15::1]:7401</code>.
+     * Parses a multicast address such as <code>239.1.2.3:7401</code> or <code>[ff15::1]:7401</code>.
      *
-     * @param interfaceName that <code>ip address</code> shows; empty: the one with the local address, or the only one
-     * if the node is bound to all.
-     * @throws IllegalArgumentException with a sentence if the node cannot use this group.
+     * @param interfaceName the network interface. If empty, selects the interface of the local address or, for a
+     *     wildcard address, the machine's only multicast-capable interface.
+     * @throws IllegalArgumentException if the node cannot use this multicast group.
      */
     static MulticastGroup parse(
         final String text, final String interfaceName, final int ttl, final InetSocketAddress local)
@@ -25,16 +27,17 @@ record MulticastGroup(InetSocketAddress address, NetworkInterface networkInterfa
         final InetSocketAddress group = AddressLiteral.parse(text, 1);
         if (group == null || !group.getAddress().isMulticastAddress())
         {
-            throw new IllegalArgumentException("not a multicast address like 239.1.2.3:7401 or [ff15::1]:7401");
+            throw new IllegalArgumentException(
+                "Expected a multicast address such as 239.1.2.3:7401 or [ff15::1]:7401.");
         }
         if (group.getAddress() instanceof Inet4Address != local.getAddress() instanceof Inet4Address)
         {
-            throw new IllegalArgumentException("this node is bound to " + AddressLiteral.format(local) +
-                ": take a group of the same family, or bind to an address of the other");
+            throw new IllegalArgumentException("The multicast address and the bind address " +
+                AddressLiteral.format(local) + " must use the same IP version.");
         }
         if (group.getPort() == local.getPort())
         {
-            throw new IllegalArgumentException("this is the node's own port: take another one for the group");
+            throw new IllegalArgumentException("The multicast port must differ from the node's bind port.");
         }
 
         return new MulticastGroup(group, find(interfaceName, local.getAddress()), ttl);
@@ -53,14 +56,14 @@ record MulticastGroup(InetSocketAddress address, NetworkInterface networkInterfa
         }
         catch (final SocketException ignore)
         {
-            // as if there were none
+            // Treat a failed interface lookup like a missing interface, which is reported below.
         }
         throw new IllegalArgumentException(name.isEmpty() ?
-            "this node is bound to all interfaces: name one with hearsay.multicastInterface" :
-            "no interface " + name + ": see 'ip address'");
+            "Cannot select a multicast interface from the bind address. Set hearsay.multicastInterface." :
+            "Unknown network interface " + name + ". Run 'ip address' to list the interfaces.");
     }
 
-    /** The interface to other machines that carries multicast, or null unless there is exactly one. */
+    /** Returns the active non-loopback interface that supports multicast, or null unless there is exactly one. */
     private static NetworkInterface only(final InetAddress local) throws SocketException
     {
         final List<NetworkInterface> found = new ArrayList<>();

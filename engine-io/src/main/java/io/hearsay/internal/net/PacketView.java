@@ -5,14 +5,17 @@ import java.nio.ByteBuffer;
 import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
 
-/** Presents packets as the {@link ByteBuffer}s that channels need; only those outside direct memory are copied. */
+/**
+ * Adapts Agrona buffers to the direct {@link ByteBuffer} that NIO channels need. A packet is copied only if it is not
+ * already backed by a direct byte buffer.
+ */
 final class PacketView
 {
     private static final int MAX_LENGTH = 65_536;
 
     private ByteBuffer copy;
 
-    /** A direct buffer with position and limit around the datagram. */
+    /** Returns a direct buffer whose position and limit delimit the datagram. */
     ByteBuffer of(final DirectBuffer packet, final int offset, final int length)
     {
         packet.boundsCheck(offset, length);

@@ -5,10 +5,12 @@ import static io.hearsay.internal.core.spi.PacketTransport.NULL_ADDRESS;
 import java.util.Arrays;
 
 /**
- * Finds the most active peers, without a clock. A sweep over all peers starts when <code>max(256, 32 × peers)</code>
- * datagrams were sent or received since the last one, so that equally active peers do not displace each other by
- * chance. It advances a bounded step per poll, and sets each peer's score to <code>score / 2 + datagrams</code>.
- * Datagrams to a peer that sent none do not count: connections pay mostly for receiving.
+ * Ranks peers by traffic to decide which of them get a connected socket.
+ * <p>
+ * A sweep sets each peer's score to <code>score / 2 + datagrams</code>, and processes a bounded number of peers per
+ * poll. Once all connected sockets are in use, a sweep starts only every <code>max(256, 32 × peers)</code> datagrams,
+ * so that equally active peers do not displace each other by chance. Datagrams sent to a silent peer are ignored,
+ * because connected sockets mainly benefit receiving.
  */
 final class PeerRanking
 {
@@ -18,7 +20,7 @@ final class PeerRanking
     private static final int STEP = 256;
     private static final int MAX_COUNT = 1 << 28;
 
-    /** Margin of a better peer over twice the worse one's score. */
+    /** To take over a connected socket, a peer must exceed twice the current peer's score by this margin. */
     private static final int MIN_GAIN = 32;
 
     private int[] received = new int[0];
@@ -61,7 +63,10 @@ final class PeerRanking
         worst = worst == handle ? NULL_ADDRESS : worst;
     }
 
-    /** Continue a sweep, or start one if it is due. True if one ended, so that {@link #best()} is valid. */
+    /**
+     * Continues the current scoring sweep, or starts a sweep if one is due. Returns true when a sweep has completed,
+     * which makes {@link #best()} valid.
+     */
     boolean sweep(final AddressTable addresses, final UdpChannel[] connections, final boolean isFull)
     {
         if (!isSweeping)
@@ -93,19 +98,19 @@ final class PeerRanking
         return !isSweeping;
     }
 
-    /** Handle of the most active peer without a connection, or NULL_ADDRESS if none was active. */
+    /** Returns the handle of the most active peer without a connected socket, or NULL_ADDRESS if there is none. */
     int best()
     {
         return best;
     }
 
-    /** Handle of the least active peer with a connection, or NULL_ADDRESS. */
+    /** Returns the handle of the least active peer with a connected socket, or NULL_ADDRESS if there is none. */
     int worst()
     {
         return worst;
     }
 
-    /** Whether the best peer without a connection should replace the worst one with a connection. */
+    /** Returns true if the most active unconnected peer should replace the least active connected peer. */
     boolean isBestClearlyBetter()
     {
         return best != NULL_ADDRESS && worst != NULL_ADDRESS &&

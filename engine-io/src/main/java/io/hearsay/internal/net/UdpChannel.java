@@ -17,19 +17,19 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 
 /**
- * One socket, unconnected or connected to a peer or a multicast group. The kernel releases it at the next select after
- * its close.
+ * A UDP socket that is either unconnected or connected to a peer or a multicast group. After a registered channel is
+ * closed, its file descriptor is not released until the next select.
  */
 final class UdpChannel
 {
     final DatagramChannel channel;
-    /** Handle of the peer; NULL_ADDRESS for the unconnected channel. */
+    /** The peer's address handle, or NULL_ADDRESS if the channel does not belong to a single peer. */
     final int address;
-    /** Null for the unconnected channel. */
+    /** The remote address, or null for the unconnected channel. */
     final InetSocketAddress peer;
-    /** Datagrams that wait to leave with one call; null if there never were any. */
+    /** The datagrams queued for the next GSO send. Null until the first datagram is queued. */
     DatagramBatch batch;
-    /** Whether a read may return several datagrams. */
+    /** True if GRO is enabled, in which case one read may return several coalesced datagrams. */
     boolean isMerging;
     private int unreachableCount;
     private int readyAt = -1;
@@ -42,13 +42,16 @@ final class UdpChannel
         this.peer = peer;
     }
 
-    /** Open the unconnected channel. It is bound without options for reuse, so the port must be free. */
+    /** Opens the unconnected channel. It binds without SO_REUSEPORT, so that a port conflict is detected. */
     static UdpChannel open(final InetSocketAddress local, final int bufferLength) throws IOException
     {
         return open(local, NULL_ADDRESS, null, bufferLength, (opened) -> opened.channel.bind(local));
     }
 
-    /** Open a connected channel on a shared port. What others send to it before it is connected is lost. */
+    /**
+     * Opens a channel that shares the local port and is connected to a peer. Datagrams that the kernel routes to this
+     * socket between the bind and the connect are lost.
+     */
     static UdpChannel connect(
         final InetSocketAddress local,
         final InetSocketAddress peer,
@@ -64,7 +67,7 @@ final class UdpChannel
         });
     }
 
-    /** Open a channel that gets what one peer sends to a group. The kernel gives it no one else's datagrams. */
+    /** Opens a channel that receives only the datagrams that the given peer sends to a multicast group. */
     static UdpChannel join(
         final MulticastGroup group,
         final InetSocketAddress peer,
@@ -82,7 +85,7 @@ final class UdpChannel
         });
     }
 
-    /** Open a channel that sends to a group, on a port after {@link #share()}. Nothing is received on it. */
+    /** Opens a send-only channel to a multicast group. Port sharing must have been enabled with {@link #share()}. */
     static UdpChannel sendTo(final MulticastGroup group, final InetSocketAddress local, final int bufferLength)
         throws IOException
     {
@@ -94,7 +97,7 @@ final class UdpChannel
             .connect(group.address()));
     }
 
-    /** Let connected channels share the port; false if the system does not support it. */
+    /** Enables SO_REUSEPORT so that connected channels can share the port. Returns false if it is unsupported. */
     boolean share()
     {
         try
@@ -107,7 +110,7 @@ final class UdpChannel
         }
         catch (final IOException ignore)
         {
-            // the option is known but does not work
+            // The JDK lists SO_REUSEPORT as supported, but the kernel rejected it.
         }
 
         return false;
@@ -118,7 +121,7 @@ final class UdpChannel
         channel.register(selector, SelectionKey.OP_READ, this);
     }
 
-    /** Receive several datagrams with one call from now on, if possible. */
+    /** Enables UDP generic receive offload (GRO) if the system supports it. */
     void merge()
     {
         isMerging = UdpSegmentation.merge(channel);
@@ -139,20 +142,23 @@ final class UdpChannel
         return (InetSocketAddress)channel.getLocalAddress();
     }
 
-    /** The selector found something to read, in the select of this number. */
+    /** Records that the channel was readable in the select operation with the given sequence number. */
     void onReady(final int select)
     {
         isBusy = select - readyAt == 1;
         readyAt = select;
     }
 
-    /** Whether the previous select found something, too: only then is it worth a call to look for another datagram. */
+    /**
+     * Returns true if the channel was readable in two consecutive selects. Only then is another datagram likely enough
+     * to justify an extra read system call.
+     */
     boolean isBusy()
     {
         return isBusy;
     }
 
-    /** The peer's port is closed. Returns how often in a row since the peer was last heard. */
+    /** Records an ICMP port unreachable error. Returns the number of such errors since the last received datagram. */
     int onUnreachable()
     {
         return ++unreachableCount;
@@ -196,7 +202,7 @@ final class UdpChannel
         }
         catch (final IOException ignore)
         {
-            // the kernel's default will do
+            // Keep the kernel's default socket buffer sizes.
         }
     }
 

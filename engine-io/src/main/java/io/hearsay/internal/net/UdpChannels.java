@@ -10,13 +10,15 @@ import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.NanoClock;
 
-/** The unconnected channel, the connected ones up to a limit, and their selector. */
+/**
+ * Owns a transport's unconnected channel, a bounded number of connected channels, and their selector.
+ */
 final class UdpChannels
 {
-    /** Failures in a row after which no more connections are tried. */
+    /** Number of consecutive connect failures after which no more connected channels are opened. */
     private static final int MAX_FAILURES = 3;
 
-    /** Longest time without a select. */
+    /** Maximum time for which a single channel is polled directly without checking the selector. */
     private static final long SELECT_INTERVAL_NS = 50_000;
 
     final UdpChannel unconnected;
@@ -27,7 +29,7 @@ final class UdpChannels
     private final UdpChannel[] ready;
     private final Consumer<SelectionKey> onReadyConsumer = this::onReady;
     private UdpChannel[] byAddress = new UdpChannel[0];
-    /** By address, for those in {@link #byAddress}: what the peer sends to the group. */
+    /** The multicast receive channel of each connected peer, indexed by address handle. */
     private UdpChannel[] joined = new UdpChannel[0];
     private MulticastGroup group;
     private UdpChannel toGroup;
@@ -38,10 +40,10 @@ final class UdpChannels
     private int readyIndex;
     private int selectCount;
 
-    /** The only channel that was ready in the last select, and was not in the one before. */
+    /** The only channel returned by the last nonempty select. Null if there were several or the channel was busy. */
     private UdpChannel lone;
 
-    /** The same, twice in a row. */
+    /** The channel to poll directly, because it was the only ready channel in two nonempty selects, or null. */
     private UdpChannel expected;
     private long selectedNs;
 
@@ -63,7 +65,7 @@ final class UdpChannels
         unconnected.register(selector);
     }
 
-    /** Bind the unconnected channel. The limit is that of connected ones. */
+    /** Binds the unconnected channel. The limit is the maximum number of connected channels. */
     static UdpChannels open(
         final InetSocketAddress address, final int bufferLength, final int limit, final NanoClock clock)
         throws IOException
@@ -102,7 +104,7 @@ final class UdpChannels
         return connectedCount;
     }
 
-    /** The connected channel of a peer, or null. */
+    /** Returns a peer's connected channel, or null if the peer has none. */
     UdpChannel get(final int address)
     {
         return address < byAddress.length ? byAddress[address] : null;
@@ -122,7 +124,9 @@ final class UdpChannels
         }
     }
 
-    /** Connect a channel to a peer. Allocates. After an exception the peer stays with the unconnected channel. */
+    /**
+     * Opens a connected channel to a peer, which allocates. On failure, the peer keeps using the unconnected channel.
+     */
     void connect(final int address, final InetSocketAddress peer) throws IOException
     {
         try
@@ -141,24 +145,24 @@ final class UdpChannels
         }
     }
 
-    /** Send to a group from now on, and let each connected peer be heard there. */
+    /** Enables multicast and opens the send channel. Receive channels are opened per peer by {@link #joinPeer}. */
     void join(final MulticastGroup multicastGroup) throws IOException
     {
         if (limit == 0)
         {
-            throw new IOException("multicast needs connected channels, which this system or connectedPeers=0 forbids");
+            throw new IOException("Multicast requires SO_REUSEPORT support and hearsay.connectedPeers greater than 0.");
         }
         group = multicastGroup;
         toGroup = UdpChannel.sendTo(group, local, bufferLength);
     }
 
-    /** The channel to the group, or null. */
+    /** Returns the channel that sends to the multicast group, or null if multicast is disabled. */
     UdpChannel toGroup()
     {
         return toGroup;
     }
 
-    /** Hear a connected peer in the group. Without effect if there is none. */
+    /** Opens a channel for a connected peer's multicast datagrams. Returns null if multicast is disabled. */
     UdpChannel joinPeer(final int address) throws IOException
     {
         if (group != null)
@@ -183,8 +187,9 @@ final class UdpChannels
     }
 
     /**
-     * Find the channels that may have something to read, starting with another one each time. Where single datagrams
-     * arrive on the same channel, that channel is read without the selector for some time, which takes half as long.
+     * Finds the channels that may be readable, and rotates the starting channel for fairness. If occasional datagrams
+     * keep arriving on the same channel, that channel is briefly polled without the selector, which halves the receive
+     * time.
      */
     void select() throws IOException
     {
@@ -211,7 +216,7 @@ final class UdpChannels
         }
     }
 
-    /** The next channel in turn, for one datagram; null if all are drained. */
+    /** Returns the next ready channel in round-robin order, or null if all channels are drained. */
     UdpChannel nextReady()
     {
         if (readyCount == 0)
@@ -223,7 +228,7 @@ final class UdpChannels
         return ready[readyIndex++];
     }
 
-    /** The channel that {@link #nextReady()} returned last is drained. */
+    /** Removes the channel most recently returned by {@link #nextReady()} from the ready set. */
     void onDrained()
     {
         ready[--readyIndex] = ready[--readyCount];
@@ -245,13 +250,13 @@ final class UdpChannels
         CloseHelper.close(errorReporter::onError, toGroup == null ? null : toGroup.channel);
         connectedCount = 0;
         CloseHelper.close(errorReporter::onError, unconnected.channel);
-        // only this lets the kernel free the port
+        // The port is not released until the selector is closed.
         CloseHelper.close(errorReporter::onError, selector);
     }
 
     private void onReady(final SelectionKey key)
     {
-        // a channel that was closed in this cycle is not among them, so there are never more than fit
+        // The selector never reports closed channels, so the array of ready channels cannot overflow.
         final UdpChannel channel = (UdpChannel)key.attachment();
         channel.onReady(selectCount);
         ready[readyCount++] = channel;

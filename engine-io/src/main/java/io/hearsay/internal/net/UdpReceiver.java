@@ -16,7 +16,9 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Reads datagrams from the ready channels, and dispatches them one by one, although some may be merged. */
+/**
+ * Reads from the ready channels and dispatches each datagram, splitting any datagrams that GRO has coalesced.
+ */
 final class UdpReceiver
 {
     private static final int BUFFER_LENGTH = 65_536;
@@ -32,7 +34,6 @@ final class UdpReceiver
     private final ByteBuffer byteBuffer = ByteBuffer.allocateDirect(BUFFER_LENGTH);
     private final UnsafeBuffer buffer = new UnsafeBuffer(byteBuffer);
 
-    /** Unknown senders get a provisional address. */
     UdpReceiver(
         final UdpChannels channels,
         final AddressTable addresses,
@@ -47,7 +48,10 @@ final class UdpReceiver
         this.counters = counters;
     }
 
-    /** Receive datagrams up to the limit, which merged ones may exceed. Returns their number. */
+    /**
+     * Receives datagrams and returns the number dispatched. The last read may exceed the limit if it contains coalesced
+     * datagrams.
+     */
     int poll(final PacketHandler handler, final int limit)
     {
         int handedOver = 0;
@@ -55,7 +59,7 @@ final class UdpReceiver
         UdpChannel channel;
         while (budget > 0 && (channel = channels.nextReady()) != null)
         {
-            // the handler may have closed it
+            // The packet handler may have closed the channel.
             final int result = channel.isOpen() ? receive(channel, handler) : NOTHING;
             if (result == NOTHING || !channel.isBusy())
             {
@@ -92,7 +96,7 @@ final class UdpReceiver
 
     private int receiveConnected(final UdpChannel channel, final PacketHandler handler) throws IOException
     {
-        // -1 is an empty datagram, 0 is none
+        // A read returns 0 if no datagram is available, and -1 for an empty datagram.
         if (channel.channel.read(byteBuffer) == 0)
         {
             return NOTHING;
@@ -150,16 +154,19 @@ final class UdpReceiver
             count++;
             at += length;
         }
-        while (at < end && channel.isOpen()); // the handler may have closed it
+        while (at < end && channel.isOpen()); // The packet handler may have closed the channel.
         counters.add(GRO_DATAGRAMS, count > 1 ? count : 0);
         return count;
     }
 
     /**
-     * Length of each datagram that the kernel merged, except for the last, which may be shorter; the JDK does not say
-     * it. Each datagram's label contains its length, and none is authenticated yet, so the length that covers most
-     * bytes wins: a forged datagram spoils no more than its own length. A first datagram that claims all of the data is
-     * usually right. If no other label agrees, all of it is one malformed datagram.
+     * Infers the length of the datagrams that GRO has coalesced into one buffer, because the JDK does not expose the
+     * kernel's segment length. The last datagram may be shorter.
+     * <p>
+     * Each datagram starts with a length field that is not yet authenticated. This method therefore picks the length
+     * that is consistent with the most bytes, which limits the effect of a forged datagram. The buffer is treated as a
+     * single datagram if its first length field is valid and covers it completely, or if no later length field is
+     * consistent.
      */
     static int lengthOfEach(final UnsafeBuffer buffer, final int end)
     {
@@ -195,7 +202,7 @@ final class UdpReceiver
         return length;
     }
 
-    /** Bytes of the datagrams behind the first whose labels agree with a length. */
+    /** Counts the bytes in all datagrams after the first whose length fields match a candidate GRO segment length. */
     private static int agreeing(final UnsafeBuffer buffer, final int length, final int end)
     {
         int result = 0;

@@ -10,16 +10,18 @@ import java.nio.channels.DatagramChannel;
 import org.agrona.SystemUtil;
 
 /**
- * Sends several datagrams to one peer, or receives several of one, with one call: UDP's segmentation and receive
- * offload (Linux 4.18 and 5.0, linux/udp.h). The JDK has only an internal method that sets the options; it is used if
- * the JVM opens it: <code>--add-opens java.base/sun.nio.ch=ALL-UNNAMED</code>. Otherwise each datagram takes a call.
+ * Sets the Linux socket options for UDP generic segmentation offload (GSO, Linux 4.18) and generic receive offload
+ * (GRO, Linux 5.0), which transfer several datagrams per system call. See linux/udp.h.
+ * <p>
+ * The options can be set only through an internal JDK method, which requires <code>--add-opens
+ * java.base/sun.nio.ch=ALL-UNNAMED</code>. Without that flag, each datagram needs a system call.
  */
 final class UdpSegmentation
 {
-    /** Most datagrams per call that every kernel accepts. */
+    /** Maximum number of datagrams per send that every kernel with GSO accepts. */
     static final int MAX_SEGMENTS = 64;
 
-    /** Most bytes per call: the longest IP packet without the headers of UDP and IPv6. */
+    /** Maximum bytes per GSO send, which is the largest IP packet minus the UDP and IPv6 headers. */
     static final int MAX_LENGTH = 65_535 - 8 - 40;
 
     private static final int SOL_UDP = 17;
@@ -49,7 +51,7 @@ final class UdpSegmentation
             }
             catch (final ReflectiveOperationException | RuntimeException ignore)
             {
-                setOption = null; // not opened, or a JDK without this method
+                setOption = null; // The --add-opens flag is missing, or this JDK does not have the internal method.
             }
         }
         GET_DESCRIPTOR = getDescriptor;
@@ -60,7 +62,7 @@ final class UdpSegmentation
     {
     }
 
-    /** Whether this JVM can set the options. The kernel may still refuse them. */
+    /** Returns true if this JVM can set the GSO and GRO socket options. The kernel may still reject them. */
     static boolean isAvailable()
     {
         return SET_OPTION != null;
@@ -74,19 +76,19 @@ final class UdpSegmentation
         }
         catch (final Throwable ex)
         {
-            throw new IllegalStateException(ex); // it only reads a field
+            throw new IllegalStateException(ex); // This cannot happen, because getFD only reads a field.
         }
     }
 
-    /** Set the length of the datagrams that writes are cut into; 0 = do not cut. */
+    /** Sets the length of the datagrams into which the kernel splits each write. A length of 0 disables GSO. */
     static void segmentLength(final FileDescriptor descriptor, final int length) throws IOException
     {
         option(descriptor, SOL_UDP, UDP_SEGMENT, length);
     }
 
     /**
-     * Let a socket receive several datagrams of one sender with one call; false if that is not supported. The JDK does
-     * not read their length from the kernel, so it must be found from the datagrams.
+     * Enables GRO on a socket, and returns false if it is unsupported. The JDK does not expose the segment length, so
+     * the receiver must infer it from the data.
      */
     static boolean merge(final DatagramChannel channel)
     {
@@ -100,13 +102,13 @@ final class UdpSegmentation
         }
         catch (final IOException ignore)
         {
-            // an older kernel
+            // Kernels before Linux 5.0 do not support UDP GRO.
         }
 
         return false;
     }
 
-    /** Set a socket option by the kernel's numbers. */
+    /** Sets an integer socket option, identified by its native level and option number. */
     static void option(final FileDescriptor descriptor, final int level, final int option, final int value)
         throws IOException
     {

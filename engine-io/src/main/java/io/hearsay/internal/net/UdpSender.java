@@ -14,7 +14,9 @@ import java.util.Arrays;
 import io.hearsay.internal.core.counters.EngineCounters;
 import org.agrona.DirectBuffer;
 
-/** Writes datagrams to channels, or collects them in a {@link DatagramBatch} until {@link #flush()}. */
+/**
+ * Sends datagrams immediately, or queues them in a {@link DatagramBatch} until {@link #flush()} if GSO is available.
+ */
 final class UdpSender
 {
     private final UdpChannel unconnected;
@@ -27,8 +29,11 @@ final class UdpSender
     private int keepingCount;
 
     /**
-     * @param maxDatagramLength longest datagram that may wait, in bytes: what the interface carries.
-     * @param maxGsoSegments datagrams per call, at most {@link UdpSegmentation#MAX_SEGMENTS}.
+     * Creates a sender.
+     *
+     * @param maxDatagramLength the largest UDP payload that fits the interface MTU. Longer datagrams are not batched.
+     * @param maxGsoSegments the maximum number of datagrams per system call, up to
+     *     {@link UdpSegmentation#MAX_SEGMENTS}.
      */
     UdpSender(
         final UdpChannel unconnected,
@@ -44,7 +49,7 @@ final class UdpSender
         this.maxGsoSegments = UdpSegmentation.isAvailable() ? maxGsoSegments : 1;
     }
 
-    /** Send to a connected peer, now or at {@link #flush()}. */
+    /** Sends a datagram on a connected channel, either immediately or at the next {@link #flush()}. */
     int send(final UdpChannel channel, final DirectBuffer packet, final int offset, final int length)
     {
         if (maxGsoSegments == 1 || length > maxDatagramLength || length == 0)
@@ -60,7 +65,7 @@ final class UdpSender
         }
         if (!channel.isOpen())
         {
-            return FAILED; // closed meanwhile
+            return FAILED; // An error during the flush closed the channel.
         }
         if (isFirst)
         {
@@ -70,13 +75,16 @@ final class UdpSender
         return length;
     }
 
-    /** Send by the unconnected channel. Returns as {@link io.hearsay.internal.core.spi.PacketTransport#send}. */
+    /**
+     * Sends a datagram on the unconnected channel. The result is as for
+     * {@link io.hearsay.internal.core.spi.PacketTransport#send}.
+     */
     int send(final InetSocketAddress target, final DirectBuffer packet, final int offset, final int length)
     {
         return write(unconnected, target, packetView.of(packet, offset, length));
     }
 
-    /** Write the waiting datagrams. Those that a full socket refuses continue to wait. */
+    /** Sends all queued datagrams. Datagrams remain queued if their socket's send buffer is full. */
     void flush()
     {
         int count = 0;
@@ -91,7 +99,7 @@ final class UdpSender
         keepingCount = count;
     }
 
-    /** Write what waits for a channel that is about to be closed; the rest is lost. */
+    /** Flushes a channel that is about to be closed. Datagrams that cannot be sent are counted and dropped. */
     void onClosing(final UdpChannel channel)
     {
         final DatagramBatch batch = channel.batch;
@@ -121,13 +129,13 @@ final class UdpSender
         packetView.free();
     }
 
-    /** Result of a write: UDP takes a datagram whole or not at all. */
+    /** Converts the number of bytes written into a send result. UDP never performs a partial write. */
     static int resultOf(final int sentLength, final int length)
     {
         return sentLength == 0 && length != 0 ? BACK_PRESSURED : length;
     }
 
-    /** Whether an error means that there is no room (ENOBUFS): BSD kernels report a full queue of the interface so. */
+    /** Returns true for ENOBUFS, which BSD kernels report when the interface's send queue is full. */
     static boolean isBufferFull(final IOException error)
     {
         return "No buffer space available".equals(error.getMessage());
@@ -152,7 +160,7 @@ final class UdpSender
         keeping[keepingCount++] = channel;
     }
 
-    /** Whether nothing waits for the channel any longer. */
+    /** Sends the datagrams queued for a channel. Returns false if they remain queued because of back pressure. */
     private boolean flush(final UdpChannel channel)
     {
         final DatagramBatch batch = channel.batch;
@@ -179,7 +187,8 @@ final class UdpSender
             {
                 return false;
             }
-            batch.onRefused(); // by the kernel, the interface or the path; one at a time always works
+            // The kernel, the interface or the path may not support GSO, so fall back to individual sends.
+            batch.onRefused();
             sendSingly(channel, batch);
             errors.onSendFailed(channel.peer, ex);
         }
@@ -199,7 +208,7 @@ final class UdpSender
         batch.clear();
     }
 
-    /** Write one datagram; the target is null on a connected channel. */
+    /** Sends a single datagram. The target must be null for a connected channel. */
     private int write(final UdpChannel channel, final InetSocketAddress target, final ByteBuffer datagram)
     {
         try

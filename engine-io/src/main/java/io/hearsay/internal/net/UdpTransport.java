@@ -1,10 +1,5 @@
 package io.hearsay.internal.net;
 
-import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_ADDRESSES_FULL;
-import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_CONNECTED;
-import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_ERRORS;
-import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_UNREACHABLE;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -19,19 +14,29 @@ import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.SystemNanoClock;
 
+import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_ADDRESSES_FULL;
+import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_CONNECTED;
+import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_ERRORS;
+import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_UNREACHABLE;
+
 /**
- * Datagrams over UDP. The launching thread calls {@link #bind}, the agent's thread everything else.
+ * The UDP implementation of {@link PacketTransport}. It is set up by the launching thread and then confined to the
+ * agent thread.
  * <p>
- * One unconnected channel receives from everybody. The most active peers, at most <code>connectedPeers</code>, also get
- * a connected channel on the same local port, because the JDK allocates an address when the sender on an unconnected
- * channel changes. At most one connection is made per poll, and only that allocates. If ports cannot be shared, there
- * is only the unconnected channel.
+ * One unconnected channel receives from all senders. On that channel the JDK allocates an address object whenever the
+ * sender changes, so up to <code>connectedPeers</code> of the most active peers get a connected channel on the same
+ * local port. Opening such a channel allocates, and happens at most once per poll. Without SO_REUSEPORT, only the
+ * unconnected channel is used.
  * <p>
- * At most twice <code>maxPeers</code> addresses are retained; datagrams of further senders are dropped and counted.
+ * The transport retains at most twice <code>maxPeers</code> addresses. Datagrams from further senders are dropped and
+ * counted.
  */
 public final class UdpTransport implements PacketTransport
 {
-    /** Refused datagrams in a row after which a connection is closed, because each one costs an exception there. */
+    /**
+     * Number of consecutive ICMP port unreachable errors after which a connected channel is closed, because each error
+     * allocates an exception.
+     */
     private static final int MAX_UNREACHABLE = 8;
 
     private final UdpChannels channels;
@@ -73,11 +78,11 @@ public final class UdpTransport implements PacketTransport
     }
 
     /**
-     * Bind to an address like <code>10.0.0.5:7400</code>, <code>[::1]:7400</code> or <code>0.0.0.0:7400</code>; port 0
-     * takes a free one. A host name is looked up.
+     * Binds to an address such as <code>10.0.0.5:7400</code>, <code>[::1]:7400</code> or <code>0.0.0.0:7400</code>.
+     * Port 0 selects a free port, and a host name is resolved.
      *
-     * @throws IllegalArgumentException if the text is no address to bind to.
-     * @throws java.io.UncheckedIOException if the kernel refuses, for example because the port is taken.
+     * @throws IllegalArgumentException if the text is not a valid bind address.
+     * @throws java.io.UncheckedIOException if binding fails, for example because the port is in use.
      */
     public static UdpTransport bind(
         final String bindAddress,
@@ -106,18 +111,20 @@ public final class UdpTransport implements PacketTransport
         }
         catch (final UnsupportedOperationException ex)
         {
-            throw LocalAddress.bindFailure(address, new IOException("this JVM does not speak the protocol", ex));
+            throw LocalAddress.bindFailure(
+                address, new IOException("This JVM does not support the address family.", ex));
         }
     }
 
     /**
-     * Send to a multicast group, and hear the connected peers there. The launching thread only.
+     * Enables sending to a multicast group and receiving the multicast datagrams of connected peers. Must be called
+     * before the agent thread starts.
      *
-     * @param group         for example <code>239.1.2.3:7401</code>.
-     * @param interfaceName empty for the one that has the bound address.
-     * @param ttl           routers that a datagram to the group may pass, + 1.
-     * @throws IllegalArgumentException if this transport cannot use the group.
-     * @throws java.io.UncheckedIOException if the kernel refuses.
+     * @param group the multicast address, such as <code>239.1.2.3:7401</code>.
+     * @param interfaceName the network interface, or an empty string for the interface of the bind address.
+     * @param ttl the IP time to live of multicast datagrams. A value of 1 keeps them within the local subnet.
+     * @throws IllegalArgumentException if this transport cannot use the multicast address or the interface.
+     * @throws java.io.UncheckedIOException if the multicast socket cannot be opened.
      */
     public void join(final String group, final String interfaceName, final int ttl)
     {
@@ -127,24 +134,27 @@ public final class UdpTransport implements PacketTransport
         }
         catch (final IOException ex)
         {
-            throw new UncheckedIOException("cannot use the multicast group " + group + ": " + ex.getMessage(), ex);
+            throw new UncheckedIOException("Cannot use multicast group " + group + ": " + ex.getMessage(), ex);
         }
     }
 
-    /** Host and port that the transport is bound to, with the real port if 0 was requested. */
+    /** Returns the bound host and port, with the port that the kernel assigned if port 0 was requested. */
     public String localAddress()
     {
         return local.toString();
     }
 
-    /** From the MTU of the bound interface, see {@link MaxDatagramLength}. */
+    /** Returns the largest UDP payload that fits the MTU of the bound interface. */
     @Override
     public int maxDatagramLength()
     {
         return maxDatagramLength;
     }
 
-    /** Refuses names, port 0, and wildcard, multicast, broadcast and unreachable addresses. */
+    /**
+     * Returns the handle for a literal unicast address. Returns NULL_ADDRESS for a host name, port 0, or a wildcard,
+     * multicast, broadcast or unreachable address.
+     */
     @Override
     public int resolve(final String rawAddress)
     {
@@ -171,7 +181,7 @@ public final class UdpTransport implements PacketTransport
         final InetSocketAddress address = AddressLiteral.parse(rawAddress, 1);
         final String objection =
             address == null ? PacketTransport.super.rejectionReason(rawAddress) : local.objection(address);
-        return objection == null ? "there is no room for more than twice maxPeers addresses" : objection;
+        return objection == null ? "the address table is full. Increase hearsay.maxPeers" : objection;
     }
 
     @Override
@@ -267,7 +277,7 @@ public final class UdpTransport implements PacketTransport
         return result;
     }
 
-    /** Datagrams for connected peers wait for this, if the kernel sends several with one call. */
+    /** Sends the datagrams that are queued for GSO on connected channels. */
     @Override
     public void flush()
     {
@@ -303,7 +313,7 @@ public final class UdpTransport implements PacketTransport
         }
     }
 
-    /** Whether a peer has a connected channel now. */
+    /** Returns true if the peer currently has a connected channel. */
     boolean isConnected(final int address)
     {
         return channels.get(address) != null;

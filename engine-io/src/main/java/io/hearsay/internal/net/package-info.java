@@ -1,8 +1,7 @@
 /**
- * The transport over UDP, the parser of addresses, the batch length from the interface's MTU, and injected loss.
+ * The UDP transport, including address parsing and selection, multicast, GSO and GRO, and packet loss injection.
  * <p>
- * Everything belongs to the agent's thread, except for {@link AddressLiteral}, which is stateless, and
- * {@link UdpTransport#bind}, which the launching thread calls. May use
- * <code>io.hearsay.internal.core</code>, Agrona and NIO; knows nothing of clients, files and threads.
+ * A transport is created by the launching thread and then confined to the agent thread. This package does not depend on
+ * clients or shared-memory files.
  */
 package io.hearsay.internal.net;

@@ -41,7 +41,10 @@ import static io.hearsay.internal.shm.ClientFileDescriptor.paddedLength;
 import static java.nio.channels.FileChannel.MapMode.READ_WRITE;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
-/** The mapped <code>client-&lt;id&gt;.dat</code>, see {@link ClientFileDescriptor}. Each side closes its own. */
+/**
+ * A mapping of <code>client-&lt;id&gt;.dat</code>, whose layout is defined by {@link ClientFileDescriptor}. The client
+ * and the engine open and close their mappings independently.
+ */
 public final class ClientFile implements AutoCloseable
 {
     private final Path path;
@@ -86,7 +89,7 @@ public final class ClientFile implements AutoCloseable
         return file;
     }
 
-    /** Open the file of a client that wants to attach, and check everything in it before it is used. */
+    /** Opens and validates the file of a client that has requested to attach. */
     public static ClientFile open(final Path directory, final long clientId) throws IOException
     {
         final Path path = directory.resolve(fileName(clientId));
@@ -94,7 +97,7 @@ public final class ClientFile implements AutoCloseable
         {
             if (channel.size() < PageAlignment.LENGTH)
             {
-                throw new InvalidFileException(path + " is truncated: it has " + channel.size() + " bytes");
+                throw new InvalidFileException(path + " is truncated: it has only " + channel.size() + " bytes.");
             }
 
             final ClientFile file = map(path, channel, validated(path, channel, clientId));
@@ -102,7 +105,8 @@ public final class ClientFile implements AutoCloseable
                 file.publication.producerPosition() != 0 || file.publication.consumerPosition() != 0)
             {
                 file.close();
-                throw new InvalidFileException(path + " is not new: its rings were used before");
+                throw new InvalidFileException(
+                    path + " is not a new client file: its ring buffers have already been used.");
             }
 
             return file;
@@ -132,7 +136,7 @@ public final class ClientFile implements AutoCloseable
             }
             if (topicCount < ALL_TOPICS || topicCount > MAX_TOPICS)
             {
-                throw new InvalidFileException(path + " is corrupt: it names " + topicCount + " topics");
+                throw new InvalidFileException(path + " is corrupt: its header specifies " + topicCount + " topics.");
             }
 
             return new ClientInfo(
@@ -149,7 +153,7 @@ public final class ClientFile implements AutoCloseable
         }
     }
 
-    /** Tell a client that its file is invalid, if the file has a header at all. */
+    /** Marks an invalid client file as rejected. Does nothing if the file is too short to contain a header. */
     public static void refuse(final Path directory, final long clientId) throws IOException
     {
         try (FileChannel channel = MappedFiles.open(directory.resolve(fileName(clientId))))
@@ -224,7 +228,7 @@ public final class ClientFile implements AutoCloseable
         return facts.id();
     }
 
-    /** As the client says. */
+    /** Returns the process ID that the client reported, which is not verified. */
     public long pid()
     {
         return facts.pid();
@@ -235,7 +239,10 @@ public final class ClientFile implements AutoCloseable
         return (facts.flags() & flag) != 0;
     }
 
-    /** Not to be changed; null for all messages, empty for a client that publishes only. */
+    /**
+     * Returns the subscribed topics: null for all topics, or an empty array for a publish-only client. The caller must
+     * not modify the array.
+     */
     public int[] topics()
     {
         return facts.topics();
@@ -267,7 +274,7 @@ public final class ClientFile implements AutoCloseable
         header.putIntRelease(STATE_OFFSET, state);
     }
 
-    /** As the client says: compare it only with earlier values. */
+    /** Returns the client's heartbeat timestamp. The client's clock is untrusted, so only changes are meaningful. */
     public long heartbeatMs()
     {
         return header.getLongVolatile(HEARTBEAT_OFFSET);
@@ -278,7 +285,10 @@ public final class ClientFile implements AutoCloseable
         header.putLongRelease(HEARTBEAT_OFFSET, nowMs);
     }
 
-    /** Position in the journal from which the engine delivers to a client that replays; -1 if it is not decided. */
+    /**
+     * Returns the journal position at which the client switches from replay to live delivery, or -1 if the engine has
+     * not chosen it yet.
+     */
     public long livePosition()
     {
         return header.getLongVolatile(LIVE_POSITION_OFFSET) - 1;
@@ -289,7 +299,7 @@ public final class ClientFile implements AutoCloseable
         header.putLongRelease(LIVE_POSITION_OFFSET, position + 1);
     }
 
-    /** Whether the client has read the journal and waits for the engine to deliver. */
+    /** Returns true if the client has finished replaying the journal and is waiting for live delivery. */
     public boolean asksForLive()
     {
         return header.getIntVolatile(ASKS_FOR_LIVE_OFFSET) != 0;
@@ -300,19 +310,25 @@ public final class ClientFile implements AutoCloseable
         header.putIntRelease(ASKS_FOR_LIVE_OFFSET, 1);
     }
 
-    /** Position in the publication ring up to which every live node has the client's messages. */
+    /** Returns the publication ring position up to which every live node has received the client's messages. */
     public long confirmed()
     {
         return header.getLongVolatile(CONFIRMED_OFFSET);
     }
 
-    /** Position in the publication ring up to which a live node may lack messages. Read {@link #confirmed()} before. */
+    /**
+     * Returns the publication ring position up to which a live node may have missed messages. Read {@link #confirmed()}
+     * first to obtain a consistent pair of positions.
+     */
     public long givenUp()
     {
         return header.getLongVolatile(GIVEN_UP_OFFSET);
     }
 
-    /** What is given up is written first, so that nobody takes it for confirmed. */
+    /**
+     * Publishes both delivery confirmation positions. The unconfirmed position is written first, so that the client
+     * never mistakes an unconfirmed message for a confirmed message.
+     */
     public void settled(final long confirmed, final long givenUp)
     {
         header.putLongRelease(GIVEN_UP_OFFSET, givenUp);
@@ -329,7 +345,7 @@ public final class ClientFile implements AutoCloseable
         header.getAndAddLong(DROPPED_OFFSET, 1);
     }
 
-    /** Delete the file, unless a client of the next engine in the directory has taken its name. */
+    /** Deletes the file, unless a client of a restarted engine has since created a file with the same name. */
     public void delete() throws IOException
     {
         try
@@ -341,7 +357,7 @@ public final class ClientFile implements AutoCloseable
         }
         catch (final NoSuchFileException ignore)
         {
-            // It is deleted already.
+            // The file has already been deleted.
         }
     }
 

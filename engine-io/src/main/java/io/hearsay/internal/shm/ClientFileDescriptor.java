@@ -5,81 +5,82 @@ import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
- * Layout of <code>client-&lt;id&gt;.dat</code>, shared by one client and the engine. Created by the client, native byte
- * order. The engine does not trust it: everything is read once and checked when the client attaches.
+ * Layout of <code>client-&lt;id&gt;.dat</code>, which one client shares with the engine. The client creates the file in
+ * native byte order. The engine treats it as untrusted, so it reads and validates the configuration fields once, when
+ * the client attaches.
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
  *  +---------------------------------------------------------------+
- *  |                 magic, written last when new                  |
+ *  |                  magic number (written last)                  |
  *  |                                                               |
  *  +---------------------------------------------------------------+
  *  |                        layout version                         |
  *  +---------------------------------------------------------------+
- *  |      flags: 1 = ordered, 2 = own, 4 = retained,              |
+ *  |          flags: 1 = ordered, 2 = local, 4 = retained,         |
  *  |    8 = replays, 16 = follows, 32 = observes, 64 = responds,   |
  *  |    128 = reattaching                                          |
  *  +---------------------------------------------------------------+
- *  |                           client id                           |
+ *  |                           client ID                           |
  *  |                                                               |
  *  +---------------------------------------------------------------+
- *  |                     process id of the client                  |
+ *  |                       client process ID                       |
  *  |                                                               |
  *  +---------------------------------------------------------------+
- *  |                   length of the publication ring              |
+ *  |                    publication ring length                    |
  *  +---------------------------------------------------------------+
- *  |                    length of the delivery ring                |
+ *  |                      delivery ring length                     |
  *  +---------------------------------------------------------------+
- *  |   number of topics: -1 = all messages, 0 = publishes only     |
+ *  |         topic count: -1 = all topics, 0 = publish only        |
  *  +---------------------------------------------------------------+
  *  |                              ...  to offset 128               |
  *  +---------------------------------------------------------------+
- *  |       state: 0 = new, 1 = attached, 2 = refused, 3 = closed   |
+ *  |     state: 0 = new, 1 = attached, 2 = rejected, 3 = closed    |
  *  +---------------------------------------------------------------+
- *  |              reason of a refusal or of the close              |
+ *  |                   rejection or close reason                   |
  *  +---------------------------------------------------------------+
- *  |  replays: 1 + position of the journal behind which delivery   |
- *  |                        begins; 0 = not yet                    |
+ *  |       1 + journal position at which live delivery starts      |
+ *  |                      (0 = not chosen yet)                     |
  *  +---------------------------------------------------------------+
  *  |                              ...  to offset 256               |
  *  +---------------------------------------------------------------+
- *  |         heartbeat of the client, ms since the epoch           |
+ *  |              client heartbeat, ms since the epoch             |
  *  |                                                               |
  *  +---------------------------------------------------------------+
  *  |                              ...  to offset 384               |
  *  +---------------------------------------------------------------+
- *  |         best-effort messages dropped for want of room         |
+ *  |     best-effort messages dropped because the ring was full    |
  *  |                                                               |
  *  +---------------------------------------------------------------+
  *  |                              ...  to offset 512               |
  *  +---------------------------------------------------------------+
- *  |   replays: 1 = at the end of the journal, waits for the rest  |
+ *  |          1 = replay finished, live delivery requested         |
  *  +---------------------------------------------------------------+
  *  |                              ...  to offset 640               |
  *  +---------------------------------------------------------------+
- *  |   position in the publication ring up to which all live       |
- *  |   nodes have the messages                                     |
+ *  |           confirmed position in the publication ring          |
+ *  |                                                               |
  *  +---------------------------------------------------------------+
- *  |   position in the publication ring up to which a live node    |
- *  |   may lack messages                                           |
+ *  |          unconfirmed position in the publication ring         |
+ *  |                                                               |
  *  +---------------------------------------------------------------+
- *  |                              ...  to offset 1 024             |
+ *  |                              ...  to offset 1024              |
  *  +---------------------------------------------------------------+
  *  |   topics, four bytes each, at most 256                       ...
  *  +---------------------------------------------------------------+
- *  |                              ...  to offset 4 096             |
+ *  |                              ...  to offset 4096              |
  *  +---------------------------------------------------------------+
  *  |   publication ring and its trailer, padded to whole pages    ...
  *  +---------------------------------------------------------------+
  *  |   delivery ring and its trailer, padded to whole pages       ...
  *  +---------------------------------------------------------------+
  * </pre>
- * The engine writes state, reason and all positions, the client everything else. The engine only checks whether the
- * heartbeat changes, since clocks may be set.
+ * The engine writes the state, the reason and the positions. The client writes all other fields. Because clocks can be
+ * stepped, the engine only checks whether the heartbeat changes.
  */
 public final class ClientFileDescriptor
 {
-    /** "HEARSAYC" read as a number. */
+    /** The ASCII bytes of "HEARSAYC" as a big-endian long. */
     public static final long MAGIC = 0x4845_4152_5341_5943L;
     public static final int LAYOUT_VERSION = 7;
     public static final int MAGIC_OFFSET = 0;
@@ -101,47 +102,47 @@ public final class ClientFileDescriptor
     public static final int TOPICS_OFFSET = 16 * BitUtil.CACHE_LINE_LENGTH;
     public static final int MAX_TOPICS = 256;
 
-    /** Number of topics of a client that takes all messages. */
+    /** Topic count that marks a client as subscribed to all topics. */
     public static final int ALL_TOPICS = -1;
     public static final int PUBLICATION_RING_OFFSET = PageAlignment.LENGTH;
 
-    /** Flag: deliver in the order of each origin's sequences. */
+    /** Requests delivery of each origin's messages in sequence order. */
     public static final int FLAG_ORDERED = 1;
 
-    /** Flag: deliver messages of the same engine's clients. */
+    /** Requests delivery of messages that were published by clients of the same engine. */
     public static final int FLAG_OWN = 2;
 
-    /** Flag: deliver what the log retains first. */
+    /** Requests delivery of the messages retained in the engine's log before new messages. */
     public static final int FLAG_RETAINED = 4;
 
-    /** Flag: the client reads the journal first. */
+    /** Indicates that the client replays the journal before it receives live messages. */
     public static final int FLAG_REPLAYS = 8;
 
-    /** Flag: the client keeps reading the journal, and the engine delivers only gaps. */
+    /** Indicates that the client reads all messages from the journal, so the engine delivers only gap notifications. */
     public static final int FLAG_FOLLOWS = 16;
 
-    /** Flag: the engine's log does not wait for the client. */
+    /** Indicates that the client exerts no back pressure: the engine may evict messages that it has not yet read. */
     public static final int FLAG_OBSERVES = 32;
 
-    /** Flag: the client has a request handler. */
+    /** Indicates that the client has a request handler. */
     public static final int FLAG_RESPONDS = 64;
 
-    /** Flag: the client replaces an earlier connection. */
+    /** Indicates that the client is reattaching after it lost a previous connection. */
     public static final int FLAG_REATTACHING = 128;
 
-    /** State: the engine has not seen the client yet. */
+    /** The initial state, before the engine has processed the client's attach command. */
     public static final int STATE_NEW = 0;
     public static final int STATE_ATTACHED = 1;
     public static final int STATE_REFUSED = 2;
     public static final int STATE_CLOSED = 3;
 
-    /** Reason of a refusal: <code>hearsay.maxClients</code> are attached. */
+    /** Rejection reason used when the engine has reached <code>hearsay.maxClients</code>. */
     public static final int REFUSED_TOO_MANY = 1;
     public static final int REFUSED_INVALID = 2;
     public static final int REFUSED_NO_JOURNAL = 3;
     public static final int REFUSED_CLOSING = 4;
 
-    /** Smallest capacity of a ring: the longest message fits. */
+    /** Minimum ring capacity in bytes, which is sufficient for the longest unfragmented message. */
     public static final int MIN_RING_LENGTH = 64 * 1024;
     public static final int MAX_RING_LENGTH = 1 << 30;
 
@@ -159,19 +160,19 @@ public final class ClientFileDescriptor
         return fileName.startsWith("client-") && fileName.endsWith(".dat");
     }
 
-    /** Whether a ring can have this capacity: a power of two in range. */
+    /** Returns true if the length is a valid ring capacity, which is a power of two within the allowed range. */
     public static boolean isRingLength(final int length)
     {
         return length >= MIN_RING_LENGTH && length <= MAX_RING_LENGTH && Integer.bitCount(length) == 1;
     }
 
-    /** Length of a ring with its trailer, in whole pages. */
+    /** Returns the length of a ring and its trailer in bytes, rounded up to a multiple of the page size. */
     static long paddedLength(final int ringLength)
     {
         return PageAlignment.align((long)ringLength + RingBufferDescriptor.TRAILER_LENGTH);
     }
 
-    /** Write the header of a new file, the magic last. */
+    /** Writes the header of a new file. The magic number is written last to mark the header as complete. */
     static void initialise(final AtomicBuffer header, final ClientInfo facts)
     {
         header.putInt(VERSION_OFFSET, LAYOUT_VERSION);

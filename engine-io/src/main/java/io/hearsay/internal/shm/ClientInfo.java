@@ -1,8 +1,8 @@
 package io.hearsay.internal.shm;
 
 /**
- * A client's description of itself in its file. The id is unique in the life of the engine; the topics are null for all
- * messages, and empty for a client that publishes only.
+ * The configuration that a client writes to its file header. The ID is unique for the lifetime of the engine. The
+ * topics are null for a client that subscribes to all topics, and empty for a publish-only client.
  */
 public record ClientInfo(long id, long pid, int publicationRingLength, int deliveryRingLength, int flags, int[] topics)
 {

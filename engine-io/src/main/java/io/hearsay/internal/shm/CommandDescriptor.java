@@ -1,26 +1,26 @@
 package io.hearsay.internal.shm;
 
 /**
- * Records of the command ring in <code>engine.dat</code>, native byte order. Those of clients contain only the client's
- * id; <code>io.hearsay.internal.keys.KeyringCommandDescriptor</code> has those of the keyring.
+ * Layout of the command ring records in <code>engine.dat</code>, in native byte order. Attach and detach commands
+ * contain only the client ID. Keyring commands are defined by <code>KeyringCommandDescriptor</code>.
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
  *  +---------------------------------------------------------------+
- *  |                           client id                           |
+ *  |                           client ID                           |
  *  |                                                               |
  *  +---------------------------------------------------------------+
  * </pre>
  */
 public final class CommandDescriptor
 {
-    /** Map the client's file and serve it. */
+    /** Requests that the engine map the client's file and start serving the client. */
     public static final int ATTACH_TYPE_ID = 1;
 
-    /** Publish what the client has offered, then release its file. */
+    /** Requests that the engine publish the client's remaining messages and then release its file. */
     public static final int DETACH_TYPE_ID = 2;
 
-    /** List or change the keys, and answer. */
+    /** Requests that the engine list or change its keys and write the result to the response buffer. */
     public static final int KEYRING_TYPE_ID = 3;
     public static final int CLIENT_ID_OFFSET = 0;
     public static final int LENGTH = CLIENT_ID_OFFSET + Long.BYTES;

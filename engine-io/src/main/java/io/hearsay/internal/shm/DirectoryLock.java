@@ -16,12 +16,16 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Exclusive ownership of a directory, by the kernel's lock on a file in it, until the process dies. The lock ends when
- * any channel of its file is closed, so the process knows the directories that it holds.
+ * Exclusive ownership of a directory, enforced by a file lock that the kernel releases when the process exits. POSIX
+ * also releases the lock when the process closes any descriptor of the file, so this class tracks the locked
+ * directories to avoid opening a lock file twice.
  */
 public final class DirectoryLock implements AutoCloseable
 {
-    /** Path of each directory that this process holds, by its key, which another one gets once it is deleted. */
+    /**
+     * The paths of the directories locked by this process, by file key (inode). The path is needed because the file
+     * system may reuse the key of a deleted directory.
+     */
     private static final Map<Object, Path> HELD = new ConcurrentHashMap<>();
 
     private final Path directory;
@@ -37,7 +41,7 @@ public final class DirectoryLock implements AutoCloseable
         this.channel = channel;
     }
 
-    /** Acquire the lock without waiting; null if somebody holds it. */
+    /** Acquires the lock without blocking. Returns null if this or another process already holds it. */
     public static DirectoryLock tryAcquire(final Path directory, final String fileName) throws IOException
     {
         final Object key = key(directory);
@@ -71,7 +75,7 @@ public final class DirectoryLock implements AutoCloseable
         }
     }
 
-    /** The same for every path that leads to the directory. */
+    /** Returns a key that identifies the directory regardless of the path used to reach it. */
     private static Object key(final Path directory) throws IOException
     {
         final Object key = Files.readAttributes(directory, BasicFileAttributes.class).fileKey();
@@ -83,10 +87,14 @@ public final class DirectoryLock implements AutoCloseable
         return HELD.containsKey(key(directory));
     }
 
-    /** Whether the locked file still has its name: its previous owner may have deleted it between open and lock. */
+    /**
+     * Returns true if the lock file's path still refers to the locked file. The previous owner may have deleted the
+     * file after this process opened it but before the lock was acquired.
+     */
     boolean isNamed() throws IOException
     {
-        // Opening the file again would release the lock, so its length tells whether name and channel are the same.
+        // Reopening and closing the file would release the lock. Instead, give the file a distinctive length through
+        // the channel, and check that length through the path.
         final long mark = 1 + (System.nanoTime() + ProcessHandle.current().pid() * 7_919 & 0xF_FFFF);
         channel.write(ByteBuffer.allocate(1), mark - 1);
         final boolean isNamed = Files.size(file) == mark;
@@ -103,7 +111,7 @@ public final class DirectoryLock implements AutoCloseable
         }
         finally
         {
-            HELD.remove(key, directory); // also if an interrupt closed the channel
+            HELD.remove(key, directory); // This is also required if an interrupt has already closed the channel.
         }
     }
 }

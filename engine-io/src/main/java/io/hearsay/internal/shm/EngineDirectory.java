@@ -19,7 +19,10 @@ import io.hearsay.internal.crypto.keys.PathCheck;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
-/** The directory of one live engine, locked until its agent ends. That of a dead engine is taken over at once. */
+/**
+ * The directory that contains an engine's shared-memory files. It stays locked while the engine runs. A new engine can
+ * immediately take over the directory of a crashed engine.
+ */
 public final class EngineDirectory implements AutoCloseable
 {
     private static final String JOURNAL_PATH_FILE_NAME = "journal.path";
@@ -40,7 +43,7 @@ public final class EngineDirectory implements AutoCloseable
         this.lock = lock;
     }
 
-    /** Default directory of an engine: in shared memory if the system has it. */
+    /** Returns an engine's default directory, which is in /dev/shm if available, or else in the temporary directory. */
     public static Path defaultPath(final String nodeName)
     {
         final Path base = Files.isDirectory(SHARED_MEMORY) && Files.isWritable(SHARED_MEMORY) ?
@@ -48,7 +51,7 @@ public final class EngineDirectory implements AutoCloseable
         return base.resolve("hearsay-" + PathCheck.ofProcess().userName()).resolve(nodeName);
     }
 
-    /** Lock a directory, create it if there is none, and delete what a dead engine left. Only one engine holds it. */
+    /** Creates the directory if necessary, locks it exclusively, and deletes any files left by a crashed engine. */
     public static EngineDirectory claim(final Path path) throws IOException
     {
         PathCheck.ofProcess().createDirectory(path);
@@ -66,12 +69,12 @@ public final class EngineDirectory implements AutoCloseable
         }
     }
 
-    /** Open the file of a running engine, if nobody else can change its directory. */
+    /** Opens the file of a running engine after checking that other users cannot modify its directory. */
     public static EngineFile openEngine(final Path path) throws IOException
     {
         if (Files.notExists(path))
         {
-            throw new NoSuchFileException(path.toString(), null, "there is no such directory");
+            throw new NoSuchFileException(path.toString(), null, "No such directory");
         }
 
         PathCheck.ofProcess().requireDirectory(path);
@@ -108,11 +111,13 @@ public final class EngineDirectory implements AutoCloseable
             }
             catch (final NoSuchFileException ignore)
             {
-                PathCheck.ofProcess().createDirectory(path); // an engine that was closing deleted it
+                PathCheck.ofProcess().createDirectory(path); // An engine that was shutting down deleted the directory.
             }
         }
 
-        throw new FileSystemException(path.resolve(LOCK_FILE_NAME).toString(), null, "is removed again and again");
+        throw new FileSystemException(
+            path.resolve(LOCK_FILE_NAME).toString(), null,
+            "cannot be locked because another process keeps deleting it.");
     }
 
     private static IllegalStateException inUse(final Path path)
@@ -120,14 +125,16 @@ public final class EngineDirectory implements AutoCloseable
         String holder = "";
         try (EngineFile file = EngineFile.open(path))
         {
-            holder = " with process id " + file.info().pid();
+            holder = " with process ID " + file.info().pid();
         }
         catch (final IOException ignore)
         {
-            // It is starting or closing.
+            // The other engine is starting or shutting down, so its process ID is unavailable.
         }
 
-        return new IllegalStateException("directory " + path + " is in use by a live engine" + holder);
+        return new IllegalStateException(
+            "Directory " + path + " is in use by a running engine" + holder +
+            ". Stop that engine or choose another directory.");
     }
 
     private static void markOldClosed(final Path path)
@@ -138,7 +145,7 @@ public final class EngineDirectory implements AutoCloseable
         }
         catch (final IOException ignore)
         {
-            // There was no valid file, so no client uses it.
+            // The directory has no valid engine file, so there are no clients to notify.
         }
     }
 
@@ -160,7 +167,7 @@ public final class EngineDirectory implements AutoCloseable
         }
     }
 
-    /** Write down where the engine's journal is, for clients. */
+    /** Records the path of the engine's journal, so that clients can find it. */
     public void journal(final Path journal) throws IOException
     {
         final Path file = path.resolve(JOURNAL_PATH_FILE_NAME);
@@ -168,7 +175,7 @@ public final class EngineDirectory implements AutoCloseable
         Files.writeString(file, journal.toAbsolutePath().toString());
     }
 
-    /** Directory of the journal of an engine; null if it has none. */
+    /** Returns the journal directory of the engine in the given directory, or null if the engine has no journal. */
     public static Path journalOf(final Path directory) throws IOException
     {
         try (InputStream in = Files.newInputStream(directory.resolve(JOURNAL_PATH_FILE_NAME), NOFOLLOW_LINKS))
@@ -181,7 +188,7 @@ public final class EngineDirectory implements AutoCloseable
         }
         catch (final InvalidPathException ex)
         {
-            throw new IOException(JOURNAL_PATH_FILE_NAME + " holds no path", ex);
+            throw new IOException(JOURNAL_PATH_FILE_NAME + " does not contain a valid path.", ex);
         }
     }
 
@@ -209,7 +216,7 @@ public final class EngineDirectory implements AutoCloseable
         {
             if (isLost(file))
             {
-                return isClosed ? null : file; // checked last, because a concurrent close deletes the files
+                return isClosed ? null : file; // Check isClosed last, because a concurrent close deletes the files.
             }
         }
         return null;
@@ -237,7 +244,7 @@ public final class EngineDirectory implements AutoCloseable
         return path;
     }
 
-    /** Delete the engine's files, and the directory if it is empty then, and release the lock. Idempotent. */
+    /** Deletes the engine's files, deletes the directory if it is then empty, and releases the lock. Idempotent. */
     @Override
     public void close() throws IOException
     {
@@ -272,7 +279,7 @@ public final class EngineDirectory implements AutoCloseable
         }
         catch (final IOException ignore)
         {
-            // It holds other files, the next engine owns it already, or it is the root of a volume.
+            // The directory contains other files, already belongs to a new engine, or is a mount point.
         }
     }
 }

@@ -43,7 +43,10 @@ import static java.nio.channels.FileChannel.MapMode.READ_ONLY;
 import static java.nio.channels.FileChannel.MapMode.READ_WRITE;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
-/** The mapped <code>engine.dat</code>, see {@link EngineFileDescriptor}. Each process closes its own mapping. */
+/**
+ * A mapping of <code>engine.dat</code>, whose layout is defined by {@link EngineFileDescriptor}. Each process opens and
+ * closes its mapping independently.
+ */
 public final class EngineFile implements AutoCloseable
 {
     private static final String DRAFT_SUFFIX = ".new";
@@ -81,7 +84,7 @@ public final class EngineFile implements AutoCloseable
             mapped, metadataOffset + metadataLength + valuesLength + errorLogLength, statusLength);
     }
 
-    /** Create the file of a new engine. It gets its name only when it is complete. */
+    /** Creates the file of a new engine under a temporary name, and renames it atomically once it is complete. */
     public static EngineFile create(final Path directory, final EngineInfo info) throws IOException
     {
         final Path draft = directory.resolve(FILE_NAME + DRAFT_SUFFIX);
@@ -117,7 +120,11 @@ public final class EngineFile implements AutoCloseable
         return file;
     }
 
-    /** Open the file of a running engine; an IOException if there is none, or this version does not understand it. */
+    /**
+     * Opens the file of a running engine for reading and writing.
+     *
+     * @throws IOException if the file is missing, is corrupt or has an unsupported layout version.
+     */
     public static EngineFile open(final Path directory) throws IOException
     {
         final Path path = directory.resolve(FILE_NAME);
@@ -127,7 +134,7 @@ public final class EngineFile implements AutoCloseable
         }
     }
 
-    /** Open the file of an engine, running or dead. Nothing in it may be written. */
+    /** Opens the file of a running or crashed engine in read-only mode. */
     public static EngineFile openReadOnly(final Path directory) throws IOException
     {
         final Path path = directory.resolve(FILE_NAME);
@@ -143,7 +150,7 @@ public final class EngineFile implements AutoCloseable
         final long length = channel.size();
         if (length < PageAlignment.LENGTH || length > Integer.MAX_VALUE)
         {
-            throw new InvalidFileException(path + " is no engine file: it has " + length + " bytes");
+            throw new InvalidFileException(path + " is not a valid engine file: its length is " + length + " bytes.");
         }
 
         final MappedByteBuffer mapped = channel.map(mode, 0, length);
@@ -169,14 +176,14 @@ public final class EngineFile implements AutoCloseable
         final int errorLogLength = header.getInt(ERROR_LOG_LENGTH_OFFSET);
         final boolean isSized = metadataLength > 0 && valuesLength > 0 && errorLogLength > 0 &&
             isPowerOfTwo(commandLength) && isPowerOfTwo(answersLength);
-        // the rest is for tables and histograms: other releases have more or fewer of them
+        // The status tables and histograms occupy the rest of the file.
         final long statusLength = !isSized ? 0 : mapped.capacity() - metadataOffset(commandLength, answersLength) -
             metadataLength - valuesLength - errorLogLength;
         if (statusLength <= 0 ||
             !ClientFileDescriptor.isRingLength(header.getInt(PUBLICATION_RING_LENGTH_OFFSET)) ||
             !ClientFileDescriptor.isRingLength(header.getInt(DELIVERY_RING_LENGTH_OFFSET)))
         {
-            throw new InvalidFileException(path + " is truncated or corrupt");
+            throw new InvalidFileException(path + " is truncated or corrupt.");
         }
 
         return new EngineFile(
@@ -188,7 +195,7 @@ public final class EngineFile implements AutoCloseable
         return length >= PageAlignment.LENGTH && Integer.bitCount(length) == 1;
     }
 
-    /** As of the start of the engine. */
+    /** Returns the engine attributes stored in the file header. */
     public EngineInfo info()
     {
         return EngineFileDescriptor.facts(header);
@@ -204,14 +211,14 @@ public final class EngineFile implements AutoCloseable
         header.putLongRelease(NODE_ID_OFFSET, id);
     }
 
-    /** Host and port that the node receives at; empty until the engine has written them. */
+    /** Returns the host and port that the node listens on, or an empty string until the engine has recorded them. */
     public String address()
     {
         final int length = header.getIntVolatile(ADDRESS_LENGTH_OFFSET);
         return header.getStringWithoutLengthAscii(ADDRESS_OFFSET, Math.max(0, Math.min(length, MAX_ADDRESS_LENGTH)));
     }
 
-    /** Long addresses are cut off. */
+    /** Records the node's address, truncated to {@link EngineFileDescriptor#MAX_ADDRESS_LENGTH} characters. */
     public void address(final String address)
     {
         final int length = Math.min(address.length(), MAX_ADDRESS_LENGTH);
@@ -219,7 +226,10 @@ public final class EngineFile implements AutoCloseable
         header.putIntRelease(ADDRESS_LENGTH_OFFSET, length);
     }
 
-    /** Time of the last heartbeat in milliseconds since the epoch, or {@link EngineFileDescriptor#ACTIVITY_CLOSED}. */
+    /**
+     * Returns the time of the engine's last heartbeat in milliseconds since the epoch, or
+     * {@link EngineFileDescriptor#ACTIVITY_CLOSED}.
+     */
     public long activityMs()
     {
         return header.getLongVolatile(ACTIVITY_OFFSET);
@@ -237,13 +247,13 @@ public final class EngineFile implements AutoCloseable
             nowMs - lastMs <= TimeUnit.NANOSECONDS.toMillis(header.getLong(LIVENESS_TIMEOUT_OFFSET));
     }
 
-    /** See {@link CommandDescriptor}. */
+    /** Returns the ring that carries commands to the engine, as defined by {@link CommandDescriptor}. */
     public ManyToOneRingBuffer commands()
     {
         return commands;
     }
 
-    /** Broadcast buffer of answers to commands, with its trailer. */
+    /** Returns the broadcast buffer for command responses, including its trailer. */
     public AtomicBuffer responses()
     {
         return responses;
@@ -264,7 +274,7 @@ public final class EngineFile implements AutoCloseable
         return errorLog;
     }
 
-    /** Tables and histograms. */
+    /** Returns the region that contains the status tables and latency histograms. */
     public AtomicBuffer status()
     {
         return status;

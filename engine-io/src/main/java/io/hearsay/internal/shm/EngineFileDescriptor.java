@@ -7,47 +7,47 @@ import org.agrona.concurrent.broadcast.BroadcastBufferDescriptor;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
- * Layout of <code>engine.dat</code>, which an engine shares with clients and tools. Native byte order.
+ * Layout of <code>engine.dat</code>, which an engine shares with clients and tools. All fields use native byte order.
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
  *  +---------------------------------------------------------------+
- *  |                 magic, written last when new                  |
+ *  |                  magic number (written last)                  |
  *  |                                                               |
  *  +---------------------------------------------------------------+
  *  |                        layout version                         |
  *  +---------------------------------------------------------------+
  *  |                          reserved                             |
  *  +---------------------------------------------------------------+
- *  |                       process id of the engine                |
+ *  |                       engine process ID                       |
  *  |                                                               |
  *  +---------------------------------------------------------------+
  *  |                 start, milliseconds since the epoch           |
  *  |                                                               |
  *  +---------------------------------------------------------------+
- *  |                            node id                            |
+ *  |                            node ID                            |
  *  |                                                               |
  *  +---------------------------------------------------------------+
  *  |                 client liveness timeout in ns                 |
  *  |                                                               |
  *  +---------------------------------------------------------------+
- *  |                   length of the command ring                  |
+ *  |                      command ring length                      |
  *  +---------------------------------------------------------------+
- *  |                 length of the counters' metadata              |
+ *  |                    counter metadata length                    |
  *  +---------------------------------------------------------------+
- *  |                 length of the counters' values                |
+ *  |                     counter values length                     |
  *  +---------------------------------------------------------------+
- *  |                    length of the error log                    |
+ *  |                        error log length                       |
  *  +---------------------------------------------------------------+
- *  |            length of a client's publication ring (default)    |
+ *  |                default publication ring length                |
  *  +---------------------------------------------------------------+
- *  |            length of a client's delivery ring (default)       |
+ *  |                  default delivery ring length                 |
  *  +---------------------------------------------------------------+
- *  |                 length of the buffer of answers               |
+ *  |                     response buffer length                    |
  *  +---------------------------------------------------------------+
- *  |            rows of the tables of peers and of origins         |
+ *  |         row count of the peer and origin status tables        |
  *  +---------------------------------------------------------------+
- *  |                  rows of the table of clients                 |
+ *  |              row count of the client status table             |
  *  +---------------------------------------------------------------+
  *  |                              ...  to offset 128               |
  *  +---------------------------------------------------------------+
@@ -56,15 +56,15 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  +---------------------------------------------------------------+
  *  |                              ...  to offset 256               |
  *  +---------------------------------------------------------------+
- *  |                   length of the node's address                |
+ *  |                      node address length                      |
  *  +---------------------------------------------------------------+
- *  |   address that the node receives at, ASCII                   ...
+ *  |   node address in ASCII                                      ...
  *  +---------------------------------------------------------------+
- *  |                              ...  to offset 4 096             |
+ *  |                              ...  to offset 4096              |
  *  +---------------------------------------------------------------+
  *  |   command ring and its trailer, padded to whole pages        ...
  *  +---------------------------------------------------------------+
- *  |   buffer of answers and its trailer, padded to whole pages   ...
+ *  |   response buffer and its trailer, padded to whole pages     ...
  *  +---------------------------------------------------------------+
  *  |   counters' metadata                                         ...
  *  +---------------------------------------------------------------+
@@ -80,7 +80,7 @@ public final class EngineFileDescriptor
 {
     public static final String FILE_NAME = "engine.dat";
 
-    /** "HEARSAYE" read as a number. */
+    /** The ASCII bytes of "HEARSAYE" as a big-endian long. */
     public static final long MAGIC = 0x4845_4152_5341_5945L;
     public static final int LAYOUT_VERSION = 3;
     public static final int MAGIC_OFFSET = 0;
@@ -103,14 +103,14 @@ public final class EngineFileDescriptor
     public static final int MAX_ADDRESS_LENGTH = 256;
     public static final int ACTIVITY_OFFSET = 2 * BitUtil.CACHE_LINE_LENGTH;
 
-    /** Activity timestamp of an engine that was closed. */
+    /** Value of the activity timestamp after the engine has closed. */
     public static final long ACTIVITY_CLOSED = -1;
     public static final int COMMAND_RING_OFFSET = PageAlignment.LENGTH;
     public static final int COMMAND_RING_LENGTH = 64 * 1024;
     public static final int ANSWERS_LENGTH = 64 * 1024;
     public static final int METADATA_LENGTH = 256 * 1024;
 
-    /** A quarter of the metadata, as Agrona lays them out. */
+    /** In Agrona's counter layout, the values buffer is a quarter of the length of the metadata buffer. */
     public static final int VALUES_LENGTH = METADATA_LENGTH / 4;
     public static final int ERROR_LOG_LENGTH = 256 * 1024;
 
@@ -129,7 +129,7 @@ public final class EngineFileDescriptor
             PageAlignment.align((long)answersLength + BroadcastBufferDescriptor.TRAILER_LENGTH);
     }
 
-    /** Write the header of a new file, the magic last. */
+    /** Writes the header of a new file. The magic number is written last to mark the header as complete. */
     static void initialise(final AtomicBuffer header, final EngineInfo facts)
     {
         header.putInt(VERSION_OFFSET, LAYOUT_VERSION);

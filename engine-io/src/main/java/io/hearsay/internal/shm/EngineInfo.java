@@ -1,6 +1,8 @@
 package io.hearsay.internal.shm;
 
-/** An engine's description of itself. The lengths of rings are the defaults of its clients, in bytes. */
+/**
+ * The attributes that an engine writes to its file header. The ring lengths are the defaults for clients, in bytes.
+ */
 public record EngineInfo(
     long pid,
     long startMs,

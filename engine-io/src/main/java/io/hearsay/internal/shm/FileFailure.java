@@ -7,14 +7,16 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
-/** Describes I/O errors in words: many of the JDK's exceptions have only the file's name as their message. */
+/**
+ * Produces readable descriptions of I/O errors, because many JDK exceptions have only a file name as their message.
+ */
 public final class FileFailure
 {
     private FileFailure()
     {
     }
 
-    /** One line, which names the file if the exception does. */
+    /** Returns a one-line description of the error, including the file name if the exception provides it. */
     public static String describe(final IOException ex)
     {
         final String text = ex instanceof FileSystemException named && named.getFile() != null ?
@@ -27,13 +29,14 @@ public final class FileFailure
         final String reason = ex.getReason();
         if (reason != null)
         {
-            // Hearsay's reasons continue a sentence that starts with the name; the system's start with a capital.
+            // Operating system messages are capitalized and need a colon after the file name. Hearsay's lowercase
+            // messages continue a sentence whose subject is the file name.
             return (Character.isUpperCase(reason.charAt(0)) || reason.startsWith("there ") ? ": " : " ") + reason;
         }
 
         return ex instanceof AccessDeniedException ? ": permission denied" :
             ex instanceof NoSuchFileException ? " does not exist" :
-            ex instanceof NotDirectoryException ? " is no directory" :
-            ex instanceof FileAlreadyExistsException ? " exists already" : ": " + ex.getClass().getSimpleName();
+            ex instanceof NotDirectoryException ? " is not a directory" :
+            ex instanceof FileAlreadyExistsException ? " already exists" : ": " + ex.getClass().getSimpleName();
     }
 }

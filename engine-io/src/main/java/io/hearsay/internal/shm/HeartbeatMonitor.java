@@ -1,9 +1,9 @@
 package io.hearsay.internal.shm;
 
 /**
- * Detects the death of another process from a value that it changes while it lives, without comparing their clocks. One
- * check adds at most a quarter of the timeout to the silence, so a checker that stood still itself, for example because
- * the machine was suspended, declares nobody dead.
+ * Detects that another process has died by checking whether its heartbeat value keeps changing, which requires no
+ * synchronized clocks. Each check counts at most a quarter of the timeout as elapsed. A pause of the monitoring
+ * process, such as a machine suspend, therefore does not cause a false timeout.
  */
 public final class HeartbeatMonitor
 {
@@ -21,7 +21,10 @@ public final class HeartbeatMonitor
         lastLookNs = nowNs;
     }
 
-    /** Check the value at the checker's monotonic time; false after a silence of the timeout. */
+    /**
+     * Records the heartbeat value observed at the given monotonic time. Returns false if the value has not changed
+     * within the timeout.
+     */
     public boolean isAlive(final long value, final long nowNs)
     {
         if (value != lastValue)

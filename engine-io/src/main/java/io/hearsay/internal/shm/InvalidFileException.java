@@ -3,7 +3,9 @@ package io.hearsay.internal.shm;
 import java.io.IOException;
 import java.io.Serial;
 
-/** A file is truncated, corrupt, or of another layout version. */
+/**
+ * Thrown when a file is truncated or corrupt, has unsafe permissions, or has an unsupported layout version.
+ */
 public final class InvalidFileException extends IOException
 {
     @Serial

@@ -2,7 +2,9 @@ package io.hearsay.internal.shm;
 
 import org.agrona.ErrorHandler;
 
-/** Checks for the JVM flag that Agrona needs. Agrona itself fails with an error that does not name the flag. */
+/**
+ * Checks for the JVM flag that Agrona requires, because Agrona's error does not mention the missing flag.
+ */
 public final class JvmFlags
 {
     private static final String PACKAGE = "jdk.internal.misc";
@@ -11,17 +13,17 @@ public final class JvmFlags
     {
     }
 
-    /** Throw an exception that names a missing flag. Call it before a class is loaded that needs the flag. */
+    /** Throws a descriptive exception if the JVM flag is missing. Call this before loading Agrona's buffer classes. */
     public static void require()
     {
-        final Module agrona = ErrorHandler.class.getModule(); // an interface: it needs nothing
+        final Module agrona = ErrorHandler.class.getModule(); // This interface can be loaded without the JVM flag.
         if (!Object.class.getModule().isExported(PACKAGE, agrona))
         {
             final String reader = agrona.isNamed() ? agrona.getName() : "ALL-UNNAMED";
             throw new IllegalStateException(
-                "this JVM lacks the flag --add-exports java.base/" + PACKAGE + "=" + reader + ", which Agrona needs: " +
-                "put it after 'java' on the command line; in tests into <argLine> of surefire; for an executable jar " +
-                "'Add-Exports: java.base/" + PACKAGE + "' into its manifest; in a container into JDK_JAVA_OPTIONS");
+                "Missing JVM flag --add-exports java.base/" + PACKAGE + "=" + reader + ", which Agrona requires. " +
+                "Add it to the java command line, to Surefire's <argLine> for tests, or to JDK_JAVA_OPTIONS in a " +
+                "container. For an executable jar, add 'Add-Exports: java.base/" + PACKAGE + "' to the manifest.");
         }
     }
 }

@@ -19,8 +19,9 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 /**
- * Creates and opens files to be mapped: accessible by their owner only, never through a symbolic link, and with all
- * blocks allocated, so that a full file system is an exception here and not a fault on a later access to memory.
+ * Creates and opens files for memory mapping. New files are accessible only to their owner, and symbolic links are not
+ * followed. All blocks are preallocated, so a full file system causes an exception at creation instead of a SIGBUS on a
+ * later memory access.
  */
 public final class MappedFiles
 {
@@ -30,7 +31,7 @@ public final class MappedFiles
     {
     }
 
-    /** Create a file and fill it with zeros. If that fails it is deleted, and the exception names the free space. */
+    /** Creates a zero-filled file. On failure, deletes the file and throws an exception that states the free space. */
     static FileChannel create(final Path file, final long length) throws IOException
     {
         final FileChannel channel = FileChannel.open(
@@ -51,12 +52,15 @@ public final class MappedFiles
             channel.close();
             Files.deleteIfExists(file);
             final long free = file.toAbsolutePath().getParent().toFile().getUsableSpace();
-            throw new FileSystemException(file.toString(), null, "needs " + length + " bytes, " + free +
-                " are free there: " + ex.getMessage() + ": enlarge the file system or choose another directory");
+            throw new FileSystemException(file.toString(), null, "needs " + length + " bytes, and " + free +
+                " are available: " + ex.getMessage() + ". Enlarge the file system or choose another directory.");
         }
     }
 
-    /** Open a file for reading and writing, if nobody else can change it. Its directory must have been checked. */
+    /**
+     * Opens a file for reading and writing, provided that other users cannot modify it. The caller must have checked
+     * the permissions of its directory.
+     */
     static FileChannel open(final Path file) throws IOException
     {
         JvmFlags.require();
@@ -64,14 +68,17 @@ public final class MappedFiles
         return FileChannel.open(file, READ, WRITE, NOFOLLOW_LINKS);
     }
 
-    /** Open a file for reading, if nobody else can change it. Its directory must have been checked. */
+    /**
+     * Opens a file for reading, provided that other users cannot modify it. The caller must have checked the
+     * permissions of its directory.
+     */
     public static FileChannel openReadOnly(final Path file) throws IOException
     {
         requireOwn(file);
         return FileChannel.open(file, READ, NOFOLLOW_LINKS);
     }
 
-    /** Open a file for reading, whoever can change it. */
+    /** Opens a file for reading without checking its owner or permissions. */
     static FileChannel openForeign(final Path file) throws IOException
     {
         JvmFlags.require();
@@ -79,19 +86,19 @@ public final class MappedFiles
         return FileChannel.open(file, READ, NOFOLLOW_LINKS);
     }
 
-    /** Check the start of a mapped file: its magic, and its layout version behind that. */
+    /** Validates the magic number and the layout version at the start of a mapped file. */
     static void requireLayout(
         final Path path, final String kind, final UnsafeBuffer header, final long magic, final int version)
         throws InvalidFileException
     {
         if (header.getLongVolatile(0) != magic)
         {
-            throw new InvalidFileException(path + " is no " + kind);
+            throw new InvalidFileException(path + " is not a valid " + kind + ".");
         }
         if (header.getInt(Long.BYTES) != version)
         {
             throw new InvalidFileException(path + " has layout version " + header.getInt(Long.BYTES) +
-                ", this program understands " + version);
+                ", but only version " + version + " is supported. Use the Hearsay release that created the file.");
         }
     }
 
@@ -116,15 +123,18 @@ public final class MappedFiles
     {
         if (Files.notExists(file, NOFOLLOW_LINKS))
         {
-            throw new NoSuchFileException(file.toString(), null, "there is no such file");
+            throw new NoSuchFileException(file.toString(), null, "No such file");
         }
         if (Files.exists(file, NOFOLLOW_LINKS) && !Files.isRegularFile(file, NOFOLLOW_LINKS))
         {
-            throw new InvalidFileException(file + " is no regular file");
+            throw new InvalidFileException(file + " is not a regular file.");
         }
     }
 
-    /** Attributes that restrict a new file to its owner, as <code>ls -l</code> writes them, where they exist. */
+    /**
+     * Returns the attributes for creating a file with POSIX permissions such as <code>rw-------</code>. The result is
+     * empty if the file system does not support POSIX permissions.
+     */
     public static FileAttribute<?>[] ownerOnly(final Path path, final String permissions)
     {
         return PathCheck.ownerOnly(path, permissions);

@@ -1,6 +1,8 @@
 package io.hearsay.internal.shm;
 
-/** Rounds to whole pages: parts of a file start at a page, so that each can be mapped by itself. */
+/**
+ * Rounds lengths up to a multiple of the page size, so that each section of a file can be mapped separately.
+ */
 final class PageAlignment
 {
     static final int LENGTH = 4_096;

@@ -18,8 +18,9 @@ import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The mapped <code>table.dat</code>: the engine's table, which clients read. It is in the engine's directory or, if
- * there is a journal, beside that, and then outlives the engine. Native byte order.
+ * A mapping of <code>table.dat</code>, which contains the replicated table that the engine writes and clients read. If
+ * journaling is enabled, the file is in the journal directory and survives restarts. Otherwise it is in the engine
+ * directory. The header uses native byte order.
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
@@ -31,7 +32,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *  +---------------------------------------------------------------+
  *  |                  tableLength                                  |
  *  +---------------------------------------------------------------+
- *  |                              ...  to offset 4 096             |
+ *  |                              ...  to offset 4096              |
  *  +---------------------------------------------------------------+
  *  |   memory of a {@link TableStore}                             ...
  *  +---------------------------------------------------------------+
@@ -41,7 +42,7 @@ public final class TableFile implements AutoCloseable
 {
     public static final String FILE_NAME = "table.dat";
 
-    private static final long MAGIC = 0x4845_4152_5341_5954L; // "HEARSAYT" read as a number
+    private static final long MAGIC = 0x4845_4152_5341_5954L; // The ASCII bytes of "HEARSAYT" as a big-endian long.
     private static final int LAYOUT_VERSION = 1;
     private static final int MAGIC_OFFSET = 0;
     private static final int VERSION_OFFSET = MAGIC_OFFSET + Long.BYTES;
@@ -61,8 +62,8 @@ public final class TableFile implements AutoCloseable
     }
 
     /**
-     * Create the table of an engine, or go on with the one that its former life left beside the journal. Its entries
-     * are copied to a new file if <code>tableLength</code> is larger now.
+     * Opens the table file that was persisted before a restart, or creates a new file. If <code>tableLength</code> has
+     * increased, the existing entries are copied to a larger file.
      */
     public static TableFile open(
         final Path directory, final int tableLength, final EngineCounters counters, final ErrorHandler errorHandler)
@@ -79,8 +80,8 @@ public final class TableFile implements AutoCloseable
         {
             if (known != null && known.tableLength > tableLength)
             {
-                throw new InvalidFileException(path + " has a larger hearsay.tableLength: set that back to " +
-                    known.tableLength + ", or delete the file if another node has the table");
+                throw new InvalidFileException(path + " was created with a larger hearsay.tableLength. Set it to " +
+                    known.tableLength + ", or delete the file if another node has a copy of the table.");
             }
             return create(path, known, tableLength, counters, errorHandler);
         }
@@ -94,7 +95,7 @@ public final class TableFile implements AutoCloseable
         }
     }
 
-    /** The file gets its name once it is whole, whenever the engine dies. */
+    /** Writes the file under a temporary name and then renames it, so that a crash cannot leave a partial file. */
     private static TableFile create(
         final Path path,
         final TableFile known,
@@ -121,14 +122,14 @@ public final class TableFile implements AutoCloseable
         }
     }
 
-    /** Open the table of the engine in a directory. */
+    /** Locates the table file of the engine in the given directory, and opens it in read-only mode. */
     public static TableFile ofEngine(final Path directory) throws IOException
     {
         final Path journal = EngineDirectory.journalOf(directory);
         return openReadOnly(journal == null ? directory : journal);
     }
 
-    /** Open the table in a directory. */
+    /** Opens the table file in the given directory in read-only mode. */
     public static TableFile openReadOnly(final Path directory) throws IOException
     {
         final Path path = directory.resolve(FILE_NAME);
@@ -143,7 +144,8 @@ public final class TableFile implements AutoCloseable
     {
         if (channel.size() < MEMORY_OFFSET || channel.size() > Integer.MAX_VALUE)
         {
-            throw new InvalidFileException(path + " is no table: it has " + channel.size() + " bytes");
+            throw new InvalidFileException(
+                path + " is not a valid table file: its length is " + channel.size() + " bytes.");
         }
 
         return channel.map(mode, 0, channel.size());
@@ -154,11 +156,11 @@ public final class TableFile implements AutoCloseable
         try
         {
             final UnsafeBuffer header = new UnsafeBuffer(mapped, 0, MEMORY_OFFSET);
-            MappedFiles.requireLayout(path, "table", header, MAGIC, LAYOUT_VERSION);
+            MappedFiles.requireLayout(path, "table file", header, MAGIC, LAYOUT_VERSION);
             final int length = header.getInt(LENGTH_OFFSET);
             if (Integer.bitCount(length) != 1 || length < 0 || fileLength(length) != mapped.capacity())
             {
-                throw new InvalidFileException(path + " is truncated or corrupt");
+                throw new InvalidFileException(path + " is truncated or corrupt.");
             }
 
             return new TableFile(mapped, length);

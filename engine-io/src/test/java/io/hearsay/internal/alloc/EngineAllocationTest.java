@@ -26,12 +26,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Everything between <code>offer</code> on one node and <code>poll</code> on the others, on one thread, whose count of
- * allocated bytes then covers all of it: rings, log, windows, packets, sealing, real sockets, opening,
- * acknowledgements, delivery.
+ * Checks that the path from <code>offer</code> on one node to <code>poll</code> on the other nodes does not allocate.
+ * All nodes run on the test thread, so its allocation counter covers the rings, the log, encryption, real sockets, ACKs
+ * and delivery.
  * <p>
- * Time is virtual, so the result does not depend on the speed of the machine. Each batch spans more than two minutes,
- * so a timer that allocates at a shorter interval fails every batch.
+ * Time is virtual, so the result does not depend on the speed of the machine. Each measurement spans more than two
+ * minutes, so a timer that allocates at a shorter interval fails every measurement.
  */
 class EngineAllocationTest
 {
@@ -58,7 +58,8 @@ class EngineAllocationTest
     void close()
     {
         CloseHelper.closeAll(clients);
-        engines.forEach(engine -> ((EngineAgent)engine.agent()).abort()); // a graceful close would wait for the clock
+        // A graceful close would wait for the virtual clock, which no longer advances.
+        engines.forEach(engine -> ((EngineAgent)engine.agent()).abort());
         CloseHelper.closeAll(engines);
     }
 
@@ -85,7 +86,7 @@ class EngineAllocationTest
         assertNoAllocation(this::exchange);
     }
 
-    /** A node puts short and long values, another one reads each of them in both ways. */
+    /** One node puts short and long values, and another node reads them with both get and poll. */
     @Test
     void shouldAllocateNothingForTheTable(@TempDir final Path directory)
     {
@@ -110,7 +111,7 @@ class EngineAllocationTest
                 while (reader.get(key, 0, 8, read, 0) < 0 || read.getLong(0) != sent ||
                     clients.get(0).confirmedPosition() < position)
                 {
-                    assertTrue(cycles++ < MAX_IDLE_CYCLES, "no progress");
+                    assertTrue(cycles++ < MAX_IDLE_CYCLES, "The cluster stopped making progress.");
                     cycle();
                 }
                 reader.poll(handler, 10);
@@ -151,7 +152,8 @@ class EngineAllocationTest
             long allocated = Allocation.of(traffic);
             for (int i = 0; i < IDLE_SECONDS; i++)
             {
-                host.runServices(); // discovery may allocate on its own thread, but applying its result must not
+                // Discovery may allocate on its background thread, but applying its result must not allocate.
+                host.runServices();
                 allocated += Allocation.of(this::idleForOneSecond);
             }
             return allocated;
@@ -187,7 +189,7 @@ class EngineAllocationTest
             }
             cycle();
             idleCycles = before == received[1] + received[2] + offered ? idleCycles + 1 : 0;
-            assertTrue(idleCycles < MAX_IDLE_CYCLES, "no progress");
+            assertTrue(idleCycles < MAX_IDLE_CYCLES, "The cluster stopped making progress.");
         }
         sent = to;
     }
@@ -213,7 +215,7 @@ class EngineAllocationTest
             final GossipEngine engine = host.create(() -> GossipEngine.launch(new GossipEngine.Context()
                 .bind("127.0.0.1:0")
                 .directory(directory.resolve("node-" + node))
-                .option("hearsay.logLength", "1m") // the log's index grows until the log is full
+                .option("hearsay.logLength", "1m") // Use a small log, because its index grows until the log is full.
                 .discovery(() -> List.of(addresses()))
                 .errorHandler(errors::add)
                 .externalAgent(true)));

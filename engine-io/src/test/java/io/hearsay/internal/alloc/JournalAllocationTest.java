@@ -23,7 +23,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * The agent's calls of a journal, while the journal's own thread creates and removes segments.
+ * Checks that the agent's journal calls do not allocate while the maintenance thread creates and removes segments.
  */
 @Timeout(120)
 class JournalAllocationTest implements MessageJournal.ReadHandler
@@ -50,7 +50,7 @@ class JournalAllocationTest implements MessageJournal.ReadHandler
             .errorHandler(errors::add)))
         {
             exchange(journal);
-            exchange(journal); // by then there are more segments than are retained
+            exchange(journal); // Warm up until the retention policy starts to remove segments.
             Allocation.assertEndsAtZero(MAX_BATCHES, () -> exchange(journal));
 
             Await.until(() -> journal.removedSegmentCount() > 10 | poll(journal), "segments to be removed");
@@ -85,7 +85,7 @@ class JournalAllocationTest implements MessageJournal.ReadHandler
         }
     }
 
-    /** One origin that is never forgotten, and others that always are. */
+    /** Alternates between origin 0, which is never evicted, and other origins that are evicted repeatedly. */
     private static long origin(final long sequence)
     {
         return sequence % 2 == 0 ? 0 : sequence % ORIGINS;

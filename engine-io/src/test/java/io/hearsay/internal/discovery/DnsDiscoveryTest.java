@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Against a name server on the loopback interface.
+ * Tests DNS discovery against a DNS server on the loopback interface.
  */
 class DnsDiscoveryTest
 {
@@ -112,11 +112,11 @@ class DnsDiscoveryTest
         server.responseCode(NameServer.NO_ERROR);
         server.hosts("nodes.example");
         nowNs += RETRY_NS;
-        assertEquals(Set.of("10.0.0.6:7400"), ask(discovery), "a name without addresses is a failure, too");
-        assertEquals("nodes.example has no address", errors.get(2).getMessage());
+        assertEquals(Set.of("10.0.0.6:7400"), ask(discovery), "An empty response must count as a failure.");
+        assertEquals("nodes.example has no A or AAAA records in DNS.", errors.get(2).getMessage());
         server.hosts("nodes.example", "10.0.0.8");
         nowNs += RETRY_NS;
-        assertEquals(Set.of("10.0.0.8:7400"), ask(discovery), "after a failure it is asked sooner");
+        assertEquals(Set.of("10.0.0.8:7400"), ask(discovery), "A failed lookup must be retried early.");
     }
 
     @ParameterizedTest
@@ -127,9 +127,11 @@ class DnsDiscoveryTest
         server.hosts("nodes.example", "10.0.0.6", "fd00::6");
         server.failType(failedType);
         final DnsDiscovery discovery = discovery("nodes.example", 7_400);
-        assertEquals(Set.of(isV4 ? "10.0.0.6:7400" : "[fd00::6]:7400"), ask(discovery), "from the beginning");
+        assertEquals(
+            Set.of(isV4 ? "10.0.0.6:7400" : "[fd00::6]:7400"), ask(discovery),
+            "The first lookup must return a partial result.");
         assertEquals(1, errors.size());
-        assertTrue(errors.get(0).getMessage().startsWith("nodes.example cannot be looked up"), errors.toString());
+        assertTrue(errors.get(0).getMessage().startsWith("nodes.example cannot be resolved"), errors.toString());
 
         server.failType(0);
         nowNs += RETRY_NS;
@@ -143,13 +145,13 @@ class DnsDiscoveryTest
                 isV4 ? Set.of("10.0.0." + i + ":7400", "[fd00::6]:7400") :
                     Set.of("10.0.0.6:7400", "[fd00::" + i + "]:7400"),
                 ask(discovery),
-                "what could be had, and the last of what could not");
+                "The failed address family must keep its previous addresses.");
         }
         assertEquals(4, errors.size());
         server.failType(0);
         server.hosts("nodes.example", "10.0.0.9");
         nowNs += RETRY_NS;
-        assertEquals(Set.of("10.0.0.9:7400"), ask(discovery), "a name may have addresses of one family alone");
+        assertEquals(Set.of("10.0.0.9:7400"), ask(discovery), "A name may have only IPv4 addresses.");
     }
 
     @Test
@@ -162,7 +164,7 @@ class DnsDiscoveryTest
         server.service("_hearsay._udp.example");
         nowNs += INTERVAL_NS;
         assertEquals(Set.of("10.0.0.6:7400"), ask(discovery));
-        assertEquals("_hearsay._udp.example has no target", errors.get(0).getMessage());
+        assertEquals("_hearsay._udp.example has no usable SRV records in DNS.", errors.get(0).getMessage());
         assertEquals(1, errors.size());
     }
 
@@ -171,7 +173,7 @@ class DnsDiscoveryTest
     {
         server.close();
         assertEquals(Set.of(), ask(discovery("nodes.example", 7_400)));
-        assertTrue(errors.get(0).getMessage().startsWith("nodes.example cannot be looked up"), errors.toString());
+        assertTrue(errors.get(0).getMessage().startsWith("nodes.example cannot be resolved"), errors.toString());
     }
 
     @Test

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Engines that find each other by what this package has.
+ * Tests that real engines form a cluster through each discovery source.
  */
 @Timeout(60)
 class EngineDiscoveryTest
@@ -73,7 +73,7 @@ class EngineDiscoveryTest
         for (final GossipEngine engine : engines)
         {
             Await.until(
-                () -> engine.counter("reflected") > 0, "its own address is in the file, too");
+                () -> engine.counter("reflected") > 0, "the node to detect its own address in the file");
             assertEquals(0, engine.counter("discovery-failures"));
         }
     }
@@ -127,7 +127,7 @@ class EngineDiscoveryTest
             server.service("_hearsay._udp.example", targets);
             launch(context -> context.discovery(() -> List.of(service.addresses(errors::add))));
             awaitPeers(2);
-            assertEquals(List.of(), errors, "before the server closes, which is an error to those who ask");
+            assertEquals(List.of(), errors, "No lookup may fail while the DNS server is running.");
         }
     }
 
@@ -180,7 +180,7 @@ class EngineDiscoveryTest
         return engine;
     }
 
-    /** Replace the file by one that names all engines, one of them by a name. */
+    /** Replaces the discovery file with a list of all engines, in which the first entry uses a host name. */
     private void write(final Path file) throws IOException
     {
         final Path next = directory.resolve("next");
@@ -194,7 +194,7 @@ class EngineDiscoveryTest
     {
         Await.until(
             () -> engines.stream().allMatch((engine) -> live(engine) == count),
-            count + " live peers of each");
+            count + " live peers on every node");
     }
 
     private static long live(final GossipEngine engine)

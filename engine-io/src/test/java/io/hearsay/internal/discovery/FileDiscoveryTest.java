@@ -51,20 +51,24 @@ class FileDiscoveryTest
         assertEquals(3, errors.size());
         assertTrue(errors.get(0).getMessage().startsWith(file + ":2 is skipped"), errors.get(0).getMessage());
         assertTrue(errors.get(1).getMessage().startsWith(file + ":4 is skipped"), errors.get(1).getMessage());
-        assertTrue(errors.get(2).getMessage().contains(":6 is skipped, no address: 10.0.0.9:0"));
+        assertTrue(
+            errors.get(2).getMessage().contains(
+                ":6 is skipped because it is not a valid host:port address: 10.0.0.9:0"));
         assertAddresses("10.0.0.6:7400", "10.0.0.8:7400");
-        assertEquals(3, errors.size(), "the same content is not reported again");
+        assertEquals(3, errors.size(), "An unchanged file must not be reported again.");
     }
 
     @Test
     void shouldReportSomeOfManyBrokenLinesAndHowManyThereAre() throws IOException
     {
         final int brokenCount = 10_000;
-        Files.writeString(file, "nonsense\n".repeat(brokenCount) + "10.0.0.6:7400\n");
+        Files.writeString(file, "malformed\n".repeat(brokenCount) + "10.0.0.6:7400\n");
         assertAddresses("10.0.0.6:7400");
         assertEquals(FileDiscovery.MAX_REPORTED + 1, errors.size());
         final String last = errors.get(FileDiscovery.MAX_REPORTED).getMessage();
-        assertEquals(file + ": " + (brokenCount - FileDiscovery.MAX_REPORTED) + " more lines are skipped", last);
+        assertEquals(
+            file + ": " + (brokenCount - FileDiscovery.MAX_REPORTED) +
+            " more lines with invalid addresses were skipped.", last);
     }
 
     @Test

@@ -5,7 +5,7 @@ import java.net.InetAddress;
 import io.hearsay.internal.net.AddressLiteral;
 
 /**
- * Addresses of hosts for tests, without any lookup.
+ * Creates IP addresses for tests without a DNS lookup.
  */
 final class Hosts
 {

@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A name server on a free port of the loopback interface, over UDP and TCP (RFC 1035). Two threads, ended by the close.
+ * A minimal DNS server (RFC 1035) that serves UDP and TCP on a free loopback port. Closing it stops its two threads.
  */
 public final class NameServer implements AutoCloseable
 {
@@ -56,7 +56,7 @@ public final class NameServer implements AutoCloseable
             }
             catch (final IOException ignore)
             {
-                udp.close(); // somebody else has this port for TCP
+                udp.close(); // The matching TCP port is in use, so try another port.
             }
         }
         datagrams = udp;
@@ -75,13 +75,13 @@ public final class NameServer implements AutoCloseable
         return address;
     }
 
-    /** Answer all questions so from now on. */
+    /** Sets the DNS response code for all subsequent queries. */
     void responseCode(final int code)
     {
         responseCode = code;
     }
 
-    /** Fail questions of this type from now on, 0 for none. */
+    /** Makes subsequent queries for the given record type fail. A type of 0 disables the failures. */
     void failType(final int type)
     {
         failedType = type;
@@ -157,7 +157,7 @@ public final class NameServer implements AutoCloseable
         }
         catch (final IOException ignore)
         {
-            // closed
+            // The server has been closed.
         }
     }
 
@@ -182,7 +182,7 @@ public final class NameServer implements AutoCloseable
         }
         catch (final IOException ignore)
         {
-            // closed
+            // The server has been closed.
         }
     }
 
@@ -217,7 +217,7 @@ public final class NameServer implements AutoCloseable
         out.write(question.array(), question.arrayOffset() + HEADER_LENGTH, questionEnd - HEADER_LENGTH);
         for (int i = 0; i < count && !isCut; i++)
         {
-            out.writeShort(0xC000 | HEADER_LENGTH); // the name of the question
+            out.writeShort(0xC000 | HEADER_LENGTH); // Write a compression pointer to the queried name.
             out.writeShort(type);
             out.writeShort(1);
             out.writeInt(0);

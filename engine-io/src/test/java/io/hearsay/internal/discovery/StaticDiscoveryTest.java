@@ -68,7 +68,7 @@ class StaticDiscoveryTest
     {
         new StaticDiscovery(StaticDiscoveryTest::refuse, "host.example:7400").addresses(errors::add);
         assertEquals(
-            "host.example is not known to the name servers: check the name; it is asked for again",
+            "host.example was not found in DNS. Check the name. The lookup will be retried.",
             errors.get(0).getMessage());
     }
 

@@ -95,7 +95,7 @@ class ClientRegistryTest
             assertTrue(file.publication().write(1, new UnsafeBuffer(new byte[100]), 0, 100));
             for (int i = 0; file.state() == ClientFileDescriptor.STATE_ATTACHED; i++)
             {
-                assertTrue(i <= TIMEOUT_NS / STEP_NS + 1, "it is never let go of");
+                assertTrue(i <= TIMEOUT_NS / STEP_NS + 1, "The silent client did not time out.");
                 other.heartbeatMs(other.heartbeatMs() + 1);
                 nowNs += STEP_NS;
                 registry.checkSilence(nowNs);
@@ -150,7 +150,7 @@ class ClientRegistryTest
             id -> true,
             id ->
             {
-                throw new AssertionError("abandoned");
+                throw new AssertionError("A detaching client must not time out.");
             },
             () -> {},
             () -> true));
@@ -164,7 +164,9 @@ class ClientRegistryTest
                 nowNs += STEP_NS;
                 other.checkSilence(nowNs);
             }
-            assertEquals(ClientFileDescriptor.STATE_ATTACHED, leaving.state(), "the protocol closes it, not we");
+            assertEquals(
+                ClientFileDescriptor.STATE_ATTACHED, leaving.state(),
+                "Only the protocol agent may close a detaching client.");
             other.close();
         }
         assertEquals(0, engine.counters.get(CounterDescriptor.CLIENT_TIMEOUTS));
@@ -201,7 +203,9 @@ class ClientRegistryTest
         final List<String> logged = new ArrayList<>();
         ErrorLogReader.read(engine.file.errorLog(), (count, firstMs, lastMs, text) -> logged.add(text));
         assertTrue(logged.stream().anyMatch(text -> text.contains("something else")), logged.size() + " errors");
-        assertTrue(logged.stream().anyMatch(text -> text.contains("client-1000.dat")), "what is told of the first");
+        assertTrue(
+            logged.stream().anyMatch(text -> text.contains("client-1000.dat")),
+            "The first rejection must be logged in detail.");
         assertEquals(3_001, engine.errors.size());
     }
 
@@ -270,9 +274,9 @@ class ClientRegistryTest
             }
         });
 
-        assertTrue(engine.errors.size() > 100, "refused " + engine.errors.size());
+        assertTrue(engine.errors.size() > 100, "Too few corrupt headers were rejected: " + engine.errors.size());
         assertEquals(engine.errors.size(), engine.counters.get(CounterDescriptor.CLIENTS_REJECTED));
-        assertTrue(engine.errors.size() < 300, "none was taken");
+        assertTrue(engine.errors.size() < 300, "Every modified header was rejected.");
     }
 
     private void write(final long id, final int offset, final int value)

@@ -56,7 +56,7 @@ class CommandRingTest
                 assertEquals(5, read(5));
                 while (read(5) > 0)
                 {
-                    // the rest
+                    // Drain the remaining commands.
                 }
             }
         }
@@ -106,11 +106,11 @@ class CommandRingTest
                 commands.checkStuck();
             }
             received.clear();
-            assertTrue(write(2, "after"), "the ring takes no commands");
+            assertTrue(write(2, "after"), "The ring accepts no commands after corruption.");
             read(CAPACITY);
-            assertTrue(received.contains("2after"), "a command after the nonsense did not come: " + received);
+            assertTrue(received.contains("2after"), "A command written after the corruption was lost: " + received);
         });
-        assertTrue(errors.size() > 100, errors.size() + " times emptied");
+        assertTrue(errors.size() > 100, "Too few ring resets: " + errors.size());
     }
 
     @Test

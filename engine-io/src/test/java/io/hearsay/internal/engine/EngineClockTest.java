@@ -63,7 +63,7 @@ class EngineClockTest
         }
     }
 
-    /** Otherwise a node that returned to a snapshot would keep the old id for a while. */
+    /** A node restored from a VM snapshot must see the clock step immediately, so that it changes its node ID. */
     @Test
     void shouldShowInTheNextCycleThatAClockWasSet()
     {
@@ -82,11 +82,11 @@ class EngineClockTest
         run(2 * SECOND_NS, 100);
         epochUs -= 3_600_000_000L;
         run(3 * SECOND_NS, 100);
-        assertTrue(Math.abs(epochUs - clock.microTime()) < 1_000, "back");
+        assertTrue(Math.abs(epochUs - clock.microTime()) < 1_000, "The clock missed a backward step.");
 
         epochUs += 7_200_000_000L;
         run(3 * SECOND_NS, 100);
-        assertTrue(Math.abs(epochUs - clock.microTime()) < 1_000, "forth");
+        assertTrue(Math.abs(epochUs - clock.microTime()) < 1_000, "The clock missed a forward step.");
         assertEquals(clock.microTime() / 1_000, clock.milliTime());
     }
 }

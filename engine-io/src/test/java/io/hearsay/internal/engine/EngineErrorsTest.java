@@ -93,7 +93,7 @@ class EngineErrorsTest
 
         assertEquals(
             List.of("8 java.io.IOException: no route to 10.0.0.5:7400", "1 java.io.IOException: another"), entries());
-        assertEquals(List.of(), logged, "the embedder has a handler");
+        assertEquals(List.of(), logged, "The default logger must not be used if there is a custom handler.");
     }
 
     @Test

@@ -30,12 +30,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.CountersManager;
 
 /**
- * An engine without a protocol: it delivers each client's messages to all clients, one per run, unless the test stops
- * it.
+ * An engine without the gossip protocol. It delivers each published message to all subscribed clients as a
+ * single-message batch, unless the test pauses delivery.
  */
 public final class FakeEngine implements Agent
 {
-    /** Default node id, the origin of all messages. */
+    /** The default node ID, which is the origin of all messages. */
     public static final long ORIGIN = 42;
 
     private static final long ALWAYS_ALIVE_MS = Long.MAX_VALUE / 2;
@@ -147,7 +147,7 @@ public final class FakeEngine implements Agent
         return false;
     }
 
-    /** Close a client as the protocol would. */
+    /** Disconnects a client in the same way as the real protocol agent. */
     public void cutOff(final ClientPort port, final int reason)
     {
         ports.remove(port);

@@ -40,8 +40,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * An engine with real files in virtual time, and one honest client. It serves one fuzzed input after the other, because
- * its files are large. One thread.
+ * An engine with real files, a virtual clock and one well-behaved client. It is reused across fuzz inputs, because its
+ * files are expensive to create. Not thread-safe.
  */
 final class FuzzedEngine
 {
@@ -57,7 +57,7 @@ final class FuzzedEngine
     private final ClientFile honest;
     private final List<Throwable> errors = new ArrayList<>();
     private final UnsafeBuffer command = new UnsafeBuffer(new byte[16 * 1024]);
-    private long nowNs = 1L << 60; // the agent takes its first deadline from the real clock
+    private long nowNs = 1L << 60;
     private long lastClientId = 1;
     private int received;
 
@@ -102,13 +102,12 @@ final class FuzzedEngine
         return new ClientInfo(id, 1, RING_LENGTH, RING_LENGTH, flags, topics);
     }
 
-    /** A new client id. */
     long newClientId()
     {
         return ++lastClientId;
     }
 
-    /** One cycle, after some time. */
+    /** Advances the clock, runs one duty cycle, and checks that only expected errors were reported. */
     void step(final long ns)
     {
         nowNs += ns;
@@ -119,21 +118,22 @@ final class FuzzedEngine
         }
         catch (final Exception ex)
         {
-            throw new AssertionError("the engine's agent threw", ex);
+            throw new AssertionError("The duty cycle threw an exception.", ex);
         }
         honest.delivery().read(
             (typeId, buffer, index, length) -> received += DeliveryDescriptor.isBatch(typeId) ? 1 : 0);
-        assertEquals(ClientFileDescriptor.STATE_ATTACHED, honest.state(), "the honest client was closed");
+        assertEquals(ClientFileDescriptor.STATE_ATTACHED, honest.state(), "The well-behaved client was closed.");
         for (final Throwable error : errors)
         {
             final String message = String.valueOf(error.getMessage());
             final boolean isExpected = error instanceof IOException || error instanceof IllegalArgumentException ||
-                error instanceof IndexOutOfBoundsException || // what was written over the answers' positions
+                // The fuzzer may overwrite the response buffer's positions.
+                error instanceof IndexOutOfBoundsException ||
                 error instanceof IllegalStateException && message.matches(".*(nonsense|corrupt).*") ||
-                message.startsWith("no other node "); // heard or confirmed: discovery names one that is not there
+                message.startsWith("no other node "); // The engine has no peers, so it may report that it is isolated.
             if (!isExpected)
             {
-                throw new AssertionError("told the error handler", error);
+                throw new AssertionError("The engine reported an unexpected error.", error);
             }
         }
         errors.clear();
@@ -143,7 +143,7 @@ final class FuzzedEngine
     {
         command.setMemory(0, length, (byte)0);
         command.putBytes(0, bytes, 0, Math.min(bytes.length, length));
-        // whoever may write commands may detach a client whose number he knows
+        // Any process with access to the command ring can detach any client, so exclude the well-behaved client's ID.
         return command.getLong(CommandDescriptor.CLIENT_ID_OFFSET) != HONEST_ID && command(typeId, length);
     }
 
@@ -161,11 +161,11 @@ final class FuzzedEngine
         }
         catch (final IndexOutOfBoundsException | IllegalArgumentException ignore)
         {
-            return false; // the ring was spoilt, or there is no such type
+            return false; // The ring is corrupt, or the message type is invalid.
         }
     }
 
-    /** The hostile client is released, the honest one is served, and so is a new one. */
+    /** Asserts that the hostile client is removed, and that the existing client and a new client are both served. */
     void checkServes()
     {
         file.responses().setMemory(0, file.responses().capacity(), (byte)0);
@@ -173,7 +173,7 @@ final class FuzzedEngine
         {
             step(LIVENESS_NS / 8);
         }
-        assertEquals(1, counters.get(CounterDescriptor.CLIENTS), "a client is left");
+        assertEquals(1, counters.get(CounterDescriptor.CLIENTS), "The hostile client is still attached.");
 
         received = 0;
         command.setMemory(0, 40, (byte)0);
@@ -185,17 +185,19 @@ final class FuzzedEngine
             {
                 if (i % 100 == 0)
                 {
-                    command(CommandDescriptor.ATTACH_TYPE_ID, id); // the ring may have to be emptied first
+                    // Retry the command, because the engine may first have to reset a corrupt ring.
+                    command(CommandDescriptor.ATTACH_TYPE_ID, id);
                 }
                 step(LIVENESS_NS / 50);
             }
-            assertEquals(ClientFileDescriptor.STATE_ATTACHED, next.state(), "a new client is not served");
+            assertEquals(ClientFileDescriptor.STATE_ATTACHED, next.state(), "A new client could not attach.");
             command(CommandDescriptor.DETACH_TYPE_ID, id);
             for (int i = 0; i < 200 && (i < 3 || next.state() != ClientFileDescriptor.STATE_CLOSED); i++)
             {
-                step(LIVENESS_NS / 50); // if the ring has to be emptied again, silence closes it
+                // If a ring reset discards the detach command, the heartbeat timeout closes the client.
+                step(LIVENESS_NS / 50);
             }
-            assertEquals(1, received, "the honest client is not served");
+            assertEquals(1, received, "The well-behaved client did not receive its message.");
             assertEquals(ClientFileDescriptor.STATE_CLOSED, next.state());
             next.delete();
         }

@@ -19,9 +19,9 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A live engine whose shared files have arbitrary contents: its command ring, its buffer of answers, and the file of a
- * client, before and while that is attached. The engine continues, its other client is not affected, and a new one is
- * served. An input is a sequence of steps, see {@link #step}.
+ * Corrupts a running engine's command ring, its response buffer, and a client file before and after the client
+ * attaches. The engine must keep running, keep serving its other client, and accept a new client. Each input encodes a
+ * sequence of operations, which {@link #step} executes.
  */
 class SharedMemoryFuzzer
 {
@@ -113,7 +113,9 @@ class SharedMemoryFuzzer
         }
     }
 
-    /** Truncate a file only before the engine maps it: later that ends the engine. */
+    /**
+     * Truncates the client file only if the engine has not mapped it, because truncating a mapped file causes a SIGBUS.
+     */
     private void cut() throws IOException
     {
         final int length = bytes.nextShort() * 4;
@@ -151,7 +153,7 @@ class SharedMemoryFuzzer
         }
         catch (final IndexOutOfBoundsException | IllegalArgumentException | IllegalStateException ignore)
         {
-            // it ruined its own ring
+            // The hostile client has corrupted its publication ring.
         }
     }
 

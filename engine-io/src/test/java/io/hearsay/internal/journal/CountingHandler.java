@@ -3,7 +3,7 @@ package io.hearsay.internal.journal;
 import org.agrona.DirectBuffer;
 
 /**
- * Counts valid runs, and fails on anything else.
+ * Counts valid message batches, and fails the test on a gap or a skipped range.
  */
 final class CountingHandler implements JournalHandler
 {
@@ -25,7 +25,7 @@ final class CountingHandler implements JournalHandler
     @Override
     public void onGap(final long position, final long gapCount, final long timeMs)
     {
-        throw new AssertionError("a gap of " + gapCount);
+        throw new AssertionError("Unexpected gap of " + gapCount);
     }
 
     @Override

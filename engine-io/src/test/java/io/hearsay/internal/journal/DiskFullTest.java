@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A full disk, and a directory with another owner.
+ * Tests the journal with a full disk, a locked directory and an invalid configuration.
  */
 @Timeout(60)
 class DiskFullTest
@@ -92,7 +92,7 @@ class DiskFullTest
                 assertTrue(journal.isDiskFull());
                 assertEquals(episode, fixture.errors.size());
                 final String message = fixture.errors.get(episode - 1).getMessage();
-                assertTrue(message.startsWith("journal " + fixture.directory + " cannot create "), message);
+                assertTrue(message.startsWith("Journal " + fixture.directory + " cannot create "), message);
                 assertTrue(message.contains(": No space left on device. "), message);
                 assertEquals(List.of(), fixture.names(".tmp"));
                 final int before = attempts;
@@ -140,7 +140,7 @@ class DiskFullTest
     void shouldKeepASegmentWhoseIndexCanNotBeWrittenAndWriteItLater() throws IOException
     {
         fixture.open(context -> context.retainedLength(1));
-        // a directory of its name is in the way of the index
+        // Make the index write fail by creating a nonempty directory with the index file's name.
         final Path index = fixture.directory.resolve(SegmentDescriptor.indexName(0));
         Files.createDirectory(index);
         Files.createFile(index.resolve("in the way"));
@@ -170,7 +170,8 @@ class DiskFullTest
         for (int i = 0; i < 2; i++)
         {
             final IOException ex = assertThrows(IOException.class, () -> Journal.open(fixture.context()));
-            assertTrue(ex.getMessage().contains(fixture.directory + ": is a journal of this process"), ex.getMessage());
+            assertTrue(
+                ex.getMessage().contains(fixture.directory + ": is already locked by this process"), ex.getMessage());
         }
         fixture.append(2, 2, 1, 0);
         fixture.reopen();

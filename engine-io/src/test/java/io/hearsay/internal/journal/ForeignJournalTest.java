@@ -17,7 +17,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Another user of the machine prepares a journal, to read new messages or to forge old ones.
+ * Tests the defenses against a local user who plants journal files to read new messages or forge old messages.
  */
 class ForeignJournalTest
 {

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An interrupt of the keeper's thread, which would close each file in use, loses nothing, and everything is forced.
+ * Tests that interrupting the maintenance thread, which would normally close its file channels, neither loses records
+ * nor prevents the final disk sync.
  */
 @Timeout(60)
 class InterruptedMaintenanceTest

@@ -20,7 +20,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * A journal that the test's thread runs, with clocks that the test sets.
+ * A journal with manually controlled clocks, whose maintenance runs on the test thread.
  */
 final class JournalFixture implements AutoCloseable
 {
@@ -31,8 +31,8 @@ final class JournalFixture implements AutoCloseable
     final UnsafeBuffer run = new UnsafeBuffer(new byte[RecordDescriptor.MAX_BODY_LENGTH]);
     final Path directory;
     long nowMs = 1_000_000;
-    long nowNs = Long.MAX_VALUE - 5_000_000_000L; // runs over in some tests
-    /** Whether to check that messages match their sequences. */
+    long nowNs = Long.MAX_VALUE - 5_000_000_000L; // The clock deliberately overflows in some tests.
+    /** True if each payload that is read is verified against its origin and sequence number. */
     boolean isChecked = true;
     Journal journal;
 
@@ -70,14 +70,14 @@ final class JournalFixture implements AutoCloseable
         }
     }
 
-    /** Run the keeper until it has nothing to do. */
+    /** Runs the maintenance agent until it is idle. */
     void keep()
     {
         try
         {
             for (int i = 0; journal.keeper().doWork() > 0; i++)
             {
-                assertTrue(i < 1_000_000, "the keeper never rests");
+                assertTrue(i < 1_000_000, "The maintenance agent never became idle.");
             }
         }
         catch (final Exception ex)
@@ -86,7 +86,7 @@ final class JournalFixture implements AutoCloseable
         }
     }
 
-    /** Append a run of messages whose bytes follow from their sequences. */
+    /** Encodes a batch whose payloads are derived from the origin and the sequence numbers. Returns its length. */
     int putRun(final long origin, final long first, final int count, final int payloadLength)
     {
         BatchFlyweight.putHeader(run, 0, origin, first, 7, 1, count);
@@ -116,11 +116,11 @@ final class JournalFixture implements AutoCloseable
             keep();
             position = tryAppend(origin, first, count, payloadLength);
         }
-        assertTrue(position > 0, "no room");
+        assertTrue(position > 0, "The journal is full.");
         return position;
     }
 
-    /** Append runs of one message of 8 000 bytes, 130 per segment. */
+    /** Appends batches that each contain one 8,000-byte message. A segment holds 130 of these batches. */
     void fill(final long origin, final long first, final long last)
     {
         for (long sequence = first; sequence <= last; sequence++)
@@ -136,13 +136,15 @@ final class JournalFixture implements AutoCloseable
         open();
     }
 
-    /** End as if the process had died. */
+    /** Closes the journal, so that the test can modify its files to simulate a crash. */
     void abandon()
     {
         journal.close();
     }
 
-    /** Known ranges, for example <code>1:1-5,7-7 2:3-3</code>. */
+    /**
+     * Formats the deduplication history as origins with their sequence ranges, such as <code>1:1-5,7-7 2:3-3</code>.
+     */
     String restored()
     {
         final TreeMap<Long, StringBuilder> origins = new TreeMap<>();
@@ -154,7 +156,7 @@ final class JournalFixture implements AutoCloseable
         return text.toString().trim();
     }
 
-    /** Sequences of an answer, after checking each message. */
+    /** Executes a read request, verifies each message, and returns the sequence numbers in the response. */
     TreeSet<Long> ask(final long origin, final long first, final long last)
     {
         final TreeSet<Long> sequences = new TreeSet<>();
@@ -162,7 +164,7 @@ final class JournalFixture implements AutoCloseable
         assertTrue(journal.requestRead(99, origin, first, last));
         for (int i = 0; !isEnd[0]; i++)
         {
-            assertTrue(i < 100_000, "no end of the answer");
+            assertTrue(i < 100_000, "The read request did not complete.");
             keep();
             journal.poll(
                 new MessageJournal.ReadHandler()
@@ -211,7 +213,7 @@ final class JournalFixture implements AutoCloseable
             {
                 if (buffer.getByte(at + j) != expected)
                 {
-                    throw new AssertionError("a message of " + BatchFlyweight.origin(buffer, offset) + " has changed");
+                    throw new AssertionError("Corrupt payload from origin " + BatchFlyweight.origin(buffer, offset));
                 }
             }
             at += entryLength;
@@ -219,7 +221,7 @@ final class JournalFixture implements AutoCloseable
         assertEquals(offset + length, at);
     }
 
-    /** Everything that a reader finds from its position on. */
+    /** Reads to the end of the journal, and returns a description of each record or skipped range. */
     static List<String> read(final JournalReader reader)
     {
         return read(reader, true);
@@ -244,7 +246,7 @@ final class JournalFixture implements AutoCloseable
                     check(buffer, offset, length);
                 }
                 found.add(BatchFlyweight.origin(buffer, offset) + "/" + BatchFlyweight.firstSequence(buffer, offset) +
-                    "+" + BatchFlyweight.count(buffer, offset) + (isOwn ? " own" : ""));
+                    "+" + BatchFlyweight.count(buffer, offset) + (isOwn ? " local" : ""));
             }
 
             @Override
@@ -264,7 +266,7 @@ final class JournalFixture implements AutoCloseable
         {
             for (int i = 0; reader.poll(handler, 100) > 0; i++)
             {
-                assertTrue(i < 1_000_000, "the reader never rests");
+                assertTrue(i < 1_000_000, "The reader never reached the end of the journal.");
             }
         }
         catch (final IOException ex)

@@ -26,9 +26,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * A journal whose files have arbitrary contents can be read, opened and continued; only damaged records are missing,
- * and later ones are complete. An input is a list of changes, each with a kind, a file, a place and bytes. Some changes
- * repair the checksum, so that the code behind it is reached.
+ * Checks that a journal with arbitrarily corrupted files can still be read, recovered and appended to, and that only
+ * the corrupted records are lost. An input is a list of mutations, each with a kind, a file, an offset and data. Some
+ * mutations recompute the checksum to exercise the validation that follows the checksum test.
  */
 class JournalFuzzer
 {
@@ -59,7 +59,7 @@ class JournalFuzzer
         }
     }
 
-    /** Two complete segments, an incomplete one, and their indexes. */
+    /** Creates two completed segments with their indexes, and one partially filled segment. */
     private static TreeMap<String, byte[]> makeFiles()
     {
         try (JournalFixture fixture = new JournalFixture(PARENT.resolve("good")))
@@ -96,7 +96,7 @@ class JournalFuzzer
     @FuzzTest(maxDuration = "5m")
     void shouldGoOnWhateverTheFilesHold(final byte[] input) throws IOException
     {
-        final Path directory = PARENT.resolve("spoilt");
+        final Path directory = PARENT.resolve("corrupt");
         IoUtil.delete(directory.toFile(), true);
         Files.createDirectory(directory);
         isForged = false;
@@ -144,7 +144,7 @@ class JournalFuzzer
         {
             files.put(name, content);
         }
-        // an index may be said to be of another segment, and a segment may say less than its index then
+        // Copying one file over another keeps its checksums valid, but can make an index disagree with its segment.
         isForged |= kind == SWAP;
     }
 
@@ -154,7 +154,7 @@ class JournalFuzzer
         System.arraycopy(change, 0, content, at, Math.min(change.length, content.length - at));
     }
 
-    /** The start of a record, or any place. */
+    /** Selects a mutation offset, which is usually the start of a record and otherwise arbitrary. */
     private static int record(final byte[] content, final int choice)
     {
         if (content.length < SegmentDescriptor.MIN_LENGTH || choice % 8 == 0)
@@ -229,11 +229,11 @@ class JournalFuzzer
             for (int sequence = 1; sequence <= 200; sequence++)
             {
                 assertTrue(fixture.append(1, sequence, 1, LARGE) > position);
-                expected.add("1/" + sequence + "+1 own");
+                expected.add("1/" + sequence + "+1 local");
             }
             final List<String> after = readAll(directory);
-            after.removeIf(each -> each.contains(" ") && !each.endsWith("own"));
-            expected.removeIf(each -> each.contains(" ") && !each.endsWith("own"));
+            after.removeIf(each -> each.contains(" ") && !each.endsWith("local"));
+            expected.removeIf(each -> each.contains(" ") && !each.endsWith("local"));
             if (!isForged)
             {
                 assertEquals(expected, after);
@@ -266,7 +266,7 @@ class JournalFuzzer
         }
     }
 
-    /** Ranges contain only what was appended. */
+    /** Asserts that the recovered sequence ranges contain only messages that were appended. */
     private static void checkRestored(final JournalFixture fixture)
     {
         final Set<Long> origins = new HashSet<>();

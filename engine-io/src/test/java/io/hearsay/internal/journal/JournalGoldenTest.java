@@ -61,8 +61,8 @@ class JournalGoldenTest
             fixture.append(1, 3, 1, 5);
 
             final List<String> found = fixture.readAll();
-            assertEquals(List.of("1/1+2 own", "2/7+1", "gap of 3", "3/1+1"), found.subList(0, 4));
-            assertEquals(List.of("3/131+1", "1/3+1 own"), found.subList(133, found.size()));
+            assertEquals(List.of("1/1+2 local", "2/7+1", "gap of 3", "3/1+1"), found.subList(0, 4));
+            assertEquals(List.of("3/131+1", "1/3+1 local"), found.subList(133, found.size()));
             assertEquals(List.of(), fixture.errors);
         }
     }

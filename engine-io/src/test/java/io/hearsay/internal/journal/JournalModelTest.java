@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Random appends, out of order, questions, removals and restarts, against a model.
+ * Compares the journal with a model under random out-of-order appends, read requests, segment removals and restarts.
  */
 @Timeout(120)
 class JournalModelTest
@@ -54,7 +54,7 @@ class JournalModelTest
             }
             IoUtil.delete(parent.resolve("journal").toFile(), false);
         });
-        assertTrue(removals > 0, "nothing was removed in any run");
+        assertTrue(removals > 0, "The retention policy never removed a segment.");
     }
 
     private static void open(final JournalFixture fixture, final int segments)
@@ -93,14 +93,14 @@ class JournalModelTest
 
     private void append(final JournalFixture fixture, final SplittableRandom random)
     {
-        // the last origin falls silent
+        // The last origin stops publishing, so that the retention policy eventually removes all its messages.
         final long origin = 1 + random.nextInt(appended.size() == ORIGINS ? ORIGINS - 1 : ORIGINS);
         final TreeSet<Long> known = appended.computeIfAbsent(origin, key -> new TreeSet<>());
         final int count = 1 + random.nextInt(3);
         long first = next.getOrDefault(origin, 1L) + random.nextInt(3);
         if (random.nextInt(4) == 0)
         {
-            // something that was left out
+            // Pick an earlier sequence number, which may fill a hole.
             first = 1 + random.nextInt((int)first);
         }
         for (int i = 0; i < count; i++)
@@ -156,7 +156,9 @@ class JournalModelTest
             final TreeSet<Long> known = appended.getOrDefault(origin, new TreeSet<>());
             if (storedFrom == Long.MAX_VALUE && !known.isEmpty())
             {
-                assertTrue(!fixture.ask(origin, known.last(), known.last()).contains(known.last()), "more is stored");
+                assertTrue(
+                    !fixture.ask(origin, known.last(), known.last()).contains(known.last()),
+                    "The journal returned a message that it reported as not stored.");
             }
         }
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A reader beside a writer, from any start.
+ * Tests reading a journal from different start positions while it is being written.
  */
 @Timeout(60)
 class JournalReaderTest

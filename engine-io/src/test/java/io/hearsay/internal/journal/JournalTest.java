@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A journal in one thread: what is appended survives a restart, can be asked for, and is removed by retention.
+ * Tests appending, recovery after a restart, read requests, retention and disk syncs.
  */
 @Timeout(120)
 class JournalTest
@@ -81,7 +81,7 @@ class JournalTest
         final long position = fixture.journal.appendGap(12, fixture.nowMs);
         assertEquals(position, fixture.journal.position());
 
-        final List<String> records = List.of("1/1+3 own", "2/7+1", "1/6+2 own", "1/4+1 own", "gap of 12");
+        final List<String> records = List.of("1/1+3 local", "2/7+1", "1/6+2 local", "1/4+1 local", "gap of 12");
         assertEquals(records, fixture.readAll());
         fixture.reopen();
         assertEquals(position, fixture.journal.position());
@@ -138,7 +138,8 @@ class JournalTest
         {
             assertEquals(range(sequence, sequence + 9), fixture.ask(5, sequence, sequence + 9));
         }
-        // backwards: the place where the last answer ended is of no use
+        // Request the ranges in descending order, so that each scan must wrap around from where the previous scan
+        // stopped.
         for (int sequence = 391; sequence >= 1; sequence -= 10)
         {
             assertEquals(range(sequence, sequence + 9), fixture.ask(5, sequence, sequence + 9));
@@ -245,7 +246,7 @@ class JournalTest
         {
             sequence++;
         }
-        // one segment: the next one is prepared after the first is taken
+        // Only one segment is available, because the maintenance agent has not run to preallocate the next segment.
         assertEquals(131, sequence);
         final long position = fixture.journal.position();
         fixture.keep();
@@ -281,7 +282,7 @@ class JournalTest
         fixture.append(8, 10, 1, 10);
         fixture.fill(5, 1, 150);
         assertEquals(1, fixture.journal.storedFrom(9));
-        // out of order: what is above a hole in what is stored counts, what is below does not
+        // Append out of order. Once sequence 10 is removed, only higher sequence numbers count as stored.
         fixture.append(8, 3, 1, 10);
         fixture.append(8, 20, 1, 10);
         fixture.fill(5, 151, 300);
@@ -411,7 +412,7 @@ class JournalTest
         assertEquals(1, fixture.names(".index").size());
     }
 
-    /** The segments of a killed process were written, but not forced. */
+    /** A killed process leaves segments that were written but not synced to disk. */
     @Test
     void shouldForceWhatAnEarlierLifeLeft() throws IOException
     {
@@ -454,9 +455,9 @@ class JournalTest
                 return fixture.nowNs;
             }));
         assertTrue(fixture.tryAppend(1, 1, 1, 100) > 0);
-        fault.set(new AssertionError("no more"));
+        fault.set(new AssertionError("Injected failure."));
         Await.until(() -> Thread.getAllStackTraces().keySet().stream()
-            .noneMatch(thread -> thread.getName().equals("hearsay-journal")), "the end of the thread");
+            .noneMatch(thread -> thread.getName().equals("hearsay-journal")), "the maintenance thread to terminate");
 
         assertEquals(MessageJournal.FULL, fixture.tryAppend(1, 2, 1, 100));
         assertEquals(MessageJournal.FULL, fixture.journal.appendGap(1, 1));
@@ -480,7 +481,7 @@ class JournalTest
         for (int sequence = 1; sequence <= 1_000; sequence++)
         {
             final int next = sequence;
-            Await.until(() -> fixture.tryAppend(1, next, 1, 8_000) > 0, "room");
+            Await.until(() -> fixture.tryAppend(1, next, 1, 8_000) > 0, "free space in the journal");
         }
         fixture.journal.close();
         assertEquals(1_000, fixture.readAll().size());

@@ -9,7 +9,7 @@ import io.hearsay.internal.core.testing.Seeded;
 import org.junit.jupiter.api.Test;
 
 /**
- * Ranges against a set of bits.
+ * Compares sequence range sets with a {@link BitSet} model.
  */
 class OriginRangesTest
 {
@@ -45,7 +45,7 @@ class OriginRangesTest
         for (int i = 0; i < ranges.count(); i++)
         {
             assertTrue(ranges.first(i) <= ranges.last(i));
-            assertTrue(i == 0 || ranges.first(i) > ranges.last(i - 1) + 1, "adjacent");
+            assertTrue(i == 0 || ranges.first(i) > ranges.last(i - 1) + 1, "Adjacent ranges were not merged.");
             found.set((int)ranges.first(i), (int)ranges.last(i) + 1);
         }
         assertEquals(expected, found);
@@ -97,7 +97,9 @@ class OriginRangesTest
         });
     }
 
-    /** Otherwise a peer that leaves holes under many node ids could take a gigabyte. */
+    /**
+     * Without a total limit, a peer that creates sequence holes under many node IDs could consume a gigabyte of heap.
+     */
     @Test
     void shouldForgetTheOldestOriginWhenAllTogetherHaveTooManyRanges()
     {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The fuzzer's checks, with changes drawn from seeds.
+ * Runs the checks of {@link JournalFuzzer} on seeded random mutations.
  */
 @Tag("long")
 @Timeout(180)

@@ -20,12 +20,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Recovery from torn, damaged, truncated and deleted files.
+ * Tests recovery from torn writes and from corrupt, truncated or deleted files.
  */
 @Timeout(120)
 class RecoveryTest
 {
-    private static final byte[] NEGATIVE = {(byte)0x9C, -1, -1, -1}; // -100
+    private static final byte[] NEGATIVE = {(byte)0x9C, -1, -1, -1}; // This is -100 as a little-endian int.
     private static final int LAST_OF_THREE = 64 + 2 * 56;
 
     @TempDir
@@ -45,7 +45,7 @@ class RecoveryTest
         fixture.close();
     }
 
-    /** Three records of 56 bytes each. */
+    /** Writes a journal with three 56-byte records, closes it, and returns its end position. */
     private long three()
     {
         fixture.open();
@@ -132,13 +132,13 @@ class RecoveryTest
             JournalFixture.write(fixture.segment(0), 120, length);
             fixture.open();
             assertEquals("2:1-1", fixture.restored());
-            assertReported(1, "at offset 120", "given up");
+            assertReported(1, "at offset 120", "rest of the segment is skipped");
             assertEquals(1 << 20, fixture.journal.position());
             fixture.append(2, 9, 1, 4);
             assertEquals(List.of("2/1+1", "CORRUPT 120-1048576", "2/9+1"), fixture.readAll());
             assertEquals(new TreeSet<>(List.of(1L, 9L)), fixture.ask(2, 1, 10));
             fixture.abandon();
-            // as it was, without what came of it
+            // Undo the corruption, and delete the files that recovery created.
             JournalFixture.write(fixture.segment(0), 120, before);
             assertTrue(fixture.segment(1 << 20).toFile().delete());
             fixture.directory.resolve(SegmentDescriptor.indexName(0)).toFile().delete();
@@ -165,7 +165,7 @@ class RecoveryTest
         JournalFixture.write(fixture.segment(0), 500_001, (byte)1);
         fixture.open();
         assertEquals("2:1-3", fixture.restored());
-        assertReported(1, "at offset 500000", "behind the last record");
+        assertReported(1, "at offset 500000", "after the last record");
         fixture.append(2, 4, 1, 4);
         assertEquals(4, fixture.readAll().size());
         assertTrue(fixture.journal.position() > 1 << 20);
@@ -194,7 +194,7 @@ class RecoveryTest
             fixture.open();
             final int whole = length >= 232 ? 3 : length >= 120 ? length >= 176 ? 2 : 1 : 0;
             assertEquals(whole == 0 ? "" : "2:1-" + whole, fixture.restored(), "length " + length);
-            assertTrue(fixture.errors.toString().contains("the file ends"), () -> fixture.errors.toString());
+            assertTrue(fixture.errors.toString().contains("The file is truncated"), () -> fixture.errors.toString());
             fixture.append(2, 9, 1, 4);
             final List<String> found = fixture.readAll();
             assertEquals("2/9+1", found.get(found.size() - 1));

@@ -15,7 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Records that just fit into a segment and records that just do not, with any remainder.
+ * Tests records that just fit, or just fail to fit, into the remaining space of a segment.
  */
 @Timeout(120)
 class SegmentBoundaryTest
@@ -29,7 +29,7 @@ class SegmentBoundaryTest
 
     private long sequence;
 
-    /** Fill the first segment up to a remainder in bytes. */
+    /** Fills the first segment until exactly the given number of bytes remain. */
     private void fill(final JournalFixture fixture, final int left)
     {
         sequence = 0;
@@ -41,7 +41,7 @@ class SegmentBoundaryTest
         while (FIRST_END - left - position > 0)
         {
             final long rest = FIRST_END - left - position;
-            // what would leave less than a record takes two
+            // Split a large remainder in half, so that the final record is not below the minimum length.
             final long length = rest > 8_000 ? rest / 2 & -8 : rest;
             position = fixture.append(3, ++sequence, 1, (int)length - OVERHEAD);
         }

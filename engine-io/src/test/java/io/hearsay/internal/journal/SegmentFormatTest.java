@@ -24,7 +24,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * The bytes on the disk, as in JOURNAL.md, on a little-endian machine.
+ * Checks the on-disk format against its specification in JOURNAL.md. Requires a little-endian machine.
  */
 class SegmentFormatTest
 {
@@ -47,7 +47,7 @@ class SegmentFormatTest
         return hex(ByteBuffer.allocate(4).order(ByteOrder.LITTLE_ENDIAN).putInt(crcOf(bytes, from, to)).array(), 0, 4);
     }
 
-    /** Combined with the checksum of the segment's header. */
+    /** Returns a record's checksum, XORed with the segment header's checksum, in hexadecimal. */
     private static String recordCrc(final byte[] bytes, final int from, final int to)
     {
         return hex(ByteBuffer.allocate(4).order(ByteOrder.LITTLE_ENDIAN)
@@ -146,7 +146,7 @@ class SegmentFormatTest
         final RangeTable ranges = new RangeTable(10_000, 100);
         for (int i = 0; i < 5_000; i++)
         {
-            // some have ranges in two blocks; ids of both signs
+            // Use positive and negative origin IDs, including origins whose ranges span two index blocks.
             ranges.add(random.nextInt(200) - 100, 1 + random.nextInt(100), 100);
             ranges.add(random.nextInt(100) * 1_000_000_007L, 2 * i + 1, 2 * i + 1);
             ranges.add(random.nextLong(), 1, 1 + random.nextInt(9));
@@ -169,7 +169,7 @@ class SegmentFormatTest
         }
     }
 
-    /** An attacker who can write to the directory can also make the CRC right. */
+    /** An attacker who can write to the journal directory can also compute a valid CRC. */
     @Test
     void shouldBearAnIndexThatHoldsAnything() throws IOException
     {
@@ -193,7 +193,7 @@ class SegmentFormatTest
                 refusedCount += isRefused(file) ? 1 : 0;
             }
         }
-        assertTrue(refusedCount > 300, "refused " + refusedCount);
+        assertTrue(refusedCount > 300, "Too few forged indexes were rejected: " + refusedCount);
     }
 
     private static boolean isRefused(final Path file) throws IOException

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Files of removed segments are overwritten, and nothing of their former contents is read as valid.
+ * Tests that the files of removed segments are reused, and that their stale records are never read as valid.
  */
 @Timeout(120)
 class SpareFileTest
@@ -182,7 +182,7 @@ class SpareFileTest
         for (int sequence = 1; sequence <= 6_000; sequence++)
         {
             final int next = sequence;
-            Await.until(() -> fixture.tryAppend(1, next, 1, 8_000) > 0, "room");
+            Await.until(() -> fixture.tryAppend(1, next, 1, 8_000) > 0, "free space in the journal");
         }
         isOver.set(true);
         thread.join();
@@ -199,7 +199,8 @@ class SpareFileTest
         fixture.open();
         fixture.fill(5, 1, 100);
         fixture.close();
-        // what a machine may leave that dies before the zeros are on the disk
+        // Simulate a power failure during file reuse: the new header is on disk, but the old records are not yet
+        // zeroed.
         final Path file = fixture.segment(0);
         final UnsafeBuffer header = new UnsafeBuffer(new byte[SegmentDescriptor.HEADER_LENGTH]);
         SegmentDescriptor.putHeader(header, 7L * JournalFixture.SEGMENT_LENGTH, JournalFixture.SEGMENT_LENGTH, 9);

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A segment's file is truncated while the engine writes to it: the loss of its contents is reported, and the journal
- * continues in the next segment.
+ * Tests truncating a segment file while it is being written. The journal must report the loss and continue in the next
+ * segment.
  */
 @Timeout(60)
 class TruncatedSegmentTest
@@ -58,7 +58,7 @@ class TruncatedSegmentTest
         fixture.fill(5, 43, 300);
         assertEquals(1, fixture.journal.damageCount());
         assertEquals(1, fixture.errors.size(), fixture.errors.toString());
-        assertTrue(fixture.errors.get(0).getMessage().contains("was cut"), fixture.errors.toString());
+        assertTrue(fixture.errors.get(0).getMessage().contains("was truncated"), fixture.errors.toString());
         assertEquals(100, fixture.ask(5, 201, 300).size());
         assertEquals(length, Files.size(fixture.segment(0)));
 

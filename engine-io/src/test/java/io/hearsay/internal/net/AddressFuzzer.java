@@ -16,8 +16,8 @@ import io.hearsay.internal.core.peer.RawAddress;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Arbitrary texts as addresses: the only exception is the refusal to bind, a parsed literal has the form of an address,
- * and a formatted one can be parsed again. No name is looked up. An input is the text.
+ * Parses arbitrary text as an address, without DNS lookups. Only the bind address parser may throw, every accepted
+ * literal must be well-formed, and formatting a parsed address must round-trip.
  */
 class AddressFuzzer
 {
@@ -33,14 +33,14 @@ class AddressFuzzer
         final InetSocketAddress literal = AddressLiteral.parse(text, 1);
         if (literal != null)
         {
-            assertTrue(isRaw, () -> text + " is refused before it is parsed");
+            assertTrue(isRaw, () -> text + " is accepted by AddressLiteral but rejected by RawAddress.");
             final String written = AddressLiteral.format(literal);
             assertEquals(literal, AddressLiteral.parse(written, 1), written);
             assertEquals(written, AddressLiteral.format(AddressLiteral.parse(written, 1)));
         }
         if (text.indexOf('[') < 0 && literal != null)
         {
-            assertTrue(V4.matcher(text).matches(), () -> text + " is no IPv4 address");
+            assertTrue(V4.matcher(text).matches(), () -> text + " is not a valid IPv4 address.");
         }
 
         final int colon = AddressLiteral.portColon(text);
@@ -60,7 +60,7 @@ class AddressFuzzer
         }
         catch (final IllegalArgumentException ex)
         {
-            assertTrue(ex.getMessage().startsWith("cannot bind to"), ex.getMessage());
+            assertTrue(ex.getMessage().startsWith("Cannot bind to"), ex.getMessage());
         }
     }
 

@@ -179,7 +179,7 @@ class AddressTableTest
         assertEquals(NULL_ADDRESS, table.find(address));
     }
 
-    /** The JDK's hash is the sum of the address's four quarters. */
+    /** Returns IPv6 addresses with equal JDK hash codes. The JDK hash is the sum of the four 32-bit words. */
     private static InetSocketAddress colliding(final int number)
     {
         return AddressLiteral.parse(

@@ -14,7 +14,7 @@ class AdvertisedAddressTest
 {
     @ParameterizedTest(name = "{0}")
     @CsvSource({
-        // case, bound, interfaces, default route, seeds, expected
+        // The columns are the case name, bind address, interfaces, default route, seeds and expected address.
         "explicit bind, 127.0.0.1, 10.0.0.5, 10.0.0.5, 10.0.0.6:1, 127.0.0.1",
         "loopback seed first, 0.0.0.0, 172.16.0.5 10.0.0.5, 172.16.0.5, 127.0.0.1:1 10.0.0.6:1, 10.0.0.5",
         "only loopback seeds, [::], 172.16.0.5 10.0.0.5, 10.0.0.5, [::1]:1 127.0.0.1:1, 10.0.0.5",

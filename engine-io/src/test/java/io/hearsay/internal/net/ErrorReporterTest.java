@@ -49,13 +49,13 @@ class ErrorReporterTest
 
         assertEquals(
             List.of(
-                "cannot send to 10.0.0.5:7400 from 127.0.0.1:7400: a loopback address reaches this machine alone: " +
-                    "bind to one of the network, or to 0.0.0.0",
-                "cannot send to 10.0.0.6:7400 from 127.0.0.1:7400: a loopback address reaches this machine alone: " +
-                    "bind to one of the network, or to 0.0.0.0",
-                "cannot send to 127.0.0.1:7401 from 127.0.0.1:7400: a firewall of this machine refuses it: " +
-                    "let UDP to that address pass",
-                "socket at 127.0.0.1:7400 failed: Too many open files"),
+                "Cannot send to 10.0.0.5:7400 from 127.0.0.1:7400: a loopback address cannot reach other hosts. " +
+                    "Bind to a network address or to 0.0.0.0.",
+                "Cannot send to 10.0.0.6:7400 from 127.0.0.1:7400: a loopback address cannot reach other hosts. " +
+                    "Bind to a network address or to 0.0.0.0.",
+                "Cannot send to 127.0.0.1:7401 from 127.0.0.1:7400: a local firewall blocked the datagram. " +
+                    "Allow outbound UDP to that address.",
+                "Socket at 127.0.0.1:7400 failed: Too many open files"),
             reported.stream().map(Throwable::getMessage).toList());
     }
 

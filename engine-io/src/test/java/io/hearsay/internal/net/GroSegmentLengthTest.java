@@ -11,7 +11,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 /**
- * Boundaries between merged datagrams, some of which lie about their length.
+ * Tests finding the boundaries of datagrams coalesced by GRO when some of their length fields are forged.
  */
 class GroSegmentLengthTest
 {
@@ -30,7 +30,8 @@ class GroSegmentLengthTest
             {
                 merge();
                 label(liar * LENGTH, lie);
-                assertEquals(LENGTH, UdpReceiver.lengthOfEach(buffer, END), "datagram " + liar + " says " + lie);
+                assertEquals(
+                    LENGTH, UdpReceiver.lengthOfEach(buffer, END), "Datagram " + liar + " has forged length " + lie);
             }
         }
     }
@@ -45,7 +46,8 @@ class GroSegmentLengthTest
             {
                 label(at, forged);
             }
-            assertEquals(LENGTH, UdpReceiver.lengthOfEach(buffer, END), "labels each " + forged);
+            assertEquals(
+                LENGTH, UdpReceiver.lengthOfEach(buffer, END), "Forged length fields at intervals of " + forged);
         }
     }
 
@@ -56,7 +58,8 @@ class GroSegmentLengthTest
         for (int i = 0; i < 2_000; i++)
         {
             final int end = random.nextInt(random.nextBoolean() ? 200 : 65_536);
-            final UnsafeBuffer received = new UnsafeBuffer(new byte[end]); // whatever is read behind the end fails
+            // The buffer has the exact length, so an out-of-bounds read fails the test.
+            final UnsafeBuffer received = new UnsafeBuffer(new byte[end]);
             for (int at = 0; at + PacketFlyweight.LABEL_LENGTH <= end; at += 1 + random.nextInt(50))
             {
                 received.putInt(at + PacketFlyweight.SIZE_OFFSET, random.nextInt(-10, 9_000), ByteOrder.BIG_ENDIAN);

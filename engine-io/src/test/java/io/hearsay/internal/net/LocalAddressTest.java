@@ -48,7 +48,8 @@ class LocalAddressTest
     void shouldSayWhyItCanNotReachTheOtherFamily()
     {
         assertEquals(
-            "this node is bound to 0.0.0.0:7400, which reaches IPv4 alone: bind it to [::]:7400 to reach both",
+            "this node is bound to 0.0.0.0:7400, which reaches only IPv4 addresses. Bind to [::]:7400 to use both " +
+            "IPv4 and IPv6",
             new LocalAddress(AddressLiteral.parse("0.0.0.0:7400", 1))
                 .objection(AddressLiteral.parse("[fd77::2]:7400", 1)));
     }
@@ -107,6 +108,6 @@ class LocalAddressTest
         final String message = assertThrows(
             IllegalArgumentException.class, () -> LocalAddress.resolve("a.example:1", response::get, 1)).getMessage();
         response.complete(null);
-        assertTrue(message.startsWith("cannot bind to a.example:1: the DNS lookup timed out"), message);
+        assertTrue(message.startsWith("Cannot bind to a.example:1: the DNS lookup timed out"), message);
     }
 }

@@ -30,7 +30,7 @@ class LossyTransportTest
             dropped += generator.shouldDrop(0, 100) ? 1 : 0;
         }
 
-        // five standard deviations
+        // Allow a tolerance of five standard deviations.
         assertEquals(share * count, dropped, 5 * Math.sqrt(count * share * (1 - share)));
     }
 

@@ -24,7 +24,7 @@ import org.agrona.concurrent.status.CountersManager;
 import org.agrona.concurrent.status.CountersReader;
 
 /**
- * Counters, a record of errors and plain sockets for the tests of transports.
+ * Provides counters, an error list and plain UDP sockets for transport tests.
  */
 final class NetFixture
 {
@@ -114,7 +114,7 @@ final class NetFixture
                 return;
             }
         }
-        fail("the condition did not come true in " + MAX_ATTEMPTS + " attempts");
+        fail("The condition was still false after " + MAX_ATTEMPTS + " attempts");
     }
 
     static void awaitPackets(final PacketTransport transport, final PacketHandler handler, final int count)
@@ -133,7 +133,7 @@ final class NetFixture
         return counters.get(descriptor);
     }
 
-    /** Exchange datagrams between a socket and a transport until the transport has connected a channel to it. */
+    /** Sends datagrams from a socket until the transport opens a connected channel to that socket. */
     void connect(final UdpTransport transport, final DatagramChannel socket) throws IOException
     {
         final long before = count(CounterDescriptor.TRANSPORT_CONNECTED);
@@ -147,11 +147,11 @@ final class NetFixture
 
         if (count(CounterDescriptor.TRANSPORT_CONNECTED) == before)
         {
-            fail("no channel was connected: " + errors);
+            fail("The transport did not open a connected channel: " + errors);
         }
         while (transport.poll(IGNORE, 16) > 0)
         {
-            // what was queued
+            // Drain the queued datagrams.
         }
     }
 }

@@ -145,7 +145,7 @@ class PeerRankingTest
             ranking.onReceived(random.nextInt(PEERS));
             if (ranking.sweep(addresses, connections, true))
             {
-                // the first sweeps know too little
+                // Ignore the first sweeps, because the scores have not converged yet.
                 changes += ++sweeps > 4 && ranking.isBestClearlyBetter() ? 1 : 0;
             }
         }

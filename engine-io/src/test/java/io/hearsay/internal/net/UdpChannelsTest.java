@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Which channels are tried, and when the selector is polled.
+ * Tests when a channel is polled directly and when the selector is used.
  */
 class UdpChannelsTest
 {
@@ -40,7 +40,7 @@ class UdpChannelsTest
     void connect() throws IOException
     {
         channels = UdpChannels.open(AddressLiteral.parse(NetFixture.V4, 0), 65_536, peers.length, clock);
-        assumeTrue(channels.canConnect(), "ports cannot be shared here");
+        assumeTrue(channels.canConnect(), "SO_REUSEPORT is not supported.");
         channels.ensureCapacity(peers.length);
         for (int i = 0; i < peers.length; i++)
         {
@@ -90,7 +90,7 @@ class UdpChannelsTest
         });
         read(FAR);
         channels.select();
-        assertNull(channels.nextReady(), "which one will be next, nobody knows");
+        assertNull(channels.nextReady(), "Direct polling must stop after traffic on another channel.");
     }
 
     @Test

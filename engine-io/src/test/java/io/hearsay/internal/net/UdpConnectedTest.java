@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Differences, and none, when peers get a connected channel. Only on systems that can share ports.
+ * Tests the transport when active peers get connected channels. Requires SO_REUSEPORT.
  */
 class UdpConnectedTest
 {
@@ -84,7 +84,7 @@ class UdpConnectedTest
                 }
             };
 
-            // connects on its way
+            // The transport opens a connected channel to the peer during this loop.
             for (int i = 0; i < 2_000; i++)
             {
                 peer.send(datagram.clear(), to);
@@ -93,7 +93,7 @@ class UdpConnectedTest
             }
             while (transport.poll(handler, 16) > 0)
             {
-                // what is left
+                // Drain the remaining datagrams.
             }
 
             assertEquals(1, net.count(TRANSPORT_CONNECTED));
@@ -165,7 +165,7 @@ class UdpConnectedTest
             final int handle = transport.resolve(NetFixture.addressOf(peer));
             net.connect(transport, peer);
 
-            // released while its channel has more to read
+            // Release the peer's address while its channel still has an unread datagram.
             peer.send(datagram.clear(), NetFixture.target(transport));
             peer.send(datagram.clear(), NetFixture.target(transport));
             NetFixture.awaitPackets(

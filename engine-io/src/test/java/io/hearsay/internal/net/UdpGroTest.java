@@ -23,8 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Several datagrams of a sender that the kernel returns with one call. Only on systems that support it; the build sets
- * the JVM's flags.
+ * Tests receiving datagrams coalesced by UDP GRO. Requires Linux and the JVM flags that the build sets.
  */
 class UdpGroTest
 {
@@ -50,7 +49,7 @@ class UdpGroTest
     void assumeLinux()
     {
         assumeTrue(SystemUtil.isLinux());
-        assertTrue(UdpSegmentation.isAvailable(), "the build's flags do not open what it takes");
+        assertTrue(UdpSegmentation.isAvailable(), "GRO requires --add-opens java.base/sun.nio.ch=ALL-UNNAMED.");
     }
 
     @AfterEach

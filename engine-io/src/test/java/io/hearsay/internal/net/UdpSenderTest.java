@@ -27,8 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Several datagrams with one call to the kernel, over real sockets. Only on systems that support it; the build sets the
- * JVM's flags.
+ * Tests sending with UDP GSO over real sockets. Requires Linux and the JVM flags that the build sets.
  */
 class UdpSenderTest
 {
@@ -55,7 +54,7 @@ class UdpSenderTest
     void setUp() throws IOException
     {
         assumeTrue(SystemUtil.isLinux());
-        assertTrue(UdpSegmentation.isAvailable(), "the build's flags do not open what it takes");
+        assertTrue(UdpSegmentation.isAvailable(), "GSO requires --add-opens java.base/sun.nio.ch=ALL-UNNAMED.");
         final UdpChannel unconnected = UdpChannel.open(AddressLiteral.parse(NetFixture.V4, 0), 65_536);
         open.add(unconnected.channel);
         assumeTrue(unconnected.channel.supportedOptions().contains(StandardSocketOptions.SO_REUSEPORT));
@@ -105,7 +104,8 @@ class UdpSenderTest
         sender.flush();
 
         awaitLengths(100, 100, 60, 60, 100);
-        assertEquals(3, count(GSO_DATAGRAMS)); // 60 and 100 alone: the first must be the longest
+        // The last two datagrams are sent individually, because the first datagram of a GSO batch must be the longest.
+        assertEquals(3, count(GSO_DATAGRAMS));
     }
 
     @Test
@@ -117,7 +117,7 @@ class UdpSenderTest
         sender.flush();
         send(64, 64);
         sender.flush();
-        send(8_000, 1_000); // the first is longer than what shares a call
+        send(8_000, 1_000); // The 8,000-byte datagram is too long to be batched.
         sender.flush();
 
         awaitLengths(64, 64, 1_000, 64, 64, 8_000, 1_000);
@@ -140,7 +140,7 @@ class UdpSenderTest
     @Test
     void shouldSendSinglyWhatTheKernelRefusesToCut() throws IOException
     {
-        // the kernel cuts nothing for a socket that sends no checksums
+        // The kernel rejects GSO on a socket that has UDP checksums disabled.
         UdpSegmentation.option(UdpSegmentation.descriptor(channel.channel), SOL_SOCKET, SO_NO_CHECK, 1);
         send(100, 100, 70);
         sender.flush();
@@ -159,7 +159,7 @@ class UdpSenderTest
         final InetSocketAddress address = (InetSocketAddress)peer.getLocalAddress();
         peer.close();
         send(100);
-        sender.flush(); // answered by the kernel: no such port
+        sender.flush(); // This send triggers an ICMP port unreachable error.
         peer = NetFixture.openSocket(address);
         open.add(peer);
         nextReceived = nextMark;

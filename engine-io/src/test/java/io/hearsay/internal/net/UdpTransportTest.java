@@ -119,10 +119,10 @@ class UdpTransportTest
     @Test
     void shouldSayWhatIsWrongWithABindAddress()
     {
-        assertThrows(IllegalArgumentException.class, () -> net.bind("nonsense"));
+        assertThrows(IllegalArgumentException.class, () -> net.bind("malformed"));
         final String message =
             assertThrows(UncheckedIOException.class, () -> net.bind("203.0.113.7:0")).getMessage();
-        assertTrue(message.contains("203.0.113.7:0") && message.contains("no interface"), message);
+        assertTrue(message.contains("203.0.113.7:0") && message.contains("no local interface"), message);
     }
 
     @Test
@@ -230,7 +230,7 @@ class UdpTransportTest
             stranger.send(ByteBuffer.allocate(5), NetFixture.target(transport));
             final PacketHandler thrower = (address, buffer, offset, length) ->
             {
-                throw new IllegalStateException("on purpose");
+                throw new IllegalStateException("Injected handler failure.");
             };
             assertThrows(
                 IllegalStateException.class, () -> NetFixture.await(() -> transport.poll(thrower, 1) > 0));
@@ -380,7 +380,7 @@ class UdpTransportTest
             NetFixture.awaitPackets(transport, (address, buffer, offset, length) ->
             {
                 transport.close();
-                // the buffer is still there
+                // The receive buffer must stay valid until the handler returns.
                 buffer.setMemory(offset, length, (byte)1);
                 assertEquals(FAILED, transport.send(address, buffer, offset, length));
             }, 1);
@@ -455,7 +455,7 @@ class UdpTransportTest
     private void assertRefused(final String taken)
     {
         final String message = assertThrows(UncheckedIOException.class, () -> net.bind(taken)).getMessage();
-        assertTrue(message.contains(taken) && message.contains("the port is taken"), message);
+        assertTrue(message.contains(taken) && message.contains("the port is already in use"), message);
     }
 
     private static InetSocketAddress awaitDatagram(final DatagramChannel socket, final int length)

@@ -51,7 +51,7 @@ class EngineDirectoryTest
             assertEquals(4_711, file.info().pid());
             final IllegalStateException refusal =
                 assertThrows(IllegalStateException.class, () -> EngineDirectory.claim(path));
-            assertTrue(refusal.getMessage().contains("process id 4711"), refusal.getMessage());
+            assertTrue(refusal.getMessage().contains("process ID 4711"), refusal.getMessage());
             assertTrue(Files.exists(path.resolve("engine.dat")));
         }
 

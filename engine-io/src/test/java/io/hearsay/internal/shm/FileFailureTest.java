@@ -18,9 +18,9 @@ class FileFailureTest
     void shouldSayMoreThanTheName()
     {
         assertEquals("a does not exist", FileFailure.describe(new NoSuchFileException("a")));
-        assertEquals("a is no directory", FileFailure.describe(new NotDirectoryException("a")));
+        assertEquals("a is not a directory", FileFailure.describe(new NotDirectoryException("a")));
         assertEquals("a: permission denied", FileFailure.describe(new AccessDeniedException("a")));
-        assertEquals("a exists already", FileFailure.describe(new FileAlreadyExistsException("a")));
+        assertEquals("a already exists", FileFailure.describe(new FileAlreadyExistsException("a")));
         assertEquals("a: FileSystemLoopException", FileFailure.describe(new FileSystemLoopException("a")));
         assertEquals("a: Not a directory", FileFailure.describe(new FileSystemException("a", null, "Not a directory")));
         assertEquals("a is in use", FileFailure.describe(new FileSystemException("a", null, "is in use")));

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import io.hearsay.internal.core.testing.FuzzBytes;
 
 /**
- * A valid file that a fuzzer corrupts and that is repaired for the next input by writing only what was changed. Its
- * directory is deleted with the process. One thread.
+ * A valid file that a fuzzer can corrupt and then restore by rewriting only the modified bytes. Its directory is
+ * deleted when the JVM exits. Not thread-safe.
  */
 public final class FuzzedFile
 {
@@ -30,21 +30,15 @@ public final class FuzzedFile
     private final int[] places;
     private final List<int[]> changes = new ArrayList<>();
 
-    /** Creates a valid file. */
+    /** Creates the valid file that the fuzzer starts from. */
     @FunctionalInterface
     public interface Maker
     {
-        /**
-         * Make it.
-         *
-         * @param directory to make it in.
-         * @return the file.
-         * @throws IOException if that fails.
-         */
+        /** Creates a valid file in the given directory and returns its path. */
         Path make(Path directory) throws IOException;
     }
 
-    /** The places are the starts of the file's parts: a change names one of them and an offset. */
+    /** Creates the file. Each mutation is positioned relative to one of the given section offsets. */
     public FuzzedFile(final Maker maker, final int... places)
     {
         this.places = places;
@@ -61,7 +55,7 @@ public final class FuzzedFile
         }
     }
 
-    /** Create a directory that is deleted with its contents when the process ends. */
+    /** Creates a temporary directory that is deleted recursively when the JVM exits. */
     public static Path newDirectory() throws IOException
     {
         final Path directory = Files.createTempDirectory("hearsay-fuzz");
@@ -69,19 +63,14 @@ public final class FuzzedFile
         return directory;
     }
 
-    /**
-     * Where the file is.
-     *
-     * @return its directory.
-     */
     public Path directory()
     {
         return directory;
     }
 
     /**
-     * Corrupt the file. A change: the place (1 byte; one more than there are changes the file's length), the offset
-     * (2), the number of bytes (1), the bytes.
+     * Applies the mutations encoded in the fuzz input. Each mutation consists of a section index (1 byte), an offset (2
+     * bytes), a length (1 byte) and the data. An index one past the last section changes the file length instead.
      */
     public void spoil(final FuzzBytes bytes)
     {
@@ -119,7 +108,7 @@ public final class FuzzedFile
         }
     }
 
-    /** Repair the file. */
+    /** Restores the original contents and length of the file. */
     public void restore()
     {
         try
@@ -148,7 +137,7 @@ public final class FuzzedFile
         }
         catch (final IOException ignore)
         {
-            // Somebody else tidied up.
+            // The temporary files have already been deleted.
         }
     }
 }

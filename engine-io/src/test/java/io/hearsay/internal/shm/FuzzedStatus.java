@@ -13,7 +13,7 @@ import org.agrona.concurrent.errors.DistinctErrorLog;
 import org.agrona.concurrent.status.CountersManager;
 
 /**
- * An <code>engine.dat</code> with something in each part, for a fuzzer to corrupt. One per process.
+ * An <code>engine.dat</code> with sample data in each status section, which the fuzzers in a JVM share and corrupt.
  */
 public final class FuzzedStatus
 {
@@ -38,10 +38,9 @@ public final class FuzzedStatus
         STATUS + StatusDescriptor.histogramOffset(0, ROWS, CLIENT_ROWS),
         STATUS + StatusDescriptor.histogramOffset(1, ROWS, CLIENT_ROWS)};
 
-    /** Number of parts that a change can name; the next number truncates the file. */
+    /** Number of file sections that a mutation can select. Using this value as the index changes the file length. */
     public static final int PLACES = PARTS.length;
 
-    /** The file. */
     public static final FuzzedFile FILE = new FuzzedFile(FuzzedStatus::make, PARTS);
 
     private FuzzedStatus()

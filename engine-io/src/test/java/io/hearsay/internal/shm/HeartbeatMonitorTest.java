@@ -21,7 +21,7 @@ class HeartbeatMonitorTest
         }
         assertFalse(life.isAlive(5, TIMEOUT_NS));
         assertFalse(life.isAlive(5, TIMEOUT_NS + 1));
-        assertTrue(life.isAlive(6, TIMEOUT_NS + 2), "it moved");
+        assertTrue(life.isAlive(6, TIMEOUT_NS + 2), "A new heartbeat must reset the timeout.");
         assertTrue(life.isAlive(6, TIMEOUT_NS + 3));
     }
 
@@ -41,7 +41,7 @@ class HeartbeatMonitorTest
         assertTrue(life.isAlive(5, 1_000_000));
         assertTrue(life.isAlive(5, 2_000_000));
         assertTrue(life.isAlive(5, 3_000_000));
-        assertFalse(life.isAlive(5, 4_000_000), "four looks are enough to die");
+        assertFalse(life.isAlive(5, 4_000_000), "The heartbeat must time out at the fourth check.");
     }
 
     @Test

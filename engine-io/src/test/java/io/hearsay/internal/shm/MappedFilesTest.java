@@ -108,7 +108,7 @@ class MappedFilesTest
     @Test
     void shouldRefuseAClientFileOfNonsense() throws IOException
     {
-        refuseClient(ClientFileDescriptor.MAGIC_OFFSET, 8, 1, "no client file");
+        refuseClient(ClientFileDescriptor.MAGIC_OFFSET, 8, 1, "not a valid client file");
         refuseClient(ClientFileDescriptor.VERSION_OFFSET, 4, 99, "layout version 99");
         refuseClient(ClientFileDescriptor.CLIENT_ID_OFFSET, 8, 8, "corrupt");
         refuseClient(ClientFileDescriptor.PUBLICATION_RING_LENGTH_OFFSET, 4, 1 << 30, "corrupt");
@@ -118,14 +118,14 @@ class MappedFilesTest
         refuseClient(ClientFileDescriptor.TOPIC_COUNT_OFFSET, 4, -2, "-2 topics");
         refuseClient(ClientFileDescriptor.TOPIC_COUNT_OFFSET, 4, Integer.MIN_VALUE, "corrupt");
         final int trailer = ClientFileDescriptor.PUBLICATION_RING_OFFSET + 64 * 1024;
-        refuseClient(trailer + 128, 8, 24, "not new");
+        refuseClient(trailer + 128, 8, 24, "not a new client file");
         assertEquals(CLIENT.id(), reopen());
     }
 
     @Test
     void shouldRefuseAnEngineFileOfNonsense() throws IOException
     {
-        refuseEngine(EngineFileDescriptor.MAGIC_OFFSET, 8, 1, "no engine file");
+        refuseEngine(EngineFileDescriptor.MAGIC_OFFSET, 8, 1, "not a valid engine file");
         refuseEngine(EngineFileDescriptor.VERSION_OFFSET, 4, 99, "layout version 99");
         refuseEngine(EngineFileDescriptor.COMMAND_RING_LENGTH_OFFSET, 4, 100_000, "corrupt");
         refuseEngine(EngineFileDescriptor.METADATA_LENGTH_OFFSET, 4, Integer.MAX_VALUE, "corrupt");
