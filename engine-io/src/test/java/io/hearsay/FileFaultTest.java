@@ -63,7 +63,7 @@ class FileFaultTest
         {
             final ChildJvm engine = startEngine(limitKb);
             final String line = engine.line();
-            assertTrue(line.startsWith("failed ") && line.contains("are free there: File too large"), line);
+            assertTrue(line.startsWith("failed ") && line.contains("are available: File too large"), line);
             assertEquals(1, engine.exitCode());
             assertFalse(Files.exists(parent.resolve("engine")), "The engine directory was not deleted");
         }
@@ -76,7 +76,7 @@ class FileFaultTest
         assertTrue(engine.line().startsWith("ready "));
         final ChildJvm client = startClient(1_024);
         final String line = client.line();
-        assertTrue(line.startsWith("failed ") && line.contains("are free there: File too large"), line);
+        assertTrue(line.startsWith("failed ") && line.contains("are available: File too large"), line);
         assertEquals(1, client.exitCode());
         assertEquals(0, clientFiles());
         assertTrue(engine.isAlive());

@@ -458,7 +458,7 @@ class GossipClientTest
         Files.write(other.resolve(EngineFileDescriptor.FILE_NAME), new byte[8_192]);
         final IllegalStateException noEngine =
             assertThrows(IllegalStateException.class, () -> GossipClient.connect(other));
-        assertTrue(noEngine.getMessage().contains("is no engine file"), noEngine.getMessage());
+        assertTrue(noEngine.getMessage().contains("is not a valid engine file"), noEngine.getMessage());
         invoker.invoke();
         invoker.invoke();
         engine.errors.clear();

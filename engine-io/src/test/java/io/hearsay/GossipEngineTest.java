@@ -302,7 +302,7 @@ class GossipEngineTest
         final IllegalStateException refusal =
             assertThrows(IllegalStateException.class, () -> GossipEngine.launch(context("a")));
         assertTrue(
-            refusal.getMessage().contains("process id " + ProcessHandle.current().pid()), refusal.getMessage());
+            refusal.getMessage().contains("process ID " + ProcessHandle.current().pid()), refusal.getMessage());
     }
 
     @Test

@@ -264,7 +264,7 @@ class JournalDeathTest
         assertEquals("ready", child.line());
         final ChildJvm second = start(1, "1");
         final String line = second.line();
-        assertTrue(line.contains(journal() + ": is the journal of another process"), line);
+        assertTrue(line.contains(journal() + ": is locked by another process"), line);
         assertEquals(1, second.exitCode());
         child.kill();
         final ChildJvm third = start(1_000_000, "1000000");
@@ -283,7 +283,7 @@ class JournalDeathTest
                 assertThrows(IOException.class, () -> Journal.open(JournalProcess.context(path)));
                 final ChildJvm child = start(1, "1");
                 final String line = child.line();
-                assertTrue(line.contains("is the journal of another process"), line);
+                assertTrue(line.contains("is locked by another process"), line);
             }
             assertEquals(0, journal.damageCount());
         }

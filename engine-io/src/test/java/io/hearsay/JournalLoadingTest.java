@@ -51,7 +51,7 @@ class JournalLoadingTest
         try (ChildJvm child = ChildJvm.start(command))
         {
             final String line = child.line();
-            assertTrue(line.contains("a journal needs") && line.contains("--add-opens"), line);
+            assertTrue(line.contains("The journal requires") && line.contains("--add-opens"), line);
             assertEquals(1, child.exitCode());
         }
     }

@@ -12,10 +12,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class JvmFlagsTest
 {
-    private static final String EXPECTED = "java.lang.IllegalStateException: this JVM lacks the flag " +
-        "--add-exports java.base/jdk.internal.misc=ALL-UNNAMED, which Agrona needs: put it after 'java' on the " +
-        "command line; in tests into <argLine> of surefire; for an executable jar 'Add-Exports: " +
-        "java.base/jdk.internal.misc' into its manifest; in a container into JDK_JAVA_OPTIONS";
+    private static final String EXPECTED = "java.lang.IllegalStateException: Missing JVM flag " +
+        "--add-exports java.base/jdk.internal.misc=ALL-UNNAMED, which Agrona requires. " +
+        "Add it to the java command line, to Surefire's <argLine> for tests, or to JDK_JAVA_OPTIONS in a " +
+        "container. For an executable jar, add 'Add-Exports: java.base/jdk.internal.misc' to the manifest.";
 
     @Test
     void shouldSayWhichFlagIsMissingAndWhereToPutIt(@TempDir final Path directory)

@@ -73,9 +73,9 @@ class MulticastTest
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
-        "10.0.0.1:7400 | 127.0.0.1:0 | not a multicast address like",
-        "[ff15::1]:7401 | 127.0.0.1:0 | bound to 127.0.0.1",
-        "239.1.2.3:7401 | 0.0.0.0:0 | no interface nowhere",
+        "10.0.0.1:7400 | 127.0.0.1:0 | Expected a multicast address such as",
+        "[ff15::1]:7401 | 127.0.0.1:0 | bind address 127.0.0.1",
+        "239.1.2.3:7401 | 0.0.0.0:0 | Unknown network interface nowhere",
     })
     void shouldSayWhyAGroupCannotBeUsed(final String group, final String bind, final String reason)
     {

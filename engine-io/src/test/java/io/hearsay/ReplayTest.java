@@ -204,8 +204,8 @@ class ReplayTest
         final String message = assertThrows(
             IllegalStateException.class, () -> connect(new ClientContext().history(History.inJournalFrom(end + 8))))
             .getMessage();
-        assertTrue(message.contains("position " + (end + 8) + " is behind the end of the journal in ") &&
-            message.endsWith(", " + end), message);
+        assertTrue(message.contains("Position " + (end + 8) + " is beyond the end of the journal in ") &&
+            message.endsWith(", which ends at " + end + "."), message);
     }
 
     /** Verifies that a client resuming from any reported replay position misses no message. */

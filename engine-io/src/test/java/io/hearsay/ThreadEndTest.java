@@ -105,7 +105,8 @@ class ThreadEndTest
 
             assertEquals(MESSAGES + TestEngines.STARTUP_MESSAGES, engine.counter("journal-appended"));
             assertEquals(1, engine.counter("threads-failed"));
-            assertTold("thread hearsay-journal ended by java.lang.AssertionError: no more: ", ": start it again");
+            assertTold(
+                "Thread hearsay-journal was terminated by java.lang.AssertionError: no more: ", "Restart the node.");
             fault = null;
         }
 
@@ -145,7 +146,7 @@ class ThreadEndTest
         {
             isPassing = true;
             fault = new OutOfMemoryError("Java heap space");
-            assertTold("the journal found no memory and tries again soon", "(-Xmx)");
+            assertTold("The journal ran out of memory and will retry once", "(-Xmx).");
             publish(engine, MESSAGES);
 
             await(engine, CounterDescriptor.JOURNAL_APPENDED, MESSAGES + TestEngines.STARTUP_MESSAGES);
@@ -181,7 +182,7 @@ class ThreadEndTest
             assertEquals(CloseReason.ENGINE_CLOSED, client.closeReason());
             Await.until(engine::isClosed, "the engine to close");
             assertEquals(1, engine.counter("threads-failed"));
-            assertTold("thread hearsay-a ended by java.lang.StackOverflowError: ", ": start it again");
+            assertTold("Thread hearsay-a was terminated by java.lang.StackOverflowError: ", ": start it again");
         }
     }
 
@@ -209,7 +210,8 @@ class ThreadEndTest
         try (GossipEngine engine = GossipEngine.launch(context().discovery(discovery)))
         {
             await(engine, CounterDescriptor.THREADS_FAILED, 1);
-            assertTold("thread hearsay-discovery ended by java.lang.NoClassDefFoundError: a/b/C: ", " or restart");
+            assertTold(
+                "Thread hearsay-discovery was terminated by java.lang.NoClassDefFoundError: a/b/C: ", " or restart");
             publish(engine, 1);
             assertFalse(engine.isClosed());
         }

@@ -21,6 +21,7 @@ public record SegmentSummary(
     State state,
     long damageCount)
 {
+    /** Indicates whether a segment is readable and whether it can still receive records. */
     public enum State
     {
         /** The segment is full, or was abandoned because of corruption. */

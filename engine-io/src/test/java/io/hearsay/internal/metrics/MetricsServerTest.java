@@ -284,8 +284,8 @@ class MetricsServerTest
             final UncheckedIOException ex =
                 assertThrows(UncheckedIOException.class, () -> start(server.port()).close());
             assertEquals(
-                "cannot bind to 127.0.0.1:" + server.port() + ": the port is taken, by another engine or program: " +
-                    "take another one, or 0 for any free one",
+                "Cannot bind to 127.0.0.1:" + server.port() + ": the port is already in use. " +
+                    "Choose another port, or 0 for any free port.",
                 ex.getMessage());
         }
     }

@@ -139,7 +139,8 @@ class JournalCommandTest
         assertEquals(153, run(0, "journal", "print", "--since", "2025-12-31", dir()).size());
         run(1, "journal", "print", "--from", "9999999", dir());
         assertTrue(err.toString().matches(
-            "hearsay: position 9999999 is behind the end of the journal in " + dir() + ", [0-9]+\n"), err.toString());
+            "hearsay: Position 9999999 is beyond the end of the journal in " + dir() + ", which ends at [0-9]+\\.\n"),
+            err.toString());
     }
 
     @Test
@@ -151,14 +152,14 @@ class JournalCommandTest
         assertTrue(lines.get(1).endsWith("2 damaged"), lines.get(1));
         final List<String> errors = err.toString().lines().toList();
         assertEquals("hearsay: " + directory.resolve(FIRST) +
-            " at offset 136: the CRC or the body of a record is wrong", errors.get(0));
+            " at offset 136: Skipped a record with a CRC mismatch or an invalid body.", errors.get(0));
         assertEquals("hearsay: " + dir() + " is damaged in 2 places", errors.get(errors.size() - 1));
         final List<String> printed = run(0, "journal", "print", dir());
         assertTrue(printed.get(2).startsWith("136 skipped to ") && printed.get(2).endsWith(": corrupt"));
 
         Files.writeString(directory.resolve(FIRST), "no journal");
         run(1, "journal", "verify", dir());
-        assertTrue(err.toString().contains("it is no segment of a journal"), err.toString());
+        assertTrue(err.toString().contains("is not a valid journal segment: it has only"), err.toString());
         assertTrue(out.toString().contains("unreadable"), out.toString());
         assertTrue(run(0, "journal", "list", "--json", dir()).get(0).contains("\"state\":\"unreadable\""));
     }
@@ -209,9 +210,9 @@ class JournalCommandTest
     void shouldSayThatADirectoryHoldsNoJournal(@TempDir final Path empty)
     {
         run(1, "journal", "list", empty.toString());
-        assertEquals("hearsay: " + empty + " holds no journal\n", err.toString());
+        assertEquals("hearsay: " + empty + " does not contain a journal.\n", err.toString());
         run(1, "journal", "print", empty.toString());
-        assertEquals("hearsay: " + empty + " holds no journal\n", err.toString());
+        assertEquals("hearsay: " + empty + " does not contain a journal.\n", err.toString());
     }
 
     @Test
@@ -221,7 +222,7 @@ class JournalCommandTest
         for (final String command : new String[]{"list", "verify", "print"})
         {
             run(1, "journal", command, file.toString());
-            assertEquals("hearsay: " + file + " is no directory\n", err.toString());
+            assertEquals("hearsay: " + file + " is not a directory\n", err.toString());
         }
     }
 }

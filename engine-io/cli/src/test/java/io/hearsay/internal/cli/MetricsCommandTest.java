@@ -54,7 +54,7 @@ class MetricsCommandTest
             "9100", "127.0.0.1", "127.0.0.1:http", "127.0.0.1:65536", ":9100", "1.2.3:9100"))
         {
             final String message = failure(2, "metrics", "--dir", directory.toString(), "--bind", bind);
-            assertTrue(message.startsWith("hearsay: cannot bind to \"" + bind + "\": not an address"), message);
+            assertTrue(message.startsWith("hearsay: Cannot bind to \"" + bind + "\": expected host:port"), message);
         }
         assertTrue(failure(2, "metrics", "--port", "9100").contains("--port"));
     }
@@ -66,7 +66,7 @@ class MetricsCommandTest
         {
             final String bind = "127.0.0.1:" + socket.getLocalPort();
             assertTrue(failure(1, "metrics", "--dir", directory.toString(), "--bind", bind)
-                .startsWith("hearsay: cannot bind to " + bind + ": the port is taken"));
+                .startsWith("hearsay: Cannot bind to " + bind + ": the port is already in use"));
         }
     }
 

@@ -213,8 +213,8 @@ class NodeProcessTest
         final String[] node = {
             "node", "--insecure", "--bind", "127.0.0.1:0", "--dir", directory.resolve("b").toString(), "--journal"};
         assertEquals(
-            "hearsay: journal " + journal + ": " + journal + " is the journal of another process: two cannot write " +
-            "to one\n", processes.run(1, append(node, journal)));
+            "hearsay: journal " + journal + ": " + journal + " is locked by another process. " +
+            "Each engine needs a separate journal directory.\n", processes.run(1, append(node, journal)));
         final Path file = Files.createFile(directory.resolve("file"));
         final String line = processes.run(1, append(node, file.toString()));
         assertTrue(line.startsWith("hearsay: journal " + file + ": ") && line.lines().count() == 1, line);
@@ -278,7 +278,7 @@ class NodeProcessTest
         readyAddress(a.errorReader(UTF_8));
         final Process refused = processes.start("node", "--insecure", "--bind", "127.0.0.1:0", "--dir", path);
         assertEquals(1, refused.waitFor());
-        assertTrue(refused.errorReader(UTF_8).readLine().contains("process id " + a.pid()));
+        assertTrue(refused.errorReader(UTF_8).readLine().contains("process ID " + a.pid()));
 
         a.destroyForcibly().waitFor();
         final Process b = processes.start("node", "--insecure", "--bind", "127.0.0.1:0", "--dir", path);

@@ -156,7 +156,7 @@ class ToolProcessTest
         assertEquals("three", lines.readLine());
 
         assertTrue(
-            processes.run(1, "tail", "--dir", node(), "--from", "1000000").contains("1000000 is behind the end of "));
+            processes.run(1, "tail", "--dir", node(), "--from", "1000000").contains("1000000 is beyond the end of "));
         final String position = live.replaceAll("[^0-9]", "");
         assertEquals("three\n", processes.run(0, "tail", "--dir", node(), "--own", "--from", position, "--count", "1"));
     }
