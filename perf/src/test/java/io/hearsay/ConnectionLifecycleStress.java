@@ -141,7 +141,7 @@ public final class ConnectionLifecycleStress
             int count = 1;
             while (count > 0)
             {
-                count = engine.writeRun(1, written + 1, 0, 3);
+                count = engine.writeBatch(1, written + 1, 0, 3);
                 written += count;
             }
         }

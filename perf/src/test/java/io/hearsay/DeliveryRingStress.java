@@ -66,7 +66,7 @@ public final class DeliveryRingStress
             }
 
             final int skipped = (int)(written % (MESSAGES_PER_RUN + 1));
-            final int count = engine.writeRun(ORIGIN, written + 1 - skipped, skipped, MESSAGES_PER_RUN);
+            final int count = engine.writeBatch(ORIGIN, written + 1 - skipped, skipped, MESSAGES_PER_RUN);
             written += count;
             return count > 0;
         }

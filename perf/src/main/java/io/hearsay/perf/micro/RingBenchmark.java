@@ -161,7 +161,7 @@ public class RingBenchmark
     {
         for (int i = 0; i < RUNS; i++)
         {
-            delivered.written += delivered.writer.writeRun(delivered.run, 0, delivered.run.capacity());
+            delivered.written += delivered.writer.writeBatch(delivered.run, 0, delivered.run.capacity());
         }
         return delivered.written;
     }

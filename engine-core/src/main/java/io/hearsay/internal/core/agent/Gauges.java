@@ -70,7 +70,7 @@ final class Gauges
             shownNs = clock.nowNs();
             tables.onCycle(); // first: a peer that the gauge counts is then in the table
             update();
-            clients.show();
+            clients.updateStatus();
         }
     }
 

@@ -19,14 +19,14 @@ final class ArrivalDelivery implements Delivery
     private final MemberFeed members;
     private final TopicFilter topics;
     private final long clientId;
-    private final boolean deliversOwn;
+    private final boolean deliversLocal;
     private final LogCursor cursor;
     private final MissedMessages missed;
     private final long attachedAt;
     private final DeliveryLatency latency;
 
     /** Number of messages already delivered from the record at the cursor. */
-    private int passedCount;
+    private int deliveredCount;
 
     /**
      * Creates a delivery and registers its cursor with the log.
@@ -51,7 +51,7 @@ final class ArrivalDelivery implements Delivery
         this.ring = ring;
         this.members = members;
         clientId = port.id();
-        this.deliversOwn = port.deliversLocal();
+        this.deliversLocal = port.deliversLocal();
         this.attachedAt = attachedAt;
         missed = new MissedMessages(counters, ring);
         cursor = port.isObserver() ? new LogCursor(this::onOvertaken) : new LogCursor();
@@ -87,21 +87,21 @@ final class ArrivalDelivery implements Delivery
             if (kind == RecordDescriptor.BATCH && isWanted(logBuffer, record))
             {
                 final int written = members.introduce(record) ?
-                    ring.writeRecord(logBuffer, record, passedCount, cursor.position() < attachedAt) : 0;
+                    ring.writeRecord(logBuffer, record, deliveredCount, cursor.position() < attachedAt) : 0;
                 delivered += written;
-                passedCount += written;
+                deliveredCount += written;
                 if (written == 0)
                 {
                     return delivered == 0 ? BACK_PRESSURED : delivered;
                 }
                 latency.onDelivered(record, attachedAt);
-                if (passedCount < BatchFlyweight.count(logBuffer, record + RecordDescriptor.BODY_OFFSET))
+                if (deliveredCount < BatchFlyweight.count(logBuffer, record + RecordDescriptor.BODY_OFFSET))
                 {
                     continue;
                 }
-                passedCount = 0;
+                deliveredCount = 0;
             }
-            else if (kind == RecordDescriptor.GAP && isConcerned(logBuffer, record) &&
+            else if (kind == RecordDescriptor.GAP && isGapForClient(logBuffer, record) &&
                 !ring.writeGap(logBuffer, record))
             {
                 return delivered == 0 ? BACK_PRESSURED : delivered;
@@ -117,15 +117,16 @@ final class ArrivalDelivery implements Delivery
     {
         final UnsafeBuffer logBuffer = log.buffer();
         if (RecordDescriptor.kind(logBuffer, record) == RecordDescriptor.GAP ?
-            isConcerned(logBuffer, record) : isWanted(logBuffer, record))
+            isGapForClient(logBuffer, record) : isWanted(logBuffer, record))
         {
             missed.add(
-                RecordDescriptor.last(logBuffer, record) - RecordDescriptor.first(logBuffer, record) + 1 - passedCount);
+                RecordDescriptor.last(logBuffer, record) - RecordDescriptor.first(logBuffer, record) + 1 -
+                deliveredCount);
         }
-        passedCount = 0;
+        deliveredCount = 0;
     }
 
-    private boolean isConcerned(final UnsafeBuffer logBuffer, final int gap)
+    private boolean isGapForClient(final UnsafeBuffer logBuffer, final int gap)
     {
         return !RecordDescriptor.isReport(logBuffer, gap) || RecordDescriptor.isReportFor(logBuffer, gap, clientId);
     }
@@ -134,7 +135,7 @@ final class ArrivalDelivery implements Delivery
     {
         final boolean isSeen =
             RecordDescriptor.is(logBuffer, record, RecordDescriptor.MOVED) && cursor.position() >= attachedAt;
-        return !isSeen && !Delivery.isForOthers(logBuffer, record, deliversOwn) &&
+        return !isSeen && !Delivery.isExcludedLocal(logBuffer, record, deliversLocal) &&
             topics.isWanted(BatchFlyweight.topic(logBuffer, record + RecordDescriptor.BODY_OFFSET));
     }
 

@@ -35,18 +35,18 @@ final class ClientPublication implements ControlledMessageHandler
     private final ClientPort port;
     private final RingReader reader;
     private final ReceiptMarks receipts;
-    private final FragmentedPublication longMessage;
+    private final FragmentedPublication fragmented;
     private final int publishLimit;
 
     /** Destination node ID of the current message, if it is point-to-point. */
-    private long to;
+    private long destination;
 
     /** True if the current message was split in two and only its first fragment has been published. */
     private boolean isHalfPublished;
     private boolean isTableWrite;
     private boolean isReceiptFailed;
     private long published;
-    private long refused;
+    private long rejected;
     private long dropped;
     private long publishBackPressured;
 
@@ -57,7 +57,7 @@ final class ClientPublication implements ControlledMessageHandler
         final Settings settings,
         final EngineCounters counters,
         final Publisher publisher,
-        final List<FragmentedPublication> longMessages,
+        final List<FragmentedPublication> fragmentedPublications,
         final ClientPort port,
         final RingReader reader,
         final ReceiptMarks receipts)
@@ -69,25 +69,25 @@ final class ClientPublication implements ControlledMessageHandler
         this.port = port;
         this.reader = reader;
         this.receipts = receipts;
-        longMessage = new FragmentedPublication(clock, localNode, publisher, reader, longMessages);
+        fragmented = new FragmentedPublication(clock, localNode, publisher, reader, fragmentedPublications);
         publishLimit = settings.getInt(EngineOption.PUBLISH_LIMIT);
     }
 
-    FragmentedPublication longMessage()
+    FragmentedPublication fragmented()
     {
-        return longMessage;
+        return fragmented;
     }
 
     /** Publishes a bounded number of records. Returns the number of records read, or {@link RingReader#CORRUPT}. */
     int drain()
     {
-        final long before = longMessage.numberBefore();
+        final long before = fragmented.numberBefore();
         isReceiptFailed = false;
         final int count = reader.read(this, publishLimit);
         if (count > 0)
         {
             receipts.add(
-                isReceiptFailed ? ReceiptMarks.GIVEN_UP : before,
+                isReceiptFailed ? ReceiptMarks.UNCONFIRMED : before,
                 publisher.lastNumber(),
                 reader.position());
         }
@@ -98,7 +98,7 @@ final class ClientPublication implements ControlledMessageHandler
     void writeCounters(final CounterTable table, final int row)
     {
         table.set(row, CounterDescriptor.CLIENT_PUBLISHED, published);
-        table.set(row, CounterDescriptor.CLIENT_REJECTED, refused);
+        table.set(row, CounterDescriptor.CLIENT_REJECTED, rejected);
         table.set(row, CounterDescriptor.CLIENT_DROPPED, dropped);
         table.set(row, CounterDescriptor.CLIENT_PUBLISH_BACK_PRESSURED, publishBackPressured);
     }
@@ -116,64 +116,65 @@ final class ClientPublication implements ControlledMessageHandler
         if (msgTypeId != PublicationDescriptor.MESSAGE_TYPE_ID || payloadLength < 0 ||
             payloadLength > BatchFlyweight.MAX_PAYLOAD_LENGTH)
         {
-            return refuse();
+            return reject();
         }
 
-        to = isPointToPoint ? buffer.getLong(payload - PublicationDescriptor.TO_LENGTH) : localNode.id();
+        destination = isPointToPoint ? buffer.getLong(payload - PublicationDescriptor.TO_LENGTH) : localNode.id();
         if ((flags & PublicationDescriptor.FRAGMENT) != 0)
         {
-            return onPart(buffer, index, payload, payloadLength, flags);
+            return onFragment(buffer, index, payload, payloadLength, flags);
         }
         if (payloadLength > BatchFlyweight.MAX_PAYLOAD_LENGTH - publisher.authenticatorLength())
         {
-            return onUnprovable(buffer, index, payload, payloadLength, flags);
+            return splitForAuthenticator(buffer, index, payload, payloadLength, flags);
         }
 
-        if (isPointToPoint && topology.isGone(to))
+        if (isPointToPoint && topology.isGone(destination))
         {
-            return publisher.refuse(port.id(), to) ? skip() : onNoRoom(false);
+            return publisher.refuse(port.id(), destination) ? skip() : onBackPressure(false);
         }
 
-        final Origin stream = isPointToPoint ? publisher.streamTo(localNode.id(), to) : localNode.origin();
+        final Origin stream = isPointToPoint ? publisher.streamTo(localNode.id(), destination) : localNode.origin();
         final boolean isBestEffort = !isPointToPoint && (flags & PublicationDescriptor.BEST_EFFORT) != 0;
         return append(stream, buffer, index, payload, payloadLength, isBestEffort) ?
-            onAppended(payloadLength, true) : onNoRoom(isBestEffort);
+            onAppended(payloadLength, true) : onBackPressure(isBestEffort);
     }
 
-    private Action onPart(
-        final MutableDirectBuffer buffer, final int index, final int part, final int partLength, final int flags)
+    private Action onFragment(
+        final MutableDirectBuffer buffer, final int index, final int fragment, final int fragmentLength,
+        final int flags)
     {
-        final int length = partLength - FragmentFlyweight.HEADER_LENGTH;
-        final int offset = length > 0 ? FragmentFlyweight.offsetInMessage(buffer, part) : -1;
-        final int messageLength = length > 0 ? FragmentFlyweight.messageLength(buffer, part) : 0;
-        return onPart(buffer, index, part, length, flags, offset, messageLength);
+        final int length = fragmentLength - FragmentFlyweight.HEADER_LENGTH;
+        final int offset = length > 0 ? FragmentFlyweight.offsetInMessage(buffer, fragment) : -1;
+        final int messageLength = length > 0 ? FragmentFlyweight.messageLength(buffer, fragment) : 0;
+        return onFragment(buffer, index, fragment, length, flags, offset, messageLength);
     }
 
     /** Publishes a message as two fragments, because it would not fit into a batch with its origin authenticator. */
-    private Action onUnprovable(
+    private Action splitForAuthenticator(
         final MutableDirectBuffer buffer, final int index, final int payload, final int length, final int flags)
     {
         final int half = FragmentFlyweight.BYTES_LENGTH;
         // The bytes before the payload are copied as a placeholder, which the fragment header later overwrites.
-        final int part = payload - FragmentFlyweight.HEADER_LENGTH;
-        final boolean isBegun = isHalfPublished && longMessage.isNext(half, length - half, length);
+        final int fragment = payload - FragmentFlyweight.HEADER_LENGTH;
+        final boolean isBegun = isHalfPublished && fragmented.isNext(half, length - half, length);
         isHalfPublished = false;
-        final Action action = isBegun ? Action.CONTINUE : onPart(buffer, index, part, half, flags, 0, length);
+        final Action action = isBegun ? Action.CONTINUE : onFragment(buffer, index, fragment, half, flags, 0, length);
         if (action != Action.CONTINUE)
         {
             return action;
         }
 
-        final Action last = onPart(buffer, index, part + half, length - half, flags, half, length);
+        final Action last = onFragment(buffer, index, fragment + half, length - half, flags, half, length);
         isHalfPublished = last == Action.ABORT;
         return last;
     }
 
     /** Publishes one fragment. Discards the fragment if an earlier fragment of its message was not published. */
-    private Action onPart(
+    private Action onFragment(
         final MutableDirectBuffer buffer,
         final int index,
-        final int part,
+        final int fragment,
         final int length,
         final int flags,
         final int offset,
@@ -181,33 +182,33 @@ final class ClientPublication implements ControlledMessageHandler
     {
         final boolean isPointToPoint = (flags & PublicationDescriptor.POINT_TO_POINT) != 0;
         final boolean isBestEffort = !isPointToPoint && (flags & PublicationDescriptor.BEST_EFFORT) != 0;
-        if (!longMessage.isNext(offset, length, messageLength))
+        if (!fragmented.isNext(offset, length, messageLength))
         {
-            longMessage.end();
-            return isBestEffort ? drop() : refuse();
+            fragmented.end();
+            return isBestEffort ? drop() : reject();
         }
 
-        if (offset == 0 && !longMessage.begin(isPointToPoint, to) || publisher.isQueueLong())
+        if (offset == 0 && !fragmented.begin(isPointToPoint, destination) || publisher.isQueueLong())
         {
             return Action.ABORT;
         }
-        if (longMessage.isRefused() || isPointToPoint && offset == 0 && topology.isGone(to))
+        if (fragmented.isUndeliverable() || isPointToPoint && offset == 0 && topology.isGone(destination))
         {
-            if (offset == 0 && !publisher.refuse(port.id(), to))
+            if (offset == 0 && !publisher.refuse(port.id(), destination))
             {
-                return onNoRoom(false);
+                return onBackPressure(false);
             }
-            longMessage.onPassed(offset, length, messageLength, true);
+            fragmented.onConsumed(offset, length, messageLength, true);
             return skip();
         }
-        final int partLength = FragmentFlyweight.HEADER_LENGTH + length;
-        if (!append(longMessage.stream(), buffer, index, part, partLength, isBestEffort))
+        final int fragmentLength = FragmentFlyweight.HEADER_LENGTH + length;
+        if (!append(fragmented.stream(), buffer, index, fragment, fragmentLength, isBestEffort))
         {
-            return onNoRoom(isBestEffort && offset == 0);
+            return onBackPressure(isBestEffort && offset == 0);
         }
 
-        longMessage.onAppended(offset, length, messageLength);
-        return onAppended(partLength, offset == 0);
+        fragmented.onAppended(offset, length, messageLength);
+        return onAppended(fragmentLength, offset == 0);
     }
 
     private boolean append(
@@ -243,9 +244,9 @@ final class ClientPublication implements ControlledMessageHandler
         else if (result == TableWriter.Result.REJECTED)
         {
             publisher.removeLast(length);
-            longMessage.end();
+            fragmented.end();
             published--;
-            return refuse();
+            return reject();
         }
         return Action.CONTINUE;
     }
@@ -258,7 +259,7 @@ final class ClientPublication implements ControlledMessageHandler
         return Action.CONTINUE;
     }
 
-    private Action onNoRoom(final boolean isDroppable)
+    private Action onBackPressure(final boolean isDroppable)
     {
         if (isDroppable && !publisher.isLimited() && port.id() != TablePublisher.ID)
         {
@@ -277,10 +278,10 @@ final class ClientPublication implements ControlledMessageHandler
         return Action.CONTINUE;
     }
 
-    private Action refuse()
+    private Action reject()
     {
         counters.increment(CounterDescriptor.PUBLICATIONS_REJECTED);
-        refused++;
+        rejected++;
         isReceiptFailed = true;
         return Action.CONTINUE;
     }

@@ -34,10 +34,10 @@ final class ClientSession
     private static final int OPEN = -1;
 
     /** Time that a client has to commit an open claim when the engine shuts down. */
-    private static final long LAST_CLAIM_NS = 10 * CycleClock.MS_NS;
+    private static final long SHUTDOWN_CLAIM_TIMEOUT_NS = 10 * CycleClock.MS_NS;
 
     /** Limits how many corrupt clients are logged with their ID, so that clients cannot fill the distinct error log. */
-    private static final int MAX_NAMED = 20;
+    private static final int MAX_LOGGED_IDS = 20;
 
     private static final long NO_POSITION = -1;
 
@@ -92,7 +92,7 @@ final class ClientSession
         final EngineCounters counters,
         final ErrorHandler errorHandler,
         final Publisher publisher,
-        final List<FragmentedPublication> longMessages,
+        final List<FragmentedPublication> fragmentedPublications,
         final OrderReserve reserve,
         final JournalCursor journalCursor,
         final MemberSource members,
@@ -115,7 +115,7 @@ final class ClientSession
         reader = new RingReader(port.publication());
         receipts = new ReceiptMarks(publisher.receipts(), port);
         publication = new ClientPublication(
-            clock, localNode, topology, settings, counters, publisher, longMessages, port, reader, receipts);
+            clock, localNode, topology, settings, counters, publisher, fragmentedPublications, port, reader, receipts);
         topics = new TopicFilter(port.topics());
         followsJournal = port.replays() && port.follows() && !topics.isEmpty();
         isReplaying = port.replays() && !followsJournal && !topics.isEmpty();
@@ -127,9 +127,9 @@ final class ClientSession
         return port.id();
     }
 
-    FragmentedPublication longMessage()
+    FragmentedPublication fragmented()
     {
-        return publication.longMessage();
+        return publication.fragmented();
     }
 
     /** Returns the reason why this session must be closed, or -1 while it is open. */
@@ -232,7 +232,7 @@ final class ClientSession
         {
             port.onClosing(ClientPort.CLOSED_BY_ENGINE);
         }
-        claimTimeoutNs = LAST_CLAIM_NS;
+        claimTimeoutNs = SHUTDOWN_CLAIM_TIMEOUT_NS;
         claimPosition = NO_POSITION;
         detach(ClientPort.CLOSED_BY_ENGINE);
     }
@@ -259,7 +259,7 @@ final class ClientSession
             counters.increment(CounterDescriptor.CLIENT_TIMEOUTS);
         }
         detach(ClientPort.CLOSED_TIMED_OUT);
-        passClaims();
+        skipOpenClaims();
     }
 
     private void onCorrupt()
@@ -268,15 +268,15 @@ final class ClientSession
         {
             closeReason = ClientPort.CLOSED_CORRUPT;
             counters.increment(CounterDescriptor.CLIENTS_CORRUPT);
-            final boolean isNamed = counters.get(CounterDescriptor.CLIENTS_CORRUPT) <= MAX_NAMED;
+            final boolean includesId = counters.get(CounterDescriptor.CLIENTS_CORRUPT) <= MAX_LOGGED_IDS;
             errorHandler.onError(new IllegalStateException(
-                "Disconnected " + (isNamed ? "client " + port.id() : "another client") +
+                "Disconnected " + (includesId ? "client " + port.id() : "another client") +
                 ": corrupt ring buffer. Restart the client and check what else writes to its file."));
         }
     }
 
     /** Allocates a row in the client status table, if a row is free. */
-    void takeRow()
+    void allocateStatusRow()
     {
         final CounterTable table = counters.table(CounterScope.CLIENT);
         row = table.firstFree();
@@ -287,7 +287,7 @@ final class ClientSession
     }
 
     /** Writes this client's counters to its status row. */
-    void show()
+    void updateStatus()
     {
         if (row == CounterTable.NO_ROW || closeReason != OPEN)
         {
@@ -397,7 +397,7 @@ final class ClientSession
     }
 
     /** Starts skipping uncommitted claims, and fixes an end position so that later offers cannot delay the close. */
-    private void passClaims()
+    private void skipOpenClaims()
     {
         if (!isAbandoned)
         {
@@ -412,7 +412,7 @@ final class ClientSession
         if (reader.unread() == 0 || isAbandoned && reader.position() - abandonedEnd >= 0)
         {
             // During shutdown, keep the session open while its messages can still be confirmed.
-            final boolean isWaiting = detachReason == ClientPort.CLOSED_BY_ENGINE && receipts.isAnyOpen() &&
+            final boolean isWaiting = detachReason == ClientPort.CLOSED_BY_ENGINE && receipts.hasPending() &&
                 log.unackedLength() > 0 && peers.livePeerCount() > 0;
             closeReason = isWaiting ? OPEN : detachReason;
             return 0;
@@ -422,7 +422,7 @@ final class ClientSession
             return 0;
         }
 
-        passClaims();
+        skipOpenClaims();
         final int skipped = reader.skipClaim();
         if (skipped == RingReader.CORRUPT)
         {

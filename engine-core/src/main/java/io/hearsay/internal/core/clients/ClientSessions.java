@@ -24,7 +24,7 @@ import org.agrona.ErrorHandler;
  */
 public final class ClientSessions implements OriginHandler
 {
-    private static final int SHOWN_AT_ONCE = 4;
+    private static final int STATUS_ROWS_PER_UPDATE = 4;
 
     private final CycleClock clock;
     private final LocalNode localNode;
@@ -42,7 +42,7 @@ public final class ClientSessions implements OriginHandler
     /** Null if the journal is disabled. */
     private final JournalCursor journalCursor;
     private final ArrayList<ClientSession> sessions = new ArrayList<>();
-    private final ArrayList<FragmentedPublication> longMessages = new ArrayList<>();
+    private final ArrayList<FragmentedPublication> fragmentedPublications = new ArrayList<>();
     private final int maxClients;
     private ClientSession internal;
     private ClientPort internalPort;
@@ -50,7 +50,7 @@ public final class ClientSessions implements OriginHandler
     /** The engine's internal publication ring is drained before any client until it reaches this position. */
     private long urgentPosition;
     private int first;
-    private int shown;
+    private int statusIndex;
 
     public ClientSessions(
         final CycleClock clock,
@@ -95,14 +95,14 @@ public final class ClientSessions implements OriginHandler
 
     public boolean attach(final ClientPort port)
     {
-        final boolean isRefused = port.replays() &&
+        final boolean isRejected = port.replays() &&
             (journalCursor == null || journal.isFailed() || port.isOrdered());
-        if (count() >= maxClients || isRefused)
+        if (count() >= maxClients || isRejected)
         {
             return false;
         }
 
-        add(port).takeRow();
+        add(port).allocateStatusRow();
         return true;
     }
 
@@ -135,10 +135,11 @@ public final class ClientSessions implements OriginHandler
     private ClientSession add(final ClientPort port)
     {
         final ClientSession session = new ClientSession(
-            clock, localNode, topology, store, peers, settings, counters, errorHandler, publisher, longMessages,
+            clock, localNode, topology, store, peers, settings, counters, errorHandler, publisher,
+            fragmentedPublications,
             reserve, journalCursor, members, port);
         sessions.add(session);
-        longMessages.add(session.longMessage());
+        fragmentedPublications.add(session.fragmented());
         return session;
     }
 
@@ -211,7 +212,7 @@ public final class ClientSessions implements OriginHandler
             {
                 sessions.remove(i);
                 internal = session == internal ? null : internal;
-                longMessages.remove(session.longMessage());
+                fragmentedPublications.remove(session.fragmented());
                 session.close(session.closeReason());
             }
         }
@@ -220,12 +221,12 @@ public final class ClientSessions implements OriginHandler
     }
 
     /** Updates the status rows of the next few clients in round-robin order. */
-    public void show()
+    public void updateStatus()
     {
-        for (int i = 0; i < Math.min(SHOWN_AT_ONCE, sessions.size()); i++)
+        for (int i = 0; i < Math.min(STATUS_ROWS_PER_UPDATE, sessions.size()); i++)
         {
-            shown = shown + 1 < sessions.size() ? shown + 1 : 0;
-            sessions.get(shown).show();
+            statusIndex = statusIndex + 1 < sessions.size() ? statusIndex + 1 : 0;
+            sessions.get(statusIndex).updateStatus();
         }
     }
 
@@ -237,7 +238,7 @@ public final class ClientSessions implements OriginHandler
         {
             internal.discard(); // Peers can obtain the queued table entries from other nodes.
             sessions.remove(internal);
-            longMessages.remove(internal.longMessage());
+            fragmentedPublications.remove(internal.fragmented());
             internal = null;
         }
         for (int i = 0; i < sessions.size(); i++)

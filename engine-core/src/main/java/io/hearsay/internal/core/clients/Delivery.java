@@ -53,9 +53,9 @@ interface Delivery extends OriginHandler
      * Returns true if a record contains locally published messages that the client must not receive. Outgoing
      * point-to-point messages are never delivered locally, and local broadcasts only if the client opted in.
      */
-    static boolean isForOthers(final DirectBuffer log, final int record, final boolean deliversOwn)
+    static boolean isExcludedLocal(final DirectBuffer log, final int record, final boolean deliversLocal)
     {
         return RecordDescriptor.is(log, record, RecordDescriptor.LOCAL) &&
-            (!deliversOwn || BatchFlyweight.isPointToPoint(log, record + RecordDescriptor.BODY_OFFSET));
+            (!deliversLocal || BatchFlyweight.isPointToPoint(log, record + RecordDescriptor.BODY_OFFSET));
     }
 }

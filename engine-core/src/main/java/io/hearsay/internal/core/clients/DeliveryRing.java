@@ -30,12 +30,12 @@ import static org.agrona.concurrent.ringbuffer.RingBufferDescriptor.TAIL_POSITIO
 final class DeliveryRing
 {
     /** Result of {@link #tryClaim}: the ring is full or corrupt. */
-    static final int NO_ROOM = -1;
+    static final int FULL = -1;
 
     private final AtomicBuffer buffer;
     private final int capacity;
     private final int maxMsgLength;
-    private final BatchSlice part = new BatchSlice();
+    private final BatchSlice slice = new BatchSlice();
     private long head;
     private long tail;
     private int claimIndex;
@@ -81,10 +81,10 @@ final class DeliveryRing
         return buffer;
     }
 
-    /** Writes the messages of a log record, omitting the first {@code skipped}. See {@link #writeRun}. */
+    /** Writes the messages of a log record, omitting the first {@code skipped}. See {@link #writeBatch}. */
     int writeRecord(final UnsafeBuffer log, final int record, final int skipped, final boolean isHistory)
     {
-        return writeRun(
+        return writeBatch(
             DeliveryDescriptor.BATCH_TYPE_ID |
                 (RecordDescriptor.is(log, record, RecordDescriptor.LOCAL) ? DeliveryDescriptor.LOCAL : 0) |
                 (isHistory ? DeliveryDescriptor.HISTORY : 0),
@@ -98,30 +98,30 @@ final class DeliveryRing
      * Writes as many messages of a batch as fit into one ring record, omitting the first {@code skipped}. Returns the
      * number of messages written, which is 0 if the ring is full.
      */
-    int writeRun(final int typeId, final UnsafeBuffer log, final int run, final int runLength, final int skipped)
+    int writeBatch(final int typeId, final UnsafeBuffer log, final int batch, final int batchLength, final int skipped)
     {
-        if (skipped == 0 && runLength <= maxMsgLength)
+        if (skipped == 0 && batchLength <= maxMsgLength)
         {
-            return write(typeId, log, run, runLength) ? BatchFlyweight.count(log, run) : 0;
+            return write(typeId, log, batch, batchLength) ? BatchFlyweight.count(log, batch) : 0;
         }
 
-        part.select(log, run, skipped, BatchFlyweight.count(log, run) - skipped, maxMsgLength);
-        final int at = tryClaim(typeId, part.length());
-        if (at == NO_ROOM)
+        slice.select(log, batch, skipped, BatchFlyweight.count(log, batch) - skipped, maxMsgLength);
+        final int at = tryClaim(typeId, slice.length());
+        if (at == FULL)
         {
             return 0;
         }
 
-        part.copyTo(buffer, at, BatchFlyweight.hops(log, run));
+        slice.copyTo(buffer, at, BatchFlyweight.hops(log, batch));
         commit();
-        return part.count();
+        return slice.count();
     }
 
     /** Writes a gap. Returns false if the ring is full. */
     boolean writeGap(final long origin, final long first, final long last, final int cause)
     {
         final int at = tryClaim(DeliveryDescriptor.GAP_TYPE_ID, DeliveryDescriptor.GAP_LENGTH);
-        if (at == NO_ROOM)
+        if (at == FULL)
         {
             return false;
         }
@@ -139,15 +139,15 @@ final class DeliveryRing
     }
 
     /** Returns true if the largest membership event fits. Checking first avoids allocating events for a full ring. */
-    boolean hasRoomForMember()
+    boolean hasCapacityForMember()
     {
-        return hasRoom(2 * (HEADER_LENGTH + maxMemberLength() + ALIGNMENT));
+        return hasCapacity(2 * (HEADER_LENGTH + maxMemberLength() + ALIGNMENT));
     }
 
     /** Writes a membership event. Returns false if the ring is full. */
-    boolean writeMember(final long nodeId, final int event, final MemberEntry entry, final long lastHeardMs)
+    boolean writeMember(final long nodeId, final int event, final MemberEntry entry, final long lastSeenMs)
     {
-        if (!hasRoomForMember())
+        if (!hasCapacityForMember())
         {
             return false;
         }
@@ -156,7 +156,7 @@ final class DeliveryRing
         final int length = Math.min(value.length, maxMemberLength() - DeliveryDescriptor.MEMBER_ENTRY_OFFSET);
         final int at = tryClaim(DeliveryDescriptor.MEMBER_TYPE_ID, DeliveryDescriptor.MEMBER_ENTRY_OFFSET + length);
         buffer.putLong(at + DeliveryDescriptor.MEMBER_ID_OFFSET, nodeId);
-        buffer.putLong(at + DeliveryDescriptor.MEMBER_LAST_SEEN_OFFSET, lastHeardMs);
+        buffer.putLong(at + DeliveryDescriptor.MEMBER_LAST_SEEN_OFFSET, lastSeenMs);
         buffer.putInt(at + DeliveryDescriptor.MEMBER_EVENT_OFFSET, event);
         buffer.putBytes(at + DeliveryDescriptor.MEMBER_ENTRY_OFFSET, value, 0, length);
         commit();
@@ -172,7 +172,7 @@ final class DeliveryRing
     boolean write(final int typeId, final DirectBuffer source, final int offset, final int length)
     {
         final int at = tryClaim(typeId, length);
-        if (at == NO_ROOM)
+        if (at == FULL)
         {
             return false;
         }
@@ -183,7 +183,7 @@ final class DeliveryRing
     }
 
     /**
-     * Claims space for a record and returns its offset in {@link #buffer()}, or {@link #NO_ROOM}. A successful claim
+     * Claims space for a record and returns its offset in {@link #buffer()}, or {@link #FULL}. A successful claim
      * must be followed by {@link #commit()}.
      */
     int tryClaim(final int typeId, final int length)
@@ -193,11 +193,11 @@ final class DeliveryRing
         final int tailIndex = (int)tail & capacity - 1;
         final int untilEnd = capacity - tailIndex;
         final int padding = alignedLength > untilEnd ? untilEnd : 0;
-        if (!hasRoom(padding + alignedLength))
+        if (!hasCapacity(padding + alignedLength))
         {
             // With padding, a record above half the capacity might not fit even into an empty ring.
             isCorrupt |= alignedLength > capacity / 2;
-            return NO_ROOM;
+            return FULL;
         }
 
         tail += padding + alignedLength;
@@ -226,7 +226,7 @@ final class DeliveryRing
         buffer.putInt(typeOffset(index), typeId);
     }
 
-    private boolean hasRoom(final int length)
+    private boolean hasCapacity(final int length)
     {
         return !isCorrupt && (isFree(length) || refreshHead() && isFree(length));
     }

@@ -25,15 +25,15 @@ final class FragmentedPublication
 
     /** The fragmentation state of every client, including this client. */
     private final List<FragmentedPublication> all;
-    private long waitsSinceNs = NOT_WAITING;
+    private long waitingSinceNs = NOT_WAITING;
 
     /** The local node ID when the message was started. */
-    private long from;
-    private long to;
+    private long sourceId;
+    private long destination;
     private boolean isPointToPoint;
 
     /** True if the message was reported as undeliverable, so its remaining fragments are skipped. */
-    private boolean isRefused;
+    private boolean isUndeliverable;
     private long firstSequence;
     private long firstNumber;
     private int length;
@@ -61,25 +61,25 @@ final class FragmentedPublication
     {
         return FragmentFlyweight.isWithin(offset, bytesLength, messageLength) && bytesLength > 0 &&
             (offset == 0 || offset == publishedLength && messageLength == length &&
-                (isPointToPoint || from == localNode.id()));
+                (isPointToPoint || sourceId == localNode.id()));
     }
 
     /** Starts a message. Returns false if another client is publishing to the same destination or has waited longer. */
-    boolean begin(final boolean isToOne, final long receiver)
+    boolean begin(final boolean hasDestination, final long receiver)
     {
-        isPointToPoint = isToOne;
-        to = isToOne ? receiver : 0;
-        from = localNode.id();
-        isRefused = false;
+        isPointToPoint = hasDestination;
+        destination = hasDestination ? receiver : 0;
+        sourceId = localNode.id();
+        isUndeliverable = false;
         length = 0;
         for (int i = 0; i < all.size(); i++)
         {
             final FragmentedPublication other = all.get(i);
-            if (other != this && other.isPointToPoint == isPointToPoint && other.to == to &&
+            if (other != this && other.isPointToPoint == isPointToPoint && other.destination == destination &&
                 !other.isDrained() &&
-                (other.isOpen() || other.waitsSinceNs < waitsSinceNs))
+                (other.isOpen() || other.waitingSinceNs < waitingSinceNs))
             {
-                waitsSinceNs = Math.min(waitsSinceNs, clock.nowNs());
+                waitingSinceNs = Math.min(waitingSinceNs, clock.nowNs());
                 return false;
             }
         }
@@ -101,12 +101,12 @@ final class FragmentedPublication
     /** Returns the stream to append the fragments to, or null if the origin table is full. */
     Origin stream()
     {
-        return isPointToPoint ? publisher.streamTo(from, to) : localNode.origin();
+        return isPointToPoint ? publisher.streamTo(sourceId, destination) : localNode.origin();
     }
 
-    boolean isRefused()
+    boolean isUndeliverable()
     {
-        return isRefused;
+        return isUndeliverable;
     }
 
     /** Writes the header of the fragment that was just appended, and records the progress. */
@@ -120,14 +120,14 @@ final class FragmentedPublication
         }
         publisher.markPart(
             FragmentFlyweight.HEADER_LENGTH + bytesLength, (int)(sequence - firstSequence), offset, messageLength);
-        onPassed(offset, bytesLength, messageLength, false);
+        onConsumed(offset, bytesLength, messageLength, false);
     }
 
     /** Records that a fragment was appended, or was skipped because its message is undeliverable. */
-    void onPassed(final int offset, final int bytesLength, final int messageLength, final boolean isSkipped)
+    void onConsumed(final int offset, final int bytesLength, final int messageLength, final boolean isSkipped)
     {
-        isRefused = isSkipped;
-        waitsSinceNs = NOT_WAITING;
+        isUndeliverable = isSkipped;
+        waitingSinceNs = NOT_WAITING;
         length = messageLength;
         publishedLength = offset + bytesLength;
     }
@@ -142,6 +142,6 @@ final class FragmentedPublication
     void end()
     {
         length = 0;
-        waitsSinceNs = NOT_WAITING;
+        waitingSinceNs = NOT_WAITING;
     }
 }

@@ -31,7 +31,7 @@ public final class JournalCursor
     private final EngineCounters counters;
     private final LogCursor cursor = new LogCursor();
     private final StallDetector stall;
-    private boolean isCutOff;
+    private boolean isSuspended;
     private long skippedCount;
 
     public JournalCursor(
@@ -51,7 +51,7 @@ public final class JournalCursor
 
     public int onCycle()
     {
-        if (journal.isFailed() || isCutOff && !resume())
+        if (journal.isFailed() || isSuspended && !resume())
         {
             return skip();
         }
@@ -61,7 +61,7 @@ public final class JournalCursor
         // A stall only clears after a quarter of the log, so also check that the journal is blocking right now.
         if (stall.onCycle(isBlocking, cursor.position(), clock.nowNs()) && isBlocking)
         {
-            isCutOff = true;
+            isSuspended = true;
             counters.increment(CounterDescriptor.JOURNAL_TIMEOUTS);
             return work + skip();
         }
@@ -88,7 +88,7 @@ public final class JournalCursor
         for (int i = 0; i < RECORDS_PER_CYCLE && cursor.position() < log.head(); i++)
         {
             final int record = log.offset(cursor.position());
-            if (isToAppend(logBuffer, record))
+            if (needsAppend(logBuffer, record))
             {
                 if (!append(logBuffer, record))
                 {
@@ -105,18 +105,18 @@ public final class JournalCursor
 
     private boolean append(final UnsafeBuffer logBuffer, final int record)
     {
-        final int run = record + RecordDescriptor.BODY_OFFSET;
+        final int batch = record + RecordDescriptor.BODY_OFFSET;
         final int length = RecordDescriptor.length(logBuffer, record) - RecordDescriptor.BODY_OFFSET;
         final int flags = RecordDescriptor.flags(logBuffer, record);
         final long position =
-            journal.append(logBuffer, run, length, (flags & RecordDescriptor.LOCAL) != 0, clock.nowMs());
+            journal.append(logBuffer, batch, length, (flags & RecordDescriptor.LOCAL) != 0, clock.nowMs());
         if (position < 0)
         {
             return false;
         }
 
         RecordDescriptor.flags(logBuffer, record, flags | RecordDescriptor.JOURNALED);
-        counters.add(CounterDescriptor.JOURNAL_APPENDED, BatchFlyweight.count(logBuffer, run));
+        counters.add(CounterDescriptor.JOURNAL_APPENDED, BatchFlyweight.count(logBuffer, batch));
         return true;
     }
 
@@ -124,7 +124,7 @@ public final class JournalCursor
      * Returns true if a record still has to be journaled. Point-to-point messages are never journaled, because a
      * restarted node has a new ID and must not serve them to peers.
      */
-    private static boolean isToAppend(final UnsafeBuffer logBuffer, final int record)
+    private static boolean needsAppend(final UnsafeBuffer logBuffer, final int record)
     {
         return RecordDescriptor.kind(logBuffer, record) == RecordDescriptor.BATCH &&
             !RecordDescriptor.is(logBuffer, record, RecordDescriptor.JOURNALED) &&
@@ -140,7 +140,7 @@ public final class JournalCursor
         }
 
         skippedCount = 0;
-        isCutOff = false;
+        isSuspended = false;
         return true;
     }
 
@@ -152,7 +152,7 @@ public final class JournalCursor
         while (work < SKIPPED_PER_CYCLE && cursor.position() < log.head())
         {
             final int record = log.offset(cursor.position());
-            if (isToAppend(logBuffer, record))
+            if (needsAppend(logBuffer, record))
             {
                 count += BatchFlyweight.count(logBuffer, record + RecordDescriptor.BODY_OFFSET);
             }

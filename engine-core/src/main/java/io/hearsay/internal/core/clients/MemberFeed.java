@@ -98,7 +98,7 @@ final class MemberFeed
         for (final long id : members.presentIds())
         {
             final MemberChange join = members.newChange(id, MEMBER_JOINED);
-            backlog.add(new MemberChange(id, MEMBER_JOINED, join.entry(), join.lastHeardMs(), 0));
+            backlog.add(new MemberChange(id, MEMBER_JOINED, join.entry(), join.lastSeenMs(), 0));
         }
         if (marksSnapshotEnd)
         {
@@ -160,7 +160,7 @@ final class MemberFeed
             members.requestEntry(id, RecordDescriptor.source(log.buffer(), record));
             return false;
         }
-        if (!ring.hasRoomForMember())
+        if (!ring.hasCapacityForMember())
         {
             return false;
         }
@@ -251,7 +251,7 @@ final class MemberFeed
         }
 
         final int event = !isPresent ? change.event() : wasPresent ? MEMBER_UPDATED : MEMBER_JOINED;
-        if (!ring.writeMember(change.nodeId(), event, entry, change.lastHeardMs()))
+        if (!ring.writeMember(change.nodeId(), event, entry, change.lastSeenMs()))
         {
             return false;
         }

@@ -8,13 +8,13 @@ import io.hearsay.internal.core.log.LogCursor;
  */
 final class NoDelivery implements Delivery
 {
-    private static final long NOWHERE = -1;
+    private static final long NO_POSITION = -1;
 
     private final LogCursor cursor = new LogCursor();
 
     NoDelivery()
     {
-        cursor.position(NOWHERE);
+        cursor.position(NO_POSITION);
     }
 
     @Override

@@ -33,7 +33,7 @@ final class OrderedDelivery implements Delivery
     /**
      * Bounds each search for a gap, so that an observer that lags by millions of messages cannot delay other clients.
      */
-    private static final int SEQUENCES_PER_LOOK = 64;
+    private static final int MAX_SEQUENCES_PER_SCAN = 64;
 
     private final LocalNode localNode;
     private final MessageLog log;
@@ -45,7 +45,7 @@ final class OrderedDelivery implements Delivery
     private final MemberFeed members;
     private final TopicFilter topics;
     private final long clientId;
-    private final boolean deliversOwn;
+    private final boolean deliversLocal;
     private final long attachedAt;
     private final boolean isObserver;
     private final MissedMessages missed;
@@ -59,7 +59,7 @@ final class OrderedDelivery implements Delivery
      * The sequence at which delivery started, indexed by origin. Lower sequences that arrive later are reported as
      * gaps. The value is negated if lower sequences are history, which is skipped silently.
      */
-    private long[] begun = new long[16];
+    private long[] startSequences = new long[16];
     private boolean[] isReady = new boolean[16];
     private final LogCursor wakeCursor;
     private final DeliveryLatency latency;
@@ -85,7 +85,7 @@ final class OrderedDelivery implements Delivery
         this.ring = ring;
         this.members = members;
         clientId = port.id();
-        this.deliversOwn = port.deliversLocal();
+        this.deliversLocal = port.deliversLocal();
         attachedAt = log.head();
         isObserver = port.isObserver();
         missed = new MissedMessages(counters, ring);
@@ -130,7 +130,7 @@ final class OrderedDelivery implements Delivery
     {
         final int index = origin.index();
         wake(index);
-        final boolean isWaiting = next[index] != NOT_STARTED && begun[index] == -next[index];
+        final boolean isWaiting = next[index] != NOT_STARTED && startSequences[index] == -next[index];
         if (isWaiting && next[index] <= origin.window.base())
         {
             // The awaited messages turned out to be history that this node will not receive.
@@ -138,7 +138,7 @@ final class OrderedDelivery implements Delivery
         }
         else
         {
-            begun[index] = Math.abs(begun[index]);
+            startSequences[index] = Math.abs(startSequences[index]);
         }
     }
 
@@ -148,7 +148,7 @@ final class OrderedDelivery implements Delivery
         if (originIndex < next.length)
         {
             next[originIndex] = NOT_STARTED;
-            begun[originIndex] = NOT_STARTED;
+            startSequences[originIndex] = NOT_STARTED;
         }
     }
 
@@ -226,7 +226,7 @@ final class OrderedDelivery implements Delivery
         {
             // Earlier messages may still arrive for other clients. This client receives them as gaps.
             start(origin, origin.window.begin());
-            begun[origin.index()] = next[origin.index()];
+            startSequences[origin.index()] = next[origin.index()];
             return true;
         }
 
@@ -280,11 +280,11 @@ final class OrderedDelivery implements Delivery
         }
         if (record >= 0)
         {
-            final int run = record + RecordDescriptor.BODY_OFFSET;
-            final int skipped = (int)(sequence - BatchFlyweight.firstSequence(logBuffer, run));
-            if (!topics.isWanted(BatchFlyweight.topic(logBuffer, run)))
+            final int batch = record + RecordDescriptor.BODY_OFFSET;
+            final int skipped = (int)(sequence - BatchFlyweight.firstSequence(logBuffer, batch));
+            if (!topics.isWanted(BatchFlyweight.topic(logBuffer, batch)))
             {
-                next[index] += BatchFlyweight.count(logBuffer, run) - skipped;
+                next[index] += BatchFlyweight.count(logBuffer, batch) - skipped;
                 return 0;
             }
 
@@ -310,7 +310,7 @@ final class OrderedDelivery implements Delivery
             return 0;
         }
 
-        return sequence <= origin.window.contiguous() ? passEvicted(origin, sequence) : NOTHING;
+        return sequence <= origin.window.contiguous() ? skipEvicted(origin, sequence) : NOTHING;
     }
 
     /**
@@ -321,7 +321,7 @@ final class OrderedDelivery implements Delivery
     {
         final int index = RecordDescriptor.originIndex(logBuffer, record);
         final long first = RecordDescriptor.first(logBuffer, record);
-        if (index >= begun.length || first >= begun[index])
+        if (index >= startSequences.length || first >= startSequences[index])
         {
             return true;
         }
@@ -340,7 +340,7 @@ final class OrderedDelivery implements Delivery
      * Skips evicted messages and continues with the next retained message. The skipped range is reported as a gap,
      * except for messages accepted before the node restarted and messages already counted as missed by an observer.
      */
-    private int passEvicted(final Origin origin, final long sequence)
+    private int skipEvicted(final Origin origin, final long sequence)
     {
         final long following = retainedIndex.next(origin.index(), sequence, origin.window.contiguous());
         final long retained =
@@ -358,7 +358,7 @@ final class OrderedDelivery implements Delivery
     /** Returns the sequence of the next gap record in a range, or the sequence at which the bounded search stopped. */
     private long nextGap(final Origin origin, final long from, final long to)
     {
-        final long end = Math.min(to, from + SEQUENCES_PER_LOOK);
+        final long end = Math.min(to, from + MAX_SEQUENCES_PER_SCAN);
         long sequence = from;
         while (sequence < end && retainedIndex.getGap(origin.index(), sequence) < 0)
         {
@@ -384,14 +384,14 @@ final class OrderedDelivery implements Delivery
     {
         ensureCapacity(origin.index());
         next[origin.index()] = sequence;
-        begun[origin.index()] = -sequence;
+        startSequences[origin.index()] = -sequence;
         wake(origin.index());
     }
 
     /** Returns true for outgoing point-to-point streams, and for local broadcasts unless the client opted in. */
     private boolean isUnwanted(final Origin origin)
     {
-        return origin == localNode.origin() && !deliversOwn || origin.isOutbound();
+        return origin == localNode.origin() && !deliversLocal || origin.isOutbound();
     }
 
     private static long oldest(final Origin origin)
@@ -430,7 +430,7 @@ final class OrderedDelivery implements Delivery
     private boolean isDone(final UnsafeBuffer logBuffer, final int record)
     {
         final int kind = RecordDescriptor.kind(logBuffer, record);
-        if (kind == RecordDescriptor.PADDING || Delivery.isForOthers(logBuffer, record, deliversOwn) ||
+        if (kind == RecordDescriptor.PADDING || Delivery.isExcludedLocal(logBuffer, record, deliversLocal) ||
             RecordDescriptor.isReport(logBuffer, record))
         {
             return true;
@@ -472,7 +472,7 @@ final class OrderedDelivery implements Delivery
         {
             final int length = Math.max(originIndex + 1, next.length * 2);
             next = Arrays.copyOf(next, length);
-            begun = Arrays.copyOf(begun, length);
+            startSequences = Arrays.copyOf(startSequences, length);
             isReady = Arrays.copyOf(isReady, length);
         }
     }

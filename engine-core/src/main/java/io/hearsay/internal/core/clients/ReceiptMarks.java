@@ -11,7 +11,7 @@ import io.hearsay.internal.core.spi.ClientPort;
 final class ReceiptMarks
 {
     /** Passed instead of a message number to fail a mark, because some of its messages were rejected. */
-    static final long GIVEN_UP = -1;
+    static final long UNCONFIRMED = -1;
 
     private static final int MAX_MARKS = 64;
     private static final int MASK = MAX_MARKS - 1;
@@ -26,7 +26,7 @@ final class ReceiptMarks
     private int openCount;
     private int next;
     private long confirmed;
-    private long givenUp;
+    private long unconfirmed;
 
     ReceiptMarks(final Receipts receipts, final ClientPort port)
     {
@@ -53,7 +53,7 @@ final class ReceiptMarks
     }
 
     /** Returns true if the delivery outcome of any message is still unknown. */
-    boolean isAnyOpen()
+    boolean hasPending()
     {
         return openCount > 0;
     }
@@ -65,7 +65,7 @@ final class ReceiptMarks
         {
             if (before[i] < receipts.givenUp())
             {
-                givenUp = positions[i];
+                unconfirmed = positions[i];
             }
             else
             {
@@ -75,7 +75,7 @@ final class ReceiptMarks
         }
         if (openCount < countBefore)
         {
-            port.onSettled(confirmed, givenUp);
+            port.onSettled(confirmed, unconfirmed);
         }
     }
 }

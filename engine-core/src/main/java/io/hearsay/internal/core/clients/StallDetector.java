@@ -9,7 +9,7 @@ final class StallDetector
     private static final long NOT_STALLED = Long.MIN_VALUE;
 
     private final long timeoutNs;
-    private final long enoughLength;
+    private final long minProgressLength;
     private long sinceNs = NOT_STALLED;
     private long lastNs;
     private long startPosition;
@@ -17,7 +17,7 @@ final class StallDetector
     StallDetector(final long timeoutNs, final int capacity)
     {
         this.timeoutNs = timeoutNs;
-        enoughLength = capacity / 4;
+        minProgressLength = capacity / 4;
     }
 
     /**
@@ -41,7 +41,7 @@ final class StallDetector
         {
             return false;
         }
-        if (position - startPosition >= enoughLength || nowNs - lastNs > timeoutNs)
+        if (position - startPosition >= minProgressLength || nowNs - lastNs > timeoutNs)
         {
             sinceNs = NOT_STALLED;
             return false;

@@ -38,7 +38,7 @@ public final class LogCursor
         position = newPosition;
     }
 
-    boolean keepsLog()
+    boolean preventsEviction()
     {
         return overtakenHandler == null;
     }

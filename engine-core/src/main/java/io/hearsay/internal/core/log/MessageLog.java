@@ -47,7 +47,7 @@ public final class MessageLog
     private final int mask;
 
     /** Bytes that are always left free, so that one record can be relocated even if it needs padding. */
-    private final int moveLength;
+    private final int relocationReserve;
     private final EvictionHandler evictionHandler;
     private LogCursor[] cursors = new LogCursor[0];
     private long head;
@@ -79,7 +79,7 @@ public final class MessageLog
         }
 
         this.mask = capacity - 1;
-        this.moveLength = 2 * maxRecordLength;
+        this.relocationReserve = 2 * maxRecordLength;
         this.buffer = memory;
         this.evictionHandler = evictionHandler;
         head = memory.getLong(capacity + HEAD_OFFSET);
@@ -144,7 +144,7 @@ public final class MessageLog
     /** Returns true if the cursor prevents the eviction of the oldest record. */
     public boolean isBlockedBy(final LogCursor cursor)
     {
-        return cursor.keepsLog() && cursor.position() == tail;
+        return cursor.preventsEviction() && cursor.position() == tail;
     }
 
     /** Returns true if any cursor is beyond the position. */
@@ -179,7 +179,7 @@ public final class MessageLog
         // Stop after one pass over the log, because all remaining records would only be relocated again.
         final long lapEnd = head;
         // Recompute the required space in each iteration, because relocating a record moves the head.
-        while (capacity - (head - tail) - spare < required(alignedLength) + moveLength)
+        while (capacity - (head - tail) - spare < required(alignedLength) + relocationReserve)
         {
             if (tail >= lapEnd || !evictOldest())
             {
@@ -193,13 +193,13 @@ public final class MessageLog
     /** Returns the number of bytes that callers may reserve for priority records: a quarter of the usable capacity. */
     public int reserveLength()
     {
-        return (capacity - moveLength) / 4;
+        return (capacity - relocationReserve) / 4;
     }
 
     /** Returns the number of bytes, including padding, that can be appended without evicting a record. */
     public int freeLength()
     {
-        return (int)Math.max(0, capacity - moveLength - (head - tail));
+        return (int)Math.max(0, capacity - relocationReserve - (head - tail));
     }
 
     /**
@@ -251,14 +251,14 @@ public final class MessageLog
      * {@code length}. Old records are evicted but never relocated, because they would occupy the space after the
      * growing record.
      */
-    public int room(final long position, final int length)
+    public int reserveGrowth(final long position, final int length)
     {
         final int wanted = Math.min(aligned(length), capacity - offset(position));
-        while (position + wanted - tail > capacity - moveLength)
+        while (position + wanted - tail > capacity - relocationReserve)
         {
-            if (tail == position || !canOldestLeave() || isOldestKept())
+            if (tail == position || !canEvictOldest() || isOldestKept())
             {
-                return (int)Math.min(length, capacity - moveLength - (position - tail));
+                return (int)Math.min(length, capacity - relocationReserve - (position - tail));
             }
             dropOldest();
         }
@@ -271,7 +271,7 @@ public final class MessageLog
     {
         final int offset = offset(position);
         final int oldLength = RecordDescriptor.length(buffer, offset);
-        if (room(position, oldLength + extra) < oldLength + extra)
+        if (reserveGrowth(position, oldLength + extra) < oldLength + extra)
         {
             return false;
         }
@@ -288,7 +288,7 @@ public final class MessageLog
     }
 
     /** Clears the unacknowledged flag of a record, if it is set, so that the record can be evicted. */
-    public void unhold(final int offset)
+    public void clearUnacked(final int offset)
     {
         final int flags = RecordDescriptor.flags(buffer, offset);
         if ((flags & UNACKED) != 0)
@@ -304,10 +304,10 @@ public final class MessageLog
      */
     public boolean evictOldest()
     {
-        return canOldestLeave() && (isOldestKept() ? moveOldest() : dropOldest());
+        return canEvictOldest() && (isOldestKept() ? moveOldest() : dropOldest());
     }
 
-    private boolean canOldestLeave()
+    private boolean canEvictOldest()
     {
         if (tail == head)
         {
@@ -315,7 +315,7 @@ public final class MessageLog
         }
         for (final LogCursor cursor : cursors)
         {
-            if (cursor.position() <= tail && cursor.keepsLog())
+            if (cursor.position() <= tail && cursor.preventsEviction())
             {
                 return false;
             }

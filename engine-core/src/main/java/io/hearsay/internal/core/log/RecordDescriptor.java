@@ -66,7 +66,7 @@ public final class RecordDescriptor
     public static final byte JOURNALED = (byte)128;
 
     /** Expected ACK count if every peer must acknowledge. The bit mask then identifies the peers that have not yet. */
-    public static final short EVERYBODY = -1;
+    public static final short ALL_PEERS = -1;
 
     public static final int LENGTH_OFFSET = 0;
     public static final int KIND_OFFSET = LENGTH_OFFSET + Integer.BYTES;

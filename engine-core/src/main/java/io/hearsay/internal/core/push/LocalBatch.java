@@ -255,7 +255,7 @@ final class LocalBatch
             final int free = log.freeLength() + (publishedCount > 0 ? publishedLength : 0) - spare;
             longest = Math.min(longest, free);
         }
-        room = longest <= length ? 0 : log.room(position, longest);
+        room = longest <= length ? 0 : log.reserveGrowth(position, longest);
         return room;
     }
 

@@ -89,7 +89,7 @@ final class HeldStream
     {
         length -= RecordDescriptor.aligned(RecordDescriptor.length(log.buffer(), record));
         repeats = 0;
-        log.unhold(record);
+        log.clearUnacked(record);
     }
 
     /** The first record that may be held; {@link #NONE} if nothing is. */

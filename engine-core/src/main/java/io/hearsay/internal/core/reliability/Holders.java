@@ -51,7 +51,7 @@ final class Holders
         if (awaitedPeers.includesAll())
         {
             clearForgotten(); // else this record would lose the bits of peers that took over those of others
-            log.buffer().putShort(record + RecordDescriptor.EXPECTED_ACKS_OFFSET, RecordDescriptor.EVERYBODY);
+            log.buffer().putShort(record + RecordDescriptor.EXPECTED_ACKS_OFFSET, RecordDescriptor.ALL_PEERS);
             log.buffer().putLong(record + RecordDescriptor.HOLDERS_OFFSET, awaitedPeers.live());
         }
     }
@@ -135,7 +135,7 @@ final class Holders
 
     private boolean isForAll(final int record)
     {
-        return log.buffer().getShort(record + RecordDescriptor.EXPECTED_ACKS_OFFSET) == RecordDescriptor.EVERYBODY;
+        return log.buffer().getShort(record + RecordDescriptor.EXPECTED_ACKS_OFFSET) == RecordDescriptor.ALL_PEERS;
     }
 
     /** Clear the bits of forgotten peers before any is used, since another peer may have one by now. */

@@ -423,7 +423,7 @@ public final class RetransmitBuffer
         receipts.onRenewal(everyone.stream.window.highest(), everyone.length == 0);
         for (int record = everyone.first(); record != NONE; record = everyone.next(record))
         {
-            log.unhold(record);
+            log.clearUnacked(record);
         }
         everyone.begin(localNode.origin(), 1);
         holders.onRenewal();

@@ -41,9 +41,9 @@ class ClientSessionTest
             node.clock, node.localNode, node.topology, node.store, node.peers, node.settings, node.counters,
             node.errorHandler, publisher, List.of(), null,
             new JournalCursor(node.clock, node.store, node.settings, node.counters), new FakeMembers(), port);
-        appendRun();
+        appendBatch();
         appendGap();
-        appendRun();
+        appendBatch();
         session.deliver();
 
         final List<Integer> types = new ArrayList<>();
@@ -53,7 +53,7 @@ class ClientSessionTest
         session.close(ClientPort.CLOSED_BY_CLIENT);
     }
 
-    private void appendRun()
+    private void appendBatch()
     {
         final int length = RecordDescriptor.BODY_OFFSET + LENGTH;
         final int offset = node.store.claim(length, 1);

@@ -44,7 +44,7 @@ class DeliveryRingTest
         }
 
         final int at = to.tryClaim(sent.typeId, length);
-        if (at == DeliveryRing.NO_ROOM)
+        if (at == DeliveryRing.FULL)
         {
             return null;
         }
@@ -90,10 +90,10 @@ class DeliveryRingTest
                 {
                     final int before = both.ring().size();
                     both.ring().controlledRead(
-                        (typeId, from, index, itsLength) ->
+                        (typeId, from, index, actualLength) ->
                         {
                             final Action action = Action.values()[random.nextInt(4)];
-                            assertIs(sent.getFirst(), typeId, from, index, itsLength);
+                            assertIs(sent.getFirst(), typeId, from, index, actualLength);
                             if (action != Action.ABORT)
                             {
                                 sent.removeFirst();
@@ -108,13 +108,13 @@ class DeliveryRingTest
                 assertTrue(both.ring().size() <= usedLength + MAX_LENGTH + HEADER_LENGTH, "the ring size is too large");
                 usedLength = both.ring().size();
             }
-            while (both.ring().read((typeId, from, index, itsLength) ->
-                assertIs(sent.removeFirst(), typeId, from, index, itsLength)) > 0)
+            while (both.ring().read((typeId, from, index, actualLength) ->
+                assertIs(sent.removeFirst(), typeId, from, index, actualLength)) > 0)
             {
                 // Drain the remaining records. A read stops at the end of the buffer.
             }
-            both.ring().read((typeId, from, index, itsLength) ->
-                assertIs(sent.removeFirst(), typeId, from, index, itsLength));
+            both.ring().read((typeId, from, index, actualLength) ->
+                assertIs(sent.removeFirst(), typeId, from, index, actualLength));
             assertTrue(sent.isEmpty(), "records not received: " + sent);
             assertEquals(0, both.ring().size());
             assertFalse(writer.isCorrupt());
@@ -135,10 +135,10 @@ class DeliveryRingTest
                 final int[] count = new int[1];
                 while (client.size() > 0)
                 {
-                    client.read((typeId, from, index, itsLength) ->
+                    client.read((typeId, from, index, actualLength) ->
                     {
                         count[0]++;
-                        assertIs(sent, typeId, from, index, itsLength);
+                        assertIs(sent, typeId, from, index, actualLength);
                     });
                 }
                 assertEquals(1, count[0]);

@@ -18,8 +18,8 @@ public final class DrivenDeliveryRing
     }
 
     /** Writes a batch and returns the number of messages written, which is 0 if the ring is full. */
-    public int writeRun(final UnsafeBuffer buffer, final int offset, final int length)
+    public int writeBatch(final UnsafeBuffer buffer, final int offset, final int length)
     {
-        return ring.writeRun(DeliveryDescriptor.BATCH_TYPE_ID, buffer, offset, length, 0);
+        return ring.writeBatch(DeliveryDescriptor.BATCH_TYPE_ID, buffer, offset, length, 0);
     }
 }

@@ -38,7 +38,7 @@ final class MessageLogModel implements EvictionHandler
         private int id;
         private int offset;
         private int length;
-        private boolean isHeld;
+        private boolean isUnacked;
         private boolean isMoved;
     }
 
@@ -71,7 +71,7 @@ final class MessageLogModel implements EvictionHandler
                 break;
 
             case 2:
-                unhold(random);
+                acknowledge(random);
                 break;
 
             case 3:
@@ -88,16 +88,16 @@ final class MessageLogModel implements EvictionHandler
             default:
                 final int bits = random.nextInt(14);
                 final int length = HEADER + ID_LENGTH + Math.min(random.nextInt(1 << bits), maxBody - ID_LENGTH);
-                final boolean isHeld = random.nextInt(3) == 0 && log.unackedLength() + length <= log.capacity() / 2;
-                append(length, isHeld);
+                final boolean isUnacked = random.nextInt(3) == 0 && log.unackedLength() + length <= log.capacity() / 2;
+                append(length, isUnacked);
                 break;
         }
         assertTrue(log.head() - log.tail() <= log.capacity());
     }
 
-    boolean append(final int length, final boolean isHeld)
+    boolean append(final int length, final boolean isUnacked)
     {
-        final boolean hasRoom = log.hasCapacity(length, 0);
+        final boolean hasCapacity = log.hasCapacity(length, 0);
         final int offset = log.claim(length, 0);
         if (offset < 0)
         {
@@ -105,16 +105,16 @@ final class MessageLogModel implements EvictionHandler
             return false;
         }
 
-        assertTrue(hasRoom, "a claim succeeded although the log reported no capacity");
+        assertTrue(hasCapacity, "a claim succeeded although the log reported no capacity");
         assertTrue(offset + RecordDescriptor.aligned(length) <= log.capacity());
         final Record record = new Record();
         record.id = nextId++;
         record.offset = offset;
         record.length = length;
-        record.isHeld = isHeld;
+        record.isUnacked = isUnacked;
         fill(record, HEADER);
         log.append(
-            offset, length, RecordDescriptor.BATCH, isHeld ? RecordDescriptor.UNACKED : 0, record.id, ~record.id);
+            offset, length, RecordDescriptor.BATCH, isUnacked ? RecordDescriptor.UNACKED : 0, record.id, ~record.id);
         records.add(record);
         return true;
     }
@@ -122,7 +122,7 @@ final class MessageLogModel implements EvictionHandler
     void verify()
     {
         final Iterator<Record> expected = records.iterator();
-        long held = 0;
+        long unacked = 0;
         long position = log.tail();
         while (position < log.head())
         {
@@ -132,13 +132,13 @@ final class MessageLogModel implements EvictionHandler
                 final Record record = expected.next();
                 assertEquals(record.offset, offset);
                 verify(record);
-                held += record.isHeld ? RecordDescriptor.aligned(record.length) : 0;
+                unacked += record.isUnacked ? RecordDescriptor.aligned(record.length) : 0;
             }
             position = log.next(position);
         }
         assertEquals(log.head(), position);
         assertFalse(expected.hasNext());
-        assertEquals(held, log.unackedLength());
+        assertEquals(unacked, log.unackedLength());
         for (final LogCursor cursor : cursors)
         {
             assertTrue(cursor.position() >= log.tail(), "an unread record was evicted");
@@ -151,7 +151,7 @@ final class MessageLogModel implements EvictionHandler
         final Record record = records.poll();
         assertNotNull(record);
         assertEquals(record.offset, offset, "the oldest record must be evicted first");
-        assertFalse(record.isHeld, "an unacknowledged record was evicted");
+        assertFalse(record.isUnacked, "an unacknowledged record was evicted");
         verify(record);
         evictedCount++;
     }
@@ -167,7 +167,7 @@ final class MessageLogModel implements EvictionHandler
     {
         final Record record = records.poll();
         assertNotNull(record);
-        assertTrue(record.isHeld);
+        assertTrue(record.isUnacked);
         record.offset = offset;
         record.isMoved = true;
         verify(record);
@@ -195,7 +195,7 @@ final class MessageLogModel implements EvictionHandler
         final long start = last == null ? 0 : log.head() - RecordDescriptor.aligned(last.length);
         if (last != null && last.length + extra <= MessageLog.MAX_RECORD_LENGTH && start >= log.tail() &&
             log.offset(start) == last.offset && !log.isPassed(start) &&
-            (!last.isHeld || log.unackedLength() + extra <= log.capacity() / 2) && log.grow(start, extra))
+            (!last.isUnacked || log.unackedLength() + extra <= log.capacity() / 2) && log.grow(start, extra))
         {
             final int before = last.length;
             last.length += extra;
@@ -203,14 +203,14 @@ final class MessageLogModel implements EvictionHandler
         }
     }
 
-    private void unhold(final SplittableRandom random)
+    private void acknowledge(final SplittableRandom random)
     {
-        final List<Record> held = records.stream().filter((record) -> record.isHeld).toList();
-        if (!held.isEmpty())
+        final List<Record> unacked = records.stream().filter((record) -> record.isUnacked).toList();
+        if (!unacked.isEmpty())
         {
-            final Record record = held.get(random.nextInt(held.size()));
-            log.unhold(record.offset);
-            record.isHeld = false;
+            final Record record = unacked.get(random.nextInt(unacked.size()));
+            log.clearUnacked(record.offset);
+            record.isUnacked = false;
         }
     }
 
@@ -240,7 +240,7 @@ final class MessageLogModel implements EvictionHandler
         assertEquals(record.length, RecordDescriptor.length(buffer, record.offset));
         assertEquals(record.id, RecordDescriptor.originIndex(buffer, record.offset));
         assertEquals(~record.id, RecordDescriptor.source(buffer, record.offset));
-        assertEquals(record.isHeld, RecordDescriptor.is(buffer, record.offset, RecordDescriptor.UNACKED));
+        assertEquals(record.isUnacked, RecordDescriptor.is(buffer, record.offset, RecordDescriptor.UNACKED));
         assertEquals(record.isMoved, RecordDescriptor.is(buffer, record.offset, RecordDescriptor.MOVED));
         for (int i = HEADER; i < record.length; i++)
         {

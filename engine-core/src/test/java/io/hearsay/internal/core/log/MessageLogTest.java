@@ -131,9 +131,9 @@ class MessageLogTest
         assertEquals(RecordDescriptor.aligned(HEADER + 13), log.head());
         assertEquals(log.head(), log.next(position));
         assertEquals(log.head(), log.unackedLength());
-        log.unhold(offset);
+        log.clearUnacked(offset);
         assertEquals(0, log.unackedLength());
-        log.unhold(offset);
+        log.clearUnacked(offset);
         assertEquals(0, log.unackedLength());
     }
 
@@ -202,7 +202,7 @@ class MessageLogTest
     @Test
     void shouldNotRelocateRecordsToGrowTheLastRecord()
     {
-        final long held = append(500, RecordDescriptor.UNACKED);
+        final long unacked = append(500, RecordDescriptor.UNACKED);
         long last = append(1_000, 0);
         while (log.freeLength() > 1_000)
         {
@@ -212,10 +212,10 @@ class MessageLogTest
         {
             assertTrue(moved.isEmpty());
         }
-        assertEquals(held, log.tail());
-        log.unhold(log.offset(held));
+        assertEquals(unacked, log.tail());
+        log.clearUnacked(log.offset(unacked));
         assertTrue(log.grow(last, 8));
-        assertEquals(List.of(log.offset(held)), evicted);
+        assertEquals(List.of(log.offset(unacked)), evicted);
         assertTrue(moved.isEmpty());
     }
 
@@ -271,7 +271,7 @@ class MessageLogTest
         assertEquals(7, log.buffer().getByte(to + 499));
         assertFalse(evicted.contains(log.offset(position)));
         assertEquals(RecordDescriptor.aligned(500), log.unackedLength());
-        log.unhold(to);
+        log.clearUnacked(to);
         while (!evicted.contains(to))
         {
             append(1_000, 0);
@@ -287,11 +287,11 @@ class MessageLogTest
             final MessageLogModel model = new MessageLogModel(MessageLog.MIN_CAPACITY);
             for (int i = 0; i < 300; i++)
             {
-                final int maxHeld = MessageLog.MIN_CAPACITY / 2 - (int)model.log().unackedLength() - HEADER;
+                final int maxUnacked = MessageLog.MIN_CAPACITY / 2 - (int)model.log().unackedLength() - HEADER;
                 final int length = Math.min(
-                    maxHeld, HEADER + 8 + random.nextInt(MessageLog.MAX_RECORD_LENGTH - HEADER - 7));
-                final boolean isHeld = random.nextBoolean() && length >= HEADER + 8;
-                assertTrue(model.append(isHeld ? length : MessageLog.MAX_RECORD_LENGTH, isHeld), "append " + i);
+                    maxUnacked, HEADER + 8 + random.nextInt(MessageLog.MAX_RECORD_LENGTH - HEADER - 7));
+                final boolean isUnacked = random.nextBoolean() && length >= HEADER + 8;
+                assertTrue(model.append(isUnacked ? length : MessageLog.MAX_RECORD_LENGTH, isUnacked), "append " + i);
             }
             model.verify();
         });

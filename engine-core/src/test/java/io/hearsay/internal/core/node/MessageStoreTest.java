@@ -81,9 +81,9 @@ class MessageStoreTest
         final int length =
             RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH;
         final int offset = node.store.claim(length, 1);
-        final int run = offset + RecordDescriptor.BODY_OFFSET;
-        BatchFlyweight.putHeader(node.store.log().buffer(), run, origin.id(), 1, 0, 1, 1);
-        BatchFlyweight.entryLength(node.store.log().buffer(), run + BatchFlyweight.HEADER_LENGTH, 0);
+        final int batch = offset + RecordDescriptor.BODY_OFFSET;
+        BatchFlyweight.putHeader(node.store.log().buffer(), batch, origin.id(), 1, 0, 1, 1);
+        BatchFlyweight.entryLength(node.store.log().buffer(), batch + BatchFlyweight.HEADER_LENGTH, 0);
         node.store.log().append(offset, length, RecordDescriptor.BATCH, 0, origin.index(), 0);
         node.store.index().put(origin.index(), 1, 1, offset);
         origin.accept(1, 1, 0);

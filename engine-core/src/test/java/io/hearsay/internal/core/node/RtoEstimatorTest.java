@@ -8,19 +8,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class RtoEstimatorTest
 {
-    private final RtoEstimator answerTime = new RtoEstimator();
+    private final RtoEstimator estimator = new RtoEstimator();
 
     @Test
     void shouldReturnZeroWithoutSamples()
     {
-        assertEquals(0, answerTime.overdueNs());
+        assertEquals(0, estimator.overdueNs());
     }
 
     @Test
     void shouldBeThreeTimesTheFirstSample()
     {
-        answerTime.onSample(10 * MS_NS);
-        assertEquals(30 * MS_NS, answerTime.overdueNs());
+        estimator.onSample(10 * MS_NS);
+        assertEquals(30 * MS_NS, estimator.overdueNs());
     }
 
     @Test
@@ -28,9 +28,9 @@ class RtoEstimatorTest
     {
         for (int i = 0; i < 100; i++)
         {
-            answerTime.onSample(10 * MS_NS);
+            estimator.onSample(10 * MS_NS);
         }
-        assertEquals(10 * MS_NS, answerTime.overdueNs(), 100);
+        assertEquals(10 * MS_NS, estimator.overdueNs(), 100);
     }
 
     @Test
@@ -38,13 +38,13 @@ class RtoEstimatorTest
     {
         for (int i = 0; i < 100; i++)
         {
-            answerTime.onSample(i % 2 == 0 ? MS_NS : 20 * MS_NS);
+            estimator.onSample(i % 2 == 0 ? MS_NS : 20 * MS_NS);
         }
-        assertTrue(answerTime.overdueNs() > 40 * MS_NS, "RTO: " + answerTime.overdueNs());
+        assertTrue(estimator.overdueNs() > 40 * MS_NS, "RTO: " + estimator.overdueNs());
         for (int i = 0; i < 100; i++)
         {
-            answerTime.onSample(MS_NS);
+            estimator.onSample(MS_NS);
         }
-        assertTrue(answerTime.overdueNs() < 2 * MS_NS, "RTO: " + answerTime.overdueNs());
+        assertTrue(estimator.overdueNs() < 2 * MS_NS, "RTO: " + estimator.overdueNs());
     }
 }

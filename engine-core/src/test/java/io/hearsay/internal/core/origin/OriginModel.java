@@ -16,25 +16,25 @@ final class OriginModel
     private final Holes holes;
     private final Origin origin;
     private final TreeSet<Long> missing = new TreeSet<>();
-    private final TreeMap<Long, Long> denied = new TreeMap<>();
+    private final TreeMap<Long, Long> votes = new TreeMap<>();
     private final int capacity;
     private long base;
     private long highest;
-    private long owedFrom;
+    private long requiredFrom;
 
     OriginModel(final int capacity, final long base)
     {
         this.capacity = capacity;
         this.base = base;
-        owedFrom = base + 1 + 300;
+        requiredFrom = base + 1 + 300;
         highest = base;
         holes = new Holes(capacity);
         origin = new Origin(3, holes, false);
         origin.init(42, 0, 0);
-        origin.begin(base, owedFrom, base, false, 0);
+        origin.begin(base, requiredFrom, base, false, 0);
     }
 
-    void step(final SplittableRandom random, final boolean isDenied)
+    void step(final SplittableRandom random, final boolean hasVotes)
     {
         final long first = Math.max(1, origin.window.contiguous() - 20 + random.nextInt(80));
         final long last = first + random.nextInt(1 << random.nextInt(6));
@@ -57,13 +57,13 @@ final class OriginModel
 
             case 3:
             case 4:
-                deny(first, last, random.nextInt(64));
+                reportUnavailable(first, last, random.nextInt(64));
                 break;
 
             case 5:
                 if (random.nextInt(20) == 0)
                 {
-                    owedFrom = Math.min(owedFrom, Math.max(first, base + 1));
+                    requiredFrom = Math.min(requiredFrom, Math.max(first, base + 1));
                     origin.window.owe(first);
                 }
                 break;
@@ -86,10 +86,10 @@ final class OriginModel
         assertEquals(base, origin.window.base());
         assertEquals(highest, origin.window.highest());
         assertEquals(missing.isEmpty() ? highest : missing.first() - 1, origin.window.contiguous());
-        final boolean isHistoryOpen = missing.contains(base + 1) && base + 1 < owedFrom;
+        final boolean isHistoryOpen = missing.contains(base + 1) && base + 1 < requiredFrom;
         assertEquals(isHistoryOpen, origin.window.isHistoryOpen());
         assertEquals(
-            isHistoryOpen ? Math.min(origin.window.firstHole().last() + 1, owedFrom) : base + 1,
+            isHistoryOpen ? Math.min(origin.window.firstHole().last() + 1, requiredFrom) : base + 1,
             origin.window.begin());
         int count = 0;
         int sequences = 0;
@@ -102,7 +102,7 @@ final class OriginModel
             {
                 sequences++;
                 assertTrue(missing.contains(sequence), sequence + " is not missing");
-                checkDenied(hole, sequence, isExact);
+                checkVotes(hole, sequence, isExact);
             }
             before = hole.last();
         }
@@ -111,8 +111,8 @@ final class OriginModel
         assertEquals(capacity, count + holes.freeCount());
 
         final long from = Math.max(1, base - 10 + random.nextInt(200));
-        final Long lacking = missing.ceiling(from);
-        final long expected = lacking == null ? Math.max(from, highest + 1) : lacking;
+        final Long nextMissing = missing.ceiling(from);
+        final long expected = nextMissing == null ? Math.max(from, highest + 1) : nextMissing;
         assertEquals(expected, origin.window.nextMissing(from));
         final long end = origin.window.endOfLacking(expected);
         assertTrue(end >= expected);
@@ -120,9 +120,9 @@ final class OriginModel
             missing.subSet(expected, end + 1).size() == end - expected + 1);
     }
 
-    private void checkDenied(final Hole hole, final long sequence, final boolean isExact)
+    private void checkVotes(final Hole hole, final long sequence, final boolean isExact)
     {
-        final int expected = Long.bitCount(denied.getOrDefault(sequence, 0L));
+        final int expected = Long.bitCount(votes.getOrDefault(sequence, 0L));
         final int actual = Long.bitCount(hole.deniedBy());
         assertTrue(isExact ? actual == expected : actual <= expected,
             "unavailable votes for " + sequence + ": " + actual + " instead of " + expected);
@@ -149,7 +149,7 @@ final class OriginModel
                 origin.accept(sequence, end, 1);
                 addMissing(highest + 1, sequence - 1);
                 missing.subSet(sequence, end + 1).clear();
-                denied.subMap(sequence, end + 1).clear();
+                votes.subMap(sequence, end + 1).clear();
                 highest = Math.max(highest, end);
             }
             sequence = end + 1;
@@ -182,9 +182,9 @@ final class OriginModel
     {
         if (origin.window.isHistoryOpen())
         {
-            final long end = Math.min(owedFrom - 1, origin.window.firstHole().last());
+            final long end = Math.min(requiredFrom - 1, origin.window.firstHole().last());
             missing.headSet(end + 1).clear();
-            denied.headMap(end + 1).clear();
+            votes.headMap(end + 1).clear();
             assertEquals(end - base, origin.dropHistory());
             base = end;
         }
@@ -196,17 +196,17 @@ final class OriginModel
         if (hole != null)
         {
             missing.subSet(hole.first(), hole.last() + 1).clear();
-            denied.subMap(hole.first(), hole.last() + 1).clear();
+            votes.subMap(hole.first(), hole.last() + 1).clear();
             origin.close(hole);
         }
     }
 
-    private void deny(final long first, final long last, final int bit)
+    private void reportUnavailable(final long first, final long last, final int bit)
     {
         origin.window.deny(first, last, bit, false);
         for (final long sequence : missing.subSet(first, last + 1))
         {
-            denied.merge(sequence, 1L << bit, (a, b) -> a | b);
+            votes.merge(sequence, 1L << bit, (a, b) -> a | b);
         }
     }
 

@@ -117,7 +117,7 @@ class OriginTableTest
         {
             final OriginTable tested = new OriginTable(8, 16, false);
             final Map<Long, Long> known = new HashMap<>();
-            final Map<Long, Long> buried = new HashMap<>();
+            final Map<Long, Long> tombstones = new HashMap<>();
             for (int i = 0; i < 3_000; i++)
             {
                 final long id = random.nextInt(40);
@@ -127,13 +127,13 @@ class OriginTableTest
                     assertSame(origin, tested.at(origin.index()));
                     assertEquals(known.remove(id), origin.window.highest());
                     tested.forget(origin);
-                    buried.put(id, origin.window.highest());
+                    tombstones.put(id, origin.window.highest());
                     assertEquals(origin.window.highest(), tested.tombstone(id), "fresh tombstone");
                 }
                 else if (!tested.isFull())
                 {
                     final long tombstone = tested.tombstone(id);
-                    assertTrue(tombstone == 0 || tombstone == buried.get(id));
+                    assertTrue(tombstone == 0 || tombstone == tombstones.get(id));
                     final Origin origin = tested.add(id, 0, 0);
                     assertNotNull(origin);
                     origin.accept(origin.window.base() + 1, origin.window.base() + 5, 0);

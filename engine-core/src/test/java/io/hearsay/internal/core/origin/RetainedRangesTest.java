@@ -137,11 +137,11 @@ class RetainedRangesTest
     {
         final long above = origin.window.base() + random.nextInt(SPAN);
         final List<Long> expected = new ArrayList<>();
-        final BitSet here = here();
+        final BitSet available = available();
         int end;
-        for (int first = here.nextSetBit((int)above + 1); first >= 0; first = here.nextSetBit(end))
+        for (int first = available.nextSetBit((int)above + 1); first >= 0; first = available.nextSetBit(end))
         {
-            end = here.nextClearBit(first);
+            end = available.nextClearBit(first);
             expected.add((long)first);
             expected.add((long)end - 1);
         }
@@ -159,44 +159,45 @@ class RetainedRangesTest
         {
             assertEquals(expected.get(1), ranges.endOfRange(origin, expected.get(0)));
         }
-        verifyLookups(here, above, above + random.nextInt(SPAN));
+        verifyLookups(available, above, above + random.nextInt(SPAN));
     }
 
-    private void verifyLookups(final BitSet here, final long from, final long to)
+    private void verifyLookups(final BitSet available, final long from, final long to)
     {
-        final int next = here.nextSetBit((int)from);
+        final int next = available.nextSetBit((int)from);
         final boolean isAny = next >= 0 && next <= to;
         assertEquals(isAny ? next : to + 1, ranges.next(origin, from, to));
         assertEquals(isAny, ranges.isAny(origin, from, to));
-        assertEquals(here.isEmpty() ? origin.window.highest() + 1 : here.nextSetBit(0), ranges.lowest(origin));
-        assertEquals(!here.isEmpty(), ranges.isAny(origin));
+        assertEquals(
+            available.isEmpty() ? origin.window.highest() + 1 : available.nextSetBit(0), ranges.lowest(origin));
+        assertEquals(!available.isEmpty(), ranges.isAny(origin));
         if (isAny && !retained.get(next))
         {
             int end = next;
-            while (end < to && here.get(end + 1) && !retained.get(end + 1))
+            while (end < to && available.get(end + 1) && !retained.get(end + 1))
             {
                 end++;
             }
             assertEquals(end, ranges.endOfStored(origin, next, to));
         }
-        else if (!here.get((int)from))
+        else if (!available.get((int)from))
         {
             assertEquals(from - 1, ranges.endOfStored(origin, from, to));
         }
     }
 
     /** Returns the sequences in the log, plus the journaled sequences above the retention and lost-range floors. */
-    private BitSet here()
+    private BitSet available()
     {
-        final BitSet here = new BitSet();
+        final BitSet available = new BitSet();
         if (isJournaled)
         {
-            here.or(stored);
-            here.clear(0, (int)Math.max(storedFrom, origin.lostFloor() + 1));
+            available.or(stored);
+            available.clear(0, (int)Math.max(storedFrom, origin.lostFloor() + 1));
         }
-        here.or(retained);
+        available.or(retained);
 
-        return here;
+        return available;
     }
 
     private void accept(final long first, final long last)
@@ -211,21 +212,21 @@ class RetainedRangesTest
 
     private void evict(final boolean isStored)
     {
-        final long[] run = log.poll();
-        if (run != null)
+        final long[] batch = log.poll();
+        if (batch != null)
         {
-            final int count = (int)(run[1] - run[0] + 1);
-            index.remove(0, run[0], count);
-            origin.evicted(index, run[0], count);
+            final int count = (int)(batch[1] - batch[0] + 1);
+            index.remove(0, batch[0], count);
+            origin.evicted(index, batch[0], count);
             if (isStored)
             {
-                stored.set((int)run[0], (int)run[1] + 1);
+                stored.set((int)batch[0], (int)batch[1] + 1);
             }
             else
             {
-                origin.lost(run[0], run[1]);
+                origin.lost(batch[0], batch[1]);
             }
-            retained.clear((int)run[0], (int)run[1] + 1);
+            retained.clear((int)batch[0], (int)batch[1] + 1);
         }
     }
 }

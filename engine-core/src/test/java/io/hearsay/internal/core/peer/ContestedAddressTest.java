@@ -40,7 +40,7 @@ class ContestedAddressTest
     @Test
     void shouldRespondOnlyToProbesFromUnverifiedIncarnation()
     {
-        meet(true);
+        addPeer(true);
         fixture.receive(ADDRESS, fixture.node.from(NEXT, PUSH));
         final List<FakeTransport.Packet> sent = fixture.node.transport.takeSent();
         assertEquals(2, sent.size(), "expected an ACK and a verification probe");
@@ -65,7 +65,7 @@ class ContestedAddressTest
     @Test
     void shouldNotReplacePeerOnIncomingProbe()
     {
-        meet(true);
+        addPeer(true);
         for (int i = 0; i < 100; i++)
         {
             fixture.receive(ADDRESS, fixture.node.from(NEXT + i, PUSH));
@@ -82,7 +82,7 @@ class ContestedAddressTest
     @Test
     void shouldAcceptNewIncarnationAfterProbeAck()
     {
-        meet(true);
+        addPeer(true);
         fixture.receive(ADDRESS, fixture.node.from(NEXT, PUSH));
         final UnsafeBuffer probe = new UnsafeBuffer(fixture.takeSent(PUSH).get(0).bytes());
         fixture.receive(ADDRESS, fixture.node.from(NEXT, ACK)
@@ -101,7 +101,7 @@ class ContestedAddressTest
     @Test
     void shouldNotRespondToUnverifiedAddress()
     {
-        meet(false);
+        addPeer(false);
         fixture.receive(ADDRESS, fixture.node.from(NEXT, PUSH).run(NEXT, 1, 1, new byte[500]));
         fixture.receive(ADDRESS, fixture.node.from(NEXT, PUSH));
         assertEquals(List.of(), fixture.takeSent(ACK));
@@ -114,7 +114,7 @@ class ContestedAddressTest
     @Test
     void shouldCountAckDroppedUnderBackPressure()
     {
-        meet(true);
+        addPeer(true);
         fixture.node.transport.sendResult(PacketTransport.BACK_PRESSURED);
         fixture.receive(ADDRESS, fixture.node.from(OLD, PUSH));
         final long before = fixture.count(CounterDescriptor.ACKS_DROPPED);
@@ -122,7 +122,7 @@ class ContestedAddressTest
         assertEquals(before + 1, fixture.count(CounterDescriptor.ACKS_DROPPED));
     }
 
-    private void meet(final boolean isDiscovered)
+    private void addPeer(final boolean isDiscovered)
     {
         if (isDiscovered)
         {

@@ -122,11 +122,11 @@ class KnownAddressesTest
         {
             distinct.add(selected[i]);
         }
-        final TreeSet<Integer> heard = new TreeSet<>(live);
-        heard.retainAll(peers);
+        final TreeSet<Integer> seen = new TreeSet<>(live);
+        seen.retainAll(peers);
         assertEquals(live.size(), tested.candidateCount());
-        assertEquals(heard.size(), tested.candidatePeerCount());
-        assertEquals(Math.min(count, heard.size()), distinct.size());
-        assertTrue(heard.containsAll(distinct));
+        assertEquals(seen.size(), tested.candidatePeerCount());
+        assertEquals(Math.min(count, seen.size()), distinct.size());
+        assertTrue(seen.containsAll(distinct));
     }
 }

@@ -24,13 +24,13 @@ class MovedPeerTest
     private static final byte PUSH = PacketFlyweight.PUSH_MESSAGE;
     private static final byte ACK = PacketFlyweight.PUSH_ACK;
     private static final int KNOWN = 3;
-    private static final int NAMED = 4;
-    private static final int UNNAMED = 5;
+    private static final int DISCOVERED = 4;
+    private static final int UNLISTED = 5;
     private static final long PEER = 77;
     private static final long QUIET_NS = 1_000 * MS_NS;
     private static final long PROBE_INTERVAL_NS = 100 * MS_NS;
     /** The time without probe ACKs after which an address is suspect: a tenth of <code>peerTimeout</code>. */
-    private static final long MISSED_NS = 200 * MS_NS;
+    private static final long SUSPECT_NS = 200 * MS_NS;
 
     private final AgentFixture fixture = new AgentFixture(new Settings()
         .set(EngineOption.MAX_PEERS, 10)
@@ -40,46 +40,46 @@ class MovedPeerTest
     @Test
     void shouldAckToKnownAddressWhilePeerMayBeReachable()
     {
-        fixture.discover(KNOWN, NAMED);
+        fixture.discover(KNOWN, DISCOVERED);
         fixture.receive(KNOWN, fixture.node.from(PEER, PUSH));
-        fixture.run(QUIET_NS + MISSED_NS - 30 * MS_NS);
-        assertEquals(List.of(KNOWN), answersTo(NAMED), "probe ACKs may still be in flight");
-        assertEquals(List.of(KNOWN), answersTo(UNNAMED));
+        fixture.run(QUIET_NS + SUSPECT_NS - 30 * MS_NS);
+        assertEquals(List.of(KNOWN), ackDestinations(DISCOVERED), "probe ACKs may still be in flight");
+        assertEquals(List.of(KNOWN), ackDestinations(UNLISTED));
     }
 
     @Test
     void shouldAckToNewAddressWhenKnownAddressIsUnresponsive()
     {
-        fixture.discover(KNOWN, NAMED);
+        fixture.discover(KNOWN, DISCOVERED);
         fixture.receive(KNOWN, fixture.node.from(PEER, PUSH));
-        fixture.run(QUIET_NS + MISSED_NS + 30 * MS_NS);
-        assertEquals(List.of(NAMED), answersTo(NAMED));
-        assertEquals(List.of(KNOWN), answersTo(UNNAMED), "an unverified address must not receive the ACK");
+        fixture.run(QUIET_NS + SUSPECT_NS + 30 * MS_NS);
+        assertEquals(List.of(DISCOVERED), ackDestinations(DISCOVERED));
+        assertEquals(List.of(KNOWN), ackDestinations(UNLISTED), "an unverified address must not receive the ACK");
         fixture.run(10 * PROBE_INTERVAL_NS);
-        assertEquals(List.of(NAMED), answersTo(NAMED), "no longer live");
+        assertEquals(List.of(DISCOVERED), ackDestinations(DISCOVERED), "no longer live");
 
         fixture.receive(KNOWN, fixture.node.from(PEER, PUSH));
-        assertEquals(List.of(KNOWN), answersTo(NAMED), "the known address responds again");
+        assertEquals(List.of(KNOWN), ackDestinations(DISCOVERED), "the known address responds again");
     }
 
     /** The peer has two addresses, and discovery returns both. */
     @Test
     void shouldAcceptAckFromSecondAddressOfDepartedPeer()
     {
-        fixture.discover(KNOWN, NAMED);
-        final long probe = fixture.takeSent(PUSH).stream().filter((packet) -> packet.address() == NAMED)
+        fixture.discover(KNOWN, DISCOVERED);
+        final long probe = fixture.takeSent(PUSH).stream().filter((packet) -> packet.address() == DISCOVERED)
             .mapToLong((packet) -> PacketFlyweight.packetNumber(new UnsafeBuffer(packet.bytes()), 0)).findFirst()
             .orElseThrow();
         fixture.receive(KNOWN, fixture.node.from(PEER, PUSH).leaving());
 
-        fixture.receive(NAMED, fixture.node.from(PEER, ACK).to(NodeFixture.NODE_ID).ack(probe).leaving());
+        fixture.receive(DISCOVERED, fixture.node.from(PEER, ACK).to(NodeFixture.NODE_ID).ack(probe).leaving());
 
         assertEquals(0, fixture.count(CounterDescriptor.PEERS_LIVE));
         assertEquals(1, fixture.count(CounterDescriptor.ACKS_RECEIVED));
     }
 
     /** Receives a probe from the given address and returns the destinations of the resulting ACKs. */
-    private List<Integer> answersTo(final int address)
+    private List<Integer> ackDestinations(final int address)
     {
         fixture.node.transport.takeSent();
         fixture.receive(address, fixture.node.from(PEER, PUSH));

@@ -26,24 +26,24 @@ class PathMtuTest
 
     @ParameterizedTest
     @ValueSource(ints = {508, 509, 972, 1_152, 1_372, 1_470, 1_471})
-    void shouldFindExactPathMtu(final int carried)
+    void shouldFindExactPathMtu(final int mtu)
     {
-        final int probes = search(carried);
+        final int probes = search(mtu);
 
-        assertEquals(carried, path.length());
+        assertEquals(mtu, path.length());
         assertTrue(path.isThin());
-        final int baseProbes = carried < 1_152 ? 12 : 0;
+        final int baseProbes = mtu < 1_152 ? 12 : 0;
         assertTrue(probes <= 3 * 11 + baseProbes, "probes: " + probes);
-        assertEquals((carried == 508 ? 3 : 4) + baseProbes, search(carried), "nothing changed");
+        assertEquals((mtu == 508 ? 3 : 4) + baseProbes, search(mtu), "nothing changed");
     }
 
     @Test
     void shouldGrowAndShrinkWithThePath()
     {
-        for (final int carried : new int[]{1_372, 1_400, 1_200, INTERFACE_LENGTH, 600, 601, INTERFACE_LENGTH - 1, 508})
+        for (final int mtu : new int[]{1_372, 1_400, 1_200, INTERFACE_LENGTH, 600, 601, INTERFACE_LENGTH - 1, 508})
         {
-            search(carried);
-            assertEquals(carried, path.length());
+            search(mtu);
+            assertEquals(mtu, path.length());
         }
     }
 
@@ -98,7 +98,7 @@ class PathMtuTest
     }
 
     /** Completes an MTU search on a path with the given MTU, and returns the number of probes. */
-    private int search(final int carried)
+    private int search(final int mtu)
     {
         path.begin(0);
         probeCount = 0;
@@ -108,7 +108,7 @@ class PathMtuTest
             probeCount++;
             path.onProbed(length, packetNumber, 0);
             path.onControl(packetNumber + 1);
-            if (length <= carried)
+            if (length <= mtu)
             {
                 path.onAnswer(packetNumber);
             }

@@ -70,7 +70,7 @@ class PeerSelectionTest
     {
         for (int address = 0; address < 5; address++)
         {
-            hear(address, 100 + address);
+            receiveFrom(address, 100 + address);
         }
         final int[] selected = new int[8];
         assertEquals(3, table.select(selected, 8, 1, 4));
@@ -93,12 +93,12 @@ class PeerSelectionTest
         assertEquals(121, table.clusterSize());
         assertTrue(table.isAnybodyExpected());
 
-        hear(7, 77);
-        hear(8, 78);
+        receiveFrom(7, 77);
+        receiveFrom(8, 78);
         assertEquals(2, table.select(selected, 3, NONE, NONE));
         assertEquals(1, table.select(selected, 3, 8, NONE));
         assertEquals(7, selected[0]);
-        hear(9, 79);
+        receiveFrom(9, 79);
         assertEquals(new TreeSet<>(List.of(7, 8, 9)), chosen());
     }
 
@@ -109,13 +109,13 @@ class PeerSelectionTest
         {
             table.discovery().discover(address);
             transport.retain(address);
-            hear(address, address);
+            receiveFrom(address, address);
         }
         table.onProbeSent(9, table.find(4), 40, nowNs);
         table.onProbeAck(4, 9, 40, nowNs);
         assertTrue(table.isCandidate(4), "discovery still returns the old address");
         assertEquals(new TreeSet<>(List.of(1, 2, 3, 9)), chosen());
-        hear(4, 5);
+        receiveFrom(4, 5);
         assertEquals(new TreeSet<>(List.of(1, 2, 3, 4, 9)), chosen());
     }
 
@@ -137,7 +137,7 @@ class PeerSelectionTest
             transport, settings.conclude(), new SplittableRandom(seed), TestCounters.create(), handler);
     }
 
-    private void hear(final int address, final long id)
+    private void receiveFrom(final int address, final long id)
     {
         table.onPacket(address, id, 100, nowNs);
     }

@@ -29,19 +29,19 @@ class PeerTableTest
 
     private final FakeTransport transport = new FakeTransport();
     private final EngineCounters counters = TestCounters.create();
-    private final List<String> ended = new ArrayList<>();
-    private final PeerHandler ends = new PeerHandler()
+    private final List<String> events = new ArrayList<>();
+    private final PeerHandler handler = new PeerHandler()
     {
         @Override
         public void onNotLive(final Peer peer)
         {
-            ended.add("silent " + peer.id());
+            events.add("silent " + peer.id());
         }
 
         @Override
         public void onForgotten(final Peer peer)
         {
-            ended.add("evicted " + peer.id());
+            events.add("evicted " + peer.id());
         }
     };
     private final PeerTable table = newTable(new Settings().set(EngineOption.MAX_PEERS, 1_000), 1);
@@ -58,7 +58,7 @@ class PeerTableTest
         assertTrue(table.isCandidate(3));
         assertEquals(0, table.provenCount());
         assertEquals(0, table.livePeerCount());
-        final Peer peer = hear(3, 77);
+        final Peer peer = receiveFrom(3, 77);
         assertSame(peer, table.at(3));
         assertSame(peer, table.find(77));
         assertTrue(peer.isVerified());
@@ -71,7 +71,7 @@ class PeerTableTest
     void shouldProbeUnresponsivePeerUntilPeerTimeout()
     {
         table.discovery().discover(3);
-        hear(3, 77);
+        receiveFrom(3, 77);
         assertTrue(probesUntil(nowNs + 2_500 * MS_NS - 1).isEmpty());
         assertEquals(List.of(3), probesUntil(nowNs + 1));
         assertEquals(48, probesUntil(nowNs + 2_450 * MS_NS - 1).size());
@@ -79,7 +79,7 @@ class PeerTableTest
         assertEquals(List.of(3), probesUntil(nowNs + 1));
         assertFalse(table.isCandidate(3), "the peer fails after 49 unacknowledged probes");
         assertEquals(5, probesUntil(nowNs + 5 * SECOND_NS).size(), "a failed peer is probed once per interval");
-        hear(3, 77);
+        receiveFrom(3, 77);
         assertTrue(table.isCandidate(3));
         assertTrue(probesUntil(nowNs + 2 * SECOND_NS).isEmpty());
     }
@@ -88,8 +88,8 @@ class PeerTableTest
     void shouldNotFailPeersAfterLocalPause()
     {
         table.discovery().discover(3);
-        hear(3, 77);
-        hear(9, 78); // Discovery does not return this address.
+        receiveFrom(3, 77);
+        receiveFrom(9, 78); // Discovery does not return this address.
         nowNs += 3_600 * SECOND_NS;
         assertEquals(List.of(3, 9), probesUntil(nowNs));
         probesUntil(nowNs + SECOND_NS);
@@ -154,10 +154,10 @@ class PeerTableTest
         }
         for (final int address : new int[] {2, 0, 4, 1, 3})
         {
-            hear(address, 100 + address);
+            receiveFrom(address, 100 + address);
             nowNs += MS_NS;
         }
-        hear(0, 100);
+        receiveFrom(0, 100);
         assertEquals(List.of(2, 4, 1, 3, 0), probesUntil(nowNs + 2_500 * MS_NS));
     }
 
@@ -193,7 +193,7 @@ class PeerTableTest
                 probes++;
                 final Peer expected = table.at(address);
                 table.onProbeSent(address, expected, ++packetNumber, nowNs);
-                hear(address, 77);
+                receiveFrom(address, 77);
                 table.onProbeAck(77, address, packetNumber, nowNs);
             }
         }
@@ -203,18 +203,18 @@ class PeerTableTest
     @Test
     void shouldNotReviveFailedPeerOnRediscovery()
     {
-        hear(3, 77);
+        receiveFrom(3, 77);
         probesUntil(nowNs + 4_960 * MS_NS);
         assertFalse(table.isCandidate(3));
-        assertEquals(List.of("silent 77"), ended);
+        assertEquals(List.of("silent 77"), events);
         table.discovery().discover(3);
         transport.retain(3);
         assertFalse(table.isCandidate(3));
         assertEquals(2, probesUntil(nowNs + 2_000 * MS_NS).size());
-        hear(3, 77);
+        receiveFrom(3, 77);
         assertTrue(table.isCandidate(3));
         assertEquals(1, table.livePeerCount());
-        hear(3, 77);
+        receiveFrom(3, 77);
         assertEquals(1, table.livePeerCount());
     }
 
@@ -222,7 +222,7 @@ class PeerTableTest
     void shouldVerifyNewAddressWhileOldAddressIsProbed()
     {
         table.discovery().discover(3);
-        final Peer peer = hear(3, 77);
+        final Peer peer = receiveFrom(3, 77);
         for (int i = 0; i < 10; i++)
         {
             probesUntil(nowNs + SECOND_NS);
@@ -241,8 +241,8 @@ class PeerTableTest
     void shouldReplaceIncarnationAfterProbeAck()
     {
         table.discovery().discover(3);
-        final Peer old = hear(3, 77);
-        assertNull(hear(3, 78), "the source address could be spoofed");
+        final Peer old = receiveFrom(3, 77);
+        assertNull(receiveFrom(3, 78), "the source address could be spoofed");
         assertEquals(1, counters.get(CounterDescriptor.PEERS_CONTESTED));
         assertSame(old, table.at(3));
         assertNull(table.find(78));
@@ -250,7 +250,7 @@ class PeerTableTest
         assertSame(old, table.toVerify(78, 3, nowNs));
         table.onProbeSent(3, old, 40, nowNs);
         assertNull(table.toVerify(78, 3, nowNs), "at most one probe per interval");
-        assertNull(hear(3, 78));
+        assertNull(receiveFrom(3, 78));
         assertEquals(PeerTable.NO_PROBE, table.onProbeAck(78, 5, 40, nowNs), "wrong address");
         assertEquals(PeerTable.NO_PROBE, table.onProbeAck(78, 3, 41, nowNs), "wrong packet number");
         assertSame(old, table.at(3));
@@ -262,7 +262,7 @@ class PeerTableTest
         assertNull(table.find(77));
         assertTrue(next.isVerified());
         assertTrue(table.isCandidate(3));
-        assertNull(hear(3, 77), "a late packet from the old incarnation is ignored");
+        assertNull(receiveFrom(3, 77), "a late packet from the old incarnation is ignored");
         assertSame(next, table.at(3));
         assertEquals(1, table.provenCount());
         assertEquals(1, table.candidateCount());
@@ -272,9 +272,9 @@ class PeerTableTest
     void shouldIgnoreLateAckFromReplacedIncarnation()
     {
         table.discovery().discover(3);
-        final Peer old = hear(3, 77);
+        final Peer old = receiveFrom(3, 77);
         table.onProbeSent(3, old, 40, nowNs); // The old incarnation's ACK for this probe will arrive late.
-        hear(3, 78);
+        receiveFrom(3, 78);
         table.onProbeSent(3, old, 41, nowNs);
         assertEquals(nowNs, table.onProbeAck(78, 3, 41, nowNs));
         assertEquals(PeerTable.NO_PROBE, table.onProbeAck(77, 3, 40, nowNs));
@@ -283,7 +283,7 @@ class PeerTableTest
         probesUntil(nowNs + 5 * SECOND_NS);
         table.onProbeSent(3, table.at(3), 42, nowNs);
         assertFalse(table.isCandidate(3));
-        assertEquals(79, hear(3, 79).id(), "a failed peer is replaced immediately");
+        assertEquals(79, receiveFrom(3, 79).id(), "a failed peer is replaced immediately");
         assertEquals(PeerTable.NO_PROBE, table.onProbeAck(78, 3, 42, nowNs));
         assertEquals(79, table.at(3).id());
     }
@@ -291,8 +291,8 @@ class PeerTableTest
     @Test
     void shouldKeepCurrentIncarnationIfItAcksTheProbe()
     {
-        final Peer peer = hear(3, 77);
-        assertNull(hear(3, 78));
+        final Peer peer = receiveFrom(3, 77);
+        assertNull(receiveFrom(3, 78));
         table.onProbeSent(3, table.toVerify(78, 3, nowNs), 40, nowNs);
         assertEquals(nowNs, table.onProbeAck(77, 3, 40, nowNs));
         assertSame(peer, table.at(3));
@@ -305,10 +305,10 @@ class PeerTableTest
     void shouldReplaceFailedIncarnationImmediately()
     {
         table.discovery().discover(3);
-        final Peer old = hear(3, 77);
+        final Peer old = receiveFrom(3, 77);
         probesUntil(nowNs + 5 * SECOND_NS);
         assertFalse(table.isCandidate(3));
-        final Peer next = hear(3, 78);
+        final Peer next = receiveFrom(3, 78);
         assertNotSame(old, next);
         assertSame(next, table.at(3));
         assertNull(table.find(77));
@@ -320,8 +320,8 @@ class PeerTableTest
     {
         table.discovery().discover(3);
         transport.retain(3);
-        final Peer peer = hear(3, 77);
-        assertSame(peer, hear(5, 77));
+        final Peer peer = receiveFrom(3, 77);
+        assertSame(peer, receiveFrom(5, 77));
         assertEquals(3, peer.address());
         assertNull(table.at(5));
         assertSame(peer, table.toVerify(77, 5, nowNs));
@@ -344,19 +344,19 @@ class PeerTableTest
     @Test
     void shouldLimitAmplificationUntilAddressIsVerified()
     {
-        final Peer stranger = table.onPacket(9, 77, 100, nowNs);
+        final Peer unlisted = table.onPacket(9, 77, 100, nowNs);
         assertTrue(transport.isRetained(9));
-        assertFalse(stranger.isVerified());
+        assertFalse(unlisted.isVerified());
         assertTrue(table.isCandidate(9));
-        assertSame(stranger, table.toVerify(77, 9, nowNs));
+        assertSame(unlisted, table.toVerify(77, 9, nowNs));
         assertFalse(table.takeCredit(9, 101));
         assertTrue(table.takeCredit(9, 60));
         assertFalse(table.takeCredit(9, 41));
         assertTrue(table.takeCredit(9, 40));
         assertFalse(table.takeCredit(9, 1));
-        table.onProbeSent(9, stranger, 5, nowNs);
+        table.onProbeSent(9, unlisted, 5, nowNs);
         table.onProbeAck(77, 9, 5, nowNs);
-        assertTrue(stranger.isVerified());
+        assertTrue(unlisted.isVerified());
         assertTrue(table.takeCredit(9, 100_000));
         assertNull(table.toVerify(77, 9, nowNs + SECOND_NS));
     }
@@ -384,7 +384,7 @@ class PeerTableTest
 
         table.discovery().discover(3);
         transport.retain(3);
-        hear(3, 77);
+        receiveFrom(3, 77);
         table.discovery().undiscover(3);
         assertTrue(table.isCandidate(3), "a live peer is kept");
         probesUntil(nowNs + 5 * SECOND_NS + 10 * MS_NS);
@@ -393,7 +393,7 @@ class PeerTableTest
         transport.retain(3);
         assertTrue(table.discovery().discover(3));
         assertTrue(table.isCandidate(3));
-        assertTrue(hear(3, 77).isVerified());
+        assertTrue(receiveFrom(3, 77).isVerified());
     }
 
     @Test
@@ -410,7 +410,7 @@ class PeerTableTest
         assertEquals(1, probesUntil(endNs + 10 * MS_NS).size(), "further reflections do not extend the pause");
         assertTrue(table.isCandidate(3));
         table.onReflected(3, nowNs);
-        hear(3, 77);
+        receiveFrom(3, 77);
         assertTrue(table.isCandidate(3), "another node now uses the address");
         table.onReflected(3, nowNs);
         assertTrue(table.isCandidate(3), "a reflection does not remove a live peer");
@@ -448,7 +448,7 @@ class PeerTableTest
     void shouldStopExpectingAcksAfterThreeTimeouts()
     {
         table.discovery().discover(3);
-        final Peer peer = hear(3, 77);
+        final Peer peer = receiveFrom(3, 77);
         for (int i = 0; i < 10; i++)
         {
             peer.onAckTimeout(100, nowNs + i, nowNs + 300 * MS_NS); // Timeouts from a single burst count once.
@@ -457,7 +457,7 @@ class PeerTableTest
         assertEquals(Integer.MAX_VALUE, peer.askedLength());
         peer.onAckTimeout(100, nowNs + 600 * MS_NS, nowNs + 900 * MS_NS);
         assertEquals(100, peer.askedLength());
-        hear(3, 77);
+        receiveFrom(3, 77);
         assertEquals(100, peer.askedLength(), "inbound packets do not prove that pushes arrive");
         peer.onPushAck(99);
         assertEquals(100, peer.askedLength(), "an ACK for a shorter push does not lift the limit");
@@ -476,10 +476,10 @@ class PeerTableTest
 
     private PeerTable newTable(final Settings settings, final long seed)
     {
-        return new PeerTable(transport, settings.conclude(), new SplittableRandom(seed), counters, ends);
+        return new PeerTable(transport, settings.conclude(), new SplittableRandom(seed), counters, handler);
     }
 
-    private Peer hear(final int address, final long id)
+    private Peer receiveFrom(final int address, final long id)
     {
         return table.onPacket(address, id, 100, nowNs);
     }

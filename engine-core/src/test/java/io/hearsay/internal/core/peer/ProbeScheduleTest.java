@@ -35,8 +35,8 @@ class ProbeScheduleTest implements PeerHandler
     @Test
     void shouldProbeUnresponsivePeerDespiteManyFailedPeers()
     {
-        addTombstone(0, DEAD_COUNT);
-        discoverAndHear(1_000, 1_010);
+        addFailedPeers(0, DEAD_COUNT);
+        addLivePeers(1_000, 1_010);
         runUntilNs(nowNs + 8 * SECOND_NS);
         for (int address = 1_000; address < 1_010; address++)
         {
@@ -48,7 +48,7 @@ class ProbeScheduleTest implements PeerHandler
     @Test
     void shouldProbeNewAddressPromptlyDespiteManyFailedPeers()
     {
-        addTombstone(0, DEAD_COUNT);
+        addFailedPeers(0, DEAD_COUNT);
         table.discovery().discover(1_000);
         runUntilNs(nowNs + SECOND_NS);
         assertEquals(1, probes[1_000]);
@@ -60,7 +60,7 @@ class ProbeScheduleTest implements PeerHandler
     @Test
     void shouldProbeFailedPeersDespiteManyUnusedAddresses()
     {
-        addTombstone(0, 10);
+        addFailedPeers(0, 10);
         for (int address = 1_000; address < 1_500; address++)
         {
             table.discovery().discover(address);
@@ -75,7 +75,7 @@ class ProbeScheduleTest implements PeerHandler
     @Test
     void shouldShareWholeProbeBudgetEvenly()
     {
-        addTombstone(0, DEAD_COUNT);
+        addFailedPeers(0, DEAD_COUNT);
         for (int address = 1_000; address < 1_400; address++)
         {
             table.discovery().discover(address);
@@ -93,7 +93,7 @@ class ProbeScheduleTest implements PeerHandler
     @Test
     void shouldEvictIdleUnlistedPeersDespiteManyFailedPeers()
     {
-        addTombstone(0, DEAD_COUNT);
+        addFailedPeers(0, DEAD_COUNT);
         for (int address = 1_000; address < 1_100; address++)
         {
             table.onPacket(address, 10_000 + address, 100, nowNs);
@@ -115,9 +115,9 @@ class ProbeScheduleTest implements PeerHandler
         assertEquals(peer, table.find(peer.id()));
     }
 
-    private void addTombstone(final int from, final int to)
+    private void addFailedPeers(final int from, final int to)
     {
-        discoverAndHear(from, to);
+        addLivePeers(from, to);
         runUntilNs(nowNs + 40 * SECOND_NS);
         for (int address = from; address < to; address++)
         {
@@ -125,7 +125,7 @@ class ProbeScheduleTest implements PeerHandler
         }
     }
 
-    private void discoverAndHear(final int from, final int to)
+    private void addLivePeers(final int from, final int to)
     {
         for (int address = from; address < to; address++)
         {

@@ -24,9 +24,9 @@ class PathMtuProberTest
     private static final long ROUND_TRIP_NS = 100 * MS_NS;
 
     private final AgentFixture fixture = new AgentFixture(new Settings().set(EngineOption.MAX_PEERS, PEERS + 1));
-    private final ArrayDeque<Answer> answers = new ArrayDeque<>();
+    private final ArrayDeque<PendingAck> pendingAcks = new ArrayDeque<>();
 
-    private record Answer(long atNs, int address, long packetNumber)
+    private record PendingAck(long atNs, int address, long packetNumber)
     {
     }
 
@@ -50,12 +50,12 @@ class PathMtuProberTest
         for (int i = 0; i < 3_000; i++)
         {
             fixture.run(MS_NS);
-            fixture.node.transport.takeSent().forEach(this::answer);
-            while (!answers.isEmpty() && answers.peek().atNs <= fixture.node.nowNs)
+            fixture.node.transport.takeSent().forEach(this::ack);
+            while (!pendingAcks.isEmpty() && pendingAcks.peek().atNs <= fixture.node.nowNs)
             {
-                final Answer answer = answers.poll();
-                fixture.node.transport.receive(answer.address, fixture.node
-                    .from(answer.address, PacketFlyweight.PUSH_ACK).to(NodeFixture.NODE_ID).ack(answer.packetNumber)
+                final PendingAck ack = pendingAcks.poll();
+                fixture.node.transport.receive(ack.address, fixture.node
+                    .from(ack.address, PacketFlyweight.PUSH_ACK).to(NodeFixture.NODE_ID).ack(ack.packetNumber)
                     .bytes());
             }
             assertEquals(sender.interfaceLength(), sender.shortestLength(), "after " + i + " ms");
@@ -67,13 +67,13 @@ class PathMtuProberTest
         return fixture.node.from(peer, PacketFlyweight.PULL_REQUEST).to(NodeFixture.NODE_ID).range(peer, 1, 1);
     }
 
-    private void answer(final FakeTransport.Packet packet)
+    private void ack(final FakeTransport.Packet packet)
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(packet.bytes());
         final int bodyLength = buffer.capacity() - PacketFlyweight.BODY_OFFSET - PassThroughProtection.TAG_LENGTH;
         if (packet.bytes()[0] == PUSH && bodyLength == PacketFlyweight.padding(buffer, 0))
         {
-            answers.add(new Answer(
+            pendingAcks.add(new PendingAck(
                 fixture.node.nowNs + ROUND_TRIP_NS, packet.address(), PacketFlyweight.packetNumber(buffer, 0)));
         }
     }

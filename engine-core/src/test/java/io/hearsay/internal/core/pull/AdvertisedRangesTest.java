@@ -22,54 +22,54 @@ class AdvertisedRangesTest
 {
     private final NodeFixture fixture = new NodeFixture();
     private final NodeComponents node = new NodeComponents(fixture.context(new Settings()));
-    private final AdvertisedRanges claims = new AdvertisedRanges(node.counters, node.peers, 128);
+    private final AdvertisedRanges ranges = new AdvertisedRanges(node.counters, node.peers, 128);
     private final Origin origin = node.store.origins().add(9, 0, 0);
 
     @Test
     void shouldMergeAdjacentRanges()
     {
-        claims.add(origin, 3, 10, 20);
-        claims.add(origin, 3, 21, 30);
-        claims.add(origin, 3, 5, 9);
-        claims.add(origin, 4, 31, 40);
+        ranges.add(origin, 3, 10, 20);
+        ranges.add(origin, 3, 21, 30);
+        ranges.add(origin, 3, 5, 9);
+        ranges.add(origin, 4, 31, 40);
         assertEquals(List.of("4: 31-40", "3: 5-30"), list());
     }
 
     @Test
     void shouldRetractAndSplit()
     {
-        claims.add(origin, 3, 10, 20);
-        claims.add(origin, 4, 10, 20);
-        claims.onUnanswered(origin, 3);
-        claims.retract(origin, 3, 14, 15);
+        ranges.add(origin, 3, 10, 20);
+        ranges.add(origin, 4, 10, 20);
+        ranges.onUnanswered(origin, 3);
+        ranges.retract(origin, 3, 14, 15);
         assertEquals(List.of("4: 10-20", "3: 10-13", "3: 16-20"), list());
         final AdvertisedRange rest = origin.advertisedRanges.next().next().next();
         assertEquals(1, rest.unanswered(), "a split range inherits the timeout count");
-        claims.retract(origin, 3, 1, 11);
-        claims.retract(origin, 3, 18, 100);
+        ranges.retract(origin, 3, 1, 11);
+        ranges.retract(origin, 3, 18, 100);
         assertEquals(List.of("4: 10-20", "3: 12-13", "3: 16-17"), list());
-        claims.retract(origin, 3, 1, 100);
-        claims.retract(origin, 4, 10, 20);
+        ranges.retract(origin, 3, 1, 100);
+        ranges.retract(origin, 4, 10, 20);
         assertTrue(list().isEmpty());
     }
 
     @Test
     void shouldStopRequestingAfterThreeTimeouts()
     {
-        claims.add(origin, 3, 10, 20);
-        claims.onUnanswered(origin, 3);
-        claims.onUnanswered(origin, 3);
-        claims.onAnswered(origin, 3);
-        claims.onUnanswered(origin, 3);
-        claims.onUnanswered(origin, 3);
-        claims.onUnanswered(origin, 4);
-        assertTrue(claims.isAnyAsked(origin));
-        claims.onUnanswered(origin, 3);
-        claims.onUnanswered(origin, 3);
-        assertFalse(claims.isAnyAsked(origin));
+        ranges.add(origin, 3, 10, 20);
+        ranges.onUnanswered(origin, 3);
+        ranges.onUnanswered(origin, 3);
+        ranges.onAnswered(origin, 3);
+        ranges.onUnanswered(origin, 3);
+        ranges.onUnanswered(origin, 3);
+        ranges.onUnanswered(origin, 4);
+        assertTrue(ranges.isAnyAsked(origin));
+        ranges.onUnanswered(origin, 3);
+        ranges.onUnanswered(origin, 3);
+        assertFalse(ranges.isAnyAsked(origin));
         assertEquals(1, fixture.count(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
-        claims.add(origin, 3, 10, 20);
-        assertTrue(claims.isAnyAsked(origin), "the range was advertised again");
+        ranges.add(origin, 3, 10, 20);
+        assertTrue(ranges.isAnyAsked(origin), "the range was advertised again");
         assertEquals(List.of("3: 10-20"), list());
     }
 
@@ -77,24 +77,24 @@ class AdvertisedRangesTest
     void shouldKeepRangeOfUnresponsivePeerWhileMessagesAreMissing()
     {
         node.peers.onPacket(3, 77, 100, 1);
-        claims.add(origin, 3, 1, 2);
+        ranges.add(origin, 3, 1, 2);
         for (int i = 0; i < 3; i++)
         {
-            claims.onUnanswered(origin, 3);
+            ranges.onUnanswered(origin, 3);
         }
         origin.accept(3, 3, 0);
-        claims.purge(origin);
-        assertTrue(claims.isClaimed(origin, 1, 2), "a gap is not declared yet");
-        claims.retract(origin, 3, 1, 2);
-        assertFalse(claims.isClaimed(origin, 1, 2));
+        ranges.purge(origin);
+        assertTrue(ranges.isClaimed(origin, 1, 2), "a gap is not declared yet");
+        ranges.retract(origin, 3, 1, 2);
+        assertFalse(ranges.isClaimed(origin, 1, 2));
 
-        claims.add(origin, 3, 1, 9);
+        ranges.add(origin, 3, 1, 9);
         for (int i = 0; i < 3; i++)
         {
-            claims.onUnanswered(origin, 3);
+            ranges.onUnanswered(origin, 3);
         }
         origin.accept(1, 2, 0);
-        claims.purge(origin);
+        ranges.purge(origin);
         assertTrue(list().isEmpty(), "the range is purged once no holes remain");
     }
 
@@ -103,15 +103,15 @@ class AdvertisedRangesTest
     {
         for (int peer = 0; peer < 64; peer++)
         {
-            claims.add(origin, peer, 10, 20);
+            ranges.add(origin, peer, 10, 20);
         }
-        claims.add(origin, 100, 10, 20);
+        ranges.add(origin, 100, 10, 20);
         assertEquals(1, fixture.count(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
         for (int i = 0; i < 3; i++)
         {
-            claims.onUnanswered(origin, 7);
+            ranges.onUnanswered(origin, 7);
         }
-        claims.add(origin, 100, 10, 20);
+        ranges.add(origin, 100, 10, 20);
         assertEquals(64, list().size());
         assertTrue(list().contains("100: 10-20"));
         assertFalse(list().contains("7: 10-20"));
@@ -121,31 +121,31 @@ class AdvertisedRangesTest
     void shouldPurgeReceivedRangesAndRangesOfUnknownPeers()
     {
         node.peers.onPacket(3, 77, 100, 1);
-        claims.add(origin, 3, 10, 20);
-        claims.add(origin, 5, 10, 20);
-        claims.purge(origin);
+        ranges.add(origin, 3, 10, 20);
+        ranges.add(origin, 5, 10, 20);
+        ranges.purge(origin);
         assertEquals(List.of("3: 10-20"), list());
         origin.accept(10, 19, 0);
-        claims.purge(origin);
+        ranges.purge(origin);
         assertEquals(1, list().size());
         origin.accept(20, 20, 0);
-        claims.purge(origin);
+        ranges.purge(origin);
         assertTrue(list().isEmpty());
     }
 
     @Test
     void shouldFindMissingMessagesAdvertisedByLivePeers()
     {
-        claims.add(origin, 3, 10, 20);
-        assertFalse(claims.isClaimed(origin, 15, 15), "not live");
+        ranges.add(origin, 3, 10, 20);
+        assertFalse(ranges.isClaimed(origin, 15, 15), "not live");
         node.peers.onPacket(3, 77, 100, 1);
-        assertTrue(claims.isClaimed(origin, 20, 30));
-        assertFalse(claims.isClaimed(origin, 21, 30));
-        assertFalse(claims.isClaimed(origin, 1, 9));
+        assertTrue(ranges.isClaimed(origin, 20, 30));
+        assertFalse(ranges.isClaimed(origin, 21, 30));
+        assertFalse(ranges.isClaimed(origin, 1, 9));
         origin.accept(10, 15, 0);
-        assertFalse(claims.isLackingClaimed(origin, 3, 1, 15));
-        assertTrue(claims.isLackingClaimed(origin, 3, 1, 16));
-        assertFalse(claims.isLackingClaimed(origin, 4, 1, 16));
+        assertFalse(ranges.isLackingClaimed(origin, 3, 1, 15));
+        assertTrue(ranges.isLackingClaimed(origin, 3, 1, 16));
+        assertFalse(ranges.isLackingClaimed(origin, 4, 1, 16));
     }
 
     @Test
@@ -153,21 +153,21 @@ class AdvertisedRangesTest
     {
         for (int i = 0; i < 72; i++)
         {
-            claims.add(origin, 3, i * 10 + 1, i * 10 + 2);
+            ranges.add(origin, 3, i * 10 + 1, i * 10 + 2);
         }
         assertEquals(64, list().size());
         final Origin other = node.store.origins().add(8, 0, 0);
         final Origin third = node.store.origins().add(7, 0, 0);
         for (int i = 0; i < 64; i++)
         {
-            claims.add(other, 3, i * 10 + 1, i * 10 + 5);
+            ranges.add(other, 3, i * 10 + 1, i * 10 + 5);
         }
-        claims.add(third, 3, 1, 2);
+        ranges.add(third, 3, 1, 2);
         assertNull(third.advertisedRanges.next());
         assertEquals(9, fixture.count(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
-        claims.retract(other, 3, 3, 3); // The pool is too full to split the range, so its upper half is dropped.
-        assertFalse(claims.isLackingClaimed(other, 3, 3, 5));
-        assertTrue(claims.isLackingClaimed(other, 3, 1, 2));
+        ranges.retract(other, 3, 3, 3); // The pool is too full to split the range, so its upper half is dropped.
+        assertFalse(ranges.isLackingClaimed(other, 3, 3, 5));
+        assertTrue(ranges.isLackingClaimed(other, 3, 1, 2));
     }
 
     @Test
@@ -208,9 +208,9 @@ class AdvertisedRangesTest
     private List<String> list()
     {
         final List<String> result = new ArrayList<>();
-        for (AdvertisedRange claim = origin.advertisedRanges.next(); claim != null; claim = claim.next())
+        for (AdvertisedRange range = origin.advertisedRanges.next(); range != null; range = range.next())
         {
-            result.add(claim.address() + ": " + claim.first() + "-" + claim.last());
+            result.add(range.address() + ": " + range.first() + "-" + range.last());
         }
 
         return result;

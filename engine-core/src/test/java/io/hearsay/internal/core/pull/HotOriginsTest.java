@@ -27,14 +27,14 @@ class HotOriginsTest
         }
         fixture.takeSent(PacketFlyweight.PULL_SYNC);
 
-        assertEquals(FANOUT, syncsAfterNews(1), "the first batch is advertised immediately");
-        assertEquals(0, syncsAfterNews(62));
-        assertEquals(FANOUT, syncsAfterNews(1), "64 batches trigger an early sync");
-        assertEquals(0, syncsAfterNews(63));
-        assertEquals(FANOUT, syncsAfterNews(1));
+        assertEquals(FANOUT, syncsAfterBatches(1), "the first batch is advertised immediately");
+        assertEquals(0, syncsAfterBatches(62));
+        assertEquals(FANOUT, syncsAfterBatches(1), "64 batches trigger an early sync");
+        assertEquals(0, syncsAfterBatches(63));
+        assertEquals(FANOUT, syncsAfterBatches(1));
     }
 
-    private int syncsAfterNews(final int count)
+    private int syncsAfterBatches(final int count)
     {
         for (int i = 0; i < count; i++)
         {

@@ -34,12 +34,12 @@ class JournalResponderTest
     private static final long ORIGIN = 9;
     private static final int LENGTH = 1_000;
     /** The journal read timeout, which is a quarter of <code>gapTimeout</code>. */
-    private static final long SILENCE = 2_500 * MS_NS;
+    private static final long READ_TIMEOUT_NS = 2_500 * MS_NS;
 
     private final NodeFixture fixture = new NodeFixture();
-    private final Script journal = new Script();
+    private final ScriptedJournal journal = new ScriptedJournal();
     private final NodeComponents node = new NodeComponents(fixture.context(new Settings(), journal));
-    private final PullResponder answerer = new PullResponder(
+    private final PullResponder responder = new PullResponder(
         node.clock, node.localNode, node.store, node.peers, node.sender, node.settings, node.counters,
         new SyncWriter(node.clock, node.store.ranges(), node.peers, node.sender, node.table, node.counters));
 
@@ -51,24 +51,24 @@ class JournalResponderTest
     @Test
     void shouldSplitLargeBatchesAcrossDatagramsAndCycles()
     {
-        journal.give(1, 7);
-        journal.give(8, 7);
-        journal.give(15, 6);
-        request(meet(3, 77), 3, 18);
+        journal.supply(1, 7);
+        journal.supply(8, 7);
+        journal.supply(15, 6);
+        request(addPeer(3, 77), 3, 18);
 
         final List<Long> sent = new ArrayList<>();
         int cycles = 0;
         while (sent.size() < 16)
         {
             assertTrue(cycles++ < 10, "never sent: " + sent);
-            answerer.onCycle();
+            responder.onCycle();
             final List<Long> sequences = responses();
             assertTrue(sequences.size() <= PER_CYCLE, "too many in a cycle: " + sequences);
             sent.addAll(sequences);
         }
 
         assertEquals(List.of(3L, 4L, 5L, 6L, 7L, 8L, 9L, 10L, 11L, 12L, 13L, 14L, 15L, 16L, 17L, 18L), sent);
-        answerer.onCycle();
+        responder.onCycle();
         assertEquals(List.of(), fixture.transport.takeSent());
         assertEquals(16, fixture.count(CounterDescriptor.JOURNAL_MESSAGES_SENT));
         assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_READ_MISSES));
@@ -77,15 +77,15 @@ class JournalResponderTest
     @Test
     void shouldDiscardInvalidBatches()
     {
-        journal.runs.add(new UnsafeBuffer(new byte[5]));
-        journal.runs.add(new UnsafeBuffer(new byte[100]));
-        journal.give(1, 2);
-        BatchFlyweight.putHeader(journal.runs.peekLast(), 0, ORIGIN + 1, 1, 0, 0, 2);
-        journal.give(1, 2);
-        journal.runs.peekLast().putShort(BatchFlyweight.HEADER_LENGTH, (short)-1);
-        journal.give(100, 2);
-        journal.give(4, 1);
-        request(meet(3, 77), 1, 5);
+        journal.batches.add(new UnsafeBuffer(new byte[5]));
+        journal.batches.add(new UnsafeBuffer(new byte[100]));
+        journal.supply(1, 2);
+        BatchFlyweight.putHeader(journal.batches.peekLast(), 0, ORIGIN + 1, 1, 0, 0, 2);
+        journal.supply(1, 2);
+        journal.batches.peekLast().putShort(BatchFlyweight.HEADER_LENGTH, (short)-1);
+        journal.supply(100, 2);
+        journal.supply(4, 1);
+        request(addPeer(3, 77), 1, 5);
 
         cycles(3);
 
@@ -97,14 +97,14 @@ class JournalResponderTest
     @Test
     void shouldDiscardResultOfSupersededRequest()
     {
-        final Peer peer = meet(3, 77);
+        final Peer peer = addPeer(3, 77);
         request(peer, 1, 5);
-        answerer.onCycle();
+        responder.onCycle();
         request(peer, 10, 12);
-        journal.give(1, 5);
-        answerer.onCycle();
+        journal.supply(1, 5);
+        responder.onCycle();
         assertEquals(List.of(), responses(), "the first read was abandoned");
-        journal.give(10, 3);
+        journal.supply(10, 3);
 
         cycles(4);
 
@@ -114,53 +114,53 @@ class JournalResponderTest
     @Test
     void shouldReusePendingReadForRepeatedRequest()
     {
-        final Peer peer = meet(3, 77);
+        final Peer peer = addPeer(3, 77);
         request(peer, 1, 5);
-        answerer.onCycle();
+        responder.onCycle();
         request(peer, 1, 5);
         request(peer, 1, 6);
-        answerer.onCycle();
-        assertEquals(1, journal.askedCount);
-        journal.give(1, 5);
-        answerer.onCycle();
-        journal.give(6, 1);
+        responder.onCycle();
+        assertEquals(1, journal.readCount);
+        journal.supply(1, 5);
+        responder.onCycle();
+        journal.supply(6, 1);
 
         cycles(4);
 
         assertEquals(List.of(1L, 2L, 3L, 4L, 5L, 6L), responses());
-        assertEquals(2, journal.askedCount);
+        assertEquals(2, journal.readCount);
     }
 
     @Test
     void shouldServeRangesThatPrecedeThePendingRead()
     {
-        final Peer peer = meet(3, 77);
+        final Peer peer = addPeer(3, 77);
         request(peer, 100, 105);
-        answerer.onCycle();
+        responder.onCycle();
         request(peer, 1, 3, 11, 12, 100, 105, 200, 200);
-        journal.give(100, 6);
-        answerer.onCycle();
+        journal.supply(100, 6);
+        responder.onCycle();
         assertEquals(List.of(100L, 101L, 102L, 103L, 104L, 105L), responses());
         final List<Long> sent = new ArrayList<>();
-        for (final long[] run : new long[][]{{200, 1}, {1, 3}, {11, 2}})
+        for (final long[] batch : new long[][]{{200, 1}, {1, 3}, {11, 2}})
         {
-            journal.give(run[0], (int)run[1]);
+            journal.supply(batch[0], (int)batch[1]);
             cycles(2);
             sent.addAll(responses());
         }
 
         assertEquals(List.of(200L, 1L, 2L, 3L, 11L, 12L), sent);
         cycles(2);
-        assertEquals(4, journal.askedCount);
+        assertEquals(4, journal.readCount);
     }
 
     @Test
     void shouldTimeOutReadAndIgnoreItsLateResult()
     {
-        final Peer peer = meet(3, 77);
+        final Peer peer = addPeer(3, 77);
         request(peer, 1, 5);
-        answerer.onCycle();
-        advance(SILENCE - 1);
+        responder.onCycle();
+        advance(READ_TIMEOUT_NS - 1);
         cycles(2);
         assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
         advance(1);
@@ -170,13 +170,13 @@ class JournalResponderTest
         assertEquals(Peer.NONE, peer.answer());
 
         request(peer, 1, 5);
-        answerer.onCycle();
-        assertEquals(2, journal.askedCount);
-        journal.give(1, 5);
+        responder.onCycle();
+        assertEquals(2, journal.readCount);
+        journal.supply(1, 5);
         cycles(2);
         assertEquals(List.of(), responses(), "the result belongs to the expired read");
         assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_READ_MISSES));
-        journal.give(1, 5);
+        journal.supply(1, 5);
         cycles(2);
         assertEquals(List.of(1L, 2L, 3L, 4L, 5L), responses());
         assertEquals(1, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
@@ -186,35 +186,35 @@ class JournalResponderTest
     @Test
     void shouldDrainLateResultsWithoutPendingRequests()
     {
-        request(meet(3, 77), 1, 5);
-        answerer.onCycle();
-        advance(SILENCE);
+        request(addPeer(3, 77), 1, 5);
+        responder.onCycle();
+        advance(READ_TIMEOUT_NS);
         cycles(2);
-        journal.give(1, 5);
+        journal.supply(1, 5);
         cycles(2);
-        assertTrue(journal.tokens.isEmpty() && journal.runs.isEmpty(), "late results would block later reads");
+        assertTrue(journal.tokens.isEmpty() && journal.batches.isEmpty(), "late results would block later reads");
     }
 
     @Test
     void shouldNotTimeOutWhileJournalMakesProgress()
     {
-        request(meet(3, 77), 1, 50);
-        answerer.onCycle();
-        request(meet(4, 78), 100, 101);
-        answerer.onCycle();
-        journal.hasEnds = false;
+        request(addPeer(3, 77), 1, 50);
+        responder.onCycle();
+        request(addPeer(4, 78), 100, 101);
+        responder.onCycle();
+        journal.completesReads = false;
         for (int i = 0; i < 10; i++)
         {
-            advance(SILENCE - 1);
-            journal.give(1 + 5 * i, 5);
-            answerer.onCycle();
+            advance(READ_TIMEOUT_NS - 1);
+            journal.supply(1 + 5 * i, 5);
+            responder.onCycle();
         }
-        journal.hasEnds = true;
-        advance(SILENCE - 1);
-        journal.give(100, 1);
-        answerer.onCycle();
-        advance(SILENCE - 1);
-        journal.give(100, 2);
+        journal.completesReads = true;
+        advance(READ_TIMEOUT_NS - 1);
+        journal.supply(100, 1);
+        responder.onCycle();
+        advance(READ_TIMEOUT_NS - 1);
+        journal.supply(100, 2);
         cycles(2);
 
         assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
@@ -224,22 +224,22 @@ class JournalResponderTest
     @Test
     void shouldNotTimeOutDuringTransportBackPressure()
     {
-        request(meet(3, 77), 1, 5);
-        answerer.onCycle();
+        request(addPeer(3, 77), 1, 5);
+        responder.onCycle();
         fixture.transport.sendResult(PacketTransport.BACK_PRESSURED);
-        for (long ns = 0; ns < SILENCE; ns += MS_NS)
+        for (long ns = 0; ns < READ_TIMEOUT_NS; ns += MS_NS)
         {
             node.sender.seal(PacketFlyweight.PULL_SYNC, 0, node.clock.nowUs());
             node.sender.sendTo(3, node.clock.nowNs());
             advance(MS_NS);
             assertFalse(node.sender.isReady(node.clock.nowNs()));
-            answerer.onCycle();
+            responder.onCycle();
         }
         fixture.transport.sendResult(0);
-        advance(SILENCE - 1);
-        answerer.onCycle();
+        advance(READ_TIMEOUT_NS - 1);
+        responder.onCycle();
         assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
-        journal.give(1, 5);
+        journal.supply(1, 5);
         cycles(2);
         assertEquals(List.of(1L, 2L, 3L, 4L, 5L), responses());
     }
@@ -247,28 +247,28 @@ class JournalResponderTest
     @Test
     void shouldAbandonReadOvertakenByLaterRead()
     {
-        final Peer passedOver = meet(3, 77);
-        request(passedOver, 1, 5);
-        answerer.onCycle();
-        request(meet(4, 78), 11, 12);
-        answerer.onCycle();
+        final Peer overtaken = addPeer(3, 77);
+        request(overtaken, 1, 5);
+        responder.onCycle();
+        request(addPeer(4, 78), 11, 12);
+        responder.onCycle();
         journal.tokens.poll();
-        journal.give(11, 2);
-        answerer.onCycle();
+        journal.supply(11, 2);
+        responder.onCycle();
         assertEquals(1, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
         cycles(2);
         assertEquals(List.of(11L, 12L), responses());
-        assertEquals(Peer.NONE, passedOver.answer());
+        assertEquals(Peer.NONE, overtaken.answer());
     }
 
     @Test
     void shouldTimeOutWhenJournalKeepsRejectingReads()
     {
-        journal.isRefusing = true;
-        final Peer peer = meet(3, 77);
+        journal.isRejecting = true;
+        final Peer peer = addPeer(3, 77);
         request(peer, 1, 5);
-        answerer.onCycle();
-        advance(SILENCE - 1);
+        responder.onCycle();
+        advance(READ_TIMEOUT_NS - 1);
         request(peer, 1, 6); // A replacement request inherits the deadline of the previous request.
         cycles(2);
         assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
@@ -281,17 +281,17 @@ class JournalResponderTest
     @Test
     void shouldNotTimeOutWhileJournalServesOtherPeers()
     {
-        request(meet(3, 77), 1, 50);
-        answerer.onCycle();
-        journal.isRefusing = true;
-        request(meet(4, 78), 100, 101);
-        answerer.onCycle();
-        journal.hasEnds = false;
+        request(addPeer(3, 77), 1, 50);
+        responder.onCycle();
+        journal.isRejecting = true;
+        request(addPeer(4, 78), 100, 101);
+        responder.onCycle();
+        journal.completesReads = false;
         for (int i = 0; i < 5; i++)
         {
-            advance(SILENCE - 1);
-            journal.give(1 + 5 * i, 5);
-            answerer.onCycle();
+            advance(READ_TIMEOUT_NS - 1);
+            journal.supply(1 + 5 * i, 5);
+            responder.onCycle();
         }
         assertEquals(0, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
     }
@@ -300,22 +300,22 @@ class JournalResponderTest
     @Test
     void shouldRateLimitReadsWhileJournalIsUnresponsive()
     {
-        request(meet(3, 77), 1, 5);
-        answerer.onCycle();
-        advance(SILENCE);
+        request(addPeer(3, 77), 1, 5);
+        responder.onCycle();
+        advance(READ_TIMEOUT_NS);
         cycles(2);
         for (int i = 0; i < 10; i++)
         {
-            request(meet(4 + i, 78 + i), 1, 5);
+            request(addPeer(4 + i, 78 + i), 1, 5);
             cycles(2);
         }
-        assertEquals(2, journal.askedCount);
+        assertEquals(2, journal.readCount);
 
-        journal.give(1, 5);
-        answerer.onCycle();
-        request(meet(50, 179), 7, 8);
+        journal.supply(1, 5);
+        responder.onCycle();
+        request(addPeer(50, 179), 7, 8);
         cycles(2);
-        assertEquals(3, journal.askedCount, "reads resume after the journal responds");
+        assertEquals(3, journal.readCount, "reads resume after the journal responds");
     }
 
     private void advance(final long ns)
@@ -333,11 +333,11 @@ class JournalResponderTest
     {
         for (int i = 0; i < count; i++)
         {
-            answerer.onCycle();
+            responder.onCycle();
         }
     }
 
-    private Peer meet(final int address, final long id)
+    private Peer addPeer(final int address, final long id)
     {
         node.peers.discovery().discover(address);
         return node.peers.onPacket(address, id, 100, 0);
@@ -351,7 +351,7 @@ class JournalResponderTest
         {
             RangeFlyweight.put(buffer, i / 2 * RangeFlyweight.LENGTH, ORIGIN, ends[i], ends[i + 1]);
         }
-        answerer.onRequest(peer, buffer, 0, buffer.capacity());
+        responder.onRequest(peer, buffer, 0, buffer.capacity());
     }
 
     /** Returns the sequences of the messages that were sent in PullResponses. */
@@ -376,24 +376,24 @@ class JournalResponderTest
     }
 
     /** A journal that advertises an origin's messages and completes reads with the batches that the test supplies. */
-    private static final class Script extends AcceptingJournal
+    private static final class ScriptedJournal extends AcceptingJournal
     {
-        private final ArrayDeque<UnsafeBuffer> runs = new ArrayDeque<>();
+        private final ArrayDeque<UnsafeBuffer> batches = new ArrayDeque<>();
         private final ArrayDeque<Long> tokens = new ArrayDeque<>();
-        private int askedCount;
-        private boolean hasEnds = true;
-        private boolean isRefusing;
+        private int readCount;
+        private boolean completesReads = true;
+        private boolean isRejecting;
 
-        void give(final long first, final int count)
+        void supply(final long first, final int count)
         {
             final int entryLength = BatchFlyweight.ENTRY_HEADER_LENGTH + LENGTH;
-            final UnsafeBuffer run = new UnsafeBuffer(new byte[BatchFlyweight.HEADER_LENGTH + count * entryLength]);
-            BatchFlyweight.putHeader(run, 0, ORIGIN, first, 0, 0, count);
+            final UnsafeBuffer batch = new UnsafeBuffer(new byte[BatchFlyweight.HEADER_LENGTH + count * entryLength]);
+            BatchFlyweight.putHeader(batch, 0, ORIGIN, first, 0, 0, count);
             for (int i = 0; i < count; i++)
             {
-                BatchFlyweight.entryLength(run, BatchFlyweight.HEADER_LENGTH + i * entryLength, LENGTH);
+                BatchFlyweight.entryLength(batch, BatchFlyweight.HEADER_LENGTH + i * entryLength, LENGTH);
             }
-            runs.add(run);
+            batches.add(batch);
         }
 
         @Override
@@ -405,12 +405,12 @@ class JournalResponderTest
         @Override
         public boolean requestRead(final long token, final long origin, final long first, final long last)
         {
-            if (isRefusing)
+            if (isRejecting)
             {
                 return false;
             }
 
-            askedCount++;
+            readCount++;
             tokens.add(token);
             return true;
         }
@@ -418,19 +418,19 @@ class JournalResponderTest
         @Override
         public int poll(final ReadHandler handler, final int limit)
         {
-            if (runs.isEmpty() || tokens.isEmpty())
+            if (batches.isEmpty() || tokens.isEmpty())
             {
                 return 0;
             }
-            while (!runs.isEmpty())
+            while (!batches.isEmpty())
             {
-                if (!handler.onBatch(tokens.peek(), runs.peek(), 0, runs.peek().capacity()))
+                if (!handler.onBatch(tokens.peek(), batches.peek(), 0, batches.peek().capacity()))
                 {
                     return 0;
                 }
-                runs.poll();
+                batches.poll();
             }
-            if (hasEnds)
+            if (completesReads)
             {
                 handler.onEnd(tokens.poll());
             }

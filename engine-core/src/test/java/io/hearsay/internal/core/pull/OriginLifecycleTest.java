@@ -233,7 +233,7 @@ class OriginLifecycleTest
     @Test
     void shouldNotDeclareAdvertisedMessageLostDuringRecovery()
     {
-        final AgentFixture fixture = lackingMuchOfWhatAPeerClaims();
+        final AgentFixture fixture = withAdvertisedHoles();
         for (int sequence = 2; sequence < 50; sequence++)
         {
             fixture.receive(3, fixture.node.from(PEER, RESPONSE).run(ORIGIN, sequence, 1, new byte[1]));
@@ -248,7 +248,7 @@ class OriginLifecycleTest
     @Test
     void shouldDeclareUnavailableMessageLostDuringRecovery()
     {
-        final AgentFixture fixture = lackingMuchOfWhatAPeerClaims();
+        final AgentFixture fixture = withAdvertisedHoles();
         for (int sequence = 2; sequence < 50; sequence++)
         {
             fixture.receive(3, fixture.node.from(PEER, RESPONSE).run(ORIGIN, sequence, 1, new byte[1]));
@@ -259,7 +259,7 @@ class OriginLifecycleTest
         assertEquals(1, fixture.count(CounterDescriptor.GAPS_DECLARED));
     }
 
-    private static AgentFixture lackingMuchOfWhatAPeerClaims()
+    private static AgentFixture withAdvertisedHoles()
     {
         final AgentFixture fixture = new AgentFixture(new Settings().set(EngineOption.GAP_TIMEOUT, GAP_TIMEOUT_NS));
         fixture.discover(3);

@@ -24,7 +24,7 @@ class PullResponderTest
 
     private final NodeFixture fixture = new NodeFixture();
     private final NodeComponents node = new NodeComponents(fixture.context(new Settings()));
-    private final PullResponder answerer = new PullResponder(
+    private final PullResponder responder = new PullResponder(
         node.clock, node.localNode, node.store, node.peers, node.sender, node.settings, node.counters,
         new SyncWriter(node.clock, node.store.ranges(), node.peers, node.sender, node.table, node.counters));
 
@@ -33,9 +33,9 @@ class PullResponderTest
     {
         final Origin origin = node.store.origins().add(9, 0, 0);
         retain(origin, 200_000_000_000L);
-        request(meet(3, 77), 9, 1, Long.MAX_VALUE);
+        request(addPeer(3, 77), 9, 1, Long.MAX_VALUE);
 
-        answerer.onCycle();
+        responder.onCycle();
 
         assertEquals(List.of("3: 200000000000"), responses());
     }
@@ -47,9 +47,9 @@ class PullResponderTest
         final long last = 1L << 25;
         retain(origin, 1);
         retain(origin, last);
-        request(meet(3, 77), 9, 2, last);
-        request(meet(4, 78), 9, 1, 1);
-        request(meet(5, 79), 9, 2, 1_000);
+        request(addPeer(3, 77), 9, 2, last);
+        request(addPeer(4, 78), 9, 1, 1);
+        request(addPeer(5, 79), 9, 2, 1_000);
 
         int cycles = 0;
         boolean areOthersServed = false;
@@ -58,7 +58,7 @@ class PullResponderTest
         {
             assertTrue(cycles < 1_000, "no response was sent");
             cycles++;
-            answerer.onCycle();
+            responder.onCycle();
             responses = responses();
             areOthersServed |= responses.contains("4: 1");
             assertTrue(areOthersServed || cycles <= 2, "one search delayed other peers");
@@ -67,7 +67,7 @@ class PullResponderTest
         assertTrue(cycles >= 32, "the search used too few cycles: " + cycles);
     }
 
-    private Peer meet(final int address, final long id)
+    private Peer addPeer(final int address, final long id)
     {
         node.peers.discovery().discover(address);
         return node.peers.onPacket(address, id, 100, 0);
@@ -77,7 +77,7 @@ class PullResponderTest
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[RangeFlyweight.LENGTH]);
         RangeFlyweight.put(buffer, 0, origin, first, last);
-        answerer.onRequest(peer, buffer, 0, RangeFlyweight.LENGTH);
+        responder.onRequest(peer, buffer, 0, RangeFlyweight.LENGTH);
     }
 
     private void retain(final Origin origin, final long sequence)
@@ -85,9 +85,9 @@ class PullResponderTest
         final int length =
             RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH;
         final int offset = node.store.claim(length, 1);
-        final int run = offset + RecordDescriptor.BODY_OFFSET;
-        BatchFlyweight.putHeader(node.store.log().buffer(), run, origin.id(), sequence, 0, 1, 1);
-        BatchFlyweight.entryLength(node.store.log().buffer(), run + BatchFlyweight.HEADER_LENGTH, 0);
+        final int batch = offset + RecordDescriptor.BODY_OFFSET;
+        BatchFlyweight.putHeader(node.store.log().buffer(), batch, origin.id(), sequence, 0, 1, 1);
+        BatchFlyweight.entryLength(node.store.log().buffer(), batch + BatchFlyweight.HEADER_LENGTH, 0);
         node.store.log().append(offset, length, RecordDescriptor.BATCH, 0, origin.index(), 0);
         node.store.index().put(origin.index(), sequence, 1, offset);
         origin.accept(sequence, sequence, 0);

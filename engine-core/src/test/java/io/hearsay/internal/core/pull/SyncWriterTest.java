@@ -58,22 +58,22 @@ class SyncWriterTest
     void shouldRotateThroughRangesInPeriodicSyncs()
     {
         retainRanges(20);
-        final List<String> named = new ArrayList<>();
+        final List<String> advertised = new ArrayList<>();
         for (int i = 0; i < 8; i++)
         {
             begin(4 * RangeFlyweight.LENGTH);
             assertTrue(writer.add(origin, false, true));
             final List<String> ranges = ranges();
             assertEquals("1-5", ranges.get(0), "the lowest comes first");
-            named.addAll(ranges.subList(1, ranges.size()));
+            advertised.addAll(ranges.subList(1, ranges.size()));
         }
         final List<String> expected = new ArrayList<>();
         for (int i = 1; i < 20; i++)
         {
             expected.add((i * 10 + 1) + "-" + (i * 10 + 5));
         }
-        assertEquals(expected, named.subList(0, 19));
-        assertEquals("11-15", named.get(19), "the rotation wraps around");
+        assertEquals(expected, advertised.subList(0, 19));
+        assertEquals("11-15", advertised.get(19), "the rotation wraps around");
     }
 
     @Test

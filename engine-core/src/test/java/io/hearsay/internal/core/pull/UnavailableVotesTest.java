@@ -39,15 +39,15 @@ class UnavailableVotesTest
     @Test
     void shouldDiscardVoteOfPreviousIncarnation()
     {
-        meet(2);
-        deny(FIRST + 1);
+        addPeers(2);
+        reportUnavailable(FIRST + 1);
         restart(FIRST + 1, 200);
-        deny(FIRST);
+        reportUnavailable(FIRST);
         fixture.run(SECOND_NS);
         assertEquals(2, fixture.count(CounterDescriptor.PEERS_LIVE));
         assertGaps(0, "the new incarnation may have the message");
 
-        deny(FIRST + 1, 200);
+        reportUnavailable(FIRST + 1, 200);
         fixture.run(SECOND_NS);
         assertGaps(1, "both peers voted");
     }
@@ -55,8 +55,8 @@ class UnavailableVotesTest
     @Test
     void shouldDiscardVoteWhenPeerFails()
     {
-        meet(2);
-        deny(FIRST + 1);
+        addPeers(2);
+        reportUnavailable(FIRST + 1);
         for (int i = 0; i < 6; i++)
         {
             fixture.receive(FIRST, fixture.node.from(idOf(FIRST), PUSH));
@@ -64,12 +64,12 @@ class UnavailableVotesTest
         }
         assertEquals(1, fixture.count(CounterDescriptor.PEERS_LIVE));
         fixture.receive(FIRST + 1, fixture.node.from(idOf(FIRST + 1), PUSH));
-        deny(FIRST);
+        reportUnavailable(FIRST);
         fixture.run(SECOND_NS);
         assertEquals(2, fixture.count(CounterDescriptor.PEERS_LIVE));
         assertGaps(0, "the peer may have received the message since its vote");
 
-        deny(FIRST + 1);
+        reportUnavailable(FIRST + 1);
         fixture.run(SECOND_NS);
         assertGaps(1, "the peer voted again");
     }
@@ -77,19 +77,19 @@ class UnavailableVotesTest
     @Test
     void shouldCountMovedPeerOnce()
     {
-        meet(2);
-        deny(FIRST + 1);
+        addPeers(2);
+        reportUnavailable(FIRST + 1);
         final int moved = FIRST + 40;
         fixture.receive(moved, fixture.node.from(idOf(FIRST + 1), PUSH));
         acknowledgeProbe(moved, idOf(FIRST + 1));
         assertEquals(1, fixture.count(CounterDescriptor.PEERS_MOVED));
         assertEquals(3, fixture.agent.state().peers.candidateCount(), "discovery still returns the old address");
-        deny(moved, idOf(FIRST + 1));
-        deny(FIRST);
+        reportUnavailable(moved, idOf(FIRST + 1));
+        reportUnavailable(FIRST);
         fixture.run(SECOND_NS);
         assertGaps(0, "only two of three peers voted");
 
-        deny(FIRST + 1, 200);
+        reportUnavailable(FIRST + 1, 200);
         fixture.run(SECOND_NS);
         assertGaps(1, "all three peers voted");
     }
@@ -97,17 +97,17 @@ class UnavailableVotesTest
     @Test
     void shouldCountOneVotePerSharedBit()
     {
-        meet(MANY);
+        addPeers(MANY);
         final List<Peer> pair = pair();
         final int needed = fixture.agent.state().topology.rounds();
-        deny(pair.get(0).address());
-        deny(pair.get(1).address());
+        reportUnavailable(pair.get(0).address());
+        reportUnavailable(pair.get(1).address());
         final List<Integer> others = others(pair, needed - 1);
-        others.subList(1, others.size()).forEach(this::deny);
+        others.subList(1, others.size()).forEach(this::reportUnavailable);
         fixture.run(SECOND_NS);
         assertGaps(0, "eight peers, seven bits");
 
-        deny(others.get(0));
+        reportUnavailable(others.get(0));
         fixture.run(SECOND_NS);
         assertGaps(1, "eight bits");
     }
@@ -115,18 +115,18 @@ class UnavailableVotesTest
     @Test
     void shouldNotTransferVoteToPeerSharingABit()
     {
-        meet(MANY);
+        addPeers(MANY);
         final List<Peer> pair = pair();
         final int needed = fixture.agent.state().topology.rounds();
-        deny(pair.get(0).address());
+        reportUnavailable(pair.get(0).address());
         restart(pair.get(0).address(), 200);
         final List<Integer> others = others(pair, needed - 1);
-        others.forEach(this::deny);
+        others.forEach(this::reportUnavailable);
         fixture.run(SECOND_NS);
         assertTrue(fixture.agent.state().peers.isCandidate(pair.get(1).address()));
         assertGaps(0, "the remaining peer has not voted");
 
-        deny(pair.get(1).address());
+        reportUnavailable(pair.get(1).address());
         fixture.run(SECOND_NS);
         assertGaps(1, "the remaining peer voted");
     }
@@ -134,7 +134,7 @@ class UnavailableVotesTest
     @Test
     void shouldNotTransferVoteToPeerReusingAnAddressHandle()
     {
-        meet(1);
+        addPeers(1);
         fixture.receive(50, fixture.node.from(150, SYNC).range(ORIGIN, 3, 3));
         for (int i = 0; i < 7; i++)
         {
@@ -143,14 +143,14 @@ class UnavailableVotesTest
         }
         assertTrue(fixture.node.transport.wasReleased(50));
         fixture.receive(50, fixture.node.from(151, PUSH));
-        deny(FIRST);
+        reportUnavailable(FIRST);
         fixture.run(SECOND_NS);
         assertEquals(2, fixture.count(CounterDescriptor.PEERS_LIVE));
         assertGaps(0, "the new peer has not voted");
     }
 
     /** Adds live peers and creates an origin whose message 2 is missing. */
-    private void meet(final int count)
+    private void addPeers(final int count)
     {
         fixture.discover(IntStream.range(FIRST, FIRST + count).toArray());
         for (int address = FIRST; address < FIRST + count; address++)
@@ -162,12 +162,12 @@ class UnavailableVotesTest
         assertEquals(count, fixture.agent.state().peers.provenCount());
     }
 
-    private void deny(final int address)
+    private void reportUnavailable(final int address)
     {
-        deny(address, idOf(address));
+        reportUnavailable(address, idOf(address));
     }
 
-    private void deny(final int address, final long id)
+    private void reportUnavailable(final int address, final long id)
     {
         fixture.receive(address, fixture.node.from(id, SYNC).range(ORIGIN, 3, 3));
     }

@@ -29,13 +29,13 @@ class PusherTest
     private static final int BODY = PacketFlyweight.BODY_OFFSET;
     private static final long PEER = 77;
     private static final long ORIGIN = 9;
-    private static final int RUN_COUNT = 600;
-    private static final int OWN_COUNT = 500;
+    private static final int RELAYED_COUNT = 600;
+    private static final int LOCAL_COUNT = 500;
 
     private final AgentFixture fixture = new AgentFixture(new Settings().set(EngineOption.FULL_MESH_MAX_PEERS, 0), 128);
     private final TreeSet<Long> relayed = new TreeSet<>();
     // A set is needed because unacknowledged messages are retransmitted.
-    private final LinkedHashSet<Long> own = new LinkedHashSet<>();
+    private final LinkedHashSet<Long> local = new LinkedHashSet<>();
 
     @Test
     void shouldFinishRelayedBatchAndLocalBatchesAfterClusterShrinks()
@@ -44,31 +44,31 @@ class PusherTest
         fixture.agent.attach(client);
         fixture.discover(IntStream.range(10, 210).toArray());
         fixture.receive(11, fixture.node.from(PEER + 1, PUSH));
-        final byte[][] payloads = new byte[RUN_COUNT][];
+        final byte[][] payloads = new byte[RELAYED_COUNT][];
         for (int i = 0; i < payloads.length; i++)
         {
             payloads[i] = payload(i + 1);
         }
         fixture.receive(10, fixture.node.from(PEER, PUSH).run(ORIGIN, 1, 2, payloads));
         takePushes();
-        assertTrue(relayed.size() > 1 && relayed.size() < RUN_COUNT, "initially relayed: " + relayed.size());
+        assertTrue(relayed.size() > 1 && relayed.size() < RELAYED_COUNT, "initially relayed: " + relayed.size());
 
         fixture.discover(10, 11); // In a cluster this small, messages with two hops are no longer relayed.
-        for (int i = 1; i <= OWN_COUNT; i++)
+        for (int i = 1; i <= LOCAL_COUNT; i++)
         {
             assertTrue(client.offer(payload(i + 1))); // Sequence 1 is the member entry.
         }
-        for (int i = 0; i < 60 && own.size() < OWN_COUNT; i++)
+        for (int i = 0; i < 60 && local.size() < LOCAL_COUNT; i++)
         {
             fixture.run(SECOND_NS);
             takePushes();
             client.drain();
         }
 
-        assertEquals(RUN_COUNT, relayed.size());
+        assertEquals(RELAYED_COUNT, relayed.size());
         assertEquals(
-            LongStream.rangeClosed(2, OWN_COUNT + 1).boxed().toList(),
-            List.copyOf(own),
+            LongStream.rangeClosed(2, LOCAL_COUNT + 1).boxed().toList(),
+            List.copyOf(local),
             "the congestion window must not stay full");
     }
 
@@ -85,29 +85,29 @@ class PusherTest
             {
                 lastNumber = number;
                 assertTrue(PacketValidator.isBodyValid(PUSH, buffer, BODY, end - BODY));
-                for (int run = BODY; run < end; run = PacketValidator.endOfBatch(buffer, run, end))
+                for (int batch = BODY; batch < end; batch = PacketValidator.endOfBatch(buffer, batch, end))
                 {
-                    takeRun(buffer, run);
+                    takeBatch(buffer, batch);
                 }
             }
         }
     }
 
-    private void takeRun(final UnsafeBuffer buffer, final int run)
+    private void takeBatch(final UnsafeBuffer buffer, final int batch)
     {
-        int entry = run + BatchFlyweight.HEADER_LENGTH;
-        for (int i = 0; i < BatchFlyweight.count(buffer, run); i++)
+        int entry = batch + BatchFlyweight.HEADER_LENGTH;
+        for (int i = 0; i < BatchFlyweight.count(buffer, batch); i++)
         {
-            final long sequence = BatchFlyweight.firstSequence(buffer, run) + i;
+            final long sequence = BatchFlyweight.firstSequence(buffer, batch) + i;
             assertEquals(sequence, buffer.getLong(entry + BatchFlyweight.ENTRY_HEADER_LENGTH));
-            if (BatchFlyweight.origin(buffer, run) == ORIGIN)
+            if (BatchFlyweight.origin(buffer, batch) == ORIGIN)
             {
                 assertTrue(relayed.add(sequence), "relayed twice: " + sequence);
             }
             else
             {
-                assertEquals(NodeFixture.NODE_ID, BatchFlyweight.origin(buffer, run));
-                own.add(sequence);
+                assertEquals(NodeFixture.NODE_ID, BatchFlyweight.origin(buffer, batch));
+                local.add(sequence);
             }
             entry = BatchFlyweight.skipEntries(buffer, entry, 1);
         }

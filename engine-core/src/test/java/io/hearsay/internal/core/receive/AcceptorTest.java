@@ -47,11 +47,11 @@ class AcceptorTest
     private void assertAccepted(final int expected, final long origin, final long sequence)
     {
         final long accepted = fixture.count(CounterDescriptor.MESSAGES_BY_PUSH);
-        final long refused = fixture.count(CounterDescriptor.REJECTED_HOLES_FULL);
+        final long rejected = fixture.count(CounterDescriptor.REJECTED_HOLES_FULL);
         push(origin, sequence);
         assertEquals(accepted + expected, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH), "sequence " + sequence);
         assertEquals(
-            refused + 1 - expected, fixture.count(CounterDescriptor.REJECTED_HOLES_FULL), "sequence " + sequence);
+            rejected + 1 - expected, fixture.count(CounterDescriptor.REJECTED_HOLES_FULL), "sequence " + sequence);
     }
 
     private void push(final long origin, final long sequence)

@@ -184,9 +184,9 @@ class AckCollectorTest
         assertEquals(List.of("0/1"), sent());
     }
 
-    private void add(final long packetNumber, final int count, final boolean isNoRoom)
+    private void add(final long packetNumber, final int count, final boolean isBackPressure)
     {
-        collector.add(peer, packetNumber, isNoRoom ? AckFlyweight.BACK_PRESSURE : count);
+        collector.add(peer, packetNumber, isBackPressure ? AckFlyweight.BACK_PRESSURE : count);
     }
 
     private void cycle(final long ns)

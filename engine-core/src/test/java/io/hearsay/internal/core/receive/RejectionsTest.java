@@ -15,7 +15,7 @@ class RejectionsTest
 {
     private static final int ADDRESS = 3;
     private static final int OTHER_ADDRESS = 4;
-    private static final int STRANGER = 5;
+    private static final int UNLISTED_ADDRESS = 5;
 
     private final AgentFixture fixture = new AgentFixture(new Settings());
 
@@ -42,7 +42,7 @@ class RejectionsTest
     {
         for (int i = 0; i < 100; i++)
         {
-            receive(STRANGER + i, PacketProtection.UNKNOWN_KEY);
+            receive(UNLISTED_ADDRESS + i, PacketProtection.UNKNOWN_KEY);
         }
         assertEquals(1, fixture.node.errors.size());
         assertTrue(message(0).contains("discovery does not name it"), message(0));

@@ -20,8 +20,8 @@ class AckWindowsTest implements AckWindowHandler
     private static final long TIMEOUT = 1_000;
     private static final long LINGER = 5_000;
 
-    private static final int MAX_RUNS = 300;
-    private static final int BODY_LENGTH = MAX_RUNS * BatchFlyweight.HEADER_LENGTH;
+    private static final int MAX_BATCHES = 300;
+    private static final int BODY_LENGTH = MAX_BATCHES * BatchFlyweight.HEADER_LENGTH;
 
     private final EngineCounters counters = TestCounters.create();
     private final AckWindows windows = new AckWindows(16, 8, BODY_LENGTH, LINGER, this, counters);
@@ -203,7 +203,7 @@ class AckWindowsTest implements AckWindowHandler
         windows.onCycle(LINGER);
         assertTrue(windows.hasRoom());
         final PushContent many = new PushContent();
-        for (int i = 0; i < MAX_RUNS; i++)
+        for (int i = 0; i < MAX_BATCHES; i++)
         {
             many.add(i, 1, 1, 0);
         }
@@ -220,22 +220,22 @@ class AckWindowsTest implements AckWindowHandler
     {
         Seeded.run(10, (random) ->
         {
-            final int[] asked = {10, 11, 12, 13, 14};
+            final int[] targets = {10, 11, 12, 13, 14};
             long number = Integer.MAX_VALUE - 50L;
             long nowNs = 0;
             for (int i = 0; i < 3_000; i++)
             {
                 final int count = 1 + random.nextInt(200);
-                final int askedCount = 1 + random.nextInt(asked.length);
-                windows.open(number, content(count), asked, askedCount, false, nowNs, TIMEOUT);
+                final int targetCount = 1 + random.nextInt(targets.length);
+                windows.open(number, content(count), targets, targetCount, false, nowNs, TIMEOUT);
                 int sum = 0;
-                for (int peer = 0; peer < askedCount; peer++)
+                for (int peer = 0; peer < targetCount; peer++)
                 {
                     final int newCount = random.nextInt(3) > 0 ? count : random.nextInt(count + 1);
                     sum += newCount;
-                    assertTrue(ack(asked[peer], number, newCount));
+                    assertTrue(ack(targets[peer], number, newCount));
                 }
-                final boolean hasMajority = sum >= (askedCount / 2 + 1) * count;
+                final boolean hasMajority = sum >= (targetCount / 2 + 1) * count;
                 assertEquals(!hasMajority, take().contains("missed 0"), "window " + i);
                 number++;
                 nowNs += 10;
@@ -291,9 +291,10 @@ class AckWindowsTest implements AckWindowHandler
     }
 
     private void open(
-        final long number, final boolean isAllAsked, final long nowNs, final int askedCount, final int messages)
+        final long number, final boolean requiresAllAcks, final long nowNs, final int targetCount, final int messages)
     {
-        windows.open(number, content(messages), new int[] {10, 11, 12, 13}, askedCount, isAllAsked, nowNs, TIMEOUT);
+        windows.open(
+            number, content(messages), new int[] {10, 11, 12, 13}, targetCount, requiresAllAcks, nowNs, TIMEOUT);
     }
 
     private boolean ack(final int address, final long number, final int newCount)

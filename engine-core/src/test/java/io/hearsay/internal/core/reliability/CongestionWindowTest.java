@@ -13,124 +13,124 @@ class CongestionWindowTest
     private static final long ROUND_TRIP = 100;
     private static final int SAFE = 40 * DATAGRAM;
 
-    private final CongestionWindow limit = new CongestionWindow(DATAGRAM, 1_000_000, SAFE);
+    private final CongestionWindow window = new CongestionWindow(DATAGRAM, 1_000_000, SAFE);
     private long nowNs = 1_000_000;
-    private long pulled = Long.MAX_VALUE;
+    private long pullCapacity = Long.MAX_VALUE;
 
     @Test
     void shouldAdmitUpToTheLimit()
     {
-        assertEquals(32 * DATAGRAM, limit.limit());
-        limit.onSent(31 * DATAGRAM);
-        assertTrue(limit.admits(DATAGRAM - 1));
-        assertFalse(limit.admits(DATAGRAM));
-        limit.onEnded(DATAGRAM, false, ROUND_TRIP);
-        assertEquals(30 * DATAGRAM, limit.inFlight());
-        assertFalse(limit.admits(DATAGRAM), "one free datagram does not reopen the window");
-        limit.onEnded(3 * DATAGRAM - 1, false, ROUND_TRIP);
-        assertFalse(limit.admits(DATAGRAM));
-        limit.onEnded(1, false, ROUND_TRIP);
-        assertTrue(limit.admits(DATAGRAM), "an eighth is free");
-        assertTrue(limit.admits(5 * DATAGRAM - 1));
-        assertFalse(limit.admits(5 * DATAGRAM));
+        assertEquals(32 * DATAGRAM, window.limit());
+        window.onSent(31 * DATAGRAM);
+        assertTrue(window.admits(DATAGRAM - 1));
+        assertFalse(window.admits(DATAGRAM));
+        window.onEnded(DATAGRAM, false, ROUND_TRIP);
+        assertEquals(30 * DATAGRAM, window.inFlight());
+        assertFalse(window.admits(DATAGRAM), "one free datagram does not reopen the window");
+        window.onEnded(3 * DATAGRAM - 1, false, ROUND_TRIP);
+        assertFalse(window.admits(DATAGRAM));
+        window.onEnded(1, false, ROUND_TRIP);
+        assertTrue(window.admits(DATAGRAM), "an eighth is free");
+        assertTrue(window.admits(5 * DATAGRAM - 1));
+        assertFalse(window.admits(5 * DATAGRAM));
     }
 
     @Test
     void shouldNotGrowWhileApplicationLimited()
     {
-        limit.onEnded(0, false, ROUND_TRIP);
+        window.onEnded(0, false, ROUND_TRIP);
         cycle();
-        assertEquals(32 * DATAGRAM, limit.limit());
+        assertEquals(32 * DATAGRAM, window.limit());
     }
 
     @Test
     void shouldSwitchFromSlowStartToAdditiveIncrease()
     {
-        reach();
-        end(1, 0);
+        fillWindow();
+        complete(1, 0);
         cycle();
-        assertEquals(64 * DATAGRAM, limit.limit());
-        limit.onNoRoom();
-        reach();
+        assertEquals(64 * DATAGRAM, window.limit());
+        window.onNoRoom();
+        fillWindow();
         cycle();
-        assertEquals(32 * DATAGRAM, limit.limit());
-        reach();
-        end(1, 0);
+        assertEquals(32 * DATAGRAM, window.limit());
+        fillWindow();
+        complete(1, 0);
         cycle();
-        assertEquals(33 * DATAGRAM, limit.limit());
+        assertEquals(33 * DATAGRAM, window.limit());
     }
 
     @Test
     void shouldNotGrowWithoutAckFeedback()
     {
-        reach();
+        fillWindow();
         cycle();
         cycle();
-        assertEquals(32 * DATAGRAM, limit.limit(), "nothing was acknowledged");
-        end(1, 0);
+        assertEquals(32 * DATAGRAM, window.limit(), "nothing was acknowledged");
+        complete(1, 0);
         cycle();
-        assertEquals(64 * DATAGRAM, limit.limit());
-        reach();
-        end(1, 0, 5 * ROUND_TRIP);
+        assertEquals(64 * DATAGRAM, window.limit());
+        fillWindow();
+        complete(1, 0, 5 * ROUND_TRIP);
         cycle();
-        assertEquals(128 * DATAGRAM, limit.limit());
-        reach();
-        end(1, 0, 5 * ROUND_TRIP);
-        cycle();
-        cycle();
+        assertEquals(128 * DATAGRAM, window.limit());
+        fillWindow();
+        complete(1, 0, 5 * ROUND_TRIP);
         cycle();
         cycle();
-        assertEquals(128 * DATAGRAM, limit.limit(), "round trips take five times as long now");
         cycle();
-        assertEquals(256 * DATAGRAM, limit.limit());
+        cycle();
+        assertEquals(128 * DATAGRAM, window.limit(), "round trips take five times as long now");
+        cycle();
+        assertEquals(256 * DATAGRAM, window.limit());
     }
 
     @Test
     void shouldAdaptToMinimumQueuingDelay()
     {
-        reach();
-        end(1, 0, ROUND_TRIP + MS_NS);
-        end(1, 0, 10 * MS_NS);
+        fillWindow();
+        complete(1, 0, ROUND_TRIP + MS_NS);
+        complete(1, 0, 10 * MS_NS);
         nowNs += MS_NS;
         cycle();
-        assertEquals(64 * DATAGRAM, limit.limit(), "no queue");
-        reach();
-        end(2, 0, ROUND_TRIP + 3 * MS_NS);
+        assertEquals(64 * DATAGRAM, window.limit(), "no queue");
+        fillWindow();
+        complete(2, 0, ROUND_TRIP + 3 * MS_NS);
         nowNs += 10 * MS_NS;
         cycle();
-        assertEquals(64 * DATAGRAM, limit.limit(), "moderate queuing keeps the window unchanged");
-        end(2, 0, ROUND_TRIP + 3 * MS_NS + 1);
+        assertEquals(64 * DATAGRAM, window.limit(), "moderate queuing keeps the window unchanged");
+        complete(2, 0, ROUND_TRIP + 3 * MS_NS + 1);
         nowNs += 10 * MS_NS;
         cycle();
-        assertEquals(56 * DATAGRAM, limit.limit(), "high queuing delay shrinks the window");
+        assertEquals(56 * DATAGRAM, window.limit(), "high queuing delay shrinks the window");
         for (int i = 0; i < 100; i++)
         {
-            end(1, 0, 10 * MS_NS);
+            complete(1, 0, 10 * MS_NS);
             nowNs += 10 * MS_NS;
             cycle();
         }
-        assertEquals(SAFE, limit.limit(), "delay does not shrink the window below the safe size");
-        limit.onNoRoom();
+        assertEquals(SAFE, window.limit(), "delay does not shrink the window below the safe size");
+        window.onNoRoom();
         nowNs += 10 * MS_NS;
         cycle();
-        reach();
-        end(1, 0, 10 * MS_NS);
+        fillWindow();
+        complete(1, 0, 10 * MS_NS);
         nowNs += 10 * MS_NS;
         cycle();
-        assertEquals(SAFE / 2 + DATAGRAM, limit.limit(), "a small window grows despite queuing");
+        assertEquals(SAFE / 2 + DATAGRAM, window.limit(), "a small window grows despite queuing");
     }
 
     @Test
     void shouldHalveWhenOverAQuarterOfPushesTimeOut()
     {
-        end(3, 1);
+        complete(3, 1);
         cycle();
-        assertEquals(32 * DATAGRAM, limit.limit(), "exactly a quarter timed out");
-        end(5, 2);
+        assertEquals(32 * DATAGRAM, window.limit(), "exactly a quarter timed out");
+        complete(5, 2);
         cycle();
-        assertEquals(16 * DATAGRAM, limit.limit());
+        assertEquals(16 * DATAGRAM, window.limit());
         cycle();
-        assertEquals(16 * DATAGRAM, limit.limit(), "timeouts count for one period only");
+        assertEquals(16 * DATAGRAM, window.limit(), "timeouts count for one period only");
     }
 
     @Test
@@ -138,34 +138,34 @@ class CongestionWindowTest
     {
         for (int i = 0; i < 3; i++)
         {
-            reach();
-            end(1, 0);
+            fillWindow();
+            complete(1, 0);
             cycle();
         }
-        assertEquals(256 * DATAGRAM, limit.limit());
+        assertEquals(256 * DATAGRAM, window.limit());
         for (int i = 0; i < 4; i++)
         {
             nowNs += 50 * MS_NS;
             cycle();
-            end(0, 10, 50 * MS_NS);
+            complete(0, 10, 50 * MS_NS);
             cycle();
         }
-        assertEquals(16 * DATAGRAM, limit.limit());
+        assertEquals(16 * DATAGRAM, window.limit());
         final long lastLostNs = nowNs - 1;
         for (int i = 5; i <= 7; i++)
         {
             nowNs += 50 * MS_NS;
             cycle();
-            reach();
-            end(1, 0);
-            end(0, 10, nowNs - lastLostNs);
+            fillWindow();
+            complete(1, 0);
+            complete(0, 10, nowNs - lastLostNs);
             cycle();
-            assertEquals((1 << i) * DATAGRAM, limit.limit(), "earlier losses must not shrink the window again");
+            assertEquals((1 << i) * DATAGRAM, window.limit(), "earlier losses must not shrink the window again");
         }
-        reach();
-        end(1, 0);
+        fillWindow();
+        complete(1, 0);
         cycle();
-        assertEquals(129 * DATAGRAM, limit.limit());
+        assertEquals(129 * DATAGRAM, window.limit());
     }
 
     @Test
@@ -182,7 +182,7 @@ class CongestionWindowTest
             far.onSent(1);
             far.onEnded(1, isLost && rounds == 0, roundTripNs);
             nowNs += roundTripNs;
-            far.onCycle(nowNs, roundTripNs, pulled);
+            far.onCycle(nowNs, roundTripNs, pullCapacity);
             rounds += isLost ? 1 : 0;
         }
 
@@ -194,10 +194,10 @@ class CongestionWindowTest
     {
         for (int i = 0; i < 10; i++)
         {
-            limit.onNoRoom();
+            window.onNoRoom();
             cycle();
         }
-        assertEquals(8 * DATAGRAM, limit.limit());
+        assertEquals(8 * DATAGRAM, window.limit());
         final CongestionWindow fast = new CongestionWindow(DATAGRAM, 100_000, SAFE);
         for (int i = 0; i < 10; i++)
         {
@@ -213,58 +213,58 @@ class CongestionWindowTest
     @Test
     void shouldNotExceedPullCapacity()
     {
-        pulled = 20 * DATAGRAM;
+        pullCapacity = 20 * DATAGRAM;
         cycle();
-        assertEquals(20 * DATAGRAM, limit.limit(), "the cap applies immediately");
-        reach();
-        end(1, 0);
+        assertEquals(20 * DATAGRAM, window.limit(), "the cap applies immediately");
+        fillWindow();
+        complete(1, 0);
         cycle();
-        assertEquals(20 * DATAGRAM, limit.limit());
-        pulled = DATAGRAM;
+        assertEquals(20 * DATAGRAM, window.limit());
+        pullCapacity = DATAGRAM;
         cycle();
-        assertEquals(8 * DATAGRAM, limit.limit());
-        pulled = Long.MAX_VALUE;
-        reach();
-        end(1, 0);
+        assertEquals(8 * DATAGRAM, window.limit());
+        pullCapacity = Long.MAX_VALUE;
+        fillWindow();
+        complete(1, 0);
         cycle();
-        assertEquals(16 * DATAGRAM, limit.limit(), "the window grows once the cap is lifted");
+        assertEquals(16 * DATAGRAM, window.limit(), "the window grows once the cap is lifted");
     }
 
     @Test
     void shouldAdaptOncePerRoundTrip()
     {
-        end(1, 0);
+        complete(1, 0);
         cycle();
-        reach();
-        end(1, 0);
-        limit.onCycle(nowNs + ROUND_TRIP - 1, ROUND_TRIP, pulled);
-        assertEquals(32 * DATAGRAM, limit.limit());
-        limit.onCycle(nowNs + ROUND_TRIP, ROUND_TRIP, pulled);
-        assertEquals(64 * DATAGRAM, limit.limit());
+        fillWindow();
+        complete(1, 0);
+        window.onCycle(nowNs + ROUND_TRIP - 1, ROUND_TRIP, pullCapacity);
+        assertEquals(32 * DATAGRAM, window.limit());
+        window.onCycle(nowNs + ROUND_TRIP, ROUND_TRIP, pullCapacity);
+        assertEquals(64 * DATAGRAM, window.limit());
     }
 
-    private void reach()
+    private void fillWindow()
     {
-        assertFalse(limit.admits(Long.MAX_VALUE / 2));
+        assertFalse(window.admits(Long.MAX_VALUE / 2));
     }
 
-    private void end(final int inTime, final int expired)
+    private void complete(final int inTime, final int expired)
     {
-        end(inTime, expired, ROUND_TRIP);
+        complete(inTime, expired, ROUND_TRIP);
     }
 
-    private void end(final int inTime, final int expired, final long elapsedNs)
+    private void complete(final int inTime, final int expired, final long elapsedNs)
     {
         for (int i = 0; i < inTime + expired; i++)
         {
-            limit.onSent(1);
-            limit.onEnded(1, i >= inTime, elapsedNs);
+            window.onSent(1);
+            window.onEnded(1, i >= inTime, elapsedNs);
         }
     }
 
     private void cycle()
     {
         nowNs += ROUND_TRIP;
-        limit.onCycle(nowNs, ROUND_TRIP, pulled);
+        window.onCycle(nowNs, ROUND_TRIP, pullCapacity);
     }
 }

@@ -30,19 +30,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class RetransmitBufferTest
 {
     /** One PullSync confirms at most 256 batches. */
-    private static final int RUNS = 3 * 256;
+    private static final int BATCHES = 3 * 256;
     private static final int SYNCS = 3;
     private static final int LENGTH = 20;
 
     private NodeComponents node;
-    private RetransmitBuffer heldMessages;
+    private RetransmitBuffer retransmitBuffer;
     private Publisher publisher;
 
     private Origin other;
     private long remoteSequence;
 
     @BeforeEach
-    void isNotDirect()
+    void setUp()
     {
         init(new Settings()
             .set(EngineOption.FULL_MESH_MAX_PEERS, 0).set(EngineOption.FANOUT, 4));
@@ -123,26 +123,26 @@ class RetransmitBufferTest
     @Test
     void shouldConfirmAfterMajorityAcks()
     {
-        meet();
-        assertHolders(0, 3);
-        assertHolders(0, 3, 3);
-        assertHolders(0, 3, 4);
-        assertHolders(1, 3, 4, 5);
+        addPeers();
+        publishAndAssertConfirmed(0, 3);
+        publishAndAssertConfirmed(0, 3, 3);
+        publishAndAssertConfirmed(0, 3, 4);
+        publishAndAssertConfirmed(1, 3, 4, 5);
     }
 
     @Test
     void shouldRetainAckedMessageForSpreadTime()
     {
-        meet();
+        addPeers();
         drain("message");
-        assertHeldBy(0, 3);
-        assertHeldBy(0, 4);
-        assertHeldBy(0, 5);
-        heldMessages.onCycle();
+        ackAndAssertConfirmed(0, 3);
+        ackAndAssertConfirmed(0, 4);
+        ackAndAssertConfirmed(0, 5);
+        retransmitBuffer.onCycle();
         assertTrue(node.store.log().unackedLength() > 0);
 
         spread();
-        heldMessages.onCycle();
+        retransmitBuffer.onCycle();
         assertEquals(1, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
         assertEquals(0, node.store.log().unackedLength());
     }
@@ -150,63 +150,64 @@ class RetransmitBufferTest
     @Test
     void shouldDiscardAckOfRestartedPeer()
     {
-        meet();
-        assertHolders(0, 3, 4);
+        addPeers();
+        publishAndAssertConfirmed(0, 3, 4);
         restart(4, 204);
-        assertHeldBy(0, 5);
-        assertHeldBy(1, 4);
+        ackAndAssertConfirmed(0, 5);
+        ackAndAssertConfirmed(1, 4);
     }
 
     @Test
     void shouldCountAckOfMovedPeerOnce()
     {
-        meet();
-        assertHolders(0, 3, 4);
+        addPeers();
+        publishAndAssertConfirmed(0, 3, 4);
         node.peers.onProbeSent(40, node.peers.at(4), 1, node.clock.nowNs());
         node.peers.onProbeAck(104, 40, 1, node.clock.nowNs());
         assertEquals(104, node.peers.at(40).id());
-        assertHeldBy(0, 40);
-        assertHeldBy(1, 6);
+        ackAndAssertConfirmed(0, 40);
+        ackAndAssertConfirmed(1, 6);
     }
 
     @Test
     void shouldNotTransferAckToPeerReusingABit()
     {
-        meet();
-        assertHolders(0, 3, 4);
+        addPeers();
+        publishAndAssertConfirmed(0, 3, 4);
         final int bit = node.peers.at(4).bit();
         restart(4, 204);
         restart(5, 205);
         restart(6, 206);
         assertTrue(bit == node.peers.at(4).bit() || bit == node.peers.at(5).bit() || bit == node.peers.at(6).bit());
-        assertHeldBy(0, 6);
-        assertHeldBy(1, 5);
+        ackAndAssertConfirmed(0, 6);
+        ackAndAssertConfirmed(1, 5);
     }
 
     @Test
     void shouldConfirmAfterAllAcksInFullMesh()
     {
         init(new Settings());
-        meet();
-        assertHolders(0, 3, 4, 5);
-        assertHeldBy(1, 6);
-        assertHolders(0, 3, 3, 4, 4, 5, 5);
+        addPeers();
+        publishAndAssertConfirmed(0, 3, 4, 5);
+        ackAndAssertConfirmed(1, 6);
+        publishAndAssertConfirmed(0, 3, 3, 4, 4, 5, 5);
         node.peers.discovery().discover(7);
         node.peers.onPacket(7, 107, 100, node.clock.nowNs());
-        assertHeldBy(1, 7);
-        assertHeldBy(2, 6); // Confirmation does not wait for a peer that joined after the message was published.
+        ackAndAssertConfirmed(1, 7);
+        // Confirmation does not wait for a peer that joined after the message was published.
+        ackAndAssertConfirmed(2, 6);
     }
 
     @Test
     void shouldNotWaitForReplacedPeer()
     {
         init(new Settings());
-        meet();
-        assertHolders(0, 3, 4, 5);
-        heldMessages.onCycle();
+        addPeers();
+        publishAndAssertConfirmed(0, 3, 4, 5);
+        retransmitBuffer.onCycle();
         assertEquals(0, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
         restart(6, 206);
-        heldMessages.onCycle();
+        retransmitBuffer.onCycle();
         assertEquals(1, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
         assertEquals(0, node.store.log().unackedLength());
     }
@@ -215,19 +216,19 @@ class RetransmitBufferTest
     void shouldNotWaitForUnresponsivePeer()
     {
         init(new Settings());
-        meet();
-        assertHolders(0, 3, 4, 5);
+        addPeers();
+        publishAndAssertConfirmed(0, 3, 4, 5);
         for (int i = 0; i < 3; i++)
         {
-            pass(10);
+            advanceMs(10);
             node.peers.at(6).onAckTimeout(LENGTH, node.clock.nowNs() - 5 * MS_NS, node.clock.nowNs());
         }
         assertEquals(LENGTH, node.peers.at(6).askedLength());
-        heldMessages.onCycle();
+        retransmitBuffer.onCycle();
         assertEquals(
             0, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED), "a briefly paused peer is still awaited");
-        pass(300);
-        heldMessages.onCycle();
+        advanceMs(300);
+        retransmitBuffer.onCycle();
         assertEquals(1, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
     }
 
@@ -235,8 +236,8 @@ class RetransmitBufferTest
     void shouldRetainMessagesWhileAllPeersAreUnresponsive()
     {
         init(new Settings());
-        meet();
-        assertHolders(0, 3);
+        addPeers();
+        publishAndAssertConfirmed(0, 3);
         for (int address = 3; address < 7; address++)
         {
             for (int i = 0; i < 3; i++)
@@ -244,8 +245,8 @@ class RetransmitBufferTest
                 node.peers.at(address).onAckTimeout(LENGTH, node.clock.nowNs(), node.clock.nowNs());
             }
         }
-        pass(400);
-        heldMessages.onCycle();
+        advanceMs(400);
+        retransmitBuffer.onCycle();
         assertEquals(0, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
         assertTrue(node.store.log().unackedLength() > 0);
     }
@@ -254,51 +255,51 @@ class RetransmitBufferTest
     void shouldResumeConfirmationAcrossSyncs()
     {
         init(new Settings());
-        meet();
-        for (int i = 0; i < RUNS; i++)
+        addPeers();
+        for (int i = 0; i < BATCHES; i++)
         {
-            assertHolders(0);
+            publishAndAssertConfirmed(0);
         }
         for (int i = 0; i < SYNCS; i++)
         {
-            assertNamed(0, 3, 4, 5);
+            syncAndAssertConfirmed(0, 3, 4, 5);
         }
-        assertNamed(RUNS / SYNCS, 6);
-        assertNamed(2 * RUNS / SYNCS, 6);
-        assertNamed(RUNS, 6);
+        syncAndAssertConfirmed(BATCHES / SYNCS, 6);
+        syncAndAssertConfirmed(2 * BATCHES / SYNCS, 6);
+        syncAndAssertConfirmed(BATCHES, 6);
         assertEquals(0, node.store.log().unackedLength());
     }
 
     @Test
     void shouldResetSyncProgressWhenBitIsReused()
     {
-        meet();
-        assertHolders(0, 3);
-        assertNamed(0, 4);
+        addPeers();
+        publishAndAssertConfirmed(0, 3);
+        syncAndAssertConfirmed(0, 4);
         final int bit = node.peers.at(4).bit();
         restart(4, 204);
         restart(5, 205);
         final int next = node.peers.at(4).bit() == bit ? 4 : 5;
         assertEquals(bit, node.peers.at(next).bit());
-        assertNamed(0, next);
-        assertNamed(1, 6);
+        syncAndAssertConfirmed(0, next);
+        syncAndAssertConfirmed(1, 6);
     }
 
     @Test
     void shouldNotConfirmPartiallyAdvertisedBatch()
     {
         init(new Settings());
-        meet();
+        addPeers();
         drain("one", "two");
         for (int address = 3; address < 7; address++)
         {
-            heldMessages.onNamed(node.peers.at(address), node.localNode.origin(), 1, 1);
-            heldMessages.onNamed(node.peers.at(address), node.localNode.origin(), 2, 2);
+            retransmitBuffer.onNamed(node.peers.at(address), node.localNode.origin(), 1, 1);
+            retransmitBuffer.onNamed(node.peers.at(address), node.localNode.origin(), 2, 2);
         }
         assertEquals(0, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
         for (int address = 3; address < 7; address++)
         {
-            heldMessages.onNamed(node.peers.at(address), node.localNode.origin(), 1, 2);
+            retransmitBuffer.onNamed(node.peers.at(address), node.localNode.origin(), 1, 2);
         }
         assertEquals(2, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
     }
@@ -306,16 +307,16 @@ class RetransmitBufferTest
     @Test
     void shouldReleaseAfterMajorityOfResponsivePeersAcks()
     {
-        meet();
-        assertHolders(0, 3, 4);
+        addPeers();
+        publishAndAssertConfirmed(0, 3, 4);
         for (int i = 0; i < 3; i++)
         {
             node.peers.at(6).onAckTimeout(LENGTH, node.clock.nowNs(), node.clock.nowNs());
         }
-        heldMessages.onCycle();
+        retransmitBuffer.onCycle();
         assertEquals(0, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
-        pass(400);
-        heldMessages.onCycle();
+        advanceMs(400);
+        retransmitBuffer.onCycle();
         assertEquals(1, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
         assertEquals(0, node.store.log().unackedLength());
     }
@@ -324,21 +325,21 @@ class RetransmitBufferTest
     void shouldExcludeAcknowledgingPeersFromRetransmission()
     {
         init(new Settings());
-        meet();
-        assertHolders(0);
+        addPeers();
+        publishAndAssertConfirmed(0);
         final int record = node.store.index().get(node.localNode.origin().index(), 1);
-        assertArrayEquals(new int[] {3, 4, 5, 6}, lacking(record));
-        assertHeldBy(0, 3);
-        assertHeldBy(0, 5);
-        assertArrayEquals(new int[] {4, 6}, lacking(record));
+        assertArrayEquals(new int[] {3, 4, 5, 6}, unackedPeers(record));
+        ackAndAssertConfirmed(0, 3);
+        ackAndAssertConfirmed(0, 5);
+        assertArrayEquals(new int[] {4, 6}, unackedPeers(record));
     }
 
-    private int[] lacking(final int record)
+    private int[] unackedPeers(final int record)
     {
-        return IntStream.range(3, 7).filter((i) -> heldMessages.isLackedBy(node.peers.at(i), record)).toArray();
+        return IntStream.range(3, 7).filter((i) -> retransmitBuffer.isLackedBy(node.peers.at(i), record)).toArray();
     }
 
-    private void pass(final long ms)
+    private void advanceMs(final long ms)
     {
         node.onCycle(node.clock.nowNs() + ms * MS_NS, 0);
     }
@@ -347,19 +348,19 @@ class RetransmitBufferTest
     {
         node = new NodeComponents(new NodeFixture().context(settings));
         node.onCycle(CycleClock.START_NS, 0);
-        heldMessages = new RetransmitBuffer(
+        retransmitBuffer = new RetransmitBuffer(
             node.clock, node.localNode, node.topology, node.rtt, node.store, node.peers, node.staleBits, node.sender,
             node.settings, node.counters, node.errorHandler);
         publisher = new Publisher(
             node.clock, node.localNode, node.store, node.peers, node.sender, node.table, node.authenticator,
-            node.settings, node.counters, heldMessages, null,
+            node.settings, node.counters, retransmitBuffer, null,
             new OrderReserve(
                 node.clock, node.topology, node.rtt, node.store, node.settings,
                 new AdvertisedRanges(node.counters, node.peers, 1)),
                 new CongestionWindow(node.sender.maxDatagramLength(), node.store.log().capacity() / 2, 0));
     }
 
-    private void meet()
+    private void addPeers()
     {
         other = node.store.origins().add(9, 0, 0);
         for (int address = 3; address < 7; address++)
@@ -377,7 +378,7 @@ class RetransmitBufferTest
     }
 
     /** Publishes a message, acknowledges it from the given peers, and checks the number of new confirmations. */
-    private void assertHolders(final long expected, final int... addresses)
+    private void publishAndAssertConfirmed(final long expected, final int... addresses)
     {
         drain("message");
         publisher.beforeDrain();
@@ -388,7 +389,7 @@ class RetransmitBufferTest
         final long before = node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED);
         for (final int address : addresses)
         {
-            heldMessages.onHeldBy(
+            retransmitBuffer.onHeldBy(
                 node.peers.at(address), node.localNode.origin().index(), node.localNode.origin().window.highest(), 1);
         }
         assertEquals(expected, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED) - before);
@@ -403,22 +404,22 @@ class RetransmitBufferTest
     }
 
     /** Acknowledges the latest message from one peer and checks the total number of confirmations. */
-    private void assertHeldBy(final long expected, final int address)
+    private void ackAndAssertConfirmed(final long expected, final int address)
     {
-        heldMessages.onHeldBy(
+        retransmitBuffer.onHeldBy(
             node.peers.at(address), node.localNode.origin().index(), node.localNode.origin().window.highest(), 1);
         assertEquals(expected, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
     }
 
     /** Advertises all local messages from the given peers and checks the total number of confirmations. */
-    private void assertNamed(final long expected, final int... addresses)
+    private void syncAndAssertConfirmed(final long expected, final int... addresses)
     {
         for (final int address : addresses)
         {
-            heldMessages.onNamed(
+            retransmitBuffer.onNamed(
                 node.peers.at(address), node.localNode.origin(), 1, node.localNode.origin().window.highest());
         }
-        heldMessages.onCycle();
+        retransmitBuffer.onCycle();
         assertEquals(expected, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
     }
 
@@ -440,11 +441,11 @@ class RetransmitBufferTest
         final int length = RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH +
             BatchFlyweight.ENTRY_HEADER_LENGTH + bytes.length;
         final int offset = node.store.claim(length, 1);
-        final int run = offset + RecordDescriptor.BODY_OFFSET;
-        BatchFlyweight.putHeader(node.store.log().buffer(), run, origin.id(), sequence, 0, 1, 1);
-        BatchFlyweight.entryLength(node.store.log().buffer(), run + BatchFlyweight.HEADER_LENGTH, bytes.length);
+        final int batch = offset + RecordDescriptor.BODY_OFFSET;
+        BatchFlyweight.putHeader(node.store.log().buffer(), batch, origin.id(), sequence, 0, 1, 1);
+        BatchFlyweight.entryLength(node.store.log().buffer(), batch + BatchFlyweight.HEADER_LENGTH, bytes.length);
         node.store.log().buffer().putBytes(
-            run + BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH, bytes);
+            batch + BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH, bytes);
         node.store.log().append(offset, length, RecordDescriptor.BATCH, 0, origin.index(), 0);
     }
 
@@ -457,11 +458,12 @@ class RetransmitBufferTest
             node.store.log().next(position))
         {
             assertTrue(RecordDescriptor.length(log, node.store.log().offset(position)) > 0, "no record: " + result);
-            final int run = node.store.log().offset(position) + RecordDescriptor.BODY_OFFSET;
+            final int batch = node.store.log().offset(position) + RecordDescriptor.BODY_OFFSET;
             final StringBuilder text = new StringBuilder();
-            text.append(BatchFlyweight.origin(log, run)).append(": ").append(BatchFlyweight.firstSequence(log, run));
-            int entry = run + BatchFlyweight.HEADER_LENGTH;
-            for (int i = 0; i < BatchFlyweight.count(log, run); i++)
+            text.append(BatchFlyweight.origin(log, batch)).append(": ")
+                .append(BatchFlyweight.firstSequence(log, batch));
+            int entry = batch + BatchFlyweight.HEADER_LENGTH;
+            for (int i = 0; i < BatchFlyweight.count(log, batch); i++)
             {
                 final byte[] bytes = new byte[BatchFlyweight.entryLength(log, entry)];
                 log.getBytes(entry + BatchFlyweight.ENTRY_HEADER_LENGTH, bytes);

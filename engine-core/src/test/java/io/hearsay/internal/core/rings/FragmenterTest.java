@@ -79,7 +79,7 @@ class FragmenterTest
         {
             reader.read((typeId, buffer, index, length) ->
             {
-                final int part = index + PublicationDescriptor.PAYLOAD_OFFSET;
+                final int fragment = index + PublicationDescriptor.PAYLOAD_OFFSET;
                 if (length < 100 + 8 && (length < 8 ||
                     buffer.getInt(index + PublicationDescriptor.FLAGS_OFFSET) != (PublicationDescriptor.FRAGMENT | 1)))
                 {
@@ -87,11 +87,11 @@ class FragmenterTest
                     return Action.CONTINUE;
                 }
                 assertEquals(7, buffer.getInt(index + PublicationDescriptor.TOPIC_OFFSET));
-                assertEquals(next, FragmentFlyweight.offsetInMessage(buffer, part));
-                messageLength = FragmentFlyweight.messageLength(buffer, part);
+                assertEquals(next, FragmentFlyweight.offsetInMessage(buffer, fragment));
+                messageLength = FragmentFlyweight.messageLength(buffer, fragment);
                 for (int i = FragmentFlyweight.HEADER_LENGTH; i < length - PublicationDescriptor.PAYLOAD_OFFSET; i++)
                 {
-                    assertEquals(message.getByte(next++), buffer.getByte(part + i));
+                    assertEquals(message.getByte(next++), buffer.getByte(fragment + i));
                 }
                 return Action.CONTINUE;
             }, Integer.MAX_VALUE);

@@ -21,23 +21,23 @@ class MessageAssemblerTest
     private final MessageAssembler assembler = new MessageAssembler(
         MessageAssembler.MAX_CAPACITY, length -> true, () -> 0,
         (origin, first, last) -> gaps.add(origin + "/" + first + "-" + last));
-    private final UnsafeBuffer part = new UnsafeBuffer(new byte[FragmentFlyweight.HEADER_LENGTH + LENGTH]);
+    private final UnsafeBuffer fragment = new UnsafeBuffer(new byte[FragmentFlyweight.HEADER_LENGTH + LENGTH]);
 
     @Test
     void shouldReassembleFragmentsInAnyOrder()
     {
-        final List<int[]> parts = new ArrayList<>();
+        final List<int[]> fragments = new ArrayList<>();
         for (int message = 0; message < 20; message++)
         {
             for (int i = 0; i < LENGTH / 100; i++)
             {
-                parts.add(new int[]{message, i});
+                fragments.add(new int[]{message, i});
             }
         }
-        Collections.shuffle(parts, new Random(1));
+        Collections.shuffle(fragments, new Random(1));
 
         int complete = 0;
-        for (final int[] next : parts)
+        for (final int[] next : fragments)
         {
             // Both origins use the same sequences.
             final long first = 1 + next[0] / 2 * 1_000;
@@ -93,8 +93,9 @@ class MessageAssemblerTest
     void shouldIgnoreAFragmentWithAnInvalidDistance()
     {
         add(1, 5, 5, 0, 100, (byte)0);
-        FragmentFlyweight.putHeader(part, 0, 6, 100, LENGTH);
-        assertFalse(assembler.add(1, 6, part, 0, FragmentFlyweight.HEADER_LENGTH + 100), "before the first sequence");
+        FragmentFlyweight.putHeader(fragment, 0, 6, 100, LENGTH);
+        assertFalse(
+            assembler.add(1, 6, fragment, 0, FragmentFlyweight.HEADER_LENGTH + 100), "before the first sequence");
         assertTrue(add(1, 5, 7, 100, LENGTH - 100, (byte)0));
     }
 
@@ -129,8 +130,8 @@ class MessageAssemblerTest
     private boolean add(
         final long origin, final long first, final long sequence, final int offset, final int length, final byte value)
     {
-        FragmentFlyweight.putHeader(part, 0, (int)(sequence - first), offset, LENGTH);
-        part.setMemory(FragmentFlyweight.HEADER_LENGTH, length, (byte)(value + offset / 100));
-        return assembler.add(origin, sequence, part, 0, FragmentFlyweight.HEADER_LENGTH + length);
+        FragmentFlyweight.putHeader(fragment, 0, (int)(sequence - first), offset, LENGTH);
+        fragment.setMemory(FragmentFlyweight.HEADER_LENGTH, length, (byte)(value + offset / 100));
+        return assembler.add(origin, sequence, fragment, 0, FragmentFlyweight.HEADER_LENGTH + length);
     }
 }

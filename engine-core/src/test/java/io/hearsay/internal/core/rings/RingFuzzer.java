@@ -36,7 +36,7 @@ class RingFuzzer implements ControlledMessageHandler
     private FuzzBytes bytes;
     private ManyToOneRingBuffer ring;
     private RingReader reader;
-    private boolean isSpoilt;
+    private boolean isCorrupted;
     private boolean isClaimed;
     private int claim;
     private int written;
@@ -49,11 +49,11 @@ class RingFuzzer implements ControlledMessageHandler
         RING.renew();
         ring = RING.ring();
         expected.clear();
-        isSpoilt = false;
+        isCorrupted = false;
         isClaimed = false;
         if (bytes.below(8) == 1)
         {
-            spoil(); // Corrupt the ring before the reader is created.
+            corrupt(); // Corrupt the ring before the reader is created.
         }
         reader = new RingReader(ring);
         for (int i = 0; i < MAX_STEPS && !bytes.isEmpty(); i++)
@@ -67,7 +67,7 @@ class RingFuzzer implements ControlledMessageHandler
         bytes = new FuzzBytes(new byte[0]);
         reader.reset();
         expected.clear();
-        isSpoilt = false;
+        isCorrupted = false;
         isClaimed = false;
         assertTrue(reader.isEmpty());
         write(40);
@@ -85,7 +85,7 @@ class RingFuzzer implements ControlledMessageHandler
             case 3 -> endClaim((choice & 8) != 0);
             case 4, 5 -> assertTrue(reader.read(this, 1 + (choice >> 3)) >= RingReader.CORRUPT);
             case 6 -> skipClaim();
-            default -> spoil();
+            default -> corrupt();
         }
     }
 
@@ -103,13 +103,13 @@ class RingFuzzer implements ControlledMessageHandler
         }
         catch (final IndexOutOfBoundsException | IllegalStateException ex)
         {
-            assertTrue(isSpoilt, "a valid write failed on an intact ring");
+            assertTrue(isCorrupted, "a valid write failed on an intact ring");
         }
     }
 
     private void claim(final int length)
     {
-        if (!isClaimed && !isSpoilt)
+        if (!isClaimed && !isCorrupted)
         {
             claim = ring.tryClaim(TYPE_ID, length);
             isClaimed = claim > 0;
@@ -123,7 +123,7 @@ class RingFuzzer implements ControlledMessageHandler
 
     private void endClaim(final boolean isCommitted)
     {
-        if (isClaimed && !isSpoilt)
+        if (isClaimed && !isCorrupted)
         {
             isClaimed = false;
             if (isCommitted)
@@ -133,7 +133,8 @@ class RingFuzzer implements ControlledMessageHandler
             else
             {
                 ring.abort(claim);
-                isSpoilt = true; // Stop comparing records, because the expected queue still contains the aborted claim.
+                // Stop comparing records, because the expected queue still contains the aborted claim.
+                isCorrupted = true;
             }
         }
     }
@@ -143,13 +144,13 @@ class RingFuzzer implements ControlledMessageHandler
         final int unread = reader.unread();
         final int skipped = reader.skipClaim();
         assertTrue(skipped >= RingReader.CORRUPT && skipped <= unread, "skipped " + skipped + " of " + unread);
-        isSpoilt |= skipped != 0;
-        assertTrue(isSpoilt || skipped == 0);
+        isCorrupted |= skipped != 0;
+        assertTrue(isCorrupted || skipped == 0);
     }
 
-    private void spoil()
+    private void corrupt()
     {
-        isSpoilt = true;
+        isCorrupted = true;
         final int choice = bytes.nextByte();
         final int head = (int)ring.consumerPosition() & CAPACITY - 8;
         final UnsafeBuffer buffer = RING.buffer();
@@ -192,7 +193,7 @@ class RingFuzzer implements ControlledMessageHandler
         {
             return Action.ABORT;
         }
-        if (!isSpoilt)
+        if (!isCorrupted)
         {
             assertEquals(TYPE_ID, typeId);
             assertArrayEquals(expected.poll(), message);

@@ -50,31 +50,31 @@ class RingReaderTest
     {
         Seeded.run(200, (random) ->
         {
-            final GuardedRing mine = new GuardedRing(CAPACITY);
-            final GuardedRing theirs = new GuardedRing(CAPACITY);
-            final RingReader itsReader = new RingReader(mine.ring());
+            final GuardedRing tested = new GuardedRing(CAPACITY);
+            final GuardedRing reference = new GuardedRing(CAPACITY);
+            final RingReader ringReader = new RingReader(tested.ring());
             long next = 0;
             for (int i = 0; i < 300; i++)
             {
                 final int length = random.nextInt(8) == 0 ? random.nextInt(MAX_LENGTH + 1) : random.nextInt(100);
                 final int kind = random.nextInt(5);
-                assertEquals(put(theirs.ring(), kind, length, next), put(mine.ring(), kind, length, next));
+                assertEquals(put(reference.ring(), kind, length, next), put(tested.ring(), kind, length, next));
                 next++;
                 if (random.nextInt(3) == 0)
                 {
                     final long seed = random.nextLong();
                     final List<Long> expected = new ArrayList<>();
                     final List<Long> actual = new ArrayList<>();
-                    theirs.ring().controlledRead(acting(seed, expected));
-                    final int count = itsReader.read(acting(seed, actual), Integer.MAX_VALUE);
+                    reference.ring().controlledRead(randomHandler(seed, expected));
+                    final int count = ringReader.read(randomHandler(seed, actual), Integer.MAX_VALUE);
                     assertTrue(count >= actual.size() - 1, "the last record may be aborted");
                     assertEquals(expected, actual);
-                    assertEquals(theirs.ring().size(), itsReader.unread());
-                    assertEquals(theirs.ring().consumerPosition(), itsReader.position());
-                    assertEquals(theirs.buffer(), mine.buffer());
+                    assertEquals(reference.ring().size(), ringReader.unread());
+                    assertEquals(reference.ring().consumerPosition(), ringReader.position());
+                    assertEquals(reference.buffer(), tested.buffer());
                 }
             }
-            mine.assertIntact();
+            tested.assertIntact();
         });
     }
 
@@ -105,7 +105,7 @@ class RingReaderTest
         return index > 0;
     }
 
-    private static ControlledMessageHandler acting(final long seed, final List<Long> got)
+    private static ControlledMessageHandler randomHandler(final long seed, final List<Long> got)
     {
         final SplittableRandom random = new SplittableRandom(seed);
         return (typeId, from, index, length) ->
@@ -135,12 +135,12 @@ class RingReaderTest
                 while (reader.unread() > 0)
                 {
                     assertTrue(0 < reader.read(
-                        (typeId, from, index, itsLength) ->
+                        (typeId, from, index, actualLength) ->
                         {
                             count[0]++;
                             assertEquals(3, typeId);
-                            assertEquals(expectedLength, itsLength);
-                            assertTrue(itsLength == 0 || from.getByte(index + itsLength - 1) == expected);
+                            assertEquals(expectedLength, actualLength);
+                            assertTrue(actualLength == 0 || from.getByte(index + actualLength - 1) == expected);
                             return Action.CONTINUE;
                         },
                         1));
@@ -315,7 +315,7 @@ class RingReaderTest
         {
             ring.write(1, message, 0, length);
         }
-        assertEquals(7, reader.read((typeId, from, index, itsLength) -> Action.CONTINUE, 10));
+        assertEquals(7, reader.read((typeId, from, index, actualLength) -> Action.CONTINUE, 10));
         final int untilEnd = CAPACITY - 7 * (length + HEADER_LENGTH);
         // The dead producer claimed the padding at the end of the buffer and a record at the start.
         claimAndDie(untilEnd + 64);
@@ -333,21 +333,21 @@ class RingReaderTest
     {
         final int capacity = 1 << 20;
         final GuardedRing large = new GuardedRing(capacity);
-        final RingReader itsReader = new RingReader(large.ring());
+        final RingReader ringReader = new RingReader(large.ring());
         large.buffer().putLong(capacity + RingBufferDescriptor.TAIL_POSITION_OFFSET, 200_000);
         large.ring().write(1, message, 0, 8);
 
         int skipped = 0;
         int calls = 0;
-        while (itsReader.isClaimOpen())
+        while (ringReader.isClaimOpen())
         {
-            skipped += itsReader.skipClaim();
+            skipped += ringReader.skipClaim();
             calls++;
         }
 
         assertEquals(200_000, skipped);
         assertEquals(4, calls);
-        assertEquals(1, itsReader.read((typeId, from, index, length) -> Action.CONTINUE, 10));
+        assertEquals(1, ringReader.read((typeId, from, index, length) -> Action.CONTINUE, 10));
     }
 
     @Test
@@ -381,12 +381,12 @@ class RingReaderTest
             final GuardedRing hostile = new GuardedRing(1 << random.nextInt(6, 11));
             final int capacity = hostile.ring().capacity();
             scribble(random, hostile.buffer(), capacity);
-            final RingReader itsReader = new RingReader(hostile.ring());
+            final RingReader ringReader = new RingReader(hostile.ring());
             for (int cycle = 0; cycle < 20; cycle++)
             {
-                final long before = itsReader.position();
+                final long before = ringReader.position();
                 final int limit = random.nextInt(1, 64);
-                final int count = itsReader.read(
+                final int count = ringReader.read(
                     (typeId, from, index, length) ->
                     {
                         assertTrue(
@@ -401,15 +401,15 @@ class RingReaderTest
                     },
                     limit);
                 assertTrue(count >= RingReader.CORRUPT && count <= limit);
-                final int skipped = random.nextBoolean() ? itsReader.skipClaim() : 0;
+                final int skipped = random.nextBoolean() ? ringReader.skipClaim() : 0;
                 assertTrue(skipped >= RingReader.CORRUPT && skipped <= capacity);
-                final long moved = itsReader.position() - before;
+                final long moved = ringReader.position() - before;
                 assertTrue(moved >= 0 && (moved & 7) == 0 && moved <= 2L * capacity);
-                assertTrue(itsReader.unread() >= 0 && itsReader.unread() <= capacity);
-                itsReader.isClaimOpen();
+                assertTrue(ringReader.unread() >= 0 && ringReader.unread() <= capacity);
+                ringReader.isClaimOpen();
                 if (count == RingReader.CORRUPT && random.nextBoolean())
                 {
-                    itsReader.reset();
+                    ringReader.reset();
                 }
                 scribble(random, hostile.buffer(), capacity);
             }

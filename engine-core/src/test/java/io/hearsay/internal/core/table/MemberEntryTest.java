@@ -22,11 +22,11 @@ class MemberEntryTest
     @Test
     void shouldEncodeAsSpecified()
     {
-        final Map<String, String> facts = new LinkedHashMap<>();
-        facts.put(MemberEntry.NAME, "a");
-        facts.put(MemberEntry.ADDRESS, "10.0.0.5:7400");
+        final Map<String, String> attributes = new LinkedHashMap<>();
+        attributes.put(MemberEntry.NAME, "a");
+        attributes.put(MemberEntry.ADDRESS, "10.0.0.5:7400");
 
-        final int length = new MemberEntry(facts, new byte[]{1, 2}).put(buffer, 0, 0xfedcba9876543210L);
+        final int length = new MemberEntry(attributes, new byte[]{1, 2}).put(buffer, 0, 0xfedcba9876543210L);
 
         final byte[] value = "name=a\naddress=10.0.0.5:7400\n\n\1\2".getBytes(StandardCharsets.US_ASCII);
         final String expected = "0".repeat(32) + "00" + "00" + "0008" + "fedcba9876543210" +
@@ -34,7 +34,7 @@ class MemberEntryTest
         assertEquals(expected, HexFormat.of().formatHex(Arrays.copyOf(buffer.byteArray(), length)));
         assertTrue(MemberEntry.isMemberEntry(buffer, 0));
         assertEquals(0xfedcba9876543210L, MemberEntry.nodeId(buffer, 0));
-        assertEquals(new MemberEntry(facts, new byte[]{1, 2}), read(value));
+        assertEquals(new MemberEntry(attributes, new byte[]{1, 2}), read(value));
     }
 
     @Test

@@ -295,7 +295,7 @@ class TableStoreTest
                 final int length = reader.get(image, 0, value, 0);
                 if (length != TableReader.NO_VALUE)
                 {
-                    newest[i] = requireWhole(value, 0, length, newest[i]);
+                    newest[i] = assertNotTorn(value, 0, length, newest[i]);
                     count[0]++;
                 }
             }
@@ -303,14 +303,14 @@ class TableStoreTest
             {
                 final int keyEnd = EntryFlyweight.keyEnd(buffer, offset);
                 final int number = buffer.getInt(offset + keyEnd - Integer.BYTES);
-                newest[number] = requireWhole(buffer, offset + keyEnd, length - keyEnd, newest[number]);
+                newest[number] = assertNotTorn(buffer, offset + keyEnd, length - keyEnd, newest[number]);
             }, 100);
         }
 
         return count[0];
     }
 
-    private static long requireWhole(final DirectBuffer buffer, final int at, final int length, final long known)
+    private static long assertNotTorn(final DirectBuffer buffer, final int at, final int length, final long known)
     {
         final long first = buffer.getLong(at);
         for (int i = 0; i < length; i += Long.BYTES)

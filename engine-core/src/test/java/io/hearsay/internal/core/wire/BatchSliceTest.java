@@ -15,7 +15,7 @@ class BatchSliceTest
 
     private final UnsafeBuffer source = new UnsafeBuffer(new byte[1_024]);
     private final UnsafeBuffer target = new UnsafeBuffer(new byte[1_024]);
-    private final BatchSlice part = new BatchSlice();
+    private final BatchSlice slice = new BatchSlice();
 
     @Test
     void shouldCopyAsManyMessagesAsFitButAtLeastOne()
@@ -23,47 +23,48 @@ class BatchSliceTest
         Seeded.run(1_000, (random) ->
         {
             final int total = random.nextInt(1, 20);
-            final int end = putRun(total, random.nextInt(30));
+            final int end = putBatch(total, random.nextInt(30));
             final int skipped = random.nextInt(total);
             final int maxCount = random.nextInt(1, total - skipped + 1);
             final int maxLength = random.nextInt(400);
-            part.select(source, AT, skipped, maxCount, maxLength);
+            slice.select(source, AT, skipped, maxCount, maxLength);
 
             assertCopied(skipped);
-            assertTrue(part.count() == 1 || part.length() <= maxLength);
-            final int next = skipped + part.count();
+            assertTrue(slice.count() == 1 || slice.length() <= maxLength);
+            final int next = skipped + slice.count();
             final int following = BatchFlyweight.ENTRY_HEADER_LENGTH + payloadLength(next);
-            assertTrue(part.count() == maxCount || part.length() + following > maxLength, "another message would fit");
+            assertTrue(
+                slice.count() == maxCount || slice.length() + following > maxLength, "another message would fit");
 
-            part.selectRest(source, AT, end, skipped);
+            slice.selectRest(source, AT, end, skipped);
             assertCopied(skipped);
-            assertEquals(total - skipped, part.count());
+            assertEquals(total - skipped, slice.count());
         });
     }
 
     @Test
     void shouldPreserveAuthenticatorOnlyForWholeBatch()
     {
-        final int proof = putRun(3, 5);
+        final int authenticator = putBatch(3, 5);
         BatchFlyweight.hasAuthenticator(source, AT, true);
-        BatchFlyweight.authenticatorLength(source, proof, 8);
-        source.putLong(proof + BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH, 42);
-        final int end = proof + BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH + 8;
+        BatchFlyweight.authenticatorLength(source, authenticator, 8);
+        source.putLong(authenticator + BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH, 42);
+        final int end = authenticator + BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH + 8;
 
-        part.selectRest(source, AT, end, 0);
-        assertEquals(end - AT, part.length());
-        part.copyTo(target, AT, 3);
+        slice.selectRest(source, AT, end, 0);
+        assertEquals(end - AT, slice.length());
+        slice.copyTo(target, AT, 3);
         assertTrue(BatchFlyweight.hasAuthenticator(target, AT));
         assertEquals(end, PacketValidator.endOfBatch(target, AT, end));
         assertEquals(42, target.getLong(end - 8));
 
-        part.selectRest(source, AT, end, 1);
+        slice.selectRest(source, AT, end, 1);
         assertCopied(1);
-        part.select(source, AT, 0, 3, 1_000);
+        slice.select(source, AT, 0, 3, 1_000);
         assertCopied(0);
     }
 
-    private int putRun(final int count, final int longest)
+    private int putBatch(final int count, final int longest)
     {
         BatchFlyweight.putHeader(source, AT, 7, FIRST, 9, 2, count);
         BatchFlyweight.publishedMs(source, AT, TIME_MS);
@@ -87,19 +88,19 @@ class BatchSliceTest
     private void assertCopied(final int skipped)
     {
         target.setMemory(0, target.capacity(), (byte)-1);
-        part.copyTo(target, AT, 3);
+        slice.copyTo(target, AT, 3);
 
-        assertEquals(AT + part.length(), PacketValidator.endOfBatch(target, AT, AT + part.length()));
+        assertEquals(AT + slice.length(), PacketValidator.endOfBatch(target, AT, AT + slice.length()));
         assertEquals(7, BatchFlyweight.origin(target, AT));
         assertEquals(FIRST + skipped, BatchFlyweight.firstSequence(target, AT));
-        assertEquals(FIRST + skipped, part.firstSequence());
+        assertEquals(FIRST + skipped, slice.firstSequence());
         assertEquals(9, BatchFlyweight.topic(target, AT));
         assertEquals(TIME_MS, BatchFlyweight.publishedMs(target, AT));
         assertEquals(8, BatchFlyweight.flags(target, AT), "an unknown flag must be preserved");
         assertEquals(3, BatchFlyweight.hops(target, AT));
-        assertEquals(part.count(), BatchFlyweight.count(target, AT));
+        assertEquals(slice.count(), BatchFlyweight.count(target, AT));
         int at = AT + BatchFlyweight.HEADER_LENGTH;
-        for (int i = skipped; i < skipped + part.count(); i++)
+        for (int i = skipped; i < skipped + slice.count(); i++)
         {
             final int length = BatchFlyweight.entryLength(target, at);
             assertTrue(i == 0 || length == payloadLength(i));

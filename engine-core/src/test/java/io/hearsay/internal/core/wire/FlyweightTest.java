@@ -23,7 +23,7 @@ class FlyweightTest
     private final SplittableRandom random = new SplittableRandom(11);
 
     @BeforeEach
-    void fillWithRubbish()
+    void fillWithSentinel()
     {
         buffer.setMemory(0, buffer.capacity(), (byte)0xEE);
     }
@@ -151,18 +151,18 @@ class FlyweightTest
         BatchFlyweight.entryLength(buffer, AT, FragmentFlyweight.HEADER_LENGTH + 2);
         assertFalse(BatchFlyweight.isFragment(buffer, AT));
         BatchFlyweight.markFragment(buffer, AT);
-        final int part = AT + BatchFlyweight.ENTRY_HEADER_LENGTH;
-        FragmentFlyweight.putHeader(buffer, part, 5, 1_280, 0x00FF_0000);
-        buffer.putByte(part + FragmentFlyweight.HEADER_LENGTH, (byte)'h');
-        buffer.putByte(part + FragmentFlyweight.HEADER_LENGTH + 1, (byte)'i');
+        final int fragment = AT + BatchFlyweight.ENTRY_HEADER_LENGTH;
+        FragmentFlyweight.putHeader(buffer, fragment, 5, 1_280, 0x00FF_0000);
+        buffer.putByte(fragment + FragmentFlyweight.HEADER_LENGTH, (byte)'h');
+        buffer.putByte(fragment + FragmentFlyweight.HEADER_LENGTH + 1, (byte)'i');
 
         assertBytes("800e 00000005 00000500 00ff0000 6869", 16);
         assertTrue(BatchFlyweight.isFragment(buffer, AT));
         assertEquals(14, BatchFlyweight.entryLength(buffer, AT));
         assertEquals(AT + 16, BatchFlyweight.skipEntries(buffer, AT, 1));
-        assertEquals(5, FragmentFlyweight.distance(buffer, part));
-        assertEquals(1_280, FragmentFlyweight.offsetInMessage(buffer, part));
-        assertEquals(0x00FF_0000, FragmentFlyweight.messageLength(buffer, part));
+        assertEquals(5, FragmentFlyweight.distance(buffer, fragment));
+        assertEquals(1_280, FragmentFlyweight.offsetInMessage(buffer, fragment));
+        assertEquals(0x00FF_0000, FragmentFlyweight.messageLength(buffer, fragment));
     }
 
     @Test

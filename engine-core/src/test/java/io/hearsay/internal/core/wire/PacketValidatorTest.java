@@ -76,7 +76,7 @@ class PacketValidatorTest
     @Test
     void shouldIgnoreOnlyNonCriticalUnknownFlags()
     {
-        final int end = putRun(0, 1, 5);
+        final int end = putBatch(0, 1, 5);
         for (int bit = 0; bit < Byte.SIZE; bit++)
         {
             final byte flags = (byte)(1 << bit);
@@ -92,17 +92,17 @@ class PacketValidatorTest
     @Test
     void shouldValidateAuthenticatorLength()
     {
-        final int end = putRun(0, 1, 5);
+        final int end = putBatch(0, 1, 5);
         BatchFlyweight.hasAuthenticator(buffer, 0, true);
         BatchFlyweight.authenticatorLength(buffer, end, 24);
-        final int proofEnd = end + BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH + 24;
+        final int authenticatorEnd = end + BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH + 24;
 
-        assertTrue(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, proofEnd));
-        assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, proofEnd - 1));
-        assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, proofEnd + 1));
+        assertTrue(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, authenticatorEnd));
+        assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, authenticatorEnd - 1));
+        assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, authenticatorEnd + 1));
         assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, end + 1));
         BatchFlyweight.authenticatorLength(buffer, end, 0xFFFF);
-        assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, proofEnd));
+        assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, authenticatorEnd));
     }
 
     @Test
@@ -116,8 +116,8 @@ class PacketValidatorTest
     @Test
     void shouldAcceptBatchesThatFillTheBodyExactly()
     {
-        final int first = putRun(0, 1, 0, 5, 0);
-        final int end = putRun(first, Long.MAX_VALUE, 3);
+        final int first = putBatch(0, 1, 0, 5, 0);
+        final int end = putBatch(first, Long.MAX_VALUE, 3);
         assertTrue(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, end));
         assertTrue(PacketValidator.isBodyValid(PULL_RESPONSE, buffer, 0, end));
         assertEquals(first, PacketValidator.endOfBatch(buffer, 0, end));
@@ -131,18 +131,18 @@ class PacketValidatorTest
     @Test
     void shouldRejectBatchesWithInvalidSequences()
     {
-        assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, putRun(0, 0, 1)));
-        assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, putRun(0, -1, 1)));
-        assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, putRun(0, Long.MAX_VALUE, 1, 1)));
-        assertTrue(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, putRun(0, Long.MAX_VALUE - 1, 1, 1)));
-        assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, putRun(0, 1)));
+        assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, putBatch(0, 0, 1)));
+        assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, putBatch(0, -1, 1)));
+        assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, putBatch(0, Long.MAX_VALUE, 1, 1)));
+        assertTrue(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, putBatch(0, Long.MAX_VALUE - 1, 1, 1)));
+        assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, putBatch(0, 1)));
     }
 
     @Test
     void shouldRejectOversizedPayload()
     {
-        assertTrue(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, putRun(0, 1, 1_050)));
-        assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, putRun(0, 1, 1_051)));
+        assertTrue(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, putBatch(0, 1, 1_050)));
+        assertFalse(PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, putBatch(0, 1, 1_051)));
     }
 
     @ParameterizedTest
@@ -171,7 +171,7 @@ class PacketValidatorTest
         final int length,
         final boolean isValid)
     {
-        final int end = putRun(0, sequence, length);
+        final int end = putBatch(0, sequence, length);
         BatchFlyweight.markFragment(buffer, BatchFlyweight.HEADER_LENGTH);
         FragmentFlyweight.putHeader(
             buffer, BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH, distance, offset, messageLength);
@@ -247,7 +247,7 @@ class PacketValidatorTest
         PacketFlyweight.putProtection(buffer, 0, (byte)0, length, 0);
     }
 
-    private int putRun(final int offset, final long first, final int... lengths)
+    private int putBatch(final int offset, final long first, final int... lengths)
     {
         BatchFlyweight.putHeader(buffer, offset, 1, first, 0, 0, lengths.length);
         int at = offset + BatchFlyweight.HEADER_LENGTH;

@@ -57,7 +57,7 @@ class ProtocolExamplesTest
         end = BatchFlyweight.skipEntries(packet, end, 1);
         BatchFlyweight.entryLength(packet, end, 0);
         end = BatchFlyweight.skipEntries(packet, end, 1);
-        assertShown(PUSH_MESSAGE, end);
+        assertDocumented(PUSH_MESSAGE, end);
 
         PacketFlyweight.putHeader(packet, 0, PUSH_MESSAGE, A, 5, 1_700_000_000_000_000L);
         PacketFlyweight.putProtection(packet, 0, (byte)0, end, CLEAR_KEY_ID);
@@ -74,7 +74,7 @@ class ProtocolExamplesTest
         AckFlyweight.put(packet, end, 5, 1);
         end += AckFlyweight.LENGTH;
         AckFlyweight.put(packet, end, 6, AckFlyweight.BACK_PRESSURE);
-        assertShown(PUSH_ACK, end + AckFlyweight.LENGTH);
+        assertDocumented(PUSH_ACK, end + AckFlyweight.LENGTH);
     }
 
     @Test
@@ -83,7 +83,7 @@ class ProtocolExamplesTest
         RangeFlyweight.put(packet, BODY_OFFSET, A, 1, 10);
         RangeFlyweight.put(packet, BODY_OFFSET + RangeFlyweight.LENGTH, A, 21, 40);
         RangeFlyweight.put(packet, BODY_OFFSET + 2 * RangeFlyweight.LENGTH, A, 45, 50);
-        assertShown(PULL_SYNC, BODY_OFFSET + 3 * RangeFlyweight.LENGTH);
+        assertDocumented(PULL_SYNC, BODY_OFFSET + 3 * RangeFlyweight.LENGTH);
     }
 
     @Test
@@ -91,12 +91,12 @@ class ProtocolExamplesTest
     {
         packet.putLong(BODY_OFFSET, B, BIG_ENDIAN);
         RangeFlyweight.put(packet, BODY_OFFSET + RangeFlyweight.TO_LENGTH, A, 11, 20);
-        assertShown(PULL_REQUEST, BODY_OFFSET + RangeFlyweight.TO_LENGTH + RangeFlyweight.LENGTH);
+        assertDocumented(PULL_REQUEST, BODY_OFFSET + RangeFlyweight.TO_LENGTH + RangeFlyweight.LENGTH);
 
         BatchFlyweight.putHeader(packet, BODY_OFFSET, A, 2, 7, 3, 1);
         BatchFlyweight.publishedMs(packet, BODY_OFFSET, PUBLISHED_MS);
         BatchFlyweight.entryLength(packet, BODY_OFFSET + BatchFlyweight.HEADER_LENGTH, 0);
-        assertShown(
+        assertDocumented(
             PULL_RESPONSE, BODY_OFFSET + BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH);
     }
 
@@ -108,7 +108,7 @@ class ProtocolExamplesTest
         final int entry = BODY_OFFSET + BatchFlyweight.HEADER_LENGTH;
         BatchFlyweight.entryLength(packet, entry, 2);
         packet.putBytes(entry + BatchFlyweight.ENTRY_HEADER_LENGTH, "hi".getBytes(US_ASCII));
-        assertShown(PUSH_MESSAGE, BatchFlyweight.skipEntries(packet, entry, 1));
+        assertDocumented(PUSH_MESSAGE, BatchFlyweight.skipEntries(packet, entry, 1));
     }
 
     @Test
@@ -123,7 +123,7 @@ class ProtocolExamplesTest
         assertTrue(examples.contains(hex(0, end)), hex(0, end));
     }
 
-    private void assertShown(final byte type, final int end)
+    private void assertDocumented(final byte type, final int end)
     {
         final String body = hex(BODY_OFFSET, end);
         assertTrue(PacketValidator.isBodyValid(type, packet, BODY_OFFSET, end - BODY_OFFSET), body);

@@ -40,7 +40,7 @@ final class ReferenceValidator
             switch (type)
             {
                 case 1:
-                    return areGroups(left);
+                    return areBatches(left);
 
                 case 2:
                     left.getLong();
@@ -54,7 +54,7 @@ final class ReferenceValidator
                     return areRanges(left);
 
                 case 5:
-                    return left.hasRemaining() && areGroups(left);
+                    return left.hasRemaining() && areBatches(left);
 
                 case 6:
                     return body.length == 121 && body[8] >= 1 && body[8] <= 5;
@@ -69,7 +69,7 @@ final class ReferenceValidator
         }
     }
 
-    private static boolean areGroups(final ByteBuffer left)
+    private static boolean areBatches(final ByteBuffer left)
     {
         while (left.hasRemaining())
         {
@@ -89,7 +89,8 @@ final class ReferenceValidator
                 final int length = left.getShort() & 0xFFFF;
                 final byte[] payload = new byte[length & 0x7FFF];
                 left.get(payload);
-                if (payload.length > LONGEST_PAYLOAD || length > 0x7FFF && !isPart(ByteBuffer.wrap(payload), first + i))
+                if (payload.length > LONGEST_PAYLOAD ||
+                    length > 0x7FFF && !isFragment(ByteBuffer.wrap(payload), first + i))
                 {
                     return false;
                 }
@@ -103,7 +104,7 @@ final class ReferenceValidator
         return true;
     }
 
-    private static boolean isPart(final ByteBuffer left, final long sequence)
+    private static boolean isFragment(final ByteBuffer left, final long sequence)
     {
         final long distance = left.getInt() & 0xFFFF_FFFFL;
         final long offset = left.getInt() & 0xFFFF_FFFFL;

@@ -103,7 +103,7 @@ class WireFuzzer
             default:
                 while (at < end)
                 {
-                    at = checkRun(buffer, at, end);
+                    at = checkBatch(buffer, at, end);
                 }
                 break;
         }
@@ -112,12 +112,13 @@ class WireFuzzer
     }
 
     /** Checks that re-encoding a batch field by field produces the same bytes. */
-    private static int checkRun(final DirectBuffer buffer, final int offset, final int end)
+    private static int checkBatch(final DirectBuffer buffer, final int offset, final int end)
     {
         final int count = BatchFlyweight.count(buffer, offset);
-        final int proof = BatchFlyweight.skipEntries(buffer, offset + BatchFlyweight.HEADER_LENGTH, count);
-        final int next = !BatchFlyweight.hasAuthenticator(buffer, offset) ? proof :
-            proof + BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH + BatchFlyweight.authenticatorLength(buffer, proof);
+        final int authenticator = BatchFlyweight.skipEntries(buffer, offset + BatchFlyweight.HEADER_LENGTH, count);
+        final int next = !BatchFlyweight.hasAuthenticator(buffer, offset) ? authenticator :
+            authenticator + BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH +
+            BatchFlyweight.authenticatorLength(buffer, authenticator);
         assertEquals(next, PacketValidator.endOfBatch(buffer, offset, end));
         final long first = BatchFlyweight.firstSequence(buffer, offset);
         assertTrue(first >= 1 && first + count - 1 >= first);
@@ -142,7 +143,7 @@ class WireFuzzer
             copy.putBytes(at, buffer, offset + at, length);
             at += length;
         }
-        copy.putBytes(at, buffer, proof, next - proof);
+        copy.putBytes(at, buffer, authenticator, next - authenticator);
         assertEquals(new UnsafeBuffer(buffer, offset, next - offset), copy);
         return next;
     }

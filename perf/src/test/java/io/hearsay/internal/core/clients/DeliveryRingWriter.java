@@ -30,7 +30,7 @@ public final class DeliveryRingWriter
      * Builds a batch of {@code count} messages and writes as many as fit into one record, omitting the first
      * {@code skipped}. Returns the number of messages written, which is 0 if the ring is full.
      */
-    public int writeRun(final long origin, final long firstSequence, final int skipped, final int count)
+    public int writeBatch(final long origin, final long firstSequence, final int skipped, final int count)
     {
         BatchFlyweight.putHeader(log, 0, origin, firstSequence, 0, 0, count);
         int at = BatchFlyweight.HEADER_LENGTH;
@@ -40,7 +40,7 @@ public final class DeliveryRingWriter
             log.putLong(at + BatchFlyweight.ENTRY_HEADER_LENGTH, firstSequence + i);
             at += ENTRY_LENGTH;
         }
-        return ring.writeRun(DeliveryDescriptor.BATCH_TYPE_ID, log, 0, at, skipped);
+        return ring.writeBatch(DeliveryDescriptor.BATCH_TYPE_ID, log, 0, at, skipped);
     }
 
     /** Writes a gap of one message. Returns false if the ring is full. */

@@ -42,7 +42,7 @@ public final class PublicationRingStress
             new ManyToOneRingBuffer(Slab.take(CAPACITY + RingBufferDescriptor.TRAILER_LENGTH));
         final RingReader reader = new RingReader(ring);
         final int[] seen = new int[FILLING + 1];
-        int spoiled;
+        int corrupted;
 
         boolean offer(final int number)
         {
@@ -65,7 +65,7 @@ public final class PublicationRingStress
         }
 
         /** Retries an offer a limited number of times. Returns 1 if the ring accepted the message, otherwise 0. */
-        int offerAgainAndAgain(final int number)
+        int offerWithRetries(final int number)
         {
             final UnsafeBuffer message = message(number);
             for (int i = 0; i < ATTEMPTS; i++)
@@ -92,18 +92,18 @@ public final class PublicationRingStress
         public Action onMessage(final int typeId, final MutableDirectBuffer buffer, final int index, final int length)
         {
             final long number = length == MESSAGE_LENGTH ? buffer.getLong(index) : 0;
-            boolean isWhole = typeId == PublicationDescriptor.MESSAGE_TYPE_ID && number > 0 && number < seen.length;
-            for (int i = 0; isWhole && i < MESSAGE_LENGTH; i += Long.BYTES)
+            boolean isIntact = typeId == PublicationDescriptor.MESSAGE_TYPE_ID && number > 0 && number < seen.length;
+            for (int i = 0; isIntact && i < MESSAGE_LENGTH; i += Long.BYTES)
             {
-                isWhole = buffer.getLong(index + i) == number;
+                isIntact = buffer.getLong(index + i) == number;
             }
-            if (isWhole)
+            if (isIntact)
             {
                 seen[(int)number]++;
             }
             else
             {
-                spoiled++;
+                corrupted++;
             }
             return Action.COMMIT;
         }
@@ -137,7 +137,7 @@ public final class PublicationRingStress
             drain();
             result.r1 = seen[1];
             result.r2 = seen[2];
-            result.r3 = spoiled;
+            result.r3 = corrupted;
         }
     }
 
@@ -167,7 +167,7 @@ public final class PublicationRingStress
         {
             for (int i = 0; i < OFFERS; i++)
             {
-                accepted += offerAgainAndAgain(1 + i % 2);
+                accepted += offerWithRetries(1 + i % 2);
             }
             isOffered = true;
         }
@@ -187,7 +187,7 @@ public final class PublicationRingStress
             drain();
             result.r1 = accepted - seen[1] - seen[2];
             result.r2 = reader.isEmpty() ? 0 : 1;
-            result.r3 = spoiled + MESSAGES_OF_A_FULL_RING - seen[FILLING];
+            result.r3 = corrupted + MESSAGES_OF_A_FULL_RING - seen[FILLING];
         }
     }
 
@@ -237,7 +237,7 @@ public final class PublicationRingStress
         {
             drain();
             result.r1 = seen[1];
-            result.r2 = spoiled == 0 ? seen[2] : -spoiled;
+            result.r2 = corrupted == 0 ? seen[2] : -corrupted;
         }
     }
 }
