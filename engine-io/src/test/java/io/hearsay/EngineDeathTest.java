@@ -53,7 +53,7 @@ class EngineDeathTest
         engine("engine").close();
         // The surviving node is expected to report unconfirmed messages whenever its only peer is killed.
         assertEquals(List.of(), errors.stream()
-            .filter((error) -> !String.valueOf(error.getMessage()).startsWith("no other node confirmed")).toList());
+            .filter((error) -> !String.valueOf(error.getMessage()).startsWith("No other node acknowledged")).toList());
         TestEngines.assertNoLeaks(parent);
     }
 

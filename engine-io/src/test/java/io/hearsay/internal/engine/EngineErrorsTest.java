@@ -120,7 +120,7 @@ class EngineErrorsTest
         }
         assertTrue(logged.stream().anyMatch(text -> text.contains("peers cannot be read")), logged::toString);
         assertTrue(
-            logged.stream().anyMatch(text -> text.startsWith("discovery names limits, which is left out: ")),
+            logged.stream().anyMatch(text -> text.startsWith("Ignoring invalid discovery address \"limits\": ")),
             logged::toString);
     }
 }

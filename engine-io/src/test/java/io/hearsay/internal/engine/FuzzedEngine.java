@@ -130,7 +130,7 @@ final class FuzzedEngine
                 // The fuzzer may overwrite the response buffer's positions.
                 error instanceof IndexOutOfBoundsException ||
                 error instanceof IllegalStateException && message.matches(".*(nonsense|corrupt).*") ||
-                message.startsWith("no other node "); // The engine has no peers, so it may report that it is isolated.
+                message.startsWith("No other node "); // The engine has no peers, so it may report that it is isolated.
             if (!isExpected)
             {
                 throw new AssertionError("The engine reported an unexpected error.", error);

@@ -15,8 +15,7 @@ import io.hearsay.internal.core.reliability.CongestionWindow;
 import io.hearsay.internal.core.spi.MessageJournal;
 
 /**
- * Updates once per millisecond: counters that show a state instead of a sum, and the tables of peers, origins and
- * clients.
+ * Refreshes the gauge counters and the status tables of peers, origins and clients once per millisecond.
  */
 final class Gauges
 {
@@ -32,7 +31,7 @@ final class Gauges
     private final CongestionWindow pushLimit;
     private final AckWindows ackWindows;
     private final ClientSessions clients;
-    /** Null without a journal. */
+    /** Null if journaling is disabled. */
     private final JournalCursor journalCursor;
     private final StatusTables tables;
     private long shownNs;
@@ -68,7 +67,8 @@ final class Gauges
         if (clock.nowNs() - shownNs >= INTERVAL_NS)
         {
             shownNs = clock.nowNs();
-            tables.onCycle(); // first: a peer that the gauge counts is then in the table
+            // Update the status tables before the gauges, so that every counted peer already has a row.
+            tables.onCycle();
             update();
             clients.updateStatus();
         }

@@ -52,10 +52,12 @@ import org.agrona.concurrent.EpochMicroClock;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * One node of a cluster. Its duty cycle publishes, pushes, receives, relays, runs timers, pulls, syncs, journals,
- * delivers and acknowledges. Everything belongs to the thread that calls {@link #doWork()}, except
- * {@link #discovered(String[])} and {@link #describe}. Each step of a cycle is bounded; none blocks, allocates in
- * steady state, or throws on input from the network or from clients.
+ * Runs the gossip protocol for one node. Each duty cycle publishes, pushes, receives and relays messages, runs timers
+ * and anti-entropy, writes the journal, delivers to clients, and sends ACKs. Every step does a bounded amount of work.
+ * No step blocks, allocates in steady state, or throws because of network or client input.
+ * <p>
+ * Only the thread that calls {@link #doWork()} may use the agent, except for {@link #discovered(String[])} and
+ * {@link #describe}.
  */
 public final class GossipAgent implements Agent
 {
@@ -77,7 +79,7 @@ public final class GossipAgent implements Agent
     private final RetransmitBuffer heldMessages;
     private final AckWindows ackWindows;
     private final OriginLifecycle lifecycle;
-    /** Null if the cluster's key serves all nodes. */
+    /** Null if all nodes encrypt with the shared cluster key. */
     private final KeyExchange keyExchange;
     private final TrustSpread trustSpread;
     private final Prober prober;
@@ -85,7 +87,7 @@ public final class GossipAgent implements Agent
     private final MulticastProber groupProber;
     private final ClientSessions clients;
     private final Departure departure;
-    /** Null without a journal. */
+    /** Null if journaling is disabled. */
     private final JournalCursor journalCursor;
     private final Gauges gauges;
     private final DutyStep[] steps;
@@ -93,7 +95,11 @@ public final class GossipAgent implements Agent
     private final long originNs;
     private boolean isClosed;
 
-    /** @param self the initial member entry of this node, which is published as its first message. */
+    /**
+     * Creates and connects the protocol components, and restores state from the journal if there is one.
+     *
+     * @param self the initial member entry of this node, which is published as its first message.
+     */
     public GossipAgent(final GossipContext context, final MemberEntry self)
     {
         nanoClock = context.nanoClock();
@@ -207,21 +213,25 @@ public final class GossipAgent implements Agent
             new StatusTables(
                 node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.counters, transport));
         steps = Stream.of(
-            (DutyStep)addressBook::onCycle, // first: messages of the first cycle are for the discovered nodes, too
-            this::publish, // before receiving: a single message need not wait for an empty poll
+            // Apply discovery first, so that the very first messages are retained for the discovered nodes.
+            (DutyStep)addressBook::onCycle,
+            this::publish, // Publish before receiving, so that a message is not delayed by polling the socket.
             pusher::onCycle,
             this::flush,
             this::receive,
-            pusher::onCycle, // relays
+            pusher::onCycle, // Relay the messages that were just received.
             this::onTimers,
-            () -> departure.isBegun() ? 0 : requester.onCycle(), // a node that leaves needs no more messages
+            // A node that is leaving no longer requests missing messages.
+            () -> departure.isBegun() ? 0 : requester.onCycle(),
             answerer::onCycle,
             tableAnswers::onCycle,
             hotOrigins::onCycle,
             idleSync::onCycle,
-            journalCursor == null ? null : (DutyStep)journalCursor::onCycle, // before delivery
-            clients::deliver, // finds the client that made the log refuse something in this cycle
-            ackCollector::onCycle, // after delivery: sending takes longer, and no message waits for this
+            // Append messages to the journal before delivering them.
+            journalCursor == null ? null : (DutyStep)journalCursor::onCycle,
+            clients::deliver, // Delivery also detects slow clients that caused the log to fill up in this cycle.
+            // Send ACKs after delivery, so that the system call does not add to delivery latency.
+            ackCollector::onCycle,
             this::flush).filter(Objects::nonNull).toArray(DutyStep[]::new);
         if (node.store.journal() != null &&
             new JournalRestore(node.localNode, node.store, node.settings, node.counters).restore())
@@ -231,9 +241,8 @@ public final class GossipAgent implements Agent
     }
 
     /**
-     * A part of the duty cycle. Separate steps keep the JIT from inlining the whole cycle into the loop that calls
-     * {@link #doWork()}. That would exceed the compiler's limits, and then the innermost methods, those called for each
-     * message, are not inlined.
+     * One step of the duty cycle. Calling the steps through an interface stops the JIT compiler from inlining the whole
+     * cycle into one method. Such a method would exhaust the inlining budget before the per-message code is reached.
      */
     @FunctionalInterface
     private interface DutyStep
@@ -242,22 +251,23 @@ public final class GossipAgent implements Agent
     }
 
     /**
-     * Set the addresses that discovery names now. Any thread; applied in the next cycle.
+     * Submits the latest discovery result, which is applied in the next duty cycle. May be called from any thread.
      *
-     * @param rawAddresses not copied, so that many agents can share one array: it must not be modified afterwards.
+     * @param rawAddresses the addresses as <code>host:port</code>. The array is not copied and must not be modified
+     *     afterward.
      */
     public void discovered(final String[] rawAddresses)
     {
         addressBook.discovered(rawAddresses);
     }
 
-    /** Replaces this node's member entry. Any thread; applied in the next cycle. */
+    /** Replaces this node's member entry in the next duty cycle. May be called from any thread. */
     public void describe(final MemberEntry entry)
     {
         members.describe(entry);
     }
 
-    /** Attach a client. Returns false if too many are attached, or if the agent leaves or is closed. */
+    /** Attaches a client. Returns false if the client limit is reached or the agent is leaving or closed. */
     public boolean attach(final ClientPort port)
     {
         return !isClosed && !departure.isBegun() && clients.attach(port);
@@ -269,9 +279,9 @@ public final class GossipAgent implements Agent
     }
 
     /**
-     * Detach a client. What it offered is still published, however long the log or the peers let it wait; then
-     * {@link ClientPort#onClosed} is called. Only an uncommitted claim has a deadline, the
-     * <code>clientLivenessTimeout</code>. Returns false if there is no such client.
+     * Detaches a client. Messages that the client has already offered are still published, however long that takes, and
+     * then {@link ClientPort#onClosed} is called. A ring buffer claim that is not committed within
+     * <code>clientLivenessTimeout</code> is skipped. Returns false if the client is unknown.
      */
     public boolean detach(final long clientId)
     {
@@ -279,9 +289,9 @@ public final class GossipAgent implements Agent
     }
 
     /**
-     * Detach a client that shows no sign of life. What it offered is still published; claims that nobody will commit
-     * are skipped and counted. Then {@link ClientPort#onClosed} is called with {@link ClientPort#CLOSED_TIMED_OUT},
-     * unless the client detached before. Returns false if there is no such client.
+     * Detaches a client whose heartbeat has timed out. Its committed messages are still published, and uncommitted ring
+     * buffer claims are skipped and counted. Then {@link ClientPort#onClosed} reports the timeout, unless the client
+     * had already detached. Returns false if the client is unknown.
      */
     public boolean abandon(final long clientId)
     {
@@ -289,9 +299,8 @@ public final class GossipAgent implements Agent
     }
 
     /**
-     * Begin to leave: tell clients that the engine closes, publish what they offered, hold it until enough peers have
-     * it, then tell the peers that this node leaves. All of it happens in the following duty cycles, until
-     * {@link #hasLeft()}. Idempotent.
+     * Starts a graceful shutdown. The following duty cycles notify the clients, publish their remaining messages, wait
+     * for ACKs, and then notify the peers. Use {@link #hasLeft()} to detect completion. This method is idempotent.
      */
     public void leave()
     {
@@ -299,15 +308,15 @@ public final class GossipAgent implements Agent
     }
 
     /**
-     * Whether a node that leaves is done, or <code>closeTimeout</code> passed. It needs duty cycles until then, and
-     * {@link #onClose()} afterwards.
+     * Returns true once the graceful shutdown has completed or <code>closeTimeout</code> has expired. The caller must
+     * keep running duty cycles until then, and call {@link #onClose()} afterward.
      */
     public boolean hasLeft()
     {
         return isClosed || departure.isOver();
     }
 
-    /** Id of this node, which {@link IdRenewal} may change. */
+    /** Returns the current node ID, which {@link IdRenewal} may change at run time. */
     public long nodeId()
     {
         return node.localNode.id();
@@ -359,7 +368,9 @@ public final class GossipAgent implements Agent
         return transport.poll(packetReceiver, RECEIVE_LIMIT);
     }
 
-    /** Close at once, and count what may be lost. To keep what clients offered, {@link #leave()} first. */
+    /**
+     * Closes the agent immediately and counts unconfirmed messages. Call {@link #leave()} first to avoid losing them.
+     */
     @Override
     public void onClose()
     {
@@ -386,12 +397,12 @@ public final class GossipAgent implements Agent
         if (departure.isBegun() && count > 0)
         {
             node.errorHandler.onError(new IllegalStateException(
-                "closed before enough other nodes confirmed what clients offered; messages that may be lost: " + count +
-                ". See whether the other nodes can be reached and have room, or set a longer closeTimeout"));
+                "The engine closed before other nodes acknowledged all messages. Messages that may be lost: " + count +
+                ". Check that the other nodes are reachable and not overloaded, or increase hearsay.closeTimeout."));
         }
     }
 
-    /** Journal accepted messages, as far as there is room at once. */
+    /** Appends the remaining log records to the journal, for as long as the journal accepts them without waiting. */
     private void journalRest()
     {
         int work = journalCursor == null ? 0 : 1;
@@ -407,7 +418,7 @@ public final class GossipAgent implements Agent
         return "hearsay";
     }
 
-    /** State of the node, for tests. */
+    /** Returns the shared components of the node, for inspection by tests. */
     public NodeComponents state()
     {
         return node;

@@ -13,12 +13,14 @@ import io.hearsay.internal.core.spi.MessageJournal;
 import org.agrona.collections.LongArrayList;
 
 /**
- * Restores what an earlier life of this node accepted, before the first duty cycle: a window for each origin with
- * stored messages, and holes between the stored ranges. What precedes them may have been under way, so the base stays
- * open for a while. Node ids are new at every start, so the node's own earlier messages are those of any other origin.
+ * Rebuilds the receive windows from the journal before the first duty cycle. Each origin with journaled messages gets a
+ * window, with holes between the journaled ranges. Messages before the first range may have been in flight at shutdown,
+ * so they are requested too. The node ID changes at every start, so messages that this node published earlier are
+ * restored like those of a remote origin.
  * <p>
- * Restored origins take at most half of the origin table and of the pool of holes, which leaves room for live ones. The
- * rest, those appended to longest ago first, leave tombstones; older holes are given up (<code>history-skipped</code>).
+ * Restored origins may use at most half of the origin table and half of the hole pool. Beyond those limits, the least
+ * recently written origins are reduced to tombstones, and the oldest holes are skipped (counter
+ * <code>history-skipped</code>).
  */
 public final class JournalRestore
 {
@@ -32,7 +34,7 @@ public final class JournalRestore
     private int forgettableCount;
     private int restoredCount;
     private boolean isBegun;
-    /** Whether the oldest holes of the current origin were given up. */
+    /** True if the oldest holes of the origin being restored were skipped because the hole pool ran low. */
     private boolean isCut;
     private long id;
     private long highest;
@@ -53,10 +55,11 @@ public final class JournalRestore
         spareHoles = origins.holes().freeCount() / 2;
     }
 
-    /** Restore what the journal knows. Returns false if that is nothing. */
+    /** Restores the sequence ranges recorded in the journal. Returns false if the journal has no valid range. */
     public boolean restore()
     {
-        final LongArrayList ranges = new LongArrayList(); // complete before the journal is asked about origins
+        // Collect all ranges first, because the journal can only be queried after its restore has finished.
+        final LongArrayList ranges = new LongArrayList();
         journal.restore((id, first, last) ->
         {
             ranges.addLong(id);
@@ -73,7 +76,9 @@ public final class JournalRestore
         return isBegun;
     }
 
-    /** The journal names the latest origins last, so the first ones have to leave room for them. */
+    /**
+     * Computes how many origins exceed the limit. The journal lists the oldest origins first, and those are skipped.
+     */
     private void count(final LongArrayList ranges)
     {
         int storedCount = 0;
@@ -111,7 +116,8 @@ public final class JournalRestore
         counters.add(
             CounterDescriptor.HISTORY_SKIPPED,
             origin != null ? restore(first, last) :
-                isNew ? first - 1 : first - 1 - highest); // a tombstone has no holes
+                // A tombstone cannot track missing messages, so they are counted as skipped.
+                isNew ? first - 1 : first - 1 - highest);
         highest = last;
     }
 
@@ -166,8 +172,8 @@ public final class JournalRestore
     }
 
     /**
-     * What precedes the first accepted message may have been under way when the node died. How far back that goes is
-     * counted from the last message; otherwise each restart would go further back than the one before.
+     * Marks the messages before the first journaled range as missing, because they may have been in flight at shutdown.
+     * The history limit is measured from the newest message, so repeated restarts do not reach ever further back.
      */
     private void addHistory()
     {

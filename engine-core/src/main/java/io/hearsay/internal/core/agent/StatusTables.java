@@ -14,17 +14,17 @@ import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
 
 /**
- * Shows peers and origins to observers outside the engine. Updates a few rows at a time in rotation, so that a duty
- * cycle does not depend on their number. A peer's row is that of its address, an origin's that of its index; what
- * exceeds the table is not shown.
+ * Publishes peer and origin statistics for monitoring tools. Only a few rows are refreshed at a time, in round-robin
+ * order, to bound the work per duty cycle. Rows are indexed by address handle or origin index, and entries beyond the
+ * last row are omitted.
  */
 final class StatusTables
 {
-    /** Covers a small cluster in one go, so that its rows agree with the gauges. */
+    /** Large enough to refresh all rows of a small cluster together, which keeps them consistent with the gauges. */
     private static final int ROWS_AT_ONCE = 16;
     private static final String OWN_LABEL = "local";
-    private static final String OUTBOUND_LABEL = "to it alone";
-    private static final String INBOUND_LABEL = "for us alone";
+    private static final String OUTBOUND_LABEL = "outbound";
+    private static final String INBOUND_LABEL = "inbound";
 
     private final CycleClock clock;
     private final LocalNode localNode;

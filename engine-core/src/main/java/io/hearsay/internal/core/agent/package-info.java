@@ -1,9 +1,8 @@
 /**
- * One node: {@link GossipAgent} connects the other packages and runs them in a duty cycle. The parts that belong to
- * none of them are here, too: membership, discovered addresses, trust list distribution, journal restore, graceful
- * departure, gauges and status tables.
+ * The entry point of the core. {@link GossipAgent} creates the protocol components of one node and runs them in a duty
+ * cycle. This package also restores state from the journal and refreshes the gauges and status tables.
  * <p>
- * Everything in engine-core is owned by the thread that calls <code>doWork</code>, unless stated otherwise. Clocks,
- * randomness, network and encryption are passed in; time is read once per cycle.
+ * Unless documented otherwise, only the thread that calls <code>doWork</code> may use the classes of the core. Clocks,
+ * randomness, the network and encryption are injected, and the clocks are read once per cycle.
  */
 package io.hearsay.internal.core.agent;

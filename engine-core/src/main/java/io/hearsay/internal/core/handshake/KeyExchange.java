@@ -21,25 +21,25 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.IntArrayQueue;
 
 /**
- * Hands this node's key to the others, where nodes have identities. Each datagram names the newest key of its sender
- * and the newest key that the sender has of its receiver, so each side sees which key is missing. A node asks or offers
- * again until both have each other's keys and hear each other. All else is an answer, and may get lost.
+ * Exchanges sender keys with other nodes when node identities are enabled. Each packet carries the ID of the sender's
+ * newest key and of the newest key that it has from the receiver, so both sides can see which key is missing. Requests
+ * and offers are retried until both nodes have each other's keys and are live. Responses are not retransmitted.
  */
 public final class KeyExchange
 {
     private static final long FIRST_REPEAT_NS = 250_000_000L;
     private static final long LAST_REPEAT_NS = 1_000_000_000L;
 
-    /** Time between two offers to the address of a node that is not admitted. */
+    /** The interval between key offers to the address of a node that is not on the trust list. */
     private static final long REFUSAL_NS = 60_000_000_000L;
 
-    /** What was recorded longer ago cannot be opened with anything that a node still has. */
+    /** The interval at which the sender key is rotated, which provides forward secrecy for older traffic. */
     private static final long KEY_LIFE_NS = 3_600_000_000_000L;
 
-    /** Time after which a new key is used even if a peer does not have it. */
+    /** The time after which a new sender key is activated even if some peers have not received it. */
     private static final long HAND_OVER_NS = 500_000_000L;
 
-    /** Handshakes under way. Half of them are reserved for addresses that discovery names or a peer has. */
+    /** Maximum number of concurrent handshake steps. Half are reserved for addresses in the peer table. */
     private static final int MAX_STEPS = 128;
 
     private final CycleClock clock;
@@ -50,12 +50,12 @@ public final class KeyExchange
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
     private final PacketTransport transport;
-    /** By address: nodes that may lack this node's key, and those that are not admitted. */
+    /** Key exchange state by address, for nodes that may need this node's key or are not on the trust list. */
     private final Int2ObjectHashMap<Contact> contacts = new Int2ObjectHashMap<>();
     private final IntArrayQueue met = new IntArrayQueue(PacketTransport.NULL_ADDRESS);
     private final SenderKeys.StepHandler stepHandler = this::onStep;
     private final Predicate<Contact> isDone = this::isDone;
-    /** Members that were refused and reported. */
+    /** Member numbers for which no further "not on the trust list" error is logged. */
     private final BitSet reported = new BitSet();
     private String twin;
     private int stepCount;
@@ -85,7 +85,9 @@ public final class KeyExchange
         drawnNs = CycleClock.START_NS;
     }
 
-    /** Asks whoever is at an address to take this node's key, in place of a probe that could not be read there. */
+    /**
+     * Offers this node's key to an address. The offer replaces a probe, which a node without the key could not decrypt.
+     */
     public void offer(final int address)
     {
         final Contact contact = contacts.get(address);
@@ -96,20 +98,29 @@ public final class KeyExchange
         }
     }
 
-    /** Returns true if an address never responds, while a node with both keys recently responded from another one. */
+    /**
+     * Returns true if a silent address may belong to a multi-homed peer, because a node with up-to-date keys recently
+     * responded from some other address.
+     */
     public boolean mayRespondFromElsewhere(final int address)
     {
         return clock.nowNs() - settledNs < REFUSAL_NS && peers.at(address) == null &&
             !peers.isCandidate(address) && !contacts.containsKey(address);
     }
 
-    /** Address of the next node that has this node's key and gave its own, or {@link PacketTransport#NULL_ADDRESS}. */
+    /**
+     * Dequeues the address of a node that has completed the key exchange and should be probed, or returns
+     * {@link PacketTransport#NULL_ADDRESS}.
+     */
     public int pollMet()
     {
         return met.pollInt();
     }
 
-    /** Address of a cloned machine, which proved to be this very node, or null. */
+    /**
+     * Returns and clears the address of a clone that completed a handshake with this node's identity and ID, or returns
+     * null.
+     */
     public String pollTwin()
     {
         final String address = twin;
@@ -118,9 +129,9 @@ public final class KeyExchange
     }
 
     /**
-     * A valid KeyExchange arrived. That its sender has the cluster's key is all that it proves.
+     * Handles a valid KeyExchange packet. At this point the sender is only known to have the cluster key.
      *
-     * @param keyId of the cluster's key that it was sealed under.
+     * @param keyId the ID of the cluster key that encrypted the packet.
      */
     public void onPacket(
         final int address, final long senderId, final int keyId, final DirectBuffer buffer, final int body)
@@ -156,7 +167,10 @@ public final class KeyExchange
         probeIfSettled(address, senderId);
     }
 
-    /** One handshake gives both nodes their keys. If each lacks the other's, the one with the lower id asks. */
+    /**
+     * Returns true if this node should initiate the handshake. One handshake transfers both keys, so if both nodes need
+     * a key, only the node with the lower ID initiates.
+     */
     private boolean isAsking(final long id, final boolean hasOurs)
     {
         return hasOurs || Long.compareUnsigned(localNode.id(), id) <= 0;
@@ -194,10 +208,11 @@ public final class KeyExchange
         peers.letGo(address);
     }
 
-    /** A peer is no longer admitted. Returns true. */
+    /** Records that a peer was removed from the trust list. Always returns true, for use in a removal predicate. */
     public boolean onRemoved(final long id)
     {
-        reported.set(SenderKeys.memberOf(id)); // no surprise
+        // The removal was intentional, so do not log an error when the member's packets are rejected.
+        reported.set(SenderKeys.memberOf(id));
         contact(peers.find(id).address(), id);
         return true;
     }
@@ -213,13 +228,12 @@ public final class KeyExchange
         if (peers.isDiscovered(address) && !reported.get(number))
         {
             reported.set(number);
-            errorHandler.onError(new IllegalStateException("not heard: " + transport.describe(address) +
-                " belongs to member " + number + ", which the trust list does not admit: if it should, add it " +
-                "with 'hearsay trust add'"));
+            errorHandler.onError(new IllegalStateException("Rejected packet from " + transport.describe(address) +
+                ": member " + number + " is not on the trust list. To admit the node, run 'hearsay trust add'."));
         }
     }
 
-    /** A datagram under a key that this node lacks came from an address: who is there, and has which key? */
+    /** Schedules a key exchange with a known address after it sent a packet encrypted with an unknown key. */
     public void onUnknownKey(final int address)
     {
         if (peers.isKept(address) && !contacts.containsKey(address))
@@ -228,7 +242,7 @@ public final class KeyExchange
         }
     }
 
-    /** Draws a new key, and hands it to all peers. */
+    /** Generates a new sender key and starts distributing it to all live peers. */
     public void draw()
     {
         keys.generateKey(localNode.id());
@@ -280,7 +294,9 @@ public final class KeyExchange
         return true;
     }
 
-    /** Repeats what is due for a contact, and returns whether nothing else is. */
+    /**
+     * Retries the key exchange with a node if a retry is due. Returns true if the exchange no longer needs tracking.
+     */
     private boolean isDone(final Contact contact)
     {
         if (clock.nowNs() - contact.dueNs < 0)
@@ -315,10 +331,14 @@ public final class KeyExchange
         }
         contact.dueNs = clock.nowNs() + contact.intervalNs;
         contact.intervalNs = Math.min(2 * contact.intervalNs, LAST_REPEAT_NS);
-        return contact.intervalNs == LAST_REPEAT_NS && !isLive; // the schedule of probes goes on
+        // Further retries for an unresponsive node are left to the regular probe schedule.
+        return contact.intervalNs == LAST_REPEAT_NS && !isLive;
     }
 
-    /** Whoever has the cluster's key can forge an address: if a member is there, it answers. */
+    /**
+     * Sends a key offer to a rejected address after a one-minute pause, and returns true once it has done so. The
+     * rejected packet may have been spoofed, so a legitimate member at that address must get another chance.
+     */
     private boolean isForgiven(final Contact contact)
     {
         final boolean result = contact.intervalNs == REFUSAL_NS;
@@ -331,7 +351,7 @@ public final class KeyExchange
         return result;
     }
 
-    /** If two nodes have each other's keys but do not hear each other yet, a probe changes that. */
+    /** Schedules a probe if the key exchange with a node is complete but the node is not yet a live peer. */
     private void probeIfSettled(final int address, final long id)
     {
         final Contact contact = contacts.get(address);
@@ -346,7 +366,9 @@ public final class KeyExchange
         return contact.hasOurs && hasKeyOf(contact);
     }
 
-    /** Any key will do: the other node hands out its newer ones itself. */
+    /**
+     * Returns true if this node has any key of the other node. The other node is responsible for offering newer keys.
+     */
     private boolean hasKeyOf(final Contact contact)
     {
         return keys.keyId(contact.id) != SenderKeys.NO_KEY;
@@ -358,14 +380,14 @@ public final class KeyExchange
         return peer != null && peer.address() == contact.address && peers.isLive(peer);
     }
 
-    /** The node that was last heard at an address, or this one's id if there was none. */
+    /** Returns the ID of the peer at an address, or the local node ID if no peer is known there. */
     private long idAt(final int address)
     {
         final Peer peer = peers.at(address);
         return peer == null ? localNode.id() : peer.id();
     }
 
-    /** A node speaks from an address that this node keeps. */
+    /** Returns the key exchange state for an address, creating it if necessary, and records the latest sender ID. */
     private Contact contact(final int address, final long id)
     {
         Contact contact = contacts.get(address);
@@ -394,7 +416,7 @@ public final class KeyExchange
         }
     }
 
-    /** The node that last spoke at an address. */
+    /** The state of the key exchange with the node that most recently sent from an address. */
     private static final class Contact
     {
         private final int address;

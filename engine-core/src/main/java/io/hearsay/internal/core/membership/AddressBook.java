@@ -18,17 +18,17 @@ import io.hearsay.internal.core.spi.PacketTransport;
 import org.agrona.ErrorHandler;
 
 /**
- * Applies what discovery and members name: validates each address, adds new ones and forgets those that are gone. Takes
- * time in proportion to the number of addresses. Keeps only the few invalid ones.
+ * Merges the addresses from discovery and from the member list, validates them, and applies them to the peer table. An
+ * update takes time proportional to the number of addresses.
  */
 public final class AddressBook
 {
     private static final int MAX_REPORTED = 1_024;
 
-    /** All addresses of a list up to this length are probed at the same time, so their order does not matter. */
+    /** All addresses of a list up to this size are probed together, so their order does not matter. */
     private static final int PROBED_AT_ONCE = PeerTable.MAX_PROBES_PER_SECOND;
 
-    /** Long enough for several probes to each address of a small cluster. */
+    /** The time after startup at which a node without peers logs an error. It allows several probes per address. */
     private static final long FIRST_PEER_NS = 10_000_000_000L;
 
     private final CycleClock clock;
@@ -39,7 +39,7 @@ public final class AddressBook
     private final PacketTransport transport;
     private final Members members;
     private final AtomicReference<String[]> discovered = new AtomicReference<>();
-    /** Last answer of discovery; null before the first. */
+    /** The latest discovery result, or null before the first result. */
     private String[] answer;
     private List<String> memberAddresses = List.of();
     private Set<String> reported = Set.of();
@@ -65,7 +65,10 @@ public final class AddressBook
         this.transport = transport;
     }
 
-    /** Set the answer of discovery, which must not be modified afterwards. Any thread, one at a time. */
+    /**
+     * Submits a discovery result, which must not be modified afterward. Any thread may call this method, but calls must
+     * not overlap.
+     */
     public void discovered(final String[] rawAddresses)
     {
         // Parsing addresses allocates, so an unchanged result is only applied again to retry rejected addresses.
@@ -99,9 +102,9 @@ public final class AddressBook
     }
 
     /**
-     * Apply what discovery and members name, and return the number of addresses that came or went. Addresses are probed
-     * in the order in which they are added, and all nodes may have the same list. In a long one each node therefore
-     * begins at another place, chosen by its id.
+     * Updates the peer table and returns the number of added and removed addresses. Addresses are probed in insertion
+     * order, so each node starts a long list at an offset derived from its ID. Otherwise all nodes would probe the same
+     * addresses first.
      */
     private int apply(final String[] rawAddresses)
     {
@@ -139,8 +142,8 @@ public final class AddressBook
         if (peers.isFirstExpected())
         {
             errorHandler.onError(new IllegalStateException(
-                "no other node was heard from in the first 10 s: check that others run, what discovery names, and " +
-                "that UDP gets through both ways"));
+                "No other node responded in the first 10 s. Check that other nodes are running, that " +
+                "hearsay.discovery lists their addresses, and that UDP is allowed in both directions."));
         }
     }
 
@@ -155,7 +158,7 @@ public final class AddressBook
         {
             counters.increment(CounterDescriptor.ADDRESSES_INVALID);
             errorHandler.onError(new IllegalArgumentException(
-                "discovery names " + shown + ", which is left out: " + transport.rejectionReason(raw)));
+                "Ignoring invalid discovery address \"" + shown + "\": " + transport.rejectionReason(raw) + "."));
         }
     }
 }

@@ -23,9 +23,9 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Lets a node leave in its own duty cycles: tells clients to offer nothing more, publishes what they offered and holds
- * it until enough peers have it, then tells the peers that this node leaves. Done after <code>closeTimeout</code> at
- * the latest.
+ * Performs a graceful shutdown over several duty cycles. It stops clients from offering messages, publishes their
+ * remaining messages, waits for ACKs, and then notifies the peers. The shutdown takes at most
+ * <code>closeTimeout</code>.
  */
 public final class Departure
 {
@@ -35,9 +35,9 @@ public final class Departure
     private static final int PARTING = 3;
     private static final int LEFT = 4;
 
-    /** A peer that misses all of them notices the silence, as if this node had died. */
+    /** Maximum number of leave notifications per peer. A peer that misses all of them detects a failure instead. */
     private static final int MAX_FAREWELLS = 5;
-    /** Rounds of probes to addresses never heard from, before this node concludes that it is alone. */
+    /** Number of probe rounds without a response after which a leaving node concludes that it has no peers. */
     private static final int MAX_PROBE_ROUNDS = 3;
     private static final int ADDRESSES_PER_CYCLE = 64;
 
@@ -134,7 +134,8 @@ public final class Departure
         final boolean isHeldInVain = (!isPublished || log.unackedLength() > 0) && isAlone();
         if (isHeldInVain)
         {
-            heldMessages.stopHolding(); // else what clients offered might find no room
+            // Otherwise unacknowledged messages could fill the log and block the clients' remaining messages.
+            heldMessages.stopHolding();
         }
         if (isPublished && (log.unackedLength() == 0 || isHeldInVain) || isExpired())
         {
@@ -149,8 +150,8 @@ public final class Departure
     }
 
     /**
-     * Whether no other node is there, although discovery names addresses. They are probed again first, since earlier
-     * probes may still be under way, or lost.
+     * Returns true if no other node has responded. Discovered addresses are first probed again, because earlier probes
+     * may be in flight or lost.
      */
     private boolean isAlone()
     {
@@ -199,7 +200,10 @@ public final class Departure
         return 0;
     }
 
-    /** Peers may not have pulled a recent member entry yet, and could not deliver the messages after it in order. */
+    /**
+     * Resends this node's member entry if it was published recently. A peer that is missing the entry cannot deliver
+     * the later messages in order.
+     */
     private void resendMemberEntry()
     {
         final UnsafeBuffer logBuffer = log.buffer();
@@ -239,7 +243,9 @@ public final class Departure
         }
     }
 
-    /** Probe the next candidates. An answer shows that the peer has read whether this node leaves. */
+    /**
+     * Probes the next few addresses. If the probe has the LEAVING flag, its ACK confirms that the peer was notified.
+     */
     private int probeNext()
     {
         if (!sender.isReady(clock.nowNs()))

@@ -31,19 +31,23 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * The nodes that say in the table who they are, this one included: by the first message of each. Every node judges for
- * itself whether another one is there, so a wrong verdict harms nobody else and heals by itself.
+ * Maintains the member list from the member entries in the replicated table. Every node publishes its entry as its
+ * first message. Each node decides locally which members are alive, so a false failure verdict does not spread and is
+ * corrected when the member responds again.
  */
 public final class Members
 {
-    /** A node that is gone for so long is removed from the table. If it is only out of reach, it puts itself back. */
+    /**
+     * A member's entry is removed after it has been absent this long. A member that was only partitioned republishes
+     * its entry.
+     */
     private static final long FORGOTTEN_NS = 3_600_000_000_000L;
 
     private static final long CHECK_INTERVAL_NS = CycleClock.MS_NS;
     private static final int CHECKED_AT_ONCE = 4;
     private static final int MAX_UNHEARD = 8;
 
-    /** Options that nodes of a cluster should agree on. */
+    /** Options that should have the same value on all nodes of a cluster. */
     private static final List<EngineOption> SHARED_OPTIONS = List.of(
         EngineOption.FANOUT,
         EngineOption.FULL_MESH_MAX_PEERS,
@@ -72,13 +76,13 @@ public final class Members
     private final AtomicReference<MemberEntry> described = new AtomicReference<>();
     private final Long2ObjectHashMap<Member> memberById = new Long2ObjectHashMap<>();
     private final ArrayList<Member> members = new ArrayList<>();
-    /** Members that are checked in the next cycle, ahead of the rotation. */
+    /** Members that are checked in the next duty cycle, ahead of the round-robin scan. */
     private final ArrayDeque<Member> urgent = new ArrayDeque<>();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1_024);
 
-    /** What this node says of itself. */
+    /** The member entry that describes this node. */
     private MemberEntry own;
-    /** Id under which it said so. */
+    /** The node ID under which the local member entry was last published. */
     private long ownId;
     private boolean isOwnDue = true;
     private long announcedNs;
@@ -121,7 +125,7 @@ public final class Members
         table.onMembers(this::onEntry);
     }
 
-    /** Set what this node says of itself. Any thread; applied in the next cycle. */
+    /** Replaces this node's member entry in the next duty cycle. May be called from any thread. */
     public void describe(final MemberEntry entry)
     {
         described.set(entry);
@@ -161,7 +165,10 @@ public final class Members
         return member == null ? 0 : member.heardNs;
     }
 
-    /** Addresses of nodes that are not heard at another one. Null if nothing changed since the last call. */
+    /**
+     * Returns the advertised addresses of the other members, or null if nothing changed since the last call. Members
+     * that have left or are live at a different address are omitted.
+     */
     List<String> changedAddresses()
     {
         if (!areAddressesChanged)
@@ -183,7 +190,7 @@ public final class Members
         return addresses;
     }
 
-    /** Other members may take part from now on. */
+    /** Schedules a refresh of the member addresses, because the trust list now admits different members. */
     void onTrustChanged()
     {
         areAddressesChanged = true;
@@ -201,7 +208,7 @@ public final class Members
         if (entry != null)
         {
             own = withSharedOptions(entry);
-            isReachChanged = true; // restores the list of unreachable members
+            isReachChanged = true; // The list of unreachable members must be added to the new entry.
             isOwnDue = true;
         }
         if (ownId == localNode.id() && (!isOwnDue || clock.nowNs() - announcedNs < CHECK_INTERVAL_NS))
@@ -243,7 +250,7 @@ public final class Members
         }
     }
 
-    /** Others can see whom this node does not hear, and so where the network is cut. */
+    /** Lists the unreachable members in this node's member entry, which helps operators to locate a partition. */
     private void noteUnheard()
     {
         final String unheard = members.stream()
@@ -257,20 +264,24 @@ public final class Members
         }
     }
 
-    /** Keeps the entry in the buffer. Whoever makes the same one of the same version need not exchange it. */
+    /**
+     * Stores the buffered member entry in the local table without publishing it. Every node derives the same entry and
+     * version, so the tables converge without an exchange.
+     */
     private void keep(final long id, final int length, final long version)
     {
         table.storeUnpublished(buffer, length, version, id, clock.nowUs());
     }
 
-    /** An entry of a member came, or was there when this node started. */
+    /** Handles a member entry that was just stored in the table, or that the table already contained at startup. */
     private boolean onEntry(final DirectBuffer source, final int offset, final int length)
     {
         final long id = MemberEntry.nodeId(source, offset);
         final Member known = memberById.get(id);
         if (EntryFlyweight.isRemoved(source, offset))
         {
-            isOwnDue |= id == localNode.id(); // others did not reach this node for long
+            // Republish the local member entry if other nodes removed it during a long partition.
+            isOwnDue |= id == localNode.id();
             if (known != null)
             {
                 known.isRemoved = true;
@@ -295,7 +306,8 @@ public final class Members
         member.isLeft = !entry.get(MemberEntry.LEFT).isEmpty();
         member.address = entry.get(MemberEntry.ADDRESS);
         member.unheardCount = entry.unreachable().size();
-        if (known == null) // the departure of a predecessor at the same address is reported first
+        // Report the departure of a previous member at the same address before the new member's join.
+        if (known == null)
         {
             members.stream().filter(old -> old.isPresent && old.address.equals(member.address)).forEach(urgent::add);
         }
@@ -336,20 +348,21 @@ public final class Members
         }
         else if (peer != null && peer.hasDeparted() && !member.hasLeft())
         {
-            // for those who join later
+            // Record the departure in the table, so that nodes that join later do not treat it as a failure.
             keep(member.id, member.entry.with(MemberEntry.LEFT, "1").put(buffer, 0, member.id), member.version + 1);
         }
         show(member, peer);
-        counters.set(CounterDescriptor.MEMBERS, presentCount); // now who waits for it finds them
+        // Update the member count last, so that a reader who sees the new count also finds the status row.
+        counters.set(CounterDescriptor.MEMBERS, presentCount);
     }
 
-    /** Whether the operator lets it take part. */
+    /** Returns true if the trust list admits the member, or if no trust list is in use. */
     private boolean isAdmitted(final Member member)
     {
         return keys == null || keys.isAdmitted(member.id);
     }
 
-    /** Whether its entry says so, it told this node itself, or the operator removed it. */
+    /** Returns true if a member has left according to its entry or its packets, or was removed from the trust list. */
     private boolean hasLeft(final Member member, final Peer peer)
     {
         return member.hasLeft() || peer != null && peer.hasDeparted() || !isAdmitted(member);
@@ -377,11 +390,12 @@ public final class Members
             return !peer.hasDeparted();
         }
 
-        // out of reach, but others pass on what it publishes; that of a node that failed may be older
+        // An unreachable member remains present while other nodes relay its new messages. Relayed messages do not
+        // revive a failed member, because they may be old.
         return member.isPresent && !member.hasLeft() && clock.nowNs() - member.newsNs < peerTimeoutNs;
     }
 
-    /** Whether this node took the place of one that is gone. */
+    /** Returns true if a member has this node's address and is therefore a previous incarnation of this node. */
     private boolean isFormerLife(final Member member)
     {
         return !member.address.isEmpty() && member.address.equals(own.get(MemberEntry.ADDRESS));
@@ -405,7 +419,7 @@ public final class Members
         listener.onEvent(member.id, event);
     }
 
-    /** Says once of each node what it should agree on and does not. */
+    /** Logs an error, once per member, if the member's cluster-wide options differ from the local values. */
     private void compareOptions(final Member member)
     {
         if (member.isCompared || member.id == localNode.id())
@@ -421,14 +435,15 @@ public final class Members
             if (!theirs.isEmpty() && !theirs.equals(own.get(option.key())))
             {
                 differences.append(differences.isEmpty() ? "" : ", ")
-                    .append(option.key()).append('=').append(theirs).append(" (here ")
+                    .append(option.key()).append('=').append(theirs).append(" (local value ")
                     .append(own.get(option.key())).append(')');
             }
         }
         if (!differences.isEmpty())
         {
-            errorHandler.onError(new IllegalStateException(member.entry.get(MemberEntry.NAME) + " at " +
-                member.address + " has " + differences + ": set the same on all nodes"));
+            errorHandler.onError(new IllegalStateException(
+                "Member " + member.entry.get(MemberEntry.NAME) + " at " + member.address + " uses " + differences +
+                ". Configure the same values on all nodes."));
         }
     }
 
@@ -469,21 +484,21 @@ public final class Members
         members.remove(member);
     }
 
-    /** Receives the member events of {@link DeliveryDescriptor}. */
+    /** Receives membership changes. The event codes are defined in {@link DeliveryDescriptor}. */
     @FunctionalInterface
     public interface Listener
     {
         void onEvent(long nodeId, int event);
     }
 
-    /** A node that has an entry. */
+    /** The local view of a node that has a member entry in the table. */
     private static final class Member
     {
         private final long id;
         private MemberEntry entry;
         private String address;
         private long version;
-        /** As clients were told. */
+        /** True if the last event delivered to clients reported this member as alive. */
         private boolean isPresent;
         private boolean wasPresent;
         private boolean isChanged;
@@ -492,9 +507,9 @@ public final class Members
         private boolean isCompared;
         private long heardNs;
         private int unheardCount;
-        /** When it was last present, or else first known. */
+        /** The time at which the member was last alive, or at which its entry arrived if it has never been alive. */
         private long presentNs;
-        /** Sequence of its newest message, and when that came. */
+        /** The highest known sequence of the member's broadcasts, used to detect that it is still publishing. */
         private long highest;
         private long newsNs;
         private int row = CounterTable.NO_ROW;

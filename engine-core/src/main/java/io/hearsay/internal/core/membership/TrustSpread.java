@@ -18,12 +18,13 @@ import org.agrona.ErrorHandler;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Spreads the trust list by the table, and applies a newer one at once: former members are dropped, and this node draws
- * a new key that they will not get. An older list never comes back, whoever puts it into the table.
+ * Distributes the trust list through the replicated table and applies newer versions immediately. Removed members are
+ * dropped, and this node rotates its sender key so that they cannot decrypt its traffic. An older list is never
+ * applied, even if a member writes it to the table.
  */
 public final class TrustSpread
 {
-    /** Many nodes may find an old list in the table at the same time: the first one replaces it for all. */
+    /** Maximum random delay before replacing an outdated trust list, so that usually only one node publishes it. */
     private static final long MAX_DELAY_NS = 1_000_000_000L;
 
     private final CycleClock clock;
@@ -38,7 +39,7 @@ public final class TrustSpread
     private final Members members;
     private final TablePublisher entries;
 
-    /** Null if there is none. */
+    /** The trust list currently stored in the table, or null if there is none. */
     private byte[] inTable;
     private boolean isTableComplete;
     private boolean isDue;
@@ -104,15 +105,15 @@ public final class TrustSpread
 
     private void onAdopted()
     {
-        // whoever seems to have left may be there: a former member could say so in any name
+        // Also reset departed peers, because a removed member could have forged their leave notifications.
         peers.removeIf(id -> keys.isAdmitted(id) ? topology.isGone(id) : keyExchange.onRemoved(id));
         members.onTrustChanged();
         keyExchange.draw();
         if (!keys.isAdmitted(localNode.id()))
         {
             errorHandler.onError(new IllegalStateException(
-                "the operator removed this node from the trust list, so no other node hears it: stop it, or make a " +
-                    "new identity and add that with 'hearsay trust add'"));
+                "This node was removed from the trust list, so other nodes reject its packets. Stop the node, or " +
+                "create a new identity and add it with 'hearsay trust add'."));
         }
     }
 

@@ -1,6 +1,9 @@
 package io.hearsay.internal.core.node;
 
-/** Formulas that depend on the size of the cluster and on round trips, explained in ENGINE.md. */
+/**
+ * Computes protocol limits and timeouts from the cluster size and the round-trip time (RTT). ENGINE.md explains the
+ * formulas.
+ */
 public final class Formulas
 {
     private static final long MIN_SYNC_INTERVAL_NS = 100_000;
@@ -18,8 +21,9 @@ public final class Formulas
     }
 
     /**
-     * Hops that a message makes by push before pull takes over. A push reaches about <code>fanout^h</code> nodes in h
-     * hops, and the last hop would mostly reach nodes that have the message (Karp et al. 2000).
+     * Returns the number of hops for which a message is pushed before anti-entropy takes over. Pushing reaches about
+     * <code>fanout^h</code> nodes in h hops. The last hop is omitted because it would mostly send duplicates (Karp et
+     * al. 2000).
      */
     public static int eagerHops(final int clusterSize, final int fanout)
     {
@@ -27,37 +31,48 @@ public final class Formulas
         return Math.max(1, (int)Math.round(hops) - 1);
     }
 
-    /** Rounds for which an origin stays hot, and number of denials that make a gap: <code>⌈ln n⌉ + 3</code>. */
+    /**
+     * Returns <code>⌈ln n⌉ + 3</code> for a cluster of n nodes. This is the number of sync rounds that advertise a new
+     * message, and the number of peers that must report a message as unavailable before it is declared lost.
+     */
     public static int rounds(final int clusterSize)
     {
         return (int)Math.ceil(Math.log(Math.max(1, clusterSize))) + 3;
     }
 
-    /** Interval of hot syncs: two round trips, at least 100 µs. */
+    /** Returns the interval between the sync rounds that advertise new messages: twice the RTT, and at least 100 µs. */
     static long syncIntervalNs(final long roundTripNs)
     {
         return roundTripNs == 0 ? UNKNOWN_SYNC_INTERVAL_NS : Math.max(MIN_SYNC_INTERVAL_NS, 2 * roundTripNs);
     }
 
-    /** Time within which a node hears which peers hold a message, if any does: twice the rounds of a hot origin. */
+    /**
+     * Returns how long to wait for some peer to advertise a missing message: twice the duration of all sync rounds,
+     * plus the ACK timeout.
+     */
     public static long hearsayNs(final int rounds, final long syncIntervalNs, final long ackTimeoutNs)
     {
         return 2L * rounds * syncIntervalNs + ackTimeoutNs;
     }
 
-    /** Time within which hot syncs tell nearly all nodes of a message, at most <code>ackTimeout</code>. */
+    /**
+     * Returns the time that sync rounds need to advertise a message to almost all nodes, capped at
+     * <code>ackTimeout</code>.
+     */
     static long spreadNs(final int rounds, final long syncIntervalNs, final long ackTimeoutNs)
     {
         return Math.min(ackTimeoutNs, rounds * syncIntervalNs);
     }
 
-    /** Interval of hot syncs after one without news: a round trip, at least 100 µs. */
+    /**
+     * Returns the shorter sync interval that follows an interval without new messages: one RTT, and at least 100 µs.
+     */
     static long quietSyncIntervalNs(final long roundTripNs)
     {
         return roundTripNs == 0 ? UNKNOWN_SYNC_INTERVAL_NS : Math.max(MIN_SYNC_INTERVAL_NS, roundTripNs);
     }
 
-    /** Time within which a push should be acknowledged. */
+    /** Returns the RTT-based lower bound of the retransmission timeout (RTO) for a push. */
     static long ackDeadlineNs(final long roundTripNs, final long ackDelayNs, final long ackTimeoutNs)
     {
         return roundTripNs == 0 ?
@@ -65,10 +80,10 @@ public final class Formulas
     }
 
     /**
-     * Time within which the next part of a pull's answer should arrive.
+     * Returns how long to wait for the next datagram of a pull response.
      *
-     * @param isShort whether the answer fits into one datagram and the peer left nothing unanswered before. Then it
-     *                comes at once or is lost, and whatever that origin publishes meanwhile waits for it.
+     * @param isShort true if the response should fit into one datagram and earlier requests to the peer did not time
+     *     out. A shorter timeout then applies, so that one lost datagram does not stall ordered delivery for long.
      */
     public static long pullDeadlineNs(final long roundTripNs, final boolean isShort, final long ackTimeoutNs)
     {
@@ -77,8 +92,8 @@ public final class Formulas
     }
 
     /**
-     * Time before a request is repeated. The first two unanswered ones are repeated at once, since datagrams get lost.
-     * Then the time doubles, up to 2.56 s.
+     * Returns the delay before a pull request is retried. The first two retries are immediate because occasional loss
+     * is normal. Later delays start at 10 ms and double up to 2.56 s.
      */
     public static long backOffNs(final int unansweredCount)
     {

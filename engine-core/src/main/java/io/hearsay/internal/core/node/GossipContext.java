@@ -15,22 +15,22 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Everything outside the protocol that the agent of a node works with.
+ * The external dependencies of a gossip agent: network, encryption, clocks, randomness, configuration and storage.
  *
- * @param nodeId       64 random bits, new at every start.
- * @param transport    closed by the agent.
- * @param protection   closed by the agent.
- * @param nanoClock    read once per duty cycle.
- * @param epochClock   read once per duty cycle.
- * @param random       used by this agent alone.
- * @param settings     concluded.
- * @param errorHandler notified of what an operator should know, never of a single bad packet.
- * @param logMemory    zeroed memory for the message log, of the configured length and its trailer; null if the agent
- *                     allocates its own.
- * @param tableMemory  memory for the table, zeroed or of a former life of the node; null if the agent allocates it.
- * @param journal      keeps messages longer than memory does; null for none. It must not have restored anything yet,
- *                     and is not closed by the agent.
- * @param proof        proves where messages come from; null if every holder of a key may speak for every node.
+ * @param nodeId a random 64-bit node ID, which must be different at every start.
+ * @param transport the datagram transport, which the agent closes.
+ * @param protection the packet encryption, which the agent closes.
+ * @param nanoClock the monotonic clock, read once per duty cycle.
+ * @param epochClock the wall clock, read once per duty cycle.
+ * @param random a random generator for the exclusive use of the agent.
+ * @param settings the engine options, on which <code>conclude()</code> must have been called.
+ * @param counters the counters that the agent updates.
+ * @param errorHandler receives problems that need an operator's attention. Individual invalid packets are only counted.
+ * @param logMemory zeroed memory for the message log and its trailer, or null to let the agent allocate it.
+ * @param tableMemory memory for the replicated table, either zeroed or preserved from before a restart, or null to let
+ *     the agent allocate it.
+ * @param journal persistent message storage, or null. The agent restores from the journal but does not close it.
+ * @param proof authenticates the origin of messages, or null if origin authentication is disabled.
  */
 public record GossipContext(
     long nodeId,
@@ -47,7 +47,7 @@ public record GossipContext(
     MessageJournal journal,
     OriginAuthenticator proof)
 {
-    /** Without a journal and proofs of origin, and with a log in the agent's own memory. */
+    /** Creates a context without a journal or origin authentication, in which the agent allocates all memory. */
     public GossipContext(
         final long nodeId,
         final PacketTransport transport,

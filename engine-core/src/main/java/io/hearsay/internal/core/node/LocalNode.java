@@ -36,7 +36,10 @@ public final class LocalNode
         id = newOrigin.publisher();
     }
 
-    /** The engine published a table entry or a fragment of one. Only its member entry is retained in the log. */
+    /**
+     * Records that the engine published a table entry or a fragment of an entry, in order to track which sequences
+     * contain the local member entry.
+     */
     public void onEntryPublished(final long sequence, final boolean isBeginning, final boolean beginsMemberEntry)
     {
         isPublishingMemberEntry = isBeginning ? beginsMemberEntry : isPublishingMemberEntry;

@@ -91,13 +91,13 @@ public final class MessageStore implements EvictionHandler
         shortage = Shortage.NONE;
     }
 
-    /** Claim room for a record of messages in log and index. Returns its offset, or {@link MessageLog#FULL}. */
+    /** Claims space for a record in the log and its index. Returns the record's offset, or {@link MessageLog#FULL}. */
     public int claim(final int recordLength, final int sequenceCount)
     {
         return claim(recordLength, sequenceCount, 0);
     }
 
-    /** Like {@link #claim(int, int)}, but <code>spare</code> bytes must stay free for others. */
+    /** Claims space like {@link #claim(int, int)}, but fails unless <code>spare</code> bytes of the log remain free. */
     public int claim(final int recordLength, final int sequenceCount, final int spare)
     {
         final int offset = makeIndexRoom(sequenceCount) ? log.claim(recordLength, spare) : MessageLog.FULL;
@@ -109,7 +109,7 @@ public final class MessageStore implements EvictionHandler
         return offset;
     }
 
-    /** The log had no room for something, or would not have left <code>spare</code> bytes for others. */
+    /** Records that the log could not accept a record while keeping <code>spare</code> bytes free. */
     public void onRefused(final int spare)
     {
         if (spare == 0)
@@ -122,21 +122,21 @@ public final class MessageStore implements EvictionHandler
         }
     }
 
-    /** Something was refused only because its room is reserved for others. */
+    /** Records that a message was rejected only because the free space of the log is reserved for missing messages. */
     public void onReserved()
     {
         shortage = shortage == Shortage.NONE ? Shortage.RESERVED : shortage;
     }
 
     /**
-     * Make room for another origin if there is none. Forgets one of which nothing is retained or missing; if there is
-     * none, evicts the oldest records until there is one.
+     * Ensures that the origin table has a free slot by evicting an idle origin. If no origin is idle, evicts the oldest
+     * log records until an origin becomes idle. Returns false if no slot could be freed.
      */
     public boolean makeOriginRoom()
     {
         while (origins.isFull() && forgetIdleOrigin())
         {
-            // more than one is too many after this node took a new id
+            // A node ID change can overfill the origin table, so several evictions may be needed.
         }
 
         final long lapEnd = log.head();
@@ -149,7 +149,7 @@ public final class MessageStore implements EvictionHandler
             }
             if (!log.evictOldest())
             {
-                shortage = Shortage.FULL; // a cursor has not passed the oldest record
+                shortage = Shortage.FULL; // The oldest log record cannot be evicted until every reader has consumed it.
                 return false;
             }
 
@@ -163,7 +163,10 @@ public final class MessageStore implements EvictionHandler
         return true;
     }
 
-    /** Whether nothing is lost with an origin except stored messages, which are then no longer given to peers. */
+    /**
+     * Returns true if an origin can be evicted: it is not the local origin, and has no log records, missing messages or
+     * pending requests. After eviction, its journaled messages are no longer served to peers.
+     */
     public boolean isForgettable(final Origin origin)
     {
         return origin != localNode.origin() && origin.retainedCount() == 0 && origin.gapCount() == 0 &&
@@ -178,9 +181,10 @@ public final class MessageStore implements EvictionHandler
     }
 
     /**
-     * Tell a client of another node. Returns false if the log has no room.
+     * Appends a gap notification for one client to the log. Returns false if the log is full.
      *
-     * @param cause of {@link DeliveryDescriptor}.
+     * @param about the ID of the node that the notification concerns.
+     * @param cause one of the gap causes in {@link DeliveryDescriptor}.
      */
     public boolean report(final long clientId, final long about, final int count, final int cause)
     {
@@ -197,12 +201,12 @@ public final class MessageStore implements EvictionHandler
     }
 
     /**
-     * Keeps the newest own message. Otherwise a peer that missed it could never learn that anything is missing, once
-     * the logs have moved on and this node publishes nothing more.
+     * Protects the newest locally published message from eviction. Otherwise a peer that missed the message could not
+     * detect the loss until this node publishes again.
      * <p>
-     * Also keeps the member entry while the message after it is unacknowledged, so that a peer which receives that
-     * message late finds no gap before it. Keeping it longer would advertise the stream from its start, and new nodes
-     * would wait for all the evicted messages in between.
+     * Also protects the local member entry while the message after it is unacknowledged, so that a peer that receives
+     * that message late sees no gap before it. Keeping the entry longer would advertise the stream from its start, and
+     * new nodes would wait for all the evicted messages in between.
      */
     @Override
     public boolean isKept(final int offset)
@@ -270,8 +274,8 @@ public final class MessageStore implements EvictionHandler
     }
 
     /**
-     * Goes through the origins in rotation, so that one lap per cycle finds all that may be forgotten in it. Origins
-     * with stored messages are forgotten only in a second lap.
+     * Evicts the next idle origin in round-robin order. Each duty cycle scans the table at most once, plus a second
+     * time for origins that still have messages in the journal.
      */
     private boolean forgetIdleOrigin()
     {
@@ -315,7 +319,9 @@ public final class MessageStore implements EvictionHandler
     {
         if (memory.capacity() != logLength + MessageLog.TRAILER_LENGTH)
         {
-            throw new IllegalArgumentException("memory of " + memory.capacity() + " bytes for a log of " + logLength);
+            throw new IllegalArgumentException(
+                "The log buffer has " + memory.capacity() + " bytes, but a log of " + logLength +
+                " bytes requires exactly " + (logLength + MessageLog.TRAILER_LENGTH) + ".");
         }
 
         return memory;

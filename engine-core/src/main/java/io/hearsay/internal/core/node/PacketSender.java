@@ -14,10 +14,11 @@ import org.agrona.concurrent.UnsafeBuffer;
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
 /**
- * Seals packets and sends each to one or more addresses. There is one packet buffer. If the socket's send buffer is
- * full, the packet waits for the next cycles, and no other is assembled until it is sent (counter
- * <code>send-back-pressured</code>) or given up (<code>send-abandoned</code>). It is given up at once for an address
- * that this node does not keep.
+ * Encrypts outgoing packets in a single shared buffer and sends each packet to one or more addresses.
+ * <p>
+ * If the socket's send buffer is full (counter <code>send-back-pressured</code>), the packet is retried in later duty
+ * cycles, and no other packet can be assembled until it is sent or dropped (<code>send-abandoned</code>). Packets to
+ * addresses that are not in the peer table are not retried.
  */
 public final class PacketSender
 {
@@ -34,7 +35,7 @@ public final class PacketSender
     private long nodeId;
     private final PacketTransport transport;
     private final PacketProtection protection;
-    /** Null without proofs of origin. */
+    /** Null if origin authentication is disabled. */
     private final OriginAuthenticator proof;
     private final PeerTable peers;
     private final EngineCounters counters;
@@ -46,7 +47,7 @@ public final class PacketSender
     private long waitingSinceNs;
     private int packetLength;
     private boolean hasCodes;
-    /** Node that the packet is for, or 0 if that is the one at the address. */
+    /** Node ID of the packet's destination, or 0 to use the ID of the peer at the destination address. */
     private long receiver;
     private long nextPacketNumber;
     private long firstFarewell = LAST_PACKET_NUMBER;
@@ -74,10 +75,10 @@ public final class PacketSender
     }
 
     /**
-     * Set what the paths carry.
+     * Sets the datagram length limits found by path MTU discovery.
      *
-     * @param shared   longest datagram that reaches all peers, except those behind very thin paths.
-     * @param shortest longest datagram that reaches every peer.
+     * @param shared the smallest path MTU among the paths that support the protocol's minimum datagram length.
+     * @param shortest the smallest path MTU among all peers.
      */
     public void pathLengths(final int shared, final int shortest)
     {
@@ -85,25 +86,25 @@ public final class PacketSender
         shortestLength = shortest;
     }
 
-    /** Buffer for the next body, which begins at {@link PacketFlyweight#BODY_OFFSET}. */
+    /** Returns the packet buffer. The caller writes the packet body at {@link PacketFlyweight#BODY_OFFSET}. */
     public UnsafeBuffer packet()
     {
         return packet;
     }
 
-    /** Longest body of a datagram with several messages, whichever peers it goes to. */
+    /** Returns the maximum body length for packing several messages into a datagram that may go to any peer. */
     public int batchCapacity()
     {
         return capacity(sharedLength);
     }
 
-    /** Longest body of a sync or a request, which has to reach every peer. */
+    /** Returns the maximum body length of a sync or pull request, which must fit the smallest path MTU. */
     public int syncCapacity()
     {
         return capacity(shortestLength);
     }
 
-    /** Longest body of a datagram with several messages that reaches a peer in one piece. */
+    /** Returns the maximum body length for packing several messages into a datagram to the given peer. */
     public int capacity(final Peer peer)
     {
         return capacity(pathLength(peer));
@@ -114,19 +115,19 @@ public final class PacketSender
         return bodyLength(Math.min(pathLength, maxDatagramLength)) - codesLength(transport.hasMulticast() ? 0 : 1);
     }
 
-    /** Longest body that fits into a datagram of this length. */
+    /** Returns the maximum body length of a datagram of the given length. */
     public int bodyLength(final int datagramLength)
     {
         return datagramLength - PacketFlyweight.BODY_OFFSET - protection.overheadLength();
     }
 
-    /** Padding with which a probe has this length. */
+    /** Returns the number of padding bytes that make a probe exactly the given datagram length. */
     public int probePadding(final int datagramLength, final long id)
     {
         return bodyLength(datagramLength) - codesLength(id);
     }
 
-    /** Length of what shows a node, or all of them if the id is 0, that a packet comes from this one. */
+    /** Returns the length of the MAC trailer for one destination node, or for all nodes if the ID is 0. */
     private int codesLength(final long id)
     {
         return proof == null ? 0 : (id == 0 ? proof.length() : Long.BYTES) + Byte.BYTES;
@@ -137,80 +138,82 @@ public final class PacketSender
         return maxDatagramLength;
     }
 
-    /** Longest datagram that leaves the interface in one piece. */
+    /** Returns the longest datagram that the local interface can send without IP fragmentation. */
     public int interfaceLength()
     {
         return interfaceLength;
     }
 
-    /** Longest datagram that reaches all peers in one piece, except those behind very thin paths. */
+    /** Returns the smallest path MTU among the paths that support the protocol's minimum datagram length. */
     public int sharedLength()
     {
         return sharedLength;
     }
 
-    /** Longest datagram that reaches every peer in one piece. */
+    /** Returns the smallest path MTU among all peers. */
     public int shortestLength()
     {
         return shortestLength;
     }
 
-    /** Longest datagram that reaches a peer in one piece, as far as is known. */
+    /** Returns the current estimate of the path MTU to a peer, as a UDP payload length. */
     public int pathLength(final Peer peer)
     {
         return peer == null || peer.path() == null ? interfaceLength : peer.path().length();
     }
 
-    /** Whether this node already used a packet number. */
+    /** Returns true if this node has already sent a packet with the given number. */
     public boolean isUsed(final long packetNumber)
     {
         return Long.compareUnsigned(packetNumber, nextPacketNumber) < 0;
     }
 
-    /** Whether no packet number is left for this id. The next one would be 0 again, and repeat a nonce. */
+    /** Returns true if the packet numbers of this node ID are exhausted. Wrapping around would reuse a nonce. */
     public boolean isExhausted()
     {
         return nextPacketNumber == LAST_PACKET_NUMBER;
     }
 
-    /** Skip to a distant packet number, for tests. */
+    /** Sets the next packet number, so that tests can reach the numeric limits. */
     public void nextPacketNumber(final long packetNumber)
     {
         nextPacketNumber = packetNumber;
     }
 
-    /** From now on, every packet says that this node leaves. */
+    /** Sets the LEAVING flag on all later packets, which notifies peers that this node is shutting down. */
     public void leave()
     {
         firstFarewell = nextPacketNumber;
     }
 
-    /** Whether {@link #leave()} was called. */
+    /** Returns true if {@link #leave()} has been called. */
     public boolean isLeaving()
     {
         return isFarewell(nextPacketNumber);
     }
 
-    /** From now on, no packet says that this node is new. */
+    /** Clears the NEW flag on all later packets, which indicates that the initial table sync has finished. */
     public void settle()
     {
         isNew = false;
     }
 
-    /** Whether the packet with this number says that this node leaves. */
+    /** Returns true if the packet with the given number carries the LEAVING flag. */
     public boolean isFarewell(final long packetNumber)
     {
         return Long.compareUnsigned(packetNumber, firstFarewell) >= 0;
     }
 
-    /** Send nothing more under this id, not even a packet that waits. */
+    /** Stops sending under the current node ID, and drops any packet that is waiting for a retry. */
     public void halt()
     {
         isHalted = true;
         waitingCount = 0;
     }
 
-    /** Send again, under another id. Packet numbers continue, so no late acknowledgement counts for another packet. */
+    /**
+     * Resumes sending under a new node ID. Packet numbers are not reset, so a late ACK cannot match the wrong packet.
+     */
     public void renewId(final long id)
     {
         nodeId = id;
@@ -218,7 +221,7 @@ public final class PacketSender
         isHalted = false;
     }
 
-    /** Try to send the packet that waits. Returns whether a new one may be assembled. */
+    /** Retries the pending packet, if any. Returns true if the packet buffer is free for a new packet. */
     public boolean isReady(final long nowNs)
     {
         if (isHalted || isExhausted())
@@ -240,7 +243,8 @@ public final class PacketSender
             }
             else
             {
-                counters.increment(CounterDescriptor.SEND_ABANDONED); // forgotten meanwhile: the handle is invalid
+                // The address was removed from the peer table, so its handle is no longer valid.
+                counters.increment(CounterDescriptor.SEND_ABANDONED);
             }
         }
         if (waitingCount > 0 && nowNs - waitingSinceNs > MAX_WAIT_NS)
@@ -252,14 +256,17 @@ public final class PacketSender
         return waitingCount == 0;
     }
 
-    /** Seal the body that was written, and return the packet number. {@link #isReady} must have returned true. */
+    /**
+     * Adds the header to the body in the packet buffer, encrypts the packet, and returns its packet number.
+     * {@link #isReady} must have returned true.
+     */
     public long seal(final byte type, final int bodyLength, final long nowUs)
     {
         final boolean isNamed = type == PacketFlyweight.PUSH_ACK || type == PacketFlyweight.PULL_REQUEST;
         return seal(type, isNamed ? packet.getLong(PacketFlyweight.BODY_OFFSET, BIG_ENDIAN) : 0, bodyLength, 0, nowUs);
     }
 
-    /** Seal a probe for a node, or for whoever is at the address if the id is 0. Returns the packet number. */
+    /** Builds and encrypts a probe, and returns its packet number. An ID of 0 means any node at the destination. */
     public long sealProbe(final long id, final int paddingLength, final long nowUs)
     {
         return seal(PacketFlyweight.PUSH_MESSAGE, id, 0, paddingLength, nowUs);
@@ -290,8 +297,8 @@ public final class PacketSender
     }
 
     /**
-     * Send the sealed packet to an address, now or in one of the next cycles. Returns false if it is withheld, because
-     * the address is not verified and has received its share, or since the group does not carry such a length.
+     * Sends the encrypted packet to an address, or queues it for a retry. Returns false if the packet is withheld
+     * because it exceeds the anti-amplification limit of an unverified address or is too long for multicast.
      */
     public boolean sendTo(final int address, final long nowNs)
     {
@@ -314,7 +321,7 @@ public final class PacketSender
         return true;
     }
 
-    /** Node that the packet is for if it goes to this address, or 0 if that is not known. */
+    /** Returns the node ID of the packet's recipient at the given address, or 0 if the ID is unknown. */
     private long receiverAt(final int address)
     {
         final Peer peer = receiver != 0 || address == PacketTransport.MULTICAST ? null : peers.at(address);
@@ -334,7 +341,8 @@ public final class PacketSender
         if (result == PacketTransport.BACK_PRESSURED)
         {
             counters.increment(CounterDescriptor.SEND_BACK_PRESSURED);
-            if (waitingCount < MAX_WAITING && isKept(address)) // no other handle is valid in the next cycle
+            // Only addresses in the peer table can be retried, because other handles expire with the duty cycle.
+            if (waitingCount < MAX_WAITING && isKept(address))
             {
                 waiting[waitingCount++] = address;
             }
@@ -358,7 +366,7 @@ public final class PacketSender
         }
     }
 
-    /** Shows a node, or all of them if the id is 0, that the packet comes from this one. Returns the new length. */
+    /** Appends the pairwise MAC for one node, or for all nodes if the ID is 0. Returns the new packet length. */
     private int putCodes(final long id)
     {
         final int count = id == 0 ? proof.length() / Long.BYTES : 1;

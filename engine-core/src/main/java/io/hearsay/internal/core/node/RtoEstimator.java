@@ -1,16 +1,15 @@
 package io.hearsay.internal.core.node;
 
 /**
- * How long recent acknowledgements took, including queueing and collecting: a smoothed mean and its mean deviation, as
- * for TCP's retransmission timeout (RFC 6298, section 2). The round trip, the smallest sample, tells how far away a
- * peer is; this tells when an answer is overdue.
+ * Estimates the retransmission timeout (RTO) from the smoothed mean and mean deviation of ACK latency, as TCP does (RFC
+ * 6298, section 2). Unlike the minimum RTT, the estimate includes queueing and delayed ACKs.
  */
 public final class RtoEstimator
 {
     private long meanNs;
     private long deviationNs;
 
-    /** An acknowledgement arrived, in time or late. */
+    /** Adds the latency of one ACK to the estimate. Late ACKs are included. */
     public void onSample(final long sampleNs)
     {
         if (meanNs == 0)
@@ -24,7 +23,7 @@ public final class RtoEstimator
         meanNs = Math.max(1, meanNs + (sampleNs - meanNs) / 8);
     }
 
-    /** Time that hardly any acknowledgement exceeds, unless it is lost: the mean and four deviations; 0 if unknown. */
+    /** Returns the RTO, which is the mean ACK latency plus four mean deviations, or 0 if there is no sample yet. */
     long overdueNs()
     {
         return meanNs + 4 * deviationNs;

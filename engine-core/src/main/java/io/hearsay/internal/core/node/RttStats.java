@@ -23,13 +23,13 @@ public final class RttStats
         ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
     }
 
-    /** Smoothed round trip; 0 if unknown. */
+    /** Returns the smoothed RTT across all peers, or 0 if there is no sample yet. */
     public long roundTripNs()
     {
         return roundTripNs;
     }
 
-    /** Round trip to a peer, or the smoothed one if that is unknown; 0 if both are. */
+    /** Returns the RTT to a peer, falling back to the smoothed RTT across all peers, or 0 if neither is known. */
     public long roundTripNs(final Peer peer)
     {
         final long peersNs = peer.roundTripNs();
@@ -37,9 +37,9 @@ public final class RttStats
     }
 
     /**
-     * Time within which a push should be acknowledged.
+     * Returns the retransmission timeout (RTO), within which a push should be acknowledged.
      *
-     * @param slowestNs round trip to the slowest asked peer, 0 if unknown.
+     * @param slowestNs the RTT to the slowest peer that is expected to acknowledge, or 0 if unknown.
      */
     public long rtoNs(final long slowestNs)
     {
@@ -58,7 +58,7 @@ public final class RttStats
         return Formulas.syncIntervalNs(roundTripNs);
     }
 
-    /** Time that a message which was pushed to a few takes to nearly all. */
+    /** Returns the estimated time for a message to reach almost all nodes after it was pushed to a few peers. */
     public long spreadNs(final int rounds)
     {
         return Formulas.spreadNs(rounds, syncIntervalNs(), ackTimeoutNs);
@@ -67,7 +67,7 @@ public final class RttStats
     public void onRoundTrip(final Peer peer, final long sampleNs)
     {
         peer.onRoundTrip(sampleNs, clock.nowNs());
-        // a single late answer, after a pause of either node, must not slow down all syncs
+        // Cap the RTT sample, so that one late ACK after a process pause does not slow down all syncs.
         final long smallest = roundTripNs == 0 ? peer.roundTripNs() : Math.min(peer.roundTripNs(), 8 * roundTripNs);
         roundTripNs = roundTripNs == 0 ? smallest : Math.max(1, roundTripNs + (smallest - roundTripNs) / 8);
     }

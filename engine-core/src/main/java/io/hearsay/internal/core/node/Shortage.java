@@ -1,11 +1,13 @@
 package io.hearsay.internal.core.node;
 
-/** What the log had no room for in a duty cycle. */
+/**
+ * The reason why the message log rejected a record in the current duty cycle, if it rejected any.
+ */
 public enum Shortage
 {
     NONE,
 
-    /** There was room, but it is reserved for messages that others wait for. */
+    /** The log has free space, but the space is reserved for missing messages that block ordered delivery. */
     RESERVED,
 
     FULL

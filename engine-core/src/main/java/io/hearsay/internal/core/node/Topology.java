@@ -41,43 +41,43 @@ public final class Topology
         }
     }
 
-    /** Number of hops that messages make by push. */
+    /** Returns the number of hops for which a message is pushed before anti-entropy takes over. */
     public int eagerHops()
     {
         return eagerHops;
     }
 
-    /** See {@link Formulas#rounds}. */
+    /** Returns the number of sync rounds in which a new message is advertised; see {@link Formulas#rounds}. */
     public int rounds()
     {
         return rounds;
     }
 
-    /** Number of peers that a push goes to. */
+    /** Returns the number of peers to which each push is sent. */
     public int fanout()
     {
         return isFullMesh() ? Math.max(fanout, peers.candidateCount()) : fanout;
     }
 
-    /** Number of peers that a fresh sync goes to. */
+    /** Returns the number of peers that receive the first sync advertising a new message. */
     public int syncFanout()
     {
         return fanout;
     }
 
-    /** Most peers that a push may go to, whatever the size of the cluster. */
+    /** Returns the maximum number of destinations of a push, for any cluster size. */
     public int maxFanout()
     {
         return Math.max(fanout, fullMeshMaxPeers);
     }
 
-    /** Whether every push goes to all peers. */
+    /** Returns true if the cluster is small enough for every push to be sent directly to all peers. */
     public boolean isFullMesh()
     {
         return Math.max(clusterSize - 1, peers.candidateCount()) <= Math.max(fanout, fullMeshMaxPeers);
     }
 
-    /** Whether another node will never get anything, as it ended, left, or was never heard from. */
+    /** Returns true if a node ID is not a valid destination because the node has left, was removed, or is unknown. */
     public boolean isGone(final long id)
     {
         final Peer peer = peers.find(id);
@@ -87,7 +87,7 @@ public final class Topology
     private void onClusterSize()
     {
         clusterSize = peers.clusterSize();
-        // a push that goes to all peers needs one hop, however small the fan-out is
+        // In a full mesh, one hop reaches every peer regardless of the configured fanout.
         final int automatic = isFullMesh() ? 1 : Formulas.eagerHops(clusterSize, fanout);
         eagerHops = configuredEagerHops >= 0 ? configuredEagerHops : automatic;
         rounds = Formulas.rounds(clusterSize);

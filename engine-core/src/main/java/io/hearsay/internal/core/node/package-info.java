@@ -1,5 +1,5 @@
 /**
- * State that the activities of one node share: log, origins, peers, the time of this cycle, and the sender of packets.
- * Owned by the agent's thread.
+ * Components that the protocol features of one node share: the cycle clock, the local identity, the topology, RTT
+ * statistics, the message store and the packet sender. Only the agent thread may use them.
  */
 package io.hearsay.internal.core.node;

@@ -1,21 +1,23 @@
 package io.hearsay.internal.core.origin;
 
-/** A range that a peer claims to hold and this node lacks. */
+/**
+ * A sequence range that a peer has advertised and that contains messages this node has not received.
+ */
 public final class AdvertisedRange
 {
-    /** Unanswered requests after which the peer is no longer asked for the range. */
+    /** Number of request timeouts after which the range is no longer requested from the peer. */
     public static final int MAX_UNANSWERED = 3;
 
-    /** Address of the peer. */
+    /** Address of the peer that advertised the range. */
     private int address;
     private long first;
     private long last;
-    /** Requests for this range that the peer left unanswered. */
+    /** Number of pull requests for this range that have timed out. */
     private int unanswered;
-    /** Next claim on the same origin, or null. */
+    /** The next advertised range of the same origin, or null. */
     private AdvertisedRange next;
 
-    /** Whether the peer is still asked for this range. */
+    /** Returns true if the range may still be requested, because fewer than three requests have timed out. */
     public boolean isAsked()
     {
         return unanswered < MAX_UNANSWERED;

@@ -1,17 +1,19 @@
 package io.hearsay.internal.core.origin;
 
-/** A range of missing sequences, and the peers that denied holding it. Changed only by its {@link ReceiveWindow}. */
+/**
+ * A range of missing sequence numbers in a {@link ReceiveWindow}, and the peers that reported the range as unavailable.
+ */
 public final class Hole
 {
     private long first;
     private long last;
-    /** When it became missing, or was last filled in part. */
+    /** Start of the loss timer: the time at which the hole was detected or last partially filled. */
     private long sinceNs;
-    /** One bit per live peer that holds none of it, see {@link Holes}. */
+    /** Bit set of the live peers that reported the whole range as unavailable. */
     private long deniedBy;
-    /** Whether the origin itself holds none of it. */
+    /** True if the publisher of the missing messages reported the whole range as unavailable. */
     private boolean isDeniedByOrigin;
-    /** Next hole of the same origin, or null. */
+    /** The next hole of the same origin, or null. */
     private Hole next;
 
     void deny(final int peerBit, final boolean isOrigin)

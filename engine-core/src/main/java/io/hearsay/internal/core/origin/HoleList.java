@@ -7,11 +7,11 @@ package io.hearsay.internal.core.origin;
 final class HoleList
 {
     private final Holes holes;
-    /** Sentinel of the list of holes. */
+    /** The sentinel element that precedes the first hole. */
     private final Hole head = new Hole();
     /**
-     * Last hole before the sequence that was looked up last. Lookups mostly ascend and continue from here. A hole is
-     * looked up before it is removed, so this one is always in the list.
+     * Caches the predecessor found by the last lookup, because most lookups are in ascending order. Every removal
+     * updates the cache, so it always points into the list.
      */
     private Hole lookedBefore = head;
 
@@ -117,7 +117,7 @@ final class HoleList
 
             if (hole.first() < first)
             {
-                holes.split(hole, first); // the second part is next
+                holes.split(hole, first); // The next iteration handles the upper half of the split hole.
             }
             else
             {
@@ -138,13 +138,13 @@ final class HoleList
         }
     }
 
-    /** First hole that does not end before a sequence, or null. */
+    /** Returns the first hole that ends at or after the given sequence, or null. */
     Hole holeFrom(final long sequence)
     {
         return holeBefore(sequence).next();
     }
 
-    /** Last hole that ends before a sequence, or the sentinel. */
+    /** Returns the last hole that ends before the given sequence, or the sentinel. */
     private Hole holeBefore(final long sequence)
     {
         Hole before = lookedBefore.last() < sequence ? lookedBefore : head;

@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Bounded pool of the holes of all origins. Each origin has an ascending list behind a sentinel.
+ * A bounded pool of holes (ranges of missing messages), shared by the receive windows of all origins.
  * <p>
- * Denials are one bit per peer. Peers that share a bit count as one, and when one of them falls silent, neither counts
- * until it denies the hole again. That only delays the declaration of a gap.
+ * A hole records the peers that reported it as unavailable in a 64-bit set. Peers that share a bit count as one, and
+ * the bit is cleared when any of them fails. This can delay a gap report but cannot cause one.
  */
 public final class Holes
 {
@@ -21,7 +21,7 @@ public final class Holes
         freeCount = capacity;
     }
 
-    /** Number of origins with accepted messages behind a missing one. */
+    /** Returns the number of origins whose ordered delivery is blocked by a missing message. */
     public int waitingCount()
     {
         return waitingCount;
@@ -62,7 +62,7 @@ public final class Holes
         freeCount++;
     }
 
-    /** Remove a range from the next hole. The clock of the rest starts again. */
+    /** Removes a range from the hole that follows <code>before</code>, and restarts the loss timer of the remainder. */
     void cutAfter(final Hole before, final long first, final long last, final long nowNs)
     {
         final Hole hole = before.next();
@@ -87,7 +87,7 @@ public final class Holes
         }
     }
 
-    /** Split a hole in two. The second part begins at <code>first</code>. */
+    /** Splits a hole in two. The second hole starts at <code>first</code>. */
     void split(final Hole hole, final long first)
     {
         insertAfter(hole, first, hole.last(), hole.sinceNs());
@@ -95,7 +95,7 @@ public final class Holes
         hole.endAt(first - 1);
     }
 
-    /** Forget all denials of a peer that fell silent or was forgotten. */
+    /** Discards all reports of unavailable messages from a peer that has failed or was removed. */
     public void clearDenials(final int peerBit)
     {
         for (int i = 0; i < created.size(); i++)

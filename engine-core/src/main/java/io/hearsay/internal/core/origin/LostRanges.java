@@ -3,9 +3,9 @@ package io.hearsay.internal.core.origin;
 import java.util.Arrays;
 
 /**
- * Messages of one origin that are known but neither in the log nor in the journal: declared lost, or accepted while the
- * journal had no room. Ascending ranges that do not touch, at most {@link #MAX_RANGES}. Beyond that the lowest is
- * dropped and raises the {@link #floor()}.
+ * Tracks the messages of one origin that are in neither the log nor the journal, because they were declared lost or
+ * arrived while the journal was full. Stores up to {@link #MAX_RANGES} disjoint ranges in ascending order. On overflow,
+ * the lowest range is dropped and the {@link #floor()} is raised.
  */
 final class LostRanges
 {
@@ -23,13 +23,13 @@ final class LostRanges
         floor = 0;
     }
 
-    /** Lost messages up to this sequence are no longer recorded. */
+    /** Returns the sequence up to which lost messages are no longer tracked. */
     long floor()
     {
         return floor;
     }
 
-    /** Add a range, which may overlap others. */
+    /** Adds a range, merging it with overlapping and adjacent ranges. */
     void add(final long first, final long last)
     {
         final int from = indexFrom(first - 1);
@@ -55,27 +55,27 @@ final class LostRanges
         }
     }
 
-    /** Lowest lost sequence from this one on, or {@link #NOTHING}. */
+    /** Returns the lowest lost sequence at or after <code>from</code>, or {@link #NOTHING}. */
     long next(final long from)
     {
         final int at = indexFrom(from);
         return at == count ? NOTHING : Math.max(from, firsts[at]);
     }
 
-    /** Last sequence of the range that holds a lost one. */
+    /** Returns the end of the range that contains the given lost sequence. */
     long end(final long lost)
     {
         return lasts[indexFrom(lost)];
     }
 
-    /** First range that does not end before a sequence. */
+    /** Returns the index of the first range that ends at or after the given sequence. */
     private int indexFrom(final long sequence)
     {
         final int at = Arrays.binarySearch(lasts, 0, count, sequence);
         return at < 0 ? -at - 1 : at;
     }
 
-    /** Replace the ranges between two indexes by one that the caller fills in. */
+    /** Replaces the ranges between two indexes with a single slot, which the caller fills in. */
     private void replace(final int from, final int to)
     {
         final int newCount = count - (to - from) + 1;

@@ -6,45 +6,44 @@ import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 
 /**
- * One origin: its window of accepted sequences, the messages in the log, the lost ones, and marks of the activities
- * that deal with it. Created by {@link OriginTable} and reused for other origins.
+ * The state of one publisher's message stream: its receive window, the messages retained in the log, and its
+ * anti-entropy state. {@link OriginTable} pools and reuses the instances.
  * <p>
- * What a node publishes for one other node alone is a <em>directed</em> stream, an origin of its own at both ends. No
- * third node hears of it.
+ * Point-to-point messages from one node to another form a separate stream. Only those two nodes have an origin for that
+ * stream.
  */
 public final class Origin
 {
-    /** No index, address or session. */
+    /** Marks an absent origin index, address or pull session. */
     public static final int NONE = -1;
 
     /**
-     * Highest sequence that the window of a broadcasting origin admits, so that nothing overflows. At a million
-     * messages a second it is reached after 146 000 years. Those of a directed stream are above it.
+     * The highest valid broadcast sequence, chosen so that sequence arithmetic cannot overflow. At a million messages
+     * per second, it is reached after 146,000 years. Point-to-point streams use higher sequences.
      */
     public static final long MAX_SEQUENCE = BatchFlyweight.MAX_BROADCAST_SEQUENCE;
 
-    /** Highest sequence that the window of a directed stream admits. */
+    /** The highest valid sequence of a point-to-point stream. */
     public static final long MAX_POINT_TO_POINT_SEQUENCE = MAX_SEQUENCE + MAX_SEQUENCE / 2;
 
     public final ReceiveWindow window;
     public final SyncState sync = new SyncState();
 
-    /** Sentinel of the list of claims on lacking messages, latest first. */
+    /** Sentinel of the list of ranges that peers have advertised and this node has not received, newest first. */
     public final AdvertisedRange advertisedRanges = new AdvertisedRange();
-    /** Whether this origin is in the queue of those to be pulled. */
+    /** True if this origin is queued for a pull request. */
     private boolean isPulled;
-    /** Pull session that asks for this origin. */
+    /** Index of the pending pull request for this origin, or {@link #NONE}. */
     private byte session;
-    /** When a message of this origin was last accepted or named by a peer. */
+    /** The time at which a message of this origin was last accepted, or last advertised by a peer. */
     private long lastSeenNs;
-    /** Gap records in the log. */
+    /** Number of gap records of this origin in the log. */
     private int gapCount;
-    /** Messages that arrived again. */
     private long duplicateCount;
-    /** First part of the last long message that was reported as undeliverable. */
+    /** Sequence of the first fragment of the last fragmented message that was reported as undeliverable. */
     private long reportedMessage;
 
-    /** Null without a journal. */
+    /** Null if journaling is disabled. */
     private final JournalState journal;
     private final int index;
     private long wireId;
@@ -54,7 +53,9 @@ public final class Origin
     private long lowestRetained;
     private long retainedFloor;
     private int retainedCount;
-    /** Odd once a message was accepted. Wraps. */
+    /**
+     * The wrapping 32-bit time at which the first message was accepted. The lowest bit is set so that 0 means never.
+     */
     private int firstAcceptedMs;
     private MemberEntry publisherEntry;
 
@@ -92,7 +93,7 @@ public final class Origin
         session = NONE;
     }
 
-    /** Index in the table, reused after this origin is forgotten. */
+    /** Returns the index in the origin table. The index is reused after this origin is evicted. */
     public int index()
     {
         return index;
@@ -106,25 +107,28 @@ public final class Origin
         isOutbound = isToOther;
     }
 
-    /** Node id; of a directed stream, a number that only this node knows. */
+    /** Returns the key in the origin table: the publisher's node ID, or a local hash for a point-to-point stream. */
     public long id()
     {
         return isPointToPoint ? OriginTable.pointToPointId(publisher, wireId) : publisher;
     }
 
-    /** What stands for this origin on the wire: the publisher's id, or that of the one node that it is for. */
+    /**
+     * Returns the node ID that identifies this stream in packets: the publisher for broadcasts, or the destination for
+     * point-to-point messages.
+     */
     public long wireId()
     {
         return wireId;
     }
 
-    /** Id of the node that publishes it. */
+    /** Returns the ID of the node that publishes this stream. */
     public long publisher()
     {
         return publisher;
     }
 
-    /** The publisher's member entry if the table does not store it, so that its messages remain attributable. */
+    /** Returns the publisher's member entry, which is cached here when the replicated table does not contain it. */
     public MemberEntry publisherEntry()
     {
         return publisherEntry;
@@ -148,19 +152,18 @@ public final class Origin
             restoredEnd() == 0;
     }
 
-    /** Whether its messages are for one node alone. */
     public boolean isPointToPoint()
     {
         return isPointToPoint;
     }
 
-    /** Whether its messages are for one other node, so that no client here gets them. */
+    /** Returns true for a point-to-point stream to another node, which is not delivered to local clients. */
     public boolean isOutbound()
     {
         return isOutbound;
     }
 
-    /** Write this origin's row of the status table. */
+    /** Writes this origin's statistics to a row of the status table. */
     public void show(final CounterTable table, final int row, final long nowNs, final long nowMs)
     {
         table.set(row, CounterDescriptor.ORIGIN_BASE, window.base());
@@ -174,25 +177,25 @@ public final class Origin
         table.set(row, CounterDescriptor.ORIGIN_LAST_SEEN, nowMs - (nowNs - lastSeenNs) / 1_000_000);
     }
 
-    /** Lowest sequence in the log; undefined if there is none. */
+    /** Returns this origin's lowest sequence in the log. The result is undefined if the log has no such message. */
     public long lowestRetained()
     {
         return lowestRetained;
     }
 
-    /** Number of messages in the log. */
+    /** Returns the number of this origin's messages in the log. */
     public int retainedCount()
     {
         return retainedCount;
     }
 
-    /** Above this sequence every accepted message is in the log, and none was declared lost. */
+    /** Returns the sequence above which no message has been evicted from the log or declared lost. */
     public long retainedFloor()
     {
         return retainedFloor;
     }
 
-    /** Messages were appended to the log. */
+    /** Records that messages of this origin were appended to the log. */
     public void retained(final long first, final int count)
     {
         if (retainedCount == 0 || first < lowestRetained)
@@ -202,7 +205,7 @@ public final class Origin
         retainedCount += count;
     }
 
-    /** Messages left the log. */
+    /** Records that messages of this origin were evicted from the log. */
     public void evicted(final RetainedIndex retainedIndex, final long first, final int count)
     {
         retainedCount -= count;
@@ -214,9 +217,9 @@ public final class Origin
     }
 
     /**
-     * No peer holds the open history: raise the base over it.
+     * Permanently stops waiting for messages that were published before this node joined and that no peer can provide.
      *
-     * @return the number of messages that are no longer missing.
+     * @return the number of skipped messages.
      */
     public long dropHistory()
     {
@@ -226,10 +229,11 @@ public final class Origin
     }
 
     /**
-     * The first missing messages, up to a sequence, are history that this node cannot get. The base rises over them,
-     * and goes down again if the origin pushes one. Where it could not, it stays.
+     * Skips missing messages at the start of the window that were published before this node joined, up to the given
+     * sequence. Does nothing if the window base is final, because the skip must be reversible in case the publisher
+     * pushes one of the messages.
      *
-     * @return the number of messages that are no longer missing.
+     * @return the number of skipped messages.
      */
     public long skipHistory(final long last)
     {
@@ -239,11 +243,11 @@ public final class Origin
     }
 
     /**
-     * Begin the window, of which nothing was accepted, or begin it again where an earlier claim turned out doubtful.
+     * Initializes or resets a receive window that has not accepted any message.
      *
-     * @param owedFrom first sequence whose loss is a gap; what is missing before it is history.
-     * @param known    how far the origin is: the width of the window is measured from there.
-     * @param isNamed  whether a peer named the origin; else a message of it arrived.
+     * @param owedFrom the first sequence whose loss is reported as a gap; earlier messages are optional history.
+     * @param known the sequence that the publisher is known to have reached, from which the window size is measured.
+     * @param isNamed true if the origin is known from a peer's sync, or false if one of its messages arrived.
      */
     public void begin(
         final long base, final long owedFrom, final long known, final boolean isNamed, final long nowNs)
@@ -253,15 +257,15 @@ public final class Origin
         retainedFloor = base;
     }
 
-    /** This node gives up this id for another one: all messages are known, and none is history. */
+    /** Closes the local stream when this node changes its ID, so that all published messages count as received. */
     public void end(final long nowNs)
     {
         window.init(window.highest(), nowNs);
     }
 
     /**
-     * Accept messages that are new by {@link ReceiveWindow#classify} and fit by {@link ReceiveWindow#canAccept}. The
-     * clock of a hole that they fill in part starts again.
+     * Marks a range of messages as received, and restarts the loss timer of a hole that the range partially fills. The
+     * caller must check the range with {@link ReceiveWindow#classify} and {@link ReceiveWindow#canAccept} first.
      */
     public void accept(final long first, final long last, final long nowNs)
     {
@@ -271,11 +275,11 @@ public final class Origin
     }
 
     /**
-     * Restore a range that was accepted before the restart, above all earlier ones. If the hole before it finds no
-     * room, the window begins here.
+     * Marks a range from the journal as received. Ranges must be restored in ascending order. If the pool has no hole
+     * for the missing messages before the range, the window restarts at the range.
      *
-     * @param spare holes of the pool that must stay free.
-     * @return the number of missing messages that were given up.
+     * @param spare the number of holes that must remain free in the pool.
+     * @return the number of missing messages that were skipped.
      */
     public long restore(final long first, final long last, final int spare, final long nowNs)
     {
@@ -284,7 +288,7 @@ public final class Origin
         return window.restore(first, last, spare, nowNs);
     }
 
-    /** All ranges are restored. None of them is in the log. */
+    /** Completes the restore from the journal. The restored messages are not loaded into the log. */
     public void onRestored()
     {
         retainedFloor = window.highest();
@@ -292,13 +296,13 @@ public final class Origin
         window.allowJump();
     }
 
-    /** Highest sequence that was accepted before the restart, or 0. */
+    /** Returns the highest sequence that was restored from the journal, or 0. */
     public long restoredEnd()
     {
         return journal == null ? 0 : journal.restoredEnd;
     }
 
-    /** Known messages are neither in the log nor in the journal. */
+    /** Records that a range of messages cannot be served from either the log or the journal. */
     public void lost(final long first, final long last)
     {
         if (journal != null)
@@ -322,7 +326,7 @@ public final class Origin
         return journal == null ? 0 : journal.lost.floor();
     }
 
-    /** Declare a hole lost. */
+    /** Declares the missing messages of a hole permanently lost. */
     public void close(final Hole hole)
     {
         retainedFloor = Math.max(retainedFloor, hole.last());
@@ -400,7 +404,7 @@ public final class Origin
         reportedMessage = firstFragment;
     }
 
-    /** State that only a node with a journal needs. */
+    /** Per-origin state that is allocated only if journaling is enabled. */
     private static final class JournalState
     {
         private final LostRanges lost = new LostRanges();

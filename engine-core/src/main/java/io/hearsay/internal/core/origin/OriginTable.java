@@ -8,9 +8,9 @@ import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * The known origins, and tombstones of forgotten ones. Bounded by <code>maxOrigins</code> and
- * <code>originTombstones</code>; only this node's next id is added to a full table. An {@link Origin} is created when
- * its index is first used, then reused.
+ * Stores the known origins, and tombstones that prevent duplicate delivery after an origin is evicted. The limits are
+ * <code>maxOrigins</code> and <code>originTombstones</code>. Only a change of the local node ID may add an origin to a
+ * full table. {@link Origin} instances are allocated on demand and reused.
  */
 public final class OriginTable
 {
@@ -19,8 +19,10 @@ public final class OriginTable
 
     private final Long2ObjectHashMap<Origin> originById = new Long2ObjectHashMap<>();
     private final Long2LongHashMap tombstones = new Long2LongHashMap(16, 0.65f, MISSING);
-    private long[] tombstoneOrder = new long[16]; // a ring once it has its full length
-    private long[] tombstoneHighest = new long[16]; // tells a tombstone from an older one of the same origin
+    // Tombstone IDs in insertion order. The array becomes a ring buffer at its maximum length.
+    private long[] tombstoneOrder = new long[16];
+    // The highest sequence distinguishes a tombstone from an older tombstone of the same origin.
+    private long[] tombstoneHighest = new long[16];
     private long tombstoneCount;
     private Origin[] origins;
     private final ArrayDeque<Origin> free = new ArrayDeque<>();
@@ -30,7 +32,7 @@ public final class OriginTable
     private final boolean isJournaled;
     private int usedCount;
 
-    /** An empty table. With a journal, origins also record lost ranges. */
+    /** Creates an empty table. If journaling is enabled, each origin also tracks its lost ranges. */
     public OriginTable(final int maxOrigins, final int maxTombstones, final boolean isJournaled)
     {
         this.maxOrigins = maxOrigins;
@@ -40,31 +42,30 @@ public final class OriginTable
         holes = new Holes(MIN_HOLES + maxOrigins);
     }
 
-    /** Pool of the holes of all origins. */
+    /** Returns the hole pool that all receive windows share. */
     public Holes holes()
     {
         return holes;
     }
 
-    /** The origin with a node id, or null. */
+    /** Returns the origin with the given ID, or null if there is none. */
     public Origin find(final long id)
     {
         return originById.get(SecretHash.mix(id));
     }
 
-    /** The origin at an index below {@link #indexLimit()}, or null. */
+    /** Returns the origin at an index below {@link #indexLimit()}, or null if the slot is free. */
     public Origin at(final int index)
     {
         return origins[index];
     }
 
-    /** Exclusive limit of the indexes in use. */
+    /** Returns the exclusive upper bound of the origin indexes in use. */
     public int indexLimit()
     {
         return usedCount;
     }
 
-    /** Number of known origins. */
     public int count()
     {
         return usedCount - free.size();
@@ -80,17 +81,17 @@ public final class OriginTable
         return maxOrigins;
     }
 
-    /** Highest sequence of a forgotten origin, or 0 if it has no tombstone. */
+    /** Returns the highest sequence of an evicted origin, or 0 if the origin has no tombstone. */
     public long tombstone(final long id)
     {
         return Math.max(0, tombstones.get(SecretHash.mix(id)));
     }
 
     /**
-     * Add an origin that is not in the table. A tombstone is removed, and the window continues
-     * where it ended: messages published since are missing once a later one arrives.
+     * Adds an origin that is not in the table. If the origin has a tombstone, the tombstone is removed and the receive
+     * window resumes after its sequence.
      *
-     * @param base of the window if there is no tombstone.
+     * @param base the base of the receive window if there is no tombstone.
      */
     public Origin add(final long id, final long base, final long nowNs)
     {
@@ -102,7 +103,8 @@ public final class OriginTable
         originById.put(SecretHash.mix(id), origin);
         if (forgottenAt > 0)
         {
-            tombstones.remove(SecretHash.mix(id)); // its entry in the ring stays until it is overwritten
+            // The stale entry in the tombstone ring buffer remains until it is overwritten.
+            tombstones.remove(SecretHash.mix(id));
             if (isJournaled)
             {
                 origin.window.allowJump();
@@ -112,13 +114,13 @@ public final class OriginTable
         return origin;
     }
 
-    /** The stream of messages from one node to another, or null. */
+    /** Returns the point-to-point stream from one node to another, or null if there is none. */
     public Origin findPointToPoint(final long from, final long to)
     {
         return find(pointToPointId(from, to));
     }
 
-    /** Add the stream of messages from one node to another, which is not in the table. */
+    /** Adds the point-to-point stream from one node to another. The stream must not exist yet. */
     public Origin addDirected(final long from, final long to, final boolean isOutbound, final long nowNs)
     {
         final Origin stream = add(pointToPointId(from, to), Origin.MAX_SEQUENCE, nowNs);
@@ -126,16 +128,19 @@ public final class OriginTable
         return stream;
     }
 
-    /** Key of a directed stream in this table. Nobody outside can choose a node id that collides with it. */
+    /**
+     * Returns the table key of a point-to-point stream. The hash is keyed with a secret, so an attacker cannot choose a
+     * colliding node ID.
+     */
     public static long pointToPointId(final long from, final long to)
     {
         return SecretHash.mix(SecretHash.mix(from) + to);
     }
 
     /**
-     * Forget an origin that has nothing in the log, and leave a tombstone.
+     * Replaces an origin that has no log records with a tombstone.
      *
-     * @return the number of tombstones that were dropped for it, 0 or 1.
+     * @return the number of older tombstones that were evicted, 0 or 1.
      */
     public int forget(final Origin origin)
     {
@@ -147,10 +152,10 @@ public final class OriginTable
     }
 
     /**
-     * Leave a tombstone for an origin that is not in the table.
+     * Adds a tombstone for an origin that is not in the table.
      *
-     * @param highest sequence that is no longer accepted.
-     * @return the number of tombstones that were dropped for it, 0 or 1.
+     * @param highest the sequence up to which messages are treated as duplicates.
+     * @return the number of older tombstones that were evicted, 0 or 1.
      */
     public int addTombstone(final long id, final long highest)
     {

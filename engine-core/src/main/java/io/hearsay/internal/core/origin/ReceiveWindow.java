@@ -1,26 +1,28 @@
 package io.hearsay.internal.core.origin;
 
 /**
- * Accepted and missing sequences of one origin.
+ * Tracks which sequences of one origin have been received and which are missing.
  * <pre>
  *        base          contiguous                         highest
  *   ───────┼───────────────┼──────▓▓▓▓▓────────▓▓─────────────┼───────────
  *    older │   accepted    │       holes (missing)            │  not seen yet
  * </pre>
- * A hole right above the base may be <em>history</em>: published before this node was there, wanted while a peer holds
- * it, and no loss if none does. Then the base rises over it.
+ * A hole directly above the base may be <em>history</em>: messages published before this node joined. History is
+ * requested from peers, but if no peer has it, the base advances without reporting a gap.
  */
 public final class ReceiveWindow
 {
-    /** Once after a restart the window may jump this far: all that was published meanwhile is a single hole. */
+    /**
+     * The distance that the window may jump once after a restart, to cover the messages published during the downtime.
+     */
     private static final long MAX_JUMP = 1L << 40;
 
     private final Holes holes;
     private final HoleList holeList;
     private long base;
-    /** The width is measured from here until everything below was received. */
+    /** The window size is measured from this sequence until all earlier messages have been received. */
     private long measuredFrom;
-    /** Missing messages right above the base and below this sequence are history. */
+    /** The first sequence whose loss must be reported. Earlier messages predate this node's join and are optional. */
     private long owedFrom;
     private long highest;
     private long highestAccepted;
@@ -30,7 +32,7 @@ public final class ReceiveWindow
     private long filledNs;
     private boolean isWaiting;
     private boolean mayJump;
-    /** Whether everything below the base was accepted or given up. */
+    /** True if the window base must not be lowered, because earlier messages were already accepted or abandoned. */
     private boolean isBaseFinal;
     private boolean isNamed;
 
@@ -58,7 +60,7 @@ public final class ReceiveWindow
         isNamed = false;
     }
 
-    /** See {@link Origin#begin}. */
+    /** Initializes the receive window as described by {@link Origin#begin}. */
     void begin(
         final long firstBase, final long firstOwed, final long known, final boolean named, final long nowNs)
     {
@@ -70,67 +72,67 @@ public final class ReceiveWindow
         isNamed = named;
     }
 
-    /** Sequences up to this one are neither missing nor accepted. */
+    /** Returns the window base. Messages up to and including this sequence are ignored. */
     public long base()
     {
         return base;
     }
 
-    /** Highest sequence that was accepted, declared lost or is missing; the base if there is none. */
+    /** Returns the highest sequence that is known to exist, or the base if the window is empty. */
     public long highest()
     {
         return highest;
     }
 
-    /** Highest sequence up to which nothing is missing. */
+    /** Returns the highest sequence up to which no message is missing. */
     public long contiguous()
     {
         return firstHole() == null ? highest : firstHole().first() - 1;
     }
 
-    /** Lowest hole, or null. */
+    /** Returns the lowest range of missing messages, or null if no message is missing. */
     public Hole firstHole()
     {
         return holeList.first();
     }
 
-    /** Number of missing messages. */
     public long missingCount()
     {
         return highest - base - acceptedCount - lostCount;
     }
 
-    /** Number of messages that were declared lost. */
     long lostCount()
     {
         return lostCount;
     }
 
-    /** When a missing message last arrived, or the window began. */
+    /** Returns the time at which a missing message last arrived, or else the time at which the window was created. */
     public long filledNs()
     {
         return filledNs;
     }
 
-    /** Whether accepted messages wait for a missing one that is not history. */
+    /**
+     * Returns true if a missing message blocks the ordered delivery of later messages. Optional history is excluded.
+     */
     public boolean isWaiting()
     {
         return isWaiting;
     }
 
-    /** Whether history may still arrive, so that order has not begun. */
+    /** Returns true if the window is still waiting for messages that were published before this node joined. */
     public boolean isHistoryOpen()
     {
         return base + 1 < owedFrom && firstHole() != null && firstHole().first() == base + 1;
     }
 
-    /** First sequence behind open history: order begins here, as far as is known. */
+    /** Returns the first sequence of the window, skipping missing messages that predate this node's join. */
     public long begin()
     {
         return isHistoryOpen() ? Math.min(firstHole().last() + 1, owedFrom) : base + 1;
     }
 
-    /** Messages from this sequence on exist or were published since this node started: their loss is a gap. */
+    /** Marks the messages from the given sequence onward as required, so that their loss is reported as a gap. */
     public void owe(final long sequence)
     {
         if (sequence < owedFrom)
@@ -140,7 +142,7 @@ public final class ReceiveWindow
         }
     }
 
-    /** Lower the base. The messages in between are missing, and history. */
+    /** Lowers the window base and marks the added sequences as missing but optional. */
     public void addHistory(final long newBase, final long nowNs)
     {
         holeList.addFirst(newBase + 1, base, nowNs);
@@ -149,10 +151,11 @@ public final class ReceiveWindow
     }
 
     /**
-     * Lower the base to a message that was published since this node started. All that follows it is missing.
+     * Lowers the window base to include a message that was published after this node started. The added sequences
+     * become missing and required.
      *
-     * @param most messages that may have been under way when this window began.
-     * @return false if the message is too far below, was known or given up, or the pool of holes is empty.
+     * @param most the maximum number of messages that can have been in flight when the window was created.
+     * @return false if the message is too old, the base is final, or the hole pool is exhausted.
      */
     public boolean beginEarlier(final long first, final int most, final long nowNs)
     {
@@ -166,14 +169,12 @@ public final class ReceiveWindow
         return isPossible;
     }
 
-    /** See {@link Origin#dropHistory}. */
     long dropHistory()
     {
         isBaseFinal = true;
         return raiseBase(owedFrom - 1);
     }
 
-    /** See {@link Origin#skipHistory}. */
     long skipHistory(final long last)
     {
         if (isBaseFinal)
@@ -185,7 +186,7 @@ public final class ReceiveWindow
         return raiseBase(last);
     }
 
-    /** Raise the base over the hole above it, at most to a sequence. */
+    /** Advances the window base over the first hole, at most to the given sequence. Returns the distance advanced. */
     private long raiseBase(final long last)
     {
         final long before = base;
@@ -204,9 +205,9 @@ public final class ReceiveWindow
     }
 
     /**
-     * Count the messages from a sequence on that are all new or all known.
+     * Counts the leading messages of a range that are either all new or all duplicates.
      *
-     * @return the number of new messages, or the negative number of known ones; never 0.
+     * @return the number of new messages, or the negated number of duplicates; never 0.
      */
     public long classify(final long sequence, final long last)
     {
@@ -224,7 +225,7 @@ public final class ReceiveWindow
         return sequence - 1 - Math.min(last, hole == null ? highest : hole.first() - 1);
     }
 
-    /** Last lacking sequence from a hole on: others may be next to it, and all that was not seen yet. */
+    /** Returns the end of a series of adjacent holes, or {@link Long#MAX_VALUE} if no later message was received. */
     private long endOfHoles(final Hole first)
     {
         Hole hole = first;
@@ -237,8 +238,8 @@ public final class ReceiveWindow
     }
 
     /**
-     * Whether new messages can be accepted. Those that follow the highest or fill a hole from one end always can;
-     * others need a free hole.
+     * Returns true if a range of new messages can be tracked. A range that would create or split a hole requires a free
+     * element in the hole pool.
      */
     public boolean canAccept(final long first, final long last)
     {
@@ -251,7 +252,6 @@ public final class ReceiveWindow
         return hole != null && (hole.first() == first || hole.first() < first && hole.last() <= last);
     }
 
-    /** See {@link Origin#accept}. */
     void accept(final long first, final long last, final long nowNs)
     {
         acceptedCount += last - first + 1;
@@ -270,8 +270,8 @@ public final class ReceiveWindow
     }
 
     /**
-     * Messages were refused for want of room. If the first missing one is among them, its clock starts again: it is
-     * available, and this node lacks the room.
+     * Records that messages were rejected because the log is full. If they start at the first hole, restarts its loss
+     * timer, because the messages are evidently still available.
      */
     public void refused(final long first, final long last, final long nowNs)
     {
@@ -282,25 +282,25 @@ public final class ReceiveWindow
         }
     }
 
-    /** Whether the next message, or one behind it, was refused for want of room and is still missing. */
+    /** Returns true if the contiguous sequence has not yet passed all messages that were rejected by a full log. */
     public boolean isRefused()
     {
         return refusedUpTo > contiguous();
     }
 
-    /** Whether a message is farther ahead than the width of the window allows. */
+    /** Returns true if a sequence is beyond the end of the receive window. */
     public boolean isTooFar(final long last, final int width)
     {
         return last - start() > (mayJump ? MAX_JUMP : width);
     }
 
-    /** Where the width is measured from. */
+    /** Returns the sequence from which the size of the receive window is measured. */
     public long start()
     {
         return Math.max(nextMissing(begin()) - 1, measuredFrom);
     }
 
-    /** Whether peers named this origin and nothing of it ever arrived: the claim may be false. */
+    /** Returns true if the origin is known only from peers' syncs, which may be wrong, and no message has arrived. */
     public boolean isAdvertisedOnly()
     {
         return isNamed && acceptedCount == 0 && lostCount == 0;
@@ -312,7 +312,7 @@ public final class ReceiveWindow
         isNamed = false;
     }
 
-    /** Use up the jump if messages that are about to be accepted need it. */
+    /** Moves the window forward if the given messages are beyond its end. This is allowed once after a restart. */
     public void jump(final long first, final long last, final int width)
     {
         if (mayJump && last - start() > width)
@@ -322,13 +322,12 @@ public final class ReceiveWindow
         }
     }
 
-    /** More may have been published while this node was down than the window is wide. */
+    /** Allows one jump beyond the window, because the messages published during a downtime may exceed its size. */
     void allowJump()
     {
         mayJump = true;
     }
 
-    /** See {@link Origin#restore}. */
     long restore(final long first, final long last, final int spareHoles, final long nowNs)
     {
         long givenUp = 0;
@@ -347,16 +346,16 @@ public final class ReceiveWindow
         return givenUp;
     }
 
-    /** Start the clocks of all holes again: until now there was no peer to ask. */
+    /** Restarts the loss timers of all holes. Called at first contact with a peer, when repair becomes possible. */
     public void restartHoles(final long nowNs)
     {
         holeList.restartHoles(nowNs);
     }
 
     /**
-     * All messages up to a sequence exist, so those that were not accepted are missing.
+     * Records that all messages up to a sequence exist, and marks those not yet received as missing.
      *
-     * @param sharedNs time within which consecutive additions share a hole and its clock.
+     * @param sharedNs the maximum age of an adjacent hole that is extended instead of creating a new hole.
      */
     public void missingUpTo(final long last, final long nowNs, final long sharedNs)
     {
@@ -376,13 +375,16 @@ public final class ReceiveWindow
         }
     }
 
-    /** Whether nothing above a hole ever arrived, so that its messages exist by claims alone. */
+    /**
+     * Returns true if no message after a hole has been received, so only advertisements suggest that its messages
+     * exist.
+     */
     public boolean isClaimedOnly(final Hole hole)
     {
         return hole.first() > highestAccepted;
     }
 
-    /** A hole and all above it were claimed without need: they are as if they had never been named. */
+    /** Removes a hole and all later holes without declaring a loss, as if their messages had never been advertised. */
     public void retract(final Hole hole)
     {
         highest = hole.first() - 1;
@@ -390,7 +392,7 @@ public final class ReceiveWindow
         onContiguous();
     }
 
-    /** A hole is declared lost: it is no longer missing. */
+    /** Removes a hole and counts its messages as lost. */
     void close(final Hole hole)
     {
         lostCount += hole.last() - hole.first() + 1;
@@ -399,29 +401,32 @@ public final class ReceiveWindow
     }
 
     /**
-     * A peer does not hold a range. A hole that is partly in it is split, if one is free.
+     * Records that a peer reported a range as unavailable. Splits partially covered holes if the hole pool allows it.
      *
-     * @param isOrigin whether the peer is the origin itself.
+     * @param isOrigin true if the peer is the publisher of the messages.
      */
     public void deny(final long first, final long last, final int peerBit, final boolean isOrigin)
     {
         holeList.deny(first, last, peerBit, isOrigin);
     }
 
-    /** A peer claims a range, so its earlier denials of holes in it no longer count. */
+    /** Records that a peer advertised a range, which cancels its earlier reports that the range is unavailable. */
     public void claimed(final long first, final long last, final int peerBit, final boolean isOrigin)
     {
         holeList.claimed(first, last, peerBit, isOrigin);
     }
 
-    /** Lowest sequence from this one on, above the base, that was neither accepted nor declared lost. */
+    /** Returns the lowest sequence at or after <code>from</code> that has been neither received nor declared lost. */
     public long nextMissing(final long from)
     {
         final Hole hole = holeList.holeFrom(from);
         return Math.max(from, hole == null ? highest + 1 : hole.first());
     }
 
-    /** Last sequence of a lacking range; {@link Long#MAX_VALUE} above the highest. */
+    /**
+     * Returns the end of the hole that contains a sequence, or {@link Long#MAX_VALUE} if the sequence is beyond all
+     * holes.
+     */
     public long endOfLacking(final long lacking)
     {
         final Hole hole = holeList.holeFrom(lacking);

@@ -5,16 +5,16 @@ import org.agrona.collections.Hashing;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Finds the log record that holds a message. A page covers 64 sequences of one origin and is in use only while one of
- * them is in the log, so memory follows the messages and not how far their sequences are apart. Pages are bounded in
- * number, created when first needed, and reused.
+ * Maps an origin and a sequence to the log record that contains the message. Each page covers 64 sequences of one
+ * origin and is in use only while one of those messages is in the log, so sparse sequences do not waste memory. Pages
+ * come from a bounded pool.
  * <p>
- * A page stores the offset of a record once, at the record's first sequence there. Two words tell which sequences are
- * in the log, and which of them start a record. A run of messages costs a few operations per page, however long it is.
+ * A page stores each record's offset once, at the record's first sequence in the page. Two bit masks mark the sequences
+ * that are in the log and the sequences that start a record. Indexing a batch therefore takes constant time per page.
  */
 public final class RetainedIndex
 {
-    /** The message is not in the log. */
+    /** Returned by lookups if the message is not in the log. */
     public static final int NOT_RETAINED = -1;
 
     private static final int PAGE_SHIFT = 6;
@@ -23,7 +23,7 @@ public final class RetainedIndex
     private static final int PAGE_NUMBER_BITS = 44;
     private static final int MAX_SCANNED_PAGES = 128;
 
-    /** With more pages the map has its full size from the start: growing it would take too long for a duty cycle. */
+    /** Above this page count the hash map is preallocated, because rehashing would stall a duty cycle. */
     private static final int MAX_GROWN_PAGES = 1_024;
 
     private final Long2ObjectHashMap<Page> pages;
@@ -38,21 +38,21 @@ public final class RetainedIndex
     }
 
     /**
-     * Number of pages that a log needs if messages take 48 bytes on average. With shorter ones the pages run out first,
-     * and the oldest records leave earlier.
+     * Returns the number of index pages for a log whose messages average 48 bytes. With shorter messages, the index
+     * fills before the log does, and records are evicted earlier.
      */
     public static int pageCount(final long logLength, final long maxOrigins)
     {
         return (int)Math.min(1 << 21, logLength / (48 * PAGE_SIZE) + Math.min(2 * maxOrigins, logLength / 512) + 64);
     }
 
-    /** Whether there are pages for any run of so many messages. */
+    /** Returns true if enough pages are free to index a batch with the given number of messages. */
     public boolean hasRoom(final int count)
     {
         return freeCount >= (count >>> PAGE_SHIFT) + 2;
     }
 
-    /** Add the record at an offset of the log. There must be room. */
+    /** Indexes the record at a log offset. The caller must check {@link #hasRoom} first. */
     public void put(final int originIndex, final long first, final int count, final int offset)
     {
         final long end = first + count;
@@ -62,13 +62,13 @@ public final class RetainedIndex
         }
     }
 
-    /** Add a gap record, found by its first sequence. There must be room. */
+    /** Indexes a gap record under its first sequence. The caller must check {@link #hasRoom} first. */
     public void putGap(final int originIndex, final long first, final int offset)
     {
         pageToFill(originIndex, first).putGap(first, -((offset >>> 3) + 1));
     }
 
-    /** Remove messages, or a gap by its first sequence. */
+    /** Removes a range of messages from the index. To remove a gap record, pass only its first sequence. */
     public void remove(final int originIndex, final long first, final int count)
     {
         final long end = first + count;
@@ -90,26 +90,27 @@ public final class RetainedIndex
         }
     }
 
-    /** Offset of the record that holds a message, or {@link #NOT_RETAINED}. */
+    /** Returns the offset of the log record that contains a message, or {@link #NOT_RETAINED}. */
     public int get(final int originIndex, final long sequence)
     {
         final Page page = page(originIndex, sequence);
         return page == null || !page.isRetained(sequence) ? NOT_RETAINED : (page.slotOf(sequence) - 1) << 3;
     }
 
-    /** Offset of the gap record that begins with a sequence, or {@link #NOT_RETAINED}. */
+    /** Returns the offset of the gap record that starts at a sequence, or {@link #NOT_RETAINED}. */
     public int getGap(final int originIndex, final long first)
     {
         final Page page = page(originIndex, first);
         return page == null || !page.isGap(first) ? NOT_RETAINED : (-page.slotOf(first) - 1) << 3;
     }
 
-    /** Lowest message of a range, or <code>to + 1</code>. */
+    /** Returns the lowest sequence of a range that is in the log, or <code>to + 1</code> if there is none. */
     public long next(final int originIndex, final long from, final long to)
     {
         for (long sequence = from; sequence <= to; sequence = (sequence | PAGE_MASK) + 1)
         {
-            final long bits = retained(originIndex, sequence) >>> sequence; // shifts use the low 6 bits only
+            // Java uses only the low six bits of the shift distance, which are the position within the page.
+            final long bits = retained(originIndex, sequence) >>> sequence;
             if (bits != 0)
             {
                 return Math.min(sequence + Long.numberOfTrailingZeros(bits), to + 1);
@@ -119,7 +120,10 @@ public final class RetainedIndex
         return to + 1;
     }
 
-    /** Highest message of a range, or <code>downTo - 1</code>. Checks a bounded number of pages. */
+    /**
+     * Returns the highest sequence of a range that is in the log, or <code>downTo - 1</code> if a bounded scan finds
+     * none.
+     */
     public long previous(final int originIndex, final long from, final long downTo)
     {
         long sequence = from;
@@ -136,7 +140,10 @@ public final class RetainedIndex
         return downTo - 1;
     }
 
-    /** Last message of a range that begins here. Checks a bounded number of pages, so the range may go on. */
+    /**
+     * Returns the end of the contiguous range in the log that starts at <code>from</code>. The scan is bounded, so the
+     * actual range may be longer.
+     */
     public long endOfRange(final int originIndex, final long from, final long to)
     {
         long sequence = from + 1;
@@ -153,7 +160,10 @@ public final class RetainedIndex
         return Math.min(sequence - 1, to);
     }
 
-    /** First message of a range that ends here. Checks a bounded number of pages, so the range may begin earlier. */
+    /**
+     * Returns the start of the contiguous range in the log that ends at <code>from</code>. The scan is bounded, so the
+     * actual range may be longer.
+     */
     public long startOfRange(final int originIndex, final long from, final long downTo)
     {
         long sequence = from - 1;
@@ -195,7 +205,7 @@ public final class RetainedIndex
         return pages.get(key(originIndex, sequence));
     }
 
-    /** One bit for each message in the log of the page that holds a sequence. */
+    /** Returns the bit mask of retained messages for the index page that covers a sequence. */
     private long retained(final int originIndex, final long sequence)
     {
         final Page page = page(originIndex, sequence);
@@ -209,14 +219,14 @@ public final class RetainedIndex
 
     private static long key(final int originIndex, final long sequence)
     {
-        // windows are narrower than 2^30, so 44 bits of the page number are unique within an origin
+        // Receive windows span fewer than 2^30 sequences, so 44 bits of the page number are unique per origin.
         return SecretHash.mix(
             (long)originIndex << PAGE_NUMBER_BITS | sequence >>> PAGE_SHIFT & (1L << PAGE_NUMBER_BITS) - 1);
     }
 
     /**
-     * Shifts by a sequence use its low 6 bits only. The slot at a start is the record's offset / 8 + 1, negative for a
-     * gap.
+     * Indexes 64 consecutive sequences. The slot at the start of a record contains <code>offset / 8 + 1</code>, negated
+     * for a gap record. Shifting by a sequence implicitly uses its low six bits.
      */
     private static final class Page
     {
@@ -260,14 +270,17 @@ public final class RetainedIndex
             return ((starts & ~retained) >>> first & 1) != 0;
         }
 
-        /** Slot of the record that holds a sequence, which must be here. */
+        /** Returns the slot value of the record that contains a sequence. The sequence must be present in this page. */
         int slotOf(final long sequence)
         {
             final int leading = Long.numberOfLeadingZeros(starts << ~sequence);
             return slots[(int)sequence - leading & PAGE_MASK];
         }
 
-        /** Start a record anew behind a change, so that the rest of it is still found. */
+        /**
+         * Copies a record's offset to the slot of the given sequence, so that the rest of the record can still be found
+         * after earlier slots change.
+         */
         private void startAt(final long sequence)
         {
             final boolean isOtherPage = (sequence & PAGE_MASK) == 0;

@@ -3,12 +3,10 @@ package io.hearsay.internal.core.origin;
 import io.hearsay.internal.core.spi.MessageJournal;
 
 /**
- * Ranges of an origin's messages that this node can give, from the log or the journal. Keeps nothing itself.
+ * Computes the sequence ranges that this node can serve to peers from its log or journal. This class is stateless.
  * <p>
- * Above an origin's {@link #floor floor} every accepted message is here unless it was lost, so the holes and the lost
- * ranges alone tell what is here. That costs as much as there are holes, however much the log holds. Only below the
- * floor the index is searched. The floor is {@link Origin#retainedFloor()}, or where the journal begins if that is
- * lower.
+ * Above an origin's {@link #floor floor}, every message is available unless it is missing or lost. Queries there take
+ * time proportional to the number of holes, regardless of the log size. The log index is searched only below the floor.
  */
 public final class RetainedRanges
 {
@@ -18,33 +16,38 @@ public final class RetainedRanges
     private final RetainedIndex index;
     private final MessageJournal journal;
 
-    /** Ranges in a log and a journal, which may be null. */
+    /** Creates a view of the log index and the journal. The journal may be null. */
     public RetainedRanges(final RetainedIndex index, final MessageJournal journal)
     {
         this.index = index;
         this.journal = journal;
     }
 
-    /** Whether any message is here. */
+    /** Returns true if the log or the journal contains any message of an origin. */
     public boolean isAny(final Origin origin)
     {
         return origin.retainedCount() > 0 || isStored(origin);
     }
 
-    /** Whether the journal stores a message that this node may give. */
+    /** Returns true if journaling is enabled and this node can still serve messages of an origin. */
     public boolean isStored(final Origin origin)
     {
         return journal != null && nextHere(origin, floor(origin) + 1) != NOTHING;
     }
 
-    /** Lowest sequence that is here; above the highest if there is none. */
+    /**
+     * Returns the lowest sequence in the log or journal, or a value above the origin's highest sequence if there is
+     * none.
+     */
     public long lowest(final Origin origin)
     {
         final long retained = origin.retainedCount() > 0 ? origin.lowestRetained() : origin.window.highest() + 1;
         return Math.min(retained, nextHere(origin, floor(origin) + 1));
     }
 
-    /** Lowest sequence of a range that is here, or <code>to + 1</code>. */
+    /**
+     * Returns the lowest sequence of a range that is in the log or journal, or <code>to + 1</code> if there is none.
+     */
     public long next(final Origin origin, final long from, final long to)
     {
         final long floor = floor(origin);
@@ -61,7 +64,10 @@ public final class RetainedRanges
         return Math.min(nextHere(origin, Math.max(from, floor + 1)), to + 1);
     }
 
-    /** Whether any message of a range is here. Below the floor only a bounded part is searched, the highest. */
+    /**
+     * Returns true if any message of a range is in the log or journal. The index scan is bounded, so it may overlook
+     * old messages.
+     */
     public boolean isAny(final Origin origin, final long first, final long last)
     {
         final long floor = floor(origin);
@@ -70,10 +76,11 @@ public final class RetainedRanges
     }
 
     /**
-     * Last message up to which all are stored in the journal and not in the log. A long range is cut.
+     * Returns the end of the range that starts at <code>from</code> and is available only from the journal. Long ranges
+     * are truncated.
      *
-     * @param from message that is not in the log.
-     * @return <code>from - 1</code> if that is not stored.
+     * @param from the sequence of a message that is not in the log.
+     * @return the last sequence of the range, or <code>from - 1</code> if the journal does not have the message either.
      */
     public long endOfStored(final Origin origin, final long from, final long to)
     {
@@ -86,7 +93,10 @@ public final class RetainedRanges
         return last < from ? last : index.next(origin.index(), from, last) - 1;
     }
 
-    /** Last sequence of a range that begins here. The range may go on if it ends at or below the floor. */
+    /**
+     * Returns the end of the available range that starts at <code>from</code>. The index scan is bounded, so the actual
+     * range may be longer.
+     */
     public long endOfRange(final Origin origin, final long from)
     {
         final long floor = floor(origin);
@@ -95,14 +105,14 @@ public final class RetainedRanges
     }
 
     /**
-     * The newest ranges, consecutive and ascending. More may follow below the first one if the arrays are full or the
-     * bounded search ended.
+     * Collects the newest available ranges of an origin in ascending order. Older ranges are omitted if the arrays are
+     * full or the bounded scan ends.
      *
-     * @param above  sequence above which they are.
-     * @param max    number of ranges.
-     * @param firsts gets the first sequences, up to <code>max</code> exclusive.
-     * @param lasts  gets the last sequences, likewise.
-     * @return index of the first range; <code>max</code> if there is none.
+     * @param above the exclusive lower bound of the sequences.
+     * @param max the maximum number of ranges.
+     * @param firsts receives the first sequence of each range, with the newest range at index <code>max - 1</code>.
+     * @param lasts receives the last sequence of each range, at the same indexes.
+     * @return the index of the oldest collected range, or <code>max</code> if there is none.
      */
     public int newest(final Origin origin, final long above, final int max, final long[] firsts, final long[] lasts)
     {
@@ -134,7 +144,7 @@ public final class RetainedRanges
             newestBelow(origin, floor, above, max - count, max, firsts, lasts) : Math.max(0, max - count);
     }
 
-    /** Above this every accepted message is here, unless it is known to be lost. */
+    /** Returns the sequence above which every accepted message is in the log or journal, unless recorded as lost. */
     private long floor(final Origin origin)
     {
         final long logFloor = origin.retainedFloor();
@@ -147,7 +157,7 @@ public final class RetainedRanges
         return Math.min(logFloor, Math.max(Math.max(origin.window.base(), origin.lostFloor()), storedFrom - 1));
     }
 
-    /** Add ranges from the index in front of those above the floor. */
+    /** Prepends older ranges from the log index to the ranges already collected. Returns the new first index. */
     private int newestBelow(
         final Origin origin,
         final long floor,
@@ -176,7 +186,10 @@ public final class RetainedRanges
         return at;
     }
 
-    /** Lowest sequence from one above the floor on that is here, or {@link #NOTHING}. */
+    /**
+     * Returns the lowest available sequence at or after <code>from</code>, or {@link #NOTHING}. The argument must be
+     * above the {@link #floor}.
+     */
     private static long nextHere(final Origin origin, final long from)
     {
         long sequence = from;
@@ -199,7 +212,10 @@ public final class RetainedRanges
         return NOTHING;
     }
 
-    /** Lowest sequence from one above the floor on that is not here. */
+    /**
+     * Returns the lowest missing or lost sequence at or after <code>from</code>, which must be above the
+     * {@link #floor}.
+     */
     private static long nextNotHere(final Origin origin, final long from)
     {
         return Math.min(origin.window.nextMissing(from), origin.nextLost(from));

@@ -1,6 +1,6 @@
 /**
- * Origins as a node knows them: windows of accepted sequences with their holes, the place of each message in the log,
- * and tombstones of forgotten origins. Owned by the agent's thread; bounded by pools. Decides nothing about peers,
- * packets or time: callers say what is lost, asked for or forgotten.
+ * Data structures for origins, which are the message streams of individual publishers: receive windows with their
+ * holes, the index from sequences to log records, and tombstones of evicted origins. All structures are bounded. The
+ * callers decide when messages are requested or declared lost and when origins are evicted.
  */
 package io.hearsay.internal.core.origin;

@@ -17,7 +17,7 @@ public final class DiscoveredAddresses
     private final ProbeSchedule probes;
     private final EngineCounters counters;
     private final int maxPeers;
-    /** Addresses in the answer that discovery is giving. */
+    /** The addresses of the discovery result that is currently being applied. */
     private final BitSet named = new BitSet();
     private boolean isDiscoveryAnswered;
 
@@ -37,7 +37,7 @@ public final class DiscoveredAddresses
         this.maxPeers = maxPeers;
     }
 
-    /** Discovery gives an answer: {@link #discover} follows for each address, then {@link #endDiscovery}. */
+    /** Starts applying a discovery result. Call {@link #discover} for each address, and then {@link #endDiscovery}. */
     public void beginDiscovery(final int maxCount)
     {
         named.clear();
@@ -45,9 +45,9 @@ public final class DiscoveredAddresses
     }
 
     /**
-     * Discovery names an address, whose handle the transport retains.
+     * Adds an address from the discovery result. The transport must already retain the address handle.
      *
-     * @return false if there is no room for it.
+     * @return false if the peer table is full.
      */
     public boolean discover(final int address)
     {
@@ -78,10 +78,10 @@ public final class DiscoveredAddresses
     }
 
     /**
-     * Discovery named every address that it knows.
+     * Finishes applying a discovery result, and removes the addresses that it no longer lists.
      *
-     * @param isConclusive false if discovery has returned no result yet, or one with unusable addresses.
-     * @return the number of addresses that it no longer names.
+     * @param isConclusive false if discovery has returned no result yet, or a result with unusable addresses.
+     * @return the number of removed addresses.
      */
     public int endDiscovery(final boolean isConclusive)
     {
@@ -101,7 +101,9 @@ public final class DiscoveredAddresses
         return removedCount;
     }
 
-    /** Forget an address that was never heard from at once, and a peer when it falls silent. */
+    /**
+     * Handles an address that discovery no longer lists. If the address has a peer, it stays until the peer times out.
+     */
     void undiscover(final int address)
     {
         addresses.discovered.clear(address);
@@ -114,7 +116,7 @@ public final class DiscoveredAddresses
         }
     }
 
-    /** Whether discovery has returned a conclusive result. */
+    /** Returns true if discovery has returned a result in which all addresses are valid. */
     public boolean isDiscoveryAnswered()
     {
         return isDiscoveryAnswered;

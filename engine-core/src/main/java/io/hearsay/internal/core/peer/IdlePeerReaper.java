@@ -3,8 +3,9 @@ package io.hearsay.internal.core.peer;
 import io.hearsay.internal.core.failuredetection.FailureDetector;
 
 /**
- * Finds peers that discovery does not name, that are no longer live, and that were silent for <code>peerTimeout</code>.
- * Checks a few each millisecond, in rotation, so that a lap is short compared to the timeout.
+ * Finds peers that can be evicted: they are not listed by discovery, are not live, and have been silent for
+ * <code>peerTimeout</code>. A few peers are checked each millisecond in round-robin order, so that a full scan takes
+ * much less than the timeout.
  */
 final class IdlePeerReaper
 {
@@ -26,7 +27,7 @@ final class IdlePeerReaper
         this.peerTimeoutNs = peerTimeoutNs;
     }
 
-    /** Next peer to forget, or null if none is left to check for now. */
+    /** Returns the next peer to evict, or null if the scan budget for this millisecond is used up. */
     Peer next(final long nowNs)
     {
         final long sinceNs = nowNs - checkedNs;
@@ -40,7 +41,7 @@ final class IdlePeerReaper
         while (leftCount > 0 && addresses.peerCount() > 0)
         {
             leftCount--;
-            // downwards, as the last peer takes the place of one that is removed
+            // Scan backward, because removing a peer moves the last peer of the array into its slot.
             next = (next > 0 ? Math.min(next, addresses.peerCount()) : addresses.peerCount()) - 1;
             final Peer peer = addresses.peerAtIndex(next);
             if (!addresses.isDiscovered(peer.address()) &&

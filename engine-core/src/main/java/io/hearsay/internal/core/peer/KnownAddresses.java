@@ -7,11 +7,11 @@ import java.util.random.RandomGenerator;
 import org.agrona.collections.Int2ObjectHashMap;
 
 /**
- * Addresses by their transport handle, and the peers behind some of them. A list from discovery may be long while most
- * of its addresses never answer, so an address without a peer takes about six bytes, and arrays grow by an eighth.
+ * Stores per-address state and peers, indexed by transport handle. Discovery may list many addresses that never
+ * respond, so an address without a peer uses only about six bytes, and arrays grow by an eighth.
  * <p>
- * Peers are also kept in one dense array with the candidates among them first, so that random selection is a few swaps:
- * no allocation and no bias.
+ * Peers are also stored in a dense array with the live peers first. A partial shuffle of this array selects random
+ * peers without bias or allocation.
  */
 final class KnownAddresses
 {
@@ -19,13 +19,16 @@ final class KnownAddresses
     private static final int GROWTH_SHIFT = 3;
     private static final int BYTES_PER_HANDLE = Integer.BYTES + Byte.BYTES;
 
-    /** Addresses that discovery names. */
+    /** The addresses in the latest discovery result. */
     final BitSet discovered = new BitSet();
 
-    /** Probes that an address without a peer left unanswered. */
+    /** Number of unacknowledged probes for each address that has no known peer. */
     private byte[] unansweredProbes = new byte[MIN_LENGTH];
 
-    /** Discovered addresses that lead to a peer at another address. They are still probed, in case that changes. */
+    /**
+     * Discovered addresses that belong to a peer known at another address. They are still probed in case a different
+     * node takes them over.
+     */
     final Int2ObjectHashMap<Peer> aliases = new Int2ObjectHashMap<>();
 
     private final BitSet candidates = new BitSet();
@@ -35,13 +38,13 @@ final class KnownAddresses
     private int candidateCount;
     private int candidatePeerCount;
 
-    /** Exclusive limit of the handles in use. */
+    /** Returns the exclusive upper bound of the address handles in use. */
     int limit()
     {
         return peerByAddress.length;
     }
 
-    /** Bytes that grow with the number of addresses. */
+    /** Returns the memory used by the per-address arrays, in bytes. */
     long sizeInBytes()
     {
         return (long)BYTES_PER_HANDLE * peerByAddress.length + (discovered.size() + candidates.size()) / Byte.SIZE;
@@ -72,7 +75,7 @@ final class KnownAddresses
         return address >= 0 && discovered.get(address);
     }
 
-    /** The peer behind an address, or null. */
+    /** Returns the peer at an address, or null if there is none. */
     Peer peer(final int address)
     {
         return address >= 0 && address < peerByAddress.length ? peerByAddress[address] : null;
@@ -83,13 +86,13 @@ final class KnownAddresses
         return peerCount;
     }
 
-    /** Peer at an index of the dense array, candidates first. Indexes change with every selection. */
+    /** Returns a peer by array index, with live peers first. Every random selection reorders the array. */
     Peer peerAtIndex(final int index)
     {
         return peers[index];
     }
 
-    /** Add a peer at its address, which must have none. */
+    /** Adds a peer. No other peer may be registered at its address. */
     void add(final Peer peer)
     {
         if (peerCount == peers.length)
@@ -106,7 +109,7 @@ final class KnownAddresses
         }
     }
 
-    /** Remove a peer. Its address stays a candidate if it is one. */
+    /** Removes a peer without changing whether its address counts toward the cluster size. */
     void remove(final Peer peer)
     {
         if (peer.index() < candidatePeerCount)
@@ -123,7 +126,7 @@ final class KnownAddresses
         return candidateCount;
     }
 
-    /** Number of candidates with a peer. */
+    /** Returns the number of addresses that count toward the cluster size and have a known peer. */
     int candidatePeerCount()
     {
         return candidatePeerCount;
@@ -160,7 +163,9 @@ final class KnownAddresses
         }
     }
 
-    /** Choose addresses at random, without bias, from the candidates with a peer. */
+    /**
+     * Selects up to <code>count</code> addresses of live peers uniformly at random, and returns how many it selected.
+     */
     int select(
         final RandomGenerator random, final int[] selected, final int count, final int excluded, final int excluded2)
     {

@@ -4,7 +4,10 @@ import java.util.Arrays;
 
 import io.hearsay.internal.core.spi.PacketTransport;
 
-/** The last 256 probes, which may still be acknowledged: at least what a node sends in two and a half seconds. */
+/**
+ * Records the last 256 probes so that ACKs can be matched to them. This covers 2.5 seconds at the maximum rate of
+ * scheduled probes.
+ */
 final class OpenProbes
 {
     static final long NO_PROBE = Long.MIN_VALUE;
@@ -30,7 +33,10 @@ final class OpenProbes
         next = (next + 1) % CAPACITY;
     }
 
-    /** Returns the address of an open probe, or {@link PacketTransport#NULL_ADDRESS} unless there is exactly one. */
+    /**
+     * Returns the destination of a probe, or {@link PacketTransport#NULL_ADDRESS} if the probe is unknown or was sent
+     * to several addresses.
+     */
     int addressOf(final long packetNumber)
     {
         int address = PacketTransport.NULL_ADDRESS;
@@ -47,10 +53,10 @@ final class OpenProbes
     }
 
     /**
-     * Close the probe with a number that was sent to an address.
+     * Removes the pending probe with the given destination and packet number.
      *
-     * @return when it was sent, {@link #LATE} if a later one to that address is still open, or
-     * {@link #NO_PROBE}.
+     * @return the send time of the probe, {@link #LATE} if a later probe to the same address is pending, or
+     *     {@link #NO_PROBE} if no probe matches.
      */
     long remove(final int address, final long packetNumber)
     {
@@ -79,7 +85,7 @@ final class OpenProbes
         return false;
     }
 
-    /** Close all probes that were sent to an address. */
+    /** Removes all pending probes to an address. */
     void removeAll(final int address)
     {
         for (int i = 0; i < CAPACITY; i++)

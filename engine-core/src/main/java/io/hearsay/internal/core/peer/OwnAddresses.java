@@ -7,14 +7,15 @@ import org.agrona.collections.IntArrayList;
 import org.agrona.collections.LongArrayList;
 
 /**
- * Addresses that turned out to be this node's own. Nothing is sent there for some seconds. Not longer, whatever comes
- * from there meanwhile: somebody else may send packets of this node back in the name of another one.
+ * Tracks discovered addresses that turned out to belong to this node, so that they are not probed. Each entry expires
+ * after ten seconds and cannot be extended, because an attacker could reflect this node's packets from another node's
+ * address.
  */
 final class OwnAddresses
 {
     private static final long DURATION_NS = 10_000_000_000L;
 
-    /** The first one expires first. */
+    /** The local addresses in order of expiry. */
     private final IntArrayList addresses = new IntArrayList(4, PacketTransport.NULL_ADDRESS);
     private final LongArrayList untilNs = new LongArrayList(4, Long.MIN_VALUE);
     private final BitSet everOwn = new BitSet();
@@ -56,7 +57,7 @@ final class OwnAddresses
         }
     }
 
-    /** Remove an address whose time is over, or return {@link PacketTransport#NULL_ADDRESS} if there is none. */
+    /** Removes and returns an expired address, or returns {@link PacketTransport#NULL_ADDRESS} if there is none. */
     int pollExpired(final long nowNs)
     {
         if (addresses.isEmpty() || untilNs.getLong(0) - nowNs >= 0)

@@ -3,24 +3,24 @@ package io.hearsay.internal.core.peer;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 
 /**
- * Longest datagram that reaches a peer in one piece, found by probes as in RFC 8899. A probe that is not answered at
- * once is followed by an ordinary one, the control. If only the control is answered, the first one was lost; three
- * losses mean that the path does not carry that length.
+ * The state of path MTU discovery for one peer, based on RFC 8899. Lengths are UDP payload lengths. A padded probe that
+ * is not acknowledged promptly is followed by a small control probe. If only the control probe is acknowledged, the
+ * padded probe counts as lost, and three losses mean that its length exceeds the path MTU.
  * <p>
- * A search first tries one byte more than the last result, then that result, then bisects the rest. If the path seems
- * to carry less than every path has to, that length is tried again, and more often.
+ * A search tries the previous result plus one byte, then the previous result, and then uses binary search. If the
+ * result is below the protocol's minimum datagram length, the minimum is probed again with more attempts.
  */
 public final class PathMtu
 {
-    /** Every path carries 576 bytes of IP (RFC 1122 §3.3.2), which is this much beside the longest headers. */
+    /** The UDP payload that every path supports: 576 bytes (RFC 1122 §3.3.2) minus the longest IP and UDP headers. */
     public static final int MIN_LENGTH = 508;
 
-    /** Result of {@link #next()} if no probe is left. */
+    /** Returned by {@link #next()} when the search has finished. */
     public static final int FOUND = 0;
 
     private static final int MAX_MISSES = 3;
 
-    /** More than for other lengths, since the result is reported as an error. */
+    /** The protocol's minimum datagram length gets extra probe attempts, because a failure is logged as an error. */
     private static final int MAX_BASE_MISSES = 12;
     private static final long NOT_SENT = -1;
 
@@ -42,7 +42,7 @@ public final class PathMtu
     private boolean isAnswered;
     private boolean isControlAnswered;
 
-    /** Begin with the longest datagram that leaves the interface in one piece, more than {@link #MIN_LENGTH}. */
+    /** Starts a search with the local interface's limit as the estimate. The limit must exceed {@link #MIN_LENGTH}. */
     public PathMtu(final int interfaceLength, final long nowNs)
     {
         max = interfaceLength;
@@ -50,13 +50,13 @@ public final class PathMtu
         begin(nowNs);
     }
 
-    /** Longest datagram that arrives in one piece, as far as is known. */
+    /** Returns the current estimate of the path MTU, as a UDP payload length. */
     public int length()
     {
         return length;
     }
 
-    /** Whether the path carries less than the interface. */
+    /** Returns true if the path MTU is smaller than the MTU of the local interface. */
     public boolean isThin()
     {
         return length < max;
@@ -67,7 +67,7 @@ public final class PathMtu
         return isSearching;
     }
 
-    /** Whether the path turned out to carry less than every path has to. True only once. */
+    /** Returns true the first time it is called after the path MTU was found to be below the protocol's minimum. */
     public boolean isNewlyTooThin()
     {
         final boolean isNews = isTooThin && !isTold;
@@ -75,7 +75,7 @@ public final class PathMtu
         return isNews;
     }
 
-    /** Begin a new search. */
+    /** Starts a new search for the path MTU. */
     public void begin(final long nowNs)
     {
         carried = MIN_LENGTH;
@@ -87,19 +87,19 @@ public final class PathMtu
         misses = 0;
     }
 
-    /** Time since the last probe, or since the search began. */
+    /** Returns the time since the last probe was sent, or since the search started if no probe was sent yet. */
     public long ageNs(final long nowNs)
     {
         return nowNs - probedNs;
     }
 
-    /** Whether the last probe was answered or lost, or none was sent. */
+    /** Returns true if the next probe can be sent, because no earlier probe is waiting for its outcome. */
     public boolean isReady()
     {
         return probed == 0 || isAnswered || isControlAnswered;
     }
 
-    /** Whether no control followed the last probe yet. */
+    /** Returns true if the last padded probe has not yet been followed by a small control probe. */
     public boolean isControlDue()
     {
         return controlNumber == NOT_SENT;
@@ -110,7 +110,7 @@ public final class PathMtu
         controlNumber = packetNumber;
     }
 
-    /** Evaluate the last probe and return the length of the next one, or {@link #FOUND}. */
+    /** Evaluates the last probe and returns the length of the next probe, or {@link #FOUND} if the search is over. */
     public int next()
     {
         if (isAnswered)
@@ -140,11 +140,7 @@ public final class PathMtu
         isControlAnswered = false;
     }
 
-    /**
-     * The peer answered a probe.
-     *
-     * @return false if it does not belong to this search.
-     */
+    /** Handles a probe ACK. Returns false if the probe does not belong to the current path MTU search. */
     public boolean onAnswer(final long packetNumber)
     {
         final long lastNumber = Math.max(probeNumber, controlNumber);

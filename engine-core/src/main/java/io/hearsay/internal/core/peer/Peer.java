@@ -5,11 +5,12 @@ import io.hearsay.internal.core.counters.CounterTable;
 import io.hearsay.internal.core.failuredetection.Liveness;
 
 /**
- * A node that was heard from: its id, its address, how it answers, and the marks of the activities that deal with it.
+ * A remote node from which this node has received an authenticated packet. Stores the node's ID, address, RTT and
+ * traffic statistics, and the per-peer state of the push and pull protocols.
  */
 public final class Peer
 {
-    /** No batch, session or answer. */
+    /** The slot index of a peer that has no pending ACK batch, pull request or pull response. */
     public static final int NONE = -1;
 
     private static final long ROUND_TRIP_PERIOD_NS = 1_000_000_000L;
@@ -22,15 +23,15 @@ public final class Peer
     private final Liveness<Peer> liveness = new Liveness<>(this);
     private final RequestTimer requestTimer = new RequestTimer();
     private int address;
-    /** In {@link KnownAddresses}. */
+    /** Index of this peer in the peer array of {@link KnownAddresses}. */
     private int index;
     private long verificationNs;
     private boolean isVerified;
     private boolean hasDeparted;
-    /** Bytes that may be sent to its address while that is not verified. */
+    /** Anti-amplification limit: the number of bytes that may be sent to the peer while its address is unverified. */
     private long credit;
 
-    // pushes left unanswered in a row; packed, as there may be many peers
+    // These fields track consecutive ACK timeouts. They use narrow types to save memory in large clusters.
     private byte unansweredPushes;
     private short shortestUnanswered;
     private int unansweredSinceMs;
@@ -39,30 +40,28 @@ public final class Peer
     private int previousRoundTripNs = Integer.MAX_VALUE;
     private long roundTripPeriodNs;
 
-    /** When a sync was last sent to this peer. */
     private long lastSyncSentNs = Long.MIN_VALUE / 2;
-    /** When an acknowledgement was last sent to this peer. */
     private long lastAckSentNs = Long.MIN_VALUE / 2;
-    /** Number of answers to this peer's pushes that are not to be delayed. */
+    /** Number of upcoming ACKs to this peer that are sent without the usual delay. */
     private byte promptAcks;
-    /** Batch that collects acknowledgements for this peer. */
+    /** Index of the batch that collects delayed ACKs for this peer, or {@link #NONE}. */
     private byte ackBatch = NONE;
-    /** Pull session that waits for this peer. */
+    /** Index of the pull request that is waiting for this peer's response, or {@link #NONE}. */
     private byte session = NONE;
-    /** Place of the answer that is being sent to this peer. */
+    /** Index of the pull response that is being sent to this peer, or {@link #NONE}. */
     private byte answer = NONE;
-    /** Whether this peer's table may lack values. */
+    /** True if the peer has not yet finished its initial sync of the replicated table. */
     private boolean isNew;
-    /** Whether this peer receives what goes to the multicast group. */
+    /** True if the peer receives the datagrams that this node sends to the multicast group. */
     private boolean isMulticastReachable;
-    /** Length that the path to this peer carries; null until a long datagram seems to be lost. */
+    /** The state of path MTU discovery, or null until packet loss has triggered the first search. */
     private PathMtu path;
 
-    /** Messages in packets from this peer. */
+    /** Number of messages received from this peer, including duplicates. */
     private long messagesReceived;
-    /** Messages accepted from this peer. */
+    /** Number of messages from this peer that were accepted as new. */
     private long messagesNew;
-    /** Acknowledgements that said <i>no room</i>. */
+    /** Number of ACKs from this peer that signaled back pressure. */
     private long noRoomCount;
     private long packetsReceived;
     private long bytesReceived;
@@ -77,7 +76,6 @@ public final class Peer
         this.bit = (byte)bit;
     }
 
-    /** Node id. */
     public long id()
     {
         return id;
@@ -88,21 +86,24 @@ public final class Peer
         return address;
     }
 
-    /** Bit of this peer in sets of 64, shared if there are more peers. */
+    /** Returns this peer's position in 64-bit peer sets. With more than 64 peers, some peers share a position. */
     public int bit()
     {
         return bit;
     }
 
-    /** Whether this peer left, or knows that this node did. It is not live, whatever still arrives from it. */
+    /**
+     * Returns true if the peer has left the cluster or has acknowledged that this node is leaving. Such a peer never
+     * becomes live again.
+     */
     public boolean hasDeparted()
     {
         return hasDeparted;
     }
 
     /**
-     * Length from which on this peer is not asked to acknowledge pushes, since it left three such pushes in a row
-     * unanswered; 0 if it is asked for none.
+     * Returns the push length at or above which no ACK is expected from this peer. The limit is set after three
+     * consecutive ACK timeouts, and drops to 0 after three more timeouts of shorter pushes.
      */
     public int askedLength()
     {
@@ -111,8 +112,9 @@ public final class Peer
     }
 
     /**
-     * Length of pushes from which on no message is held for this peer. Like {@link #askedLength()}, but only once
-     * pushes were unanswered for some time: a pause of a few milliseconds must not look like a death.
+     * Returns the push length at or above which the retransmit buffer stops waiting for this peer. The limit of
+     * {@link #askedLength()} applies only after <code>timeoutNs</code> without an ACK, so that a short pause is not
+     * treated as a failure.
      */
     public int awaitedLength(final long nowNs, final long timeoutNs)
     {
@@ -126,8 +128,8 @@ public final class Peer
     }
 
     /**
-     * A push was not acknowledged in time. A path may carry short datagrams and drop long ones, so lengths count.
-     * Pushes that were under way at the same time count as one: timeouts matter, not the datagrams of a burst.
+     * Records that a push to this peer was not acknowledged in time. The length is tracked because a path may drop only
+     * long datagrams. Pushes that were in flight together count as one timeout.
      */
     public void onAckTimeout(final int length, final long sentNs, final long nowNs)
     {
@@ -151,12 +153,12 @@ public final class Peer
         unansweredMs = (int)(nowNs / MS_NS);
         if (isMulticastReachable && unansweredPushes == MAX_GROUP_UNANSWERED)
         {
-            isMulticastReachable = false; // it may be the group that is silent: ask the peer by itself
+            isMulticastReachable = false; // Multicast may have failed rather than the peer, so fall back to unicast.
             unansweredPushes = 0;
         }
     }
 
-    /** A push was acknowledged, in time or late. No other packet shows that pushes arrive. */
+    /** Records a timely or late ACK for a push. Other packets do not show that the path delivers pushes. */
     public void onPushAck(final int length)
     {
         unansweredPushes = length >= shortestUnanswered ? 0 : (byte)Math.min(unansweredPushes, MAX_UNANSWERED);
@@ -169,7 +171,7 @@ public final class Peer
         credit += length;
         if (liveness.unackedProbes() > 0)
         {
-            // it was gone and starts afresh; whether it still hears the group has to be seen
+            // The peer is back after a silence. If it missed pushes, multicast reachability must be probed again.
             isMulticastReachable &= unansweredPushes == 0;
             unansweredPushes = 0;
         }
@@ -189,7 +191,7 @@ public final class Peer
         bytesSent += length;
     }
 
-    /** Write this peer's row of the status table. */
+    /** Writes this peer's statistics to a row of the status table. */
     public void show(final CounterTable table, final int row, final long nowNs, final long nowMs)
     {
         table.set(row, CounterDescriptor.PEER_ACK_EXPECTED, askedLength() == Integer.MAX_VALUE);
@@ -207,13 +209,13 @@ public final class Peer
         table.set(row, CounterDescriptor.PEER_PROBES_UNACKED, liveness.unackedProbes());
     }
 
-    /** Whether discovery names this peer's address, or a probe was acknowledged from there. */
+    /** Returns true if discovery lists the peer's address or a probe was acknowledged from that address. */
     public boolean isVerified()
     {
         return isVerified;
     }
 
-    /** Smallest round trip of the last one to two seconds; 0 without a sample. */
+    /** Returns the minimum RTT of the last one to two seconds, or 0 if there is no sample. */
     public long roundTripNs()
     {
         return roundTripNs == 0 ? 0 : Math.min(roundTripNs, previousRoundTripNs);

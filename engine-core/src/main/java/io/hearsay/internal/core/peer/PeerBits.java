@@ -1,8 +1,8 @@
 package io.hearsay.internal.core.peer;
 
 /**
- * Gives each peer a bit for sets of 64. Up to 64 peers have one of their own; beyond that some share one, so a set may
- * show too few peers but never too many.
+ * Assigns each peer a position in 64-bit peer sets. With more than 64 peers, some peers share a position and cannot be
+ * distinguished in a set.
  */
 final class PeerBits
 {
@@ -22,7 +22,7 @@ final class PeerBits
         return bit;
     }
 
-    /** The next peer gets this bit, even if another one still shares it. */
+    /** Makes a bit available to the next new peer, even if another peer still shares the bit. */
     void giveBack(final int bit)
     {
         free |= 1L << bit;

@@ -1,11 +1,19 @@
 package io.hearsay.internal.core.peer;
 
-/** Notified when a peer falls silent or is forgotten. */
+/**
+ * Receives notifications when a peer fails, leaves, or is removed from the peer table.
+ */
 public interface PeerHandler
 {
-    /** A peer is no longer live. Its denials no longer count: it may come back with what it lacked. */
+    /**
+     * Called when a peer has failed or left. Its reports of unavailable messages must be discarded, because it may have
+     * those messages when it returns.
+     */
     void onNotLive(Peer peer);
 
-    /** A peer is forgotten: silent for too long, or replaced at its address. Its {@link Peer#bit() bit} is reused. */
+    /**
+     * Called when a peer is removed, for example because another node replaced it. Its {@link Peer#bit() bit} will be
+     * reused.
+     */
     void onForgotten(Peer peer);
 }

@@ -30,9 +30,12 @@ final class PeerRegistry
     private final PeerHandler handler;
     private final PeerBits bits = new PeerBits();
     private final Long2ObjectHashMap<Peer> peerById = new Long2ObjectHashMap<>();
-    /** Addresses of verified peers that were not polled yet; the rest of many waits for an idle sync. */
+    /**
+     * Addresses of newly verified peers that should receive an initial sync. If the queue is full, further peers wait
+     * for a periodic sync.
+     */
     private final IntArrayQueue newcomers = new IntArrayQueue(2 * MAX_NEWCOMERS, PacketTransport.NULL_ADDRESS);
-    /** Addresses that something waits for, and how often. */
+    /** Reference counts of the address handles that handshakes in progress are using. */
     private final Int2IntCounterMap held = new Int2IntCounterMap(0);
 
     PeerRegistry(
@@ -99,7 +102,7 @@ final class PeerRegistry
         }
     }
 
-    /** Add a peer at an address, and replace the one that is there. */
+    /** Creates a peer at an address, replacing any peer that had the address before. */
     Peer place(final int address, final long sender)
     {
         final boolean wasVerified = takeOver(address);
@@ -172,7 +175,7 @@ final class PeerRegistry
         counters.table(CounterScope.PEER).free(address);
     }
 
-    /** Retain an address for a peer, and forget the one that is there. Returns whether that was verified. */
+    /** Retains an address for a new owner and removes the previous peer. Returns true if that peer was verified. */
     private boolean takeOver(final int address)
     {
         addresses.ensureLimit(address + 1);
@@ -181,20 +184,21 @@ final class PeerRegistry
         final Peer before = addresses.peer(address);
         if (before != null)
         {
-            openProbes.removeAll(address); // a late answer must not bring it back
+            openProbes.removeAll(address); // A late probe ACK must not restore the replaced peer.
             forget(before);
         }
 
         return before != null && before.isVerified();
     }
 
-    /** The peer behind an address is gone. The address is probed on if discovery names it. */
+    /** Handles an address that no longer has a peer: keeps probing it if discovery lists it, or else releases it. */
     private void onVacated(final int address)
     {
         if (addresses.isDiscovered(address))
         {
             addresses.addCandidate(address);
-            probes.add(address, false); // not at once: the node may still be there, and have two addresses
+            // Delay the probe, because the same node may be reachable at both its old and its new address.
+            probes.add(address, false);
         }
         else
         {

@@ -14,21 +14,21 @@ import static io.hearsay.internal.core.config.EngineOption.PEER_TIMEOUT;
 import static io.hearsay.internal.core.config.EngineOption.PROBE_INTERVAL;
 
 /**
- * Addresses that this node may send to, and the peers behind them. Keeps what discovery names and every peer, created
- * with its first authentic packet; bounded by <code>maxPeers</code>.
+ * Tracks the addresses that this node may send to and the peers at those addresses, up to <code>maxPeers</code>.
+ * Addresses come from discovery, and a peer is created when its first authenticated packet arrives.
  */
 public final class PeerTable
 {
-    /** No such probe is open. */
+    /** Indicates that an ACK does not match any pending probe. */
     public static final long NO_PROBE = OpenProbes.NO_PROBE;
 
     /**
-     * A later probe to the same address is open, so the answer is no round-trip sample. After a pause all probes are
-     * answered at once.
+     * Indicates that a probe ACK is not a valid RTT sample, because a later probe to the same address is pending. This
+     * happens when a paused peer resumes and acknowledges all queued probes together.
      */
     public static final long LATE = OpenProbes.LATE;
 
-    /** Does not include probes that verify an address. */
+    /** The rate limit for scheduled probes. Probes that verify a new address are exempt. */
     public static final int MAX_PROBES_PER_SECOND = ProbeSchedule.MAX_PROBES_PER_SECOND;
 
     private final RandomGenerator random;
@@ -67,19 +67,21 @@ public final class PeerTable
         return discovery;
     }
 
-    /** Number of nodes, this one included: the candidates + 1. */
+    /** Returns the estimated number of nodes in the cluster, including this node. */
     public int clusterSize()
     {
         return addresses.candidateCount() + 1;
     }
 
-    /** Number of addresses that were discovered or heard from, and are not silent. */
+    /**
+     * Returns the number of candidates: live peers, plus discovered addresses whose first probes have not timed out.
+     */
     public int candidateCount()
     {
         return addresses.candidateCount();
     }
 
-    /** Whether a candidate has not answered a probe yet. Nothing else is sent there. */
+    /** Returns true if this node is still waiting for the first response from a newly discovered address. */
     public boolean isAnybodyExpected()
     {
         return addresses.candidatePeerCount() < addresses.candidateCount();
@@ -90,19 +92,22 @@ public final class PeerTable
         return detector.liveCount();
     }
 
-    /** Whether a peer answers its probes. */
+    /** Returns true if the failure detector considers the peer live. */
     public boolean isLive(final Peer peer)
     {
         return detector.isLive(peer.liveness());
     }
 
-    /** Number of peers that were heard from and not forgotten. */
+    /** Returns the number of peers in the table, including failed and departed peers. */
     public int provenCount()
     {
         return addresses.peerCount();
     }
 
-    /** Whether another node should be there: a peer that did not leave, or a seed if none has responded. */
+    /**
+     * Returns true if other nodes may exist: a known peer has not left, discovery has no conclusive result, or
+     * discovery lists other addresses and no seed is known to have left.
+     */
     public boolean isAnybodyMissed()
     {
         boolean hasSeedLeft = false;
@@ -123,35 +128,35 @@ public final class PeerTable
         return !discovery.isDiscoveryAnswered() || !hasSeedLeft && addresses.discovered.cardinality() > own.count();
     }
 
-    /** Whether discovery names other nodes, or may do so, and none was heard from yet. */
+    /** Returns true if other nodes may exist but this node does not know any peer yet. */
     public boolean isFirstExpected()
     {
         return addresses.peerCount() == 0 && isAnybodyMissed();
     }
 
-    /** The peer behind an address, or null. */
+    /** Returns the peer at an address, or null if there is none. */
     public Peer at(final int address)
     {
         return addresses.peer(address);
     }
 
     /**
-     * The peer behind one of the candidates, or null if it was never heard from.
+     * Returns a live peer by index, or null if the index stands for a discovered address that has not responded yet.
      *
-     * @param index below {@link #candidateCount()}. Indexes change with every selection.
+     * @param index an index below {@link #candidateCount()}. Every random selection changes the order.
      */
     public Peer candidatePeer(final int index)
     {
         return index < addresses.candidatePeerCount() ? addresses.peerAtIndex(index) : null;
     }
 
-    /** The peer with a node id, or null. */
+    /** Returns the peer with the given node ID, or null if there is none. */
     public Peer find(final long id)
     {
         return registry.find(id);
     }
 
-    /** Address of the peer with a node id, or {@link PacketTransport#NULL_ADDRESS}. */
+    /** Returns the address of the peer with the given node ID, or {@link PacketTransport#NULL_ADDRESS}. */
     public int addressOf(final long id)
     {
         final Peer peer = find(id);
@@ -168,13 +173,15 @@ public final class PeerTable
         return addresses.isDiscovered(address);
     }
 
-    /** Whether this table keeps an address, so that its handle stays valid. */
+    /** Returns true if an address is in this table, which keeps its transport handle valid across duty cycles. */
     public boolean isKept(final int address)
     {
         return registry.isKept(address);
     }
 
-    /** Keeps the handle of an address until {@link #letGo}, whoever is there. May be called several times. */
+    /**
+     * Keeps the transport handle of an address valid until the matching call to {@link #letGo}. Calls may be nested.
+     */
     public void hold(final int address)
     {
         registry.hold(address);
@@ -185,7 +192,7 @@ public final class PeerTable
         registry.letGo(address);
     }
 
-    /** Bytes came from an address. So many may go there, even if it is not verified. */
+    /** Adds received bytes to the anti-amplification credit of the peer at an address. */
     public void onBytes(final int address, final int length)
     {
         final Peer peer = at(address);
@@ -195,7 +202,7 @@ public final class PeerTable
         }
     }
 
-    /** Whether an address turned out to be this node's own. */
+    /** Returns true if the address is known to belong to this node. */
     public boolean isOwn(final int address)
     {
         return own.contains(address);
@@ -207,23 +214,23 @@ public final class PeerTable
         return own.wasOwn(address) && isCandidate(address);
     }
 
-    /** Exclusive limit of the addresses in this table. */
+    /** Returns the exclusive upper bound of the address handles in this table. */
     public int addressLimit()
     {
         return addresses.limit();
     }
 
-    /** Bytes that grow with the number of addresses, whether they were heard from or not. */
+    /** Returns the memory used by the per-address arrays, in bytes. */
     public long addressBytes()
     {
         return addresses.sizeInBytes();
     }
 
     /**
-     * An authentic packet arrived.
+     * Records the arrival of an authenticated packet, and creates a peer if the sender is new.
      *
-     * @return the peer that sent it, or null if only a probe may be answered: another peer is believed to be at that
-     * address, or there is no room for another one.
+     * @return the sending peer, or null if the sender is new and either the table is full or another live peer has the
+     *     address.
      */
     public Peer onPacket(final int address, final long sender, final int length, final long nowNs)
     {
@@ -242,7 +249,8 @@ public final class PeerTable
         final Peer before = at(address);
         if (before != null && isCandidate(address))
         {
-            before.addCredit(length); // for the probe that finds out which of the two is there
+            // This credit allows a probe that determines which of the two nodes owns the address.
+            before.addCredit(length);
             counters.increment(CounterDescriptor.PEERS_CONTESTED);
             return null;
         }
@@ -258,14 +266,14 @@ public final class PeerTable
     private void onHeard(final Peer peer, final int length, final long nowNs)
     {
         peer.onHeard(length, nowNs);
-        if (!peer.hasDeparted()) // else the packet was late, or only an answer
+        if (!peer.hasDeparted()) // A delayed packet or an ACK must not make a departed peer live again.
         {
             detector.markHealthy(peer.liveness());
             addresses.addCandidate(peer.address());
         }
     }
 
-    /** A peer leaves, or knows that this node does. Its id is never live again. Returns false if nothing changed. */
+    /** Permanently marks a peer as departed. Returns false if the peer is unknown or has already departed. */
     public boolean onParted(final long id, final long nowNs)
     {
         final Peer peer = find(id);
@@ -280,8 +288,8 @@ public final class PeerTable
     }
 
     /**
-     * Whether a packet calls for a probe of the address that it came from. Anyone can send a captured packet from
-     * another address.
+     * Checks whether the source address of a packet must be verified with a probe. Authentication does not verify the
+     * address, because an attacker can forward a captured packet from anywhere.
      *
      * @return the peer to pass to {@link #onProbeSent}, or null if no probe is due.
      */
@@ -294,7 +302,7 @@ public final class PeerTable
         return isVerified || !probes.isVerificationDue(peer, nowNs) ? null : peer;
     }
 
-    /** A probe was sent for the peer that {@link #toVerify} returned, or null if the schedule asked for it. */
+    /** Records a sent probe. The peer is the result of {@link #toVerify}, or null for a scheduled probe. */
     public void onProbeSent(final int address, final Peer peer, final long packetNumber, final long nowNs)
     {
         openProbes.add(address, packetNumber, nowNs);
@@ -305,10 +313,10 @@ public final class PeerTable
     }
 
     /**
-     * A packet acknowledges what may be a probe. If it comes from the probed address, then its sender is there,
-     * whatever was believed before.
+     * Handles a probe ACK. If the ACK comes from the probed address, binds the sender to that address and replaces any
+     * previous binding.
      *
-     * @return when the probe was sent, {@link #LATE} or {@link #NO_PROBE}.
+     * @return the send time of the probe, {@link #LATE} or {@link #NO_PROBE}.
      */
     public long onProbeAck(final long sender, final int address, final long packetNumber, final long nowNs)
     {
@@ -343,8 +351,9 @@ public final class PeerTable
     }
 
     /**
-     * Whether a probe is acknowledged to the address that it came from although its sender is believed elsewhere: only
-     * if that address is verified and the sender, which may be null, does not answer at its known one.
+     * Returns true if a probe should be acknowledged to its source address although the sender is not bound to that
+     * address. The address must be verified, and the sender must be unknown (null) or unresponsive at its known
+     * address.
      */
     public boolean isProbeAnsweredAt(final Peer sender, final int address)
     {
@@ -354,13 +363,13 @@ public final class PeerTable
             (sender == null || sender.address() != address && detector.isUnresponsive(sender.liveness()));
     }
 
-    /** Address of the next peer that was met and not polled yet, or {@link PacketTransport#NULL_ADDRESS}. */
+    /** Dequeues the address of a newly verified peer, or returns {@link PacketTransport#NULL_ADDRESS}. */
     public int pollNewcomer()
     {
         return registry.pollNewcomer();
     }
 
-    /** A packet of this node came back, so the address is its own. */
+    /** Marks an address as local after this node received one of its own packets from that address. */
     public void onReflected(final int address, final long nowNs)
     {
         if (isDiscovered(address) && at(address) == null)
@@ -376,7 +385,10 @@ public final class PeerTable
         onReflected(openProbes.addressOf(packetNumber), nowNs);
     }
 
-    /** Next address to probe, or {@link PacketTransport#NULL_ADDRESS} if none is due. */
+    /**
+     * Evicts idle peers and returns the next address to probe, or {@link PacketTransport#NULL_ADDRESS} if no probe is
+     * due.
+     */
     public int nextProbe(final long nowNs)
     {
         for (Peer peer = strangers.next(nowNs); peer != null; peer = strangers.next(nowNs))
@@ -390,22 +402,25 @@ public final class PeerTable
     }
 
     /**
-     * Choose live addresses at random, without bias. Addresses that were only named are left out: a forged answer of
-     * discovery could otherwise direct this node's stream anywhere.
+     * Selects addresses of live peers uniformly at random, and returns how many it selected. Addresses that have never
+     * responded are excluded, so that a forged discovery result cannot direct traffic at a third party.
      */
     public int select(final int[] selected, final int count, final int excluded, final int excluded2)
     {
         return addresses.select(random, selected, count, excluded, excluded2);
     }
 
-    /** Whether a datagram may be sent: an unverified address gets at most as many bytes as it sent. */
+    /**
+     * Charges a datagram against the anti-amplification limit, and returns false if it must not be sent. An unverified
+     * address may receive only as many bytes as it has sent.
+     */
     public boolean takeCredit(final int address, final int length)
     {
         final Peer peer = at(address);
         return peer == null || peer.takeCredit(length);
     }
 
-    /** Forgets all peers whose node id is such a one. */
+    /** Removes all peers whose node ID matches the predicate. */
     public void removeIf(final LongPredicate isForgotten)
     {
         registry.removeIf(isForgotten);

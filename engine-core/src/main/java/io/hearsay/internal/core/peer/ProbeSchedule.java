@@ -9,14 +9,10 @@ import io.hearsay.internal.core.spi.PacketTransport;
 import static io.hearsay.internal.core.config.EngineOption.PROBE_INTERVAL;
 
 /**
- * Decides which address is probed next, and which peers are live. Four lines take turns, so that none waits for a
- * longer one, and each is ordered by deadline, so that only its head is checked:
- * <ul>
- * <li>live peers, longest silent first: due after half of <code>peerTimeout</code>;</li>
- * <li>live peers that did not answer yet: due each hundredth of <code>peerTimeout</code>, until all of it passed;</li>
- * <li>peers that are no longer live: due each <code>probeInterval</code>;</li>
- * <li>addresses never heard from: due at once, then each <code>probeInterval</code>.</li>
- * </ul>
+ * Selects the next address to probe, subject to a rate limit. Four queues are served round-robin so that a long queue
+ * cannot starve the others: the healthy, suspect and failed peers of the {@link FailureDetector}, and discovered
+ * addresses that have never responded. A discovered address is probed immediately and then every
+ * <code>probeInterval</code>.
  */
 final class ProbeSchedule
 {
@@ -24,10 +20,13 @@ final class ProbeSchedule
 
     private static final long SECOND_NS = 1_000_000_000L;
 
-    /** Probes that an address never heard from leaves unanswered before it is no longer a candidate. */
+    /** Number of unacknowledged probes after which a discovered address stops counting toward the cluster size. */
     private static final int MAX_UNANSWERED = 2;
 
-    /** The probes of a second are spread over so many parts of it, unless addresses are due at once. */
+    /**
+     * Number of time slices over which each second's probes are paced. Pacing is suspended while newly discovered
+     * addresses are waiting.
+     */
     private static final int PARTS_PER_SECOND = 10;
 
     private static final int QUIET_LINE = 0;
@@ -38,15 +37,15 @@ final class ProbeSchedule
     private final KnownAddresses addresses;
     private final OwnAddresses own;
     private final FailureDetector<Peer> detector;
-    /** Addresses without a peer that were probed before, or are to be probed with those. */
+    /** Addresses without a known peer that are probed once per <code>probeInterval</code>. */
     private final BitSet unheard = new BitSet();
-    /** Addresses without a peer that are due at once. */
+    /** Newly discovered addresses that are waiting for their first probe. */
     private final BitSet fresh = new BitSet();
-    /** Addresses that are left in the current round of the unheard ones. */
+    /** Addresses without a known peer that have not yet been probed in the current round. */
     private final BitSet round = new BitSet();
     private final long probeIntervalNs;
     private int turn;
-    /** Where the next address without a peer is looked for. */
+    /** The address handle at which the search for the next address to probe resumes. */
     private int cursor;
     private long roundStartNs;
     private long secondStartNs;
@@ -62,13 +61,13 @@ final class ProbeSchedule
         probeIntervalNs = settings.get(PROBE_INTERVAL);
     }
 
-    /** Add an address without a peer. It is due at once, or with the others in their next round. */
+    /** Schedules probes for an address that has no known peer, starting either immediately or with the next round. */
     void add(final int address, final boolean isDueAtOnce)
     {
         addresses.unansweredProbes(address, 0);
         if (isDueAtOnce && !unheard.get(address))
         {
-            // nodes begin to probe at different places of the same list
+            // Probe in insertion order, so that nodes with the same address list can start at different positions.
             cursor = fresh.isEmpty() ? address : cursor;
             fresh.set(address);
         }
@@ -78,20 +77,23 @@ final class ProbeSchedule
         }
     }
 
-    /** Addresses to verify have a clock of their own: the known address of a peer that moved is probed as well. */
+    /**
+     * Returns true if a peer's new address may be probed. This timer is separate from the liveness probes, which
+     * continue at the peer's old address.
+     */
     boolean isVerificationDue(final Peer peer, final long nowNs)
     {
         return nowNs - peer.verificationNs() >= probeIntervalNs || peer.verificationNs() == 0;
     }
 
-    /** Next address to probe, or {@link PacketTransport#NULL_ADDRESS} if none is due. */
+    /** Returns the next address to probe, or {@link PacketTransport#NULL_ADDRESS} if no probe is due. */
     int next(final long nowNs)
     {
         for (int address = own.pollExpired(nowNs);
             address != PacketTransport.NULL_ADDRESS;
             address = own.pollExpired(nowNs))
         {
-            addresses.addCandidate(address); // another node may have it now
+            addresses.addCandidate(address); // Another node may have taken over this formerly local address.
             add(address, true);
         }
 
@@ -133,7 +135,8 @@ final class ProbeSchedule
         int address = pollUnheard(fresh);
         if (address != PacketTransport.NULL_ADDRESS)
         {
-            // the next round may begin soon, so this probe only counts for an address that is alone
+            // If other addresses are scheduled, the next round may start before this probe can be acknowledged. The
+            // probe then does not count toward the limit of unacknowledged probes.
             final boolean isAlone = unheard.isEmpty();
             addresses.unansweredProbes(address, isAlone ? 1 : 0);
             roundStartNs = isAlone ? nowNs : roundStartNs;
@@ -162,7 +165,7 @@ final class ProbeSchedule
         return address;
     }
 
-    /** Remove the next address from a set, and those before it that are no longer to be probed. */
+    /** Removes and returns the next address of a set, discarding addresses that no longer need to be probed. */
     private int pollUnheard(final BitSet set)
     {
         while (!set.isEmpty())

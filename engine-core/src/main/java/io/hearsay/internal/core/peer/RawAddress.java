@@ -1,6 +1,8 @@
 package io.hearsay.internal.core.peer;
 
-/** Checks the form of an address from discovery: <code>host:port</code> or <code>[v6]:port</code>. */
+/**
+ * Validates the syntax of a discovered address: <code>host:port</code> or <code>[IPv6]:port</code>.
+ */
 public final class RawAddress
 {
     private static final int MAX_LENGTH = 255 + 6;
@@ -10,7 +12,7 @@ public final class RawAddress
     {
     }
 
-    /** Whether a text, which may be null, has a host and a port of 1 … 65 535. The transport resolves the host. */
+    /** Returns true if the text is not null and has a host and a port from 1 to 65535. Does not resolve the host. */
     public static boolean isValid(final String text)
     {
         if (text == null || text.length() > MAX_LENGTH)

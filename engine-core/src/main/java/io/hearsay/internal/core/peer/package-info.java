@@ -1,7 +1,8 @@
 /**
- * Addresses, the peers behind them and how they answer, the schedule of probes, and random selection. An address where
- * a node is, or may be, is a <i>candidate</i> and counts for the size of the cluster. A peer that answers is
- * <i>live</i>, and only live peers get more than probes. Owned by the agent's thread. Addresses are opaque handles of
- * the transport.
+ * The peer table: discovered addresses, per-peer state, address verification, probe scheduling and random peer
+ * selection. Addresses are opaque transport handles.
+ * <p>
+ * A <em>candidate</em> is an address that counts toward the cluster size: it has a live peer, or was recently
+ * discovered and may still respond. The <code>failuredetection</code> package decides which peers are live.
  */
 package io.hearsay.internal.core.peer;

@@ -10,9 +10,10 @@ import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
 
 /**
- * Finds out which peers hear the multicast group: those that acknowledge a probe sent there. The probe is as long as a
- * full datagram, since a network may carry only short ones. It is repeated while a live peer does not hear the group,
- * less and less often if none answers. {@link Peer#onAckTimeout} notices a peer that stops hearing it.
+ * Determines which peers are reachable by multicast, by sending a probe to the group and recording the ACKs. The probe
+ * is padded to a full datagram, because a network may deliver only short multicast datagrams. It is resent with
+ * exponential backoff while any live peer is unreachable by multicast. {@link Peer#onAckTimeout} detects when multicast
+ * stops working.
  */
 public final class MulticastProber
 {
@@ -78,7 +79,7 @@ public final class MulticastProber
         return 1;
     }
 
-    /** A peer acknowledged a probe. Returns false unless it is the last one that went to the group. */
+    /** Handles a probe ACK. Returns false if the ACK is not for the latest multicast probe. */
     public boolean onAnswer(final Peer peer, final long number)
     {
         if (number != packetNumber)
@@ -87,7 +88,8 @@ public final class MulticastProber
         }
 
         peer.onMulticastProbeAck();
-        peer.onPushAck(Integer.MAX_VALUE); // from now on it is asked again, so that a silent group shows
+        // Expect ACKs from the peer again, so that a later multicast failure is detected.
+        peer.onPushAck(Integer.MAX_VALUE);
         intervalNs = minIntervalNs;
         return true;
     }

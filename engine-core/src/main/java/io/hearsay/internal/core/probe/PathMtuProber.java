@@ -17,15 +17,15 @@ import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 
 /**
- * Finds out how long datagrams to a peer may be if it leaves long ones unanswered, and limits all datagrams to several
- * peers accordingly. Checks a few of these peers per millisecond, in rotation. Costs nothing while all peers answer.
+ * Runs path MTU discovery for peers that appear to lose datagrams, and limits the length of outgoing datagrams
+ * accordingly. A few peers are checked each millisecond in round-robin order. No probes are sent until a loss occurs.
  */
 public final class PathMtuProber
 {
     private static final int PEERS_PER_CHECK = 8;
     private static final long SUSPICION_INTERVAL_NS = 1_000_000_000L;
 
-    /** How often a thin path is searched again, as it may carry more by now. */
+    /** The interval at which a low-MTU path is probed again, in case its MTU has increased. */
     private static final long RAISE_INTERVAL_NS = 10_000_000_000L;
 
     private final CycleClock clock;
@@ -36,10 +36,12 @@ public final class PathMtuProber
     private final Prober prober;
     private final long ackTimeoutNs;
 
-    /** Peers whose path is thin or being searched. */
+    /** Peers that have a reduced path MTU or a search in progress. */
     private final ArrayList<Peer> watched = new ArrayList<>();
 
-    /** Per bit of a peer: sum of the origin and the sequence that its last request began with. */
+    /**
+     * For each peer bit, a fingerprint of the peer's last pull request: its first origin ID plus its first sequence.
+     */
     private final long[] lastRequests = new long[Long.SIZE];
     private int next;
     private long checkedNs;
@@ -65,7 +67,7 @@ public final class PathMtuProber
         beginLap();
     }
 
-    /** A peer left a datagram unanswered or asks for its content again: it may have been too long. */
+    /** Starts a path MTU search after a datagram to a peer was lost, because the datagram may have been too long. */
     public void onUnanswered(final Peer peer)
     {
         if (peer.path() == null)
@@ -86,7 +88,10 @@ public final class PathMtuProber
         }
     }
 
-    /** A peer sent a request. If it begins like the previous one, the response did not arrive. */
+    /**
+     * Detects a lost pull response by checking whether a peer's request starts with the same range as its previous
+     * request.
+     */
     public void onRequest(final Peer peer, final DirectBuffer buffer, final int ranges, final int length)
     {
         if (length == 0)
@@ -174,7 +179,8 @@ public final class PathMtuProber
         final int length = path.next();
         if (length != PathMtu.FOUND)
         {
-            transport.flush(); // datagrams that leave in one call with others may be fragmented on the way
+            // Send the probe separately, because datagrams in a GSO batch may be fragmented along the path.
+            transport.flush();
             final int padding = sender.probePadding(length, peer.id());
             path.onProbed(length, prober.send(peer.address(), peer.id(), padding), clock.nowNs());
             transport.flush();
@@ -184,8 +190,8 @@ public final class PathMtuProber
             final int longest = sender.bodyLength(path.length()) - BatchFlyweight.HEADER_LENGTH -
                 BatchFlyweight.ENTRY_HEADER_LENGTH;
             errorHandler.onError(new IllegalStateException(
-                transport.describe(peer.address()) + " does not get messages of more than " + longest + " bytes: " +
-                    "the path there drops IP packets of 1200 bytes; let it carry them"));
+                "The peer at " + transport.describe(peer.address()) + " cannot receive messages longer than " +
+                longest + " bytes because the network path drops 1200-byte IP packets. Increase the path MTU."));
         }
 
         return 1;

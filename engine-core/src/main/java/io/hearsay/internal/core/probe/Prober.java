@@ -9,14 +9,16 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
 
-/** Sends probes: scheduled ones, and those that verify which node is behind an address. */
+/**
+ * Sends the failure detector's liveness probes, and the probes that verify which node owns an address.
+ */
 public final class Prober
 {
     private final CycleClock clock;
     private final PeerTable peers;
     private final PacketSender sender;
     private final EngineCounters counters;
-    /** Null if the cluster's key serves all nodes. */
+    /** Null if all nodes encrypt with the shared cluster key. */
     private final KeyExchange keyExchange;
 
     public Prober(
@@ -52,7 +54,9 @@ public final class Prober
                 keyExchange.offer(address);
                 if (keyExchange.mayRespondFromElsewhere(address))
                 {
-                    probe(address, null, 0); // unlike the response to an offer, an ACK identifies the probed address
+                    // Also send a probe, because its ACK identifies the probed address and a key offer's response does
+                    // not.
+                    probe(address, null, 0);
                 }
             }
             probes++;
@@ -82,10 +86,10 @@ public final class Prober
     }
 
     /**
-     * Probe an address, if the sender is ready.
+     * Sends a probe to an address, unless the packet sender is back pressured.
      *
-     * @param toVerify the peer whose address is verified, or null for a scheduled probe.
-     * @param id       of the node that may be there, or 0 for the peer at the address.
+     * @param toVerify the peer whose address is being verified, or null for a scheduled probe.
+     * @param id the ID of the node expected at the address, or 0 for the currently known peer.
      */
     public void probe(final int address, final Peer toVerify, final long id)
     {
@@ -96,7 +100,7 @@ public final class Prober
         }
     }
 
-    /** Send a probe that the caller keeps track of, and return its packet number. The sender must be ready. */
+    /** Sends a probe and returns its packet number, so that the caller can match the ACK. The sender must be ready. */
     long send(final int address, final long id, final int paddingLength)
     {
         final long packetNumber = sender.sealProbe(id, paddingLength, clock.nowUs());

@@ -8,12 +8,12 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 
 /**
- * Ranges that peers claim to hold and this node lacks: a bounded pool, and a list per origin of at most
- * {@link #MAX_PER_ORIGIN}. Without room a claim is dropped (counter <code>advertised-ranges-dropped</code>); peers name
- * it again.
+ * Tracks which peers have advertised messages that this node has not received. The ranges come from a bounded pool,
+ * with at most {@link #MAX_PER_ORIGIN} per origin. Excess ranges are dropped (counter
+ * <code>advertised-ranges-dropped</code>) until peers advertise them again.
  * <p>
- * A peer that left three requests for a range unanswered is not asked for it until it names the range again. Its claim
- * stays while anything is missing: the peer may have paused, or not know this node yet.
+ * After three request timeouts, a range is not requested from the same peer until the peer advertises it again. The
+ * range is kept while messages are missing, because the peer may only be paused or may not have verified this node yet.
  */
 public final class AdvertisedRanges
 {
@@ -37,7 +37,7 @@ public final class AdvertisedRanges
         return Math.min(MAX_CLAIMS, 64 + 4 * maxOrigins);
     }
 
-    /** A peer claims a range of which something is lacking. */
+    /** Records that a peer advertised a range that includes messages this node has not received. */
     public void add(final Origin origin, final int address, final long first, final long last)
     {
         int count = 0;
@@ -59,7 +59,7 @@ public final class AdvertisedRanges
         insertAfter(origin.advertisedRanges, address, first, last, 0);
     }
 
-    /** A peer does not hold a range. */
+    /** Removes a range that a peer reported as unavailable from the peer's advertised ranges. */
     public void retract(final Origin origin, final int address, final long first, final long last)
     {
         AdvertisedRange before = origin.advertisedRanges;
@@ -81,7 +81,10 @@ public final class AdvertisedRanges
         }
     }
 
-    /** Without room for a second part only the first one stays. */
+    /**
+     * Removes sequences from an advertised range. If that splits the range and the pool is empty, the upper half is
+     * dropped.
+     */
     private void cut(final AdvertisedRange claim, final long first, final long last)
     {
         if (claim.first() >= first)
@@ -97,7 +100,7 @@ public final class AdvertisedRanges
         claim.resize(claim.first(), first - 1);
     }
 
-    /** Whether a live peer that is still asked claims a message. */
+    /** Returns true if a message can be requested from a live peer that has advertised it. */
     boolean isAvailable(final Origin origin, final long sequence)
     {
         for (AdvertisedRange claim = origin.advertisedRanges.next(); claim != null; claim = claim.next())
@@ -112,7 +115,7 @@ public final class AdvertisedRanges
         return false;
     }
 
-    /** Whether any peer is still asked for its claim. */
+    /** Returns true if any advertised range of an origin has not yet reached its limit of request timeouts. */
     boolean isAnyAsked(final Origin origin)
     {
         AdvertisedRange claim = origin.advertisedRanges.next();
@@ -141,8 +144,8 @@ public final class AdvertisedRanges
     }
 
     /**
-     * Drop useless claims: nothing of the range is lacking, the peer is gone, or it is not asked and nothing is
-     * missing.
+     * Removes advertised ranges that are fully received or whose peer has left. If no message is missing, also removes
+     * ranges whose requests kept timing out.
      */
     void purge(final Origin origin)
     {
@@ -163,7 +166,7 @@ public final class AdvertisedRanges
         }
     }
 
-    /** A peer left a request for messages of an origin unanswered. */
+    /** Counts a request timeout against all ranges of an origin that a peer has advertised. */
     void onUnanswered(final Origin origin, final int address)
     {
         for (AdvertisedRange claim = origin.advertisedRanges.next(); claim != null; claim = claim.next())
@@ -186,7 +189,7 @@ public final class AdvertisedRanges
         }
     }
 
-    /** Whether a peer left a request unanswered for something that it still claims. */
+    /** Returns true if a request has timed out for any range of an origin that the peer still advertises. */
     boolean isAnyUnanswered(final Origin origin, final int address)
     {
         AdvertisedRange claim = origin.advertisedRanges.next();
@@ -198,7 +201,7 @@ public final class AdvertisedRanges
         return claim != null;
     }
 
-    /** Whether a live peer claims any of a range. */
+    /** Returns true if a live peer has advertised any message of a range. */
     boolean isClaimed(final Origin origin, final long first, final long last)
     {
         for (AdvertisedRange claim = origin.advertisedRanges.next(); claim != null; claim = claim.next())
@@ -212,7 +215,7 @@ public final class AdvertisedRanges
         return false;
     }
 
-    /** Whether a peer claims anything of a range that is lacking. */
+    /** Returns true if the given peer has advertised a message in the range that this node has not received. */
     boolean isLackingClaimed(final Origin origin, final int address, final long first, final long last)
     {
         for (AdvertisedRange claim = origin.advertisedRanges.next(); claim != null; claim = claim.next())

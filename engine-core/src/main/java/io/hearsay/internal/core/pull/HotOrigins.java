@@ -15,14 +15,13 @@ import org.agrona.collections.IntArrayList;
 import org.agrona.collections.IntArrayQueue;
 
 /**
- * Spreads news of origins that push does not carry further: a sync to a few peers at once, then to one random peer each
- * sync interval, for <code>⌈ln n⌉ + 3</code> rounds after the last news. An interval without news is followed by a
- * shorter one, so that the remaining rounds reach the last nodes sooner.
+ * Advertises new messages that pushing may not have delivered to every node. The origin of such messages is
+ * <em>hot</em>: a sync is sent to a few peers immediately, and then to one random peer per sync interval for <code>⌈ln
+ * n⌉ + 3</code> rounds. The interval is shortened once no more messages arrive.
  * <p>
- * Hot origins share datagrams, newest first, then in rotation. At most <code>fanout</code> datagrams leave per
- * interval, and as many for each {@value #NEWS_PER_SYNCS} news within it. On a fast network they are also limited to
- * <code>fanout</code> per millisecond, or they would cost more than the messages. Unused
- * allowance is saved up, so that a single message spreads at full speed.
+ * Hot origins share datagrams, with the most recently updated origins first. Syncs are limited to <code>fanout</code>
+ * per interval, plus the same number for every {@value #NEWS_PER_SYNCS} updates. A token bucket also limits them to
+ * <code>fanout</code> per millisecond on average, while still letting a single message propagate at full speed.
  */
 public final class HotOrigins
 {
@@ -43,7 +42,7 @@ public final class HotOrigins
     private final int[] targets;
     private final long syncCostNs;
     private long intervalStartNs;
-    /** The allowance since then is saved up. */
+    /** The state of the token bucket that limits syncs: tokens have been accumulating since this time. */
     private long allowanceUsedNs = Long.MIN_VALUE / 2;
     private int budget;
     private boolean isRoundDue;
@@ -74,14 +73,15 @@ public final class HotOrigins
     }
 
     /**
-     * An origin has news that push does not carry further, or whose push was missed.
+     * Schedules syncs for an origin whose new messages were not pushed further or were not acknowledged by enough
+     * peers.
      *
-     * @param source address that sent the news, or {@link PacketTransport#NULL_ADDRESS}.
+     * @param source the address from which the messages arrived, or {@link PacketTransport#NULL_ADDRESS}.
      */
     public void onNewMessages(final int originIndex, final int source)
     {
         final Origin origin = origins.at(originIndex);
-        if (origin == null || origin.isPointToPoint()) // of a directed stream no third node hears
+        if (origin == null || origin.isPointToPoint()) // Point-to-point streams are never advertised to third parties.
         {
             return;
         }
@@ -100,8 +100,8 @@ public final class HotOrigins
     }
 
     /**
-     * Name messages that this node published to some peers, so that each asks for what it lacks or confirms what it
-     * has. A peer that got a sync within the interval gets no other.
+     * Advertises a local stream to the given peers, so that they request missing messages or confirm received messages.
+     * Skips peers that were already sent a sync in the current sync interval.
      *
      * @return the number of datagrams sent.
      */
@@ -156,7 +156,10 @@ public final class HotOrigins
         news = 0;
     }
 
-    /** Number of syncs saved up: at most enough to spread one message and to begin with the next. */
+    /**
+     * Returns the number of syncs in the token bucket. Its capacity covers all rounds for one message and the first
+     * sync for the next message.
+     */
     private int allowance()
     {
         final long mostNs = (2L * topology.syncFanout() + topology.rounds()) * syncCostNs;
@@ -241,7 +244,7 @@ public final class HotOrigins
             }
         }
         budget -= selected;
-        // a burst of news may exceed the allowance, but leaves no debt
+        // A burst of new messages may exceed the sync rate limit, but the token count never becomes negative.
         allowanceUsedNs = Math.min(clock.nowNs(), allowanceUsedNs + selected * syncCostNs);
         return selected;
     }

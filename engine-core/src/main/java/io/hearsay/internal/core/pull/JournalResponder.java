@@ -14,24 +14,29 @@ import io.hearsay.internal.core.wire.PacketValidator;
 import org.agrona.DirectBuffer;
 
 /**
- * Answers requests for messages that left the log: asks the journal, and sends its answer in later cycles. Each
- * answer has one question at a time.
+ * Serves pull requests for messages that have been evicted from the log, by reading them asynchronously from the
+ * journal. Each pending response has at most one read in progress, so a slow journal delays only the peers that need
+ * it.
  * <p>
- * Only the peer that asked waits for a slow journal. A question is given up once the journal was silent for a quarter
- * of <code>gapTimeout</code>, or ended a later question (counter <code>journal-reads-expired</code>). The peer is
- * then told again what is stored. If it asks again, that is a new question with a new token, and late messages for the
- * old one are ignored.
+ * A read expires if the journal makes no progress for a quarter of <code>gapTimeout</code> or completes a later read
+ * (counter <code>journal-reads-expired</code>). The peer then receives a sync and can request the messages again. Late
+ * results of an expired read are ignored.
  */
 final class JournalResponder implements MessageJournal.ReadHandler
 {
     static final int NONE = -1;
 
-    /** A power of two, and more than there are answers: questions of peers that are gone still have to end. */
+    /**
+     * Capacity of the ring of journal reads, a power of two. It exceeds the number of pending responses because
+     * abandoned reads keep their slots until they complete.
+     */
     private static final int MAX_QUESTIONS = 128;
     private static final int MAX_POLLED_PER_CYCLE = 256;
-    /** Short questions, as the journal answers one after the other. */
+    /** Maximum number of messages per read. Reads are kept short because the journal processes them sequentially. */
     private static final int MAX_SEQUENCES = 1_024;
-    /** A peer declares messages lost after <code>gapTimeout</code>, and has to ask again before that. */
+    /**
+     * Reads must time out well within <code>gapTimeout</code>, so that the peer can retry before it declares a loss.
+     */
     private static final int SILENCES_PER_GAP_TIMEOUT = 4;
 
     private final CycleClock clock;
@@ -41,19 +46,21 @@ final class JournalResponder implements MessageJournal.ReadHandler
     private final EngineCounters counters;
     private final ResponseWriter writer;
     private final long maxSilenceNs;
-    /** Open questions, a ring by token: the journal answers in order. */
+    /** The pending journal reads, in a ring indexed by token. The journal completes reads in order. */
     private final Question[] questions = new Question[MAX_QUESTIONS];
     private long firstToken;
     private long nextToken;
     private long endedToken = NONE;
-    /** When the journal last gave anything, or this node could not take it. */
+    /**
+     * The time at which the journal last returned a result, or at which socket back pressure last prevented polling it.
+     */
     private long givenNs;
-    /** The journal did not answer in time. It only gets a question now and then until it does. */
+    /** True after a journal read has timed out. Reads are then rate limited until the journal responds again. */
     private boolean isSilent;
     private long triedNs;
     private int packetsLeft;
 
-    /** Question whose messages are in the current packet, or null. */
+    /** The journal read whose messages are in the packet being assembled, or null. */
     private Question inPacket;
 
     JournalResponder(
@@ -75,7 +82,10 @@ final class JournalResponder implements MessageJournal.ReadHandler
         givenNs = clock.nowNs();
     }
 
-    /** Ask for stored messages. The answer waits until they end, or until the journal takes a question again. */
+    /**
+     * Starts a journal read for a response. The response pauses until the read completes, or retries if the journal is
+     * busy.
+     */
     void ask(final PendingResponse answer, final long origin, final long first, final long endOfStored)
     {
         final long last = Math.min(endOfStored, first + MAX_SEQUENCES - 1);
@@ -124,14 +134,17 @@ final class JournalResponder implements MessageJournal.ReadHandler
         }
     }
 
-    /** Whether a newer request asks for the same messages, so that the answer continues with its open question. */
+    /**
+     * Continues a response with a peer's newer request if that request overlaps the pending journal read. Returns false
+     * otherwise.
+     */
     boolean resume(final PendingResponse answer, final DirectBuffer buffer, final int offset, final int length)
     {
         final Question question = questions[placeOf(answer.question)];
         return answer.resume(question.origin, question.first, question.last, buffer, offset, length);
     }
 
-    /** The answer no longer waits for its question, if it has one. */
+    /** Detaches a response from its pending journal read, if any, so that the results of the read are discarded. */
     void abandon(final PendingResponse answer)
     {
         if (answer.question != NONE)
@@ -141,7 +154,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
         }
     }
 
-    /** Send answers of the journal. Returns the number of datagrams. */
+    /** Sends the messages that the journal has read, and returns the number of datagrams sent. */
     int onCycle(final int maxPackets)
     {
         if (endedToken == nextToken - 1)
@@ -150,7 +163,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
         }
         if (!sender.isReady(clock.nowNs()))
         {
-            givenNs = clock.nowNs(); // the socket is busy, not the journal
+            givenNs = clock.nowNs(); // Socket back pressure must not count toward the journal's read timeout.
             return 0;
         }
 
@@ -213,7 +226,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
         if (!writer.hasShare(question.answer.peer))
         {
             question.passedCount = 0;
-            return true; // skipped: the peer will ask again
+            return true; // The peer is rate limited, so skip this batch. The peer will request it again.
         }
         if (!isValid(question, buffer, offset, length))
         {
@@ -233,7 +246,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
             final int added = writer.add(buffer, offset, from, to);
             if (added == 0)
             {
-                flush(); // full
+                flush(); // The packet is full.
             }
             question.passedCount += added;
             question.foundCount += added;
@@ -258,7 +271,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
         flush();
         while (firstToken < token)
         {
-            expireFirst(); // it never ends: the journal answers in order
+            expireFirst(); // The journal completes reads in order, so an earlier pending read will never complete.
         }
         final PendingResponse answer = question.answer;
         if (answer != null)
@@ -287,7 +300,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
         return peer != null && peers.find(peer.id()) == peer;
     }
 
-    /** Runs come from a file and may be corrupt. */
+    /** Validates a batch from the journal, because the file may be corrupt. */
     private static boolean isValid(
         final Question question, final DirectBuffer buffer, final int offset, final int length)
     {
@@ -319,7 +332,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
         inPacket = null;
     }
 
-    /** The open question with a token, or null. */
+    /** Returns the pending journal read with the given token, or null. */
     private Question find(final long token)
     {
         return token >= firstToken && token < nextToken ? questions[placeOf(token)] : null;
@@ -333,12 +346,12 @@ final class JournalResponder implements MessageJournal.ReadHandler
     private static final class Question
     {
         private long askedNs;
-        /** Null if it was abandoned. */
+        /** The response that is waiting for this read, or null if the read was abandoned. */
         private PendingResponse answer;
         private long origin;
         private long first;
         private long last;
-        /** Messages of the current run that were sent. */
+        /** Number of messages of the current batch that have already been sent. */
         private int passedCount;
         private long foundCount;
     }

@@ -15,15 +15,16 @@ import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 
 /**
- * Keeps room in the log for missing predecessors while clients want order: a log full of waiting messages must still
- * accept the one that they wait for. Meanwhile a quarter of the log is reserved for the next messages of waiting
- * origins. After a refusal an origin's next message is accepted first, so that a full log makes no holes.
+ * Reserves log space for missing messages while any client uses ordered delivery. Otherwise out-of-order messages could
+ * fill the log and block the message that they are waiting for.
  * <p>
- * A hole that no live peer can fill does not block the rest for longer than it takes to hear of a claim.
+ * A quarter of the log is reserved for the next in-order messages of blocked origins. After the log has rejected a
+ * message, that origin's messages are accepted only in order, so a full log does not create more holes. This
+ * restriction is lifted if no live peer advertises the missing message in time.
  */
 public final class OrderReserve
 {
-    /** Result of {@link #lengthBeyond} that no log can leave free. */
+    /** Returned by {@link #lengthBeyond} if the messages must be rejected regardless of the free space in the log. */
     public static final int UNREACHABLE = Integer.MAX_VALUE;
 
     private static final long MAX_RESERVES = 3;
@@ -70,25 +71,25 @@ public final class OrderReserve
         orderedCount--;
     }
 
-    /** Bytes of the log that own messages, and origins that nothing waits for, must leave free. */
+    /** Returns the number of log bytes that are currently reserved for messages that unblock ordered delivery. */
     public int length()
     {
         return orderedCount > 0 && origins.holes().waitingCount() > 0 ? log.reserveLength() : 0;
     }
 
-    /** Bytes of the log that the next message of an origin must leave free. */
+    /** Returns the number of log bytes that must remain free after accepting an origin's next in-order message. */
     public int lengthBehindNext(final Origin origin)
     {
         return origin.window.isWaiting() ? 0 : length();
     }
 
     /**
-     * Bytes of the log that messages behind a hole must leave free: the reserve and an estimate of what is missing, at
-     * most three quarters. After a restart more may be missing than the log takes. Messages behind that would hold up
-     * the log until all of it arrived, so they are not accepted.
+     * Returns the number of log bytes that must remain free after accepting out-of-order messages. This is the reserve
+     * plus the estimated size of the missing messages, capped at three quarters of the log. After a restart the missing
+     * messages may exceed that cap, and later messages are then rejected because they would block the log.
      *
-     * @param entriesLength bytes of these messages, from which the length of the missing ones is estimated.
-     * @return the length, or {@link #UNREACHABLE}.
+     * @param entriesLength the length of the received messages, used to estimate the length of the missing messages.
+     * @return the length in bytes, or {@link #UNREACHABLE}.
      */
     public int lengthBeyond(final Origin origin, final long first, final int count, final int entriesLength)
     {
@@ -111,15 +112,16 @@ public final class OrderReserve
             UNREACHABLE : (int)Math.min(MAX_RESERVES * reserveLength, length);
     }
 
-    /** Whether only the next message of an origin is accepted: it was refused for want of room and is available. */
+    /**
+     * Returns true if an origin's messages must be accepted strictly in order, because the full log rejected a message
+     * that can still be recovered.
+     */
     public boolean isNextFirst(final Origin origin)
     {
         return isOrdered(origin) && origin.window.isRefused() && !isGivenUp(origin);
     }
 
-    /**
-     * Messages were refused for want of room. They exist, so everything before them is missing and may become a gap.
-     */
+    /** Records that the full log rejected a range of messages, and marks all earlier unreceived messages as missing. */
     public void onRefused(final Origin origin, final long first, final long last)
     {
         if (isOrdered(origin))
@@ -130,7 +132,7 @@ public final class OrderReserve
         }
     }
 
-    /** The next message was not asked for, for want of room. Its clock starts again if it is available. */
+    /** Restarts the loss timer of an origin's next message if a peer has it but the full log prevented a request. */
     void onNotAsked(final Origin origin)
     {
         final long next = origin.window.contiguous() + 1;
@@ -141,8 +143,8 @@ public final class OrderReserve
     }
 
     /**
-     * Whether no live peer claims the next message of an origin although there was time to hear of it: it is missing
-     * for long enough, or peers claim what lies behind it.
+     * Returns true if an origin's next message appears to be unobtainable: no live peer advertises it, although it has
+     * been missing for a while or peers advertise later messages.
      */
     public boolean isGivenUp(final Origin origin)
     {
@@ -153,14 +155,17 @@ public final class OrderReserve
         return isHeardOf && !claims.isAvailable(origin, origin.window.contiguous() + 1);
     }
 
-    /** Whether only the next message of an origin would find room now. */
+    /** Returns true if the log would currently accept only the next in-order message of an origin. */
     boolean isOnlyNextTaken(final Origin origin)
     {
         return isNextFirst(origin) || isOrdered(origin) && origin.window.firstHole() != null &&
             !log.hasCapacity(MessageLog.MAX_RECORD_LENGTH, log.reserveLength());
     }
 
-    /** Order begins behind open history. */
+    /**
+     * Returns true if a client uses ordered delivery and the origin is not waiting for messages that predate this
+     * node's join.
+     */
     private boolean isOrdered(final Origin origin)
     {
         return orderedCount > 0 && !origin.window.isHistoryOpen();

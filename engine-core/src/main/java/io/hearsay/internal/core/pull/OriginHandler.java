@@ -2,12 +2,14 @@ package io.hearsay.internal.core.pull;
 
 import io.hearsay.internal.core.origin.Origin;
 
-/** Notified when an origin begins elsewhere or is forgotten. */
+/**
+ * Receives notifications that invalidate the delivery position of an origin.
+ */
 public interface OriginHandler
 {
-    /** The base of an origin moved: up over dropped history, or down. */
+    /** Called when the base of an origin's receive window has been raised or lowered. */
     void onBeginningMoved(Origin origin);
 
-    /** An origin was forgotten, or another one uses its index. */
+    /** Called when an origin index is reset or reassigned, so that any state stored for the index must be discarded. */
     void onForgotten(int originIndex);
 }

@@ -24,21 +24,26 @@ import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.OriginAuthenticator;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Adds origins, declares their lost messages, and forgets them. Checks a few in rotation each millisecond. */
+/**
+ * Creates origins, declares their unrecoverable messages lost, and evicts idle origins. A few origins are checked each
+ * millisecond in round-robin order.
+ */
 public final class OriginLifecycle
 {
     private static final int ORIGINS_PER_LOOK = 64;
 
-    /** Messages that may have been under way before the first one that arrives. */
+    /**
+     * Minimum number of earlier messages that a new window covers, because the first messages may arrive out of order.
+     */
     private static final long MIN_HISTORY = 64;
 
-    /** Messages that an origin may have under way when the first of them arrives. */
+    /** Upper bound on the number of messages that a publisher can have in flight when its first message arrives. */
     private static final int MAX_UNDER_WAY = 1 << 18;
 
-    /** Idle syncs until most peers had the chance to name what they hold. */
+    /** Number of periodic sync intervals to wait for a peer to advertise a missing message before declaring it lost. */
     private static final int HEARSAY_INTERVALS = 5;
 
-    /** Idle syncs until a joining node was told of nearly every origin. */
+    /** Length of the join phase in periodic sync intervals, enough for a new node to discover almost every origin. */
     private static final int JOIN_INTERVALS = 300;
 
     private static final long LOOK_INTERVAL_NS = CycleClock.MS_NS;
@@ -105,7 +110,7 @@ public final class OriginLifecycle
         gapTimeoutNs = settings.get(EngineOption.GAP_TIMEOUT);
         ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
         originLingerNs = settings.get(EngineOption.ORIGIN_LINGER);
-        hasMetAnybody = store.journal() == null; // else the clocks of restored holes start with the first peer
+        hasMetAnybody = store.journal() == null; // With a journal, loss detection waits for first contact with a peer.
         gapStepNs = Formulas.gapStepNs(settings.get(EngineOption.GAP_TIMEOUT));
     }
 
@@ -120,16 +125,19 @@ public final class OriginLifecycle
         originHandler.onForgotten(localNode.origin().index());
     }
 
-    /** A restarted node does not join: unknown origins may have published since, so it takes all of their messages. */
+    /**
+     * Skips the join phase after a restore from the journal. Unknown origins may have started during the downtime, so
+     * all of their messages are required.
+     */
     public void onRestored()
     {
         joinedNs = 0;
     }
 
     /**
-     * Find or add the origin of messages that arrived. Everything before them is missing.
+     * Returns the origin of received messages, creating it if necessary.
      *
-     * @return null if the messages are older than the origin's tombstone, or there is no room for another origin.
+     * @return null if the origin's tombstone marks the messages as duplicates or the origin table is full.
      */
     public Origin findOrAdd(final long id, final long first, final long last)
     {
@@ -147,7 +155,10 @@ public final class OriginLifecycle
         return origin;
     }
 
-    /** Like {@link #findOrAdd}, for messages that a peer names. They exist, so their loss is a gap. */
+    /**
+     * Returns the origin of a range that a peer advertised, like {@link #findOrAdd}. The advertised messages become
+     * required, so their loss is reported as a gap.
+     */
     public Origin findOrAddNamed(final long id, final long first, final long last)
     {
         Origin origin = origins.find(id);
@@ -171,9 +182,9 @@ public final class OriginLifecycle
     }
 
     /**
-     * Find or add the stream of messages from one node to another, one of which is this node, or both.
+     * Returns a point-to-point stream from or to this node, creating it if necessary.
      *
-     * @return null if the messages are older than its tombstone, or there is no room for another origin.
+     * @return null if the stream's tombstone marks the messages as duplicates or the origin table is full.
      */
     public Origin findOrAddPointToPoint(final long from, final long to, final long last)
     {
@@ -184,11 +195,15 @@ public final class OriginLifecycle
         }
 
         final Origin stream = origins.addDirected(from, to, to != localNode.id(), clock.nowNs());
-        originHandler.onForgotten(stream.index()); // the one that had this index before
+        // Discard the delivery state of the origin that previously had this index.
+        originHandler.onForgotten(stream.index());
         return stream;
     }
 
-    /** Whether the window rests on a claim far above all others that was not kept. */
+    /**
+     * Returns true if the window base is probably too high: it came from an advertisement whose messages never arrived,
+     * and a peer now advertises only lower sequences.
+     */
     private boolean isDoubtful(final Origin origin, final long last)
     {
         return last <= origin.window.base() && origin.window.isAdvertisedOnly() && joinHistory > 0 &&
@@ -196,8 +211,9 @@ public final class OriginLifecycle
     }
 
     /**
-     * A message was pushed from below the base. It replaces a base that rests on claims alone. If its origin sent it,
-     * it was published since this node started, and the base goes down to it.
+     * Handles a pushed message at or below the window base. Resets the window if its base came only from
+     * advertisements. Otherwise lowers the base if the publisher sent the message directly, which shows that the
+     * message is recent.
      */
     public void onPushedBelow(final Origin origin, final long first, final boolean isFromOrigin)
     {
@@ -208,14 +224,15 @@ public final class OriginLifecycle
         }
         else if (isFromOrigin && origin.window.beginEarlier(first, MAX_UNDER_WAY, clock.nowNs()))
         {
-            counters.add(CounterDescriptor.HISTORY_SKIPPED, origin.window.base() - base); // it was counted
+            // Subtract the messages that were counted as skipped but are now inside the window.
+            counters.add(CounterDescriptor.HISTORY_SKIPPED, origin.window.base() - base);
             originHandler.onBeginningMoved(origin);
         }
     }
 
     /**
-     * A run with a proof begins at or below the base. If it is new, that lies in its midst, and goes down to its
-     * beginning: otherwise nobody could get the run from this node.
+     * Lowers the window base to the start of an authenticated batch that straddles it. The authenticator covers the
+     * whole batch, so a partial batch could not be served to peers.
      */
     public void onRunAcrossBase(final Origin origin, final long first, final long last)
     {
@@ -223,13 +240,14 @@ public final class OriginLifecycle
         if (last > base && origin.window.nextMissing(base + 1) == base + 1 && origins.holes().freeCount() > 0)
         {
             origin.window.addHistory(first - 1, clock.nowNs());
-            counters.add(CounterDescriptor.HISTORY_SKIPPED, first - 1 - base); // it was counted
+            // Subtract the messages that were counted as skipped but are now inside the window.
+            counters.add(CounterDescriptor.HISTORY_SKIPPED, first - 1 - base);
         }
     }
 
     /**
-     * Messages were published before this node became a member, so their proof says nothing to it. While it joins, they
-     * are history, and so is what precedes them.
+     * Handles messages that this node cannot authenticate because they were published before it was added to the trust
+     * list. During the join phase, these and all earlier messages are skipped.
      */
     public void onTooOld(final Origin origin, final long first, final long last, final boolean isFromOrigin)
     {
@@ -247,7 +265,8 @@ public final class OriginLifecycle
             counters.add(CounterDescriptor.HISTORY_SKIPPED, origin.skipHistory(last));
             if (isFromOrigin)
             {
-                window.confirmBase(); // otherwise an old member entry would be requested again after every sync
+                // Otherwise the publisher's old member entry would be requested again after every sync.
+                window.confirmBase();
             }
             originHandler.onBeginningMoved(origin);
         }
@@ -266,25 +285,27 @@ public final class OriginLifecycle
     private Origin add(final long id)
     {
         final Origin origin = origins.add(id, 0, clock.nowNs());
-        originHandler.onForgotten(origin.index()); // the one that had this index before
+        // Discard the delivery state of the origin that previously had this index.
+        originHandler.onForgotten(origin.index());
         return origin;
     }
 
     private void beginAnew(
         final Origin origin, final long first, final long known, final long history, final boolean isNamed)
     {
-        counters.add(CounterDescriptor.HISTORY_SKIPPED, -origin.window.base()); // it was counted
+        // Subtract the messages that the previous window counted as skipped.
+        counters.add(CounterDescriptor.HISTORY_SKIPPED, -origin.window.base());
         originHandler.onForgotten(origin.index());
         begin(origin, first, known, history, isNamed);
     }
 
     /**
-     * Begin a window with the origin's first message. While this node joins, it begins later, and what is missing
-     * before the first known message is history.
+     * Initializes an origin's receive window. Normally all messages from sequence 1 are required. During the join
+     * phase, the window covers only recent messages, and those before <code>first</code> are optional.
      *
-     * @param first   lowest sequence that was named or arrived.
-     * @param known   how far the origin is.
-     * @param history most messages before that.
+     * @param first the lowest sequence that was received or advertised.
+     * @param known the sequence that the publisher is known to have reached.
+     * @param history the maximum number of messages before <code>known</code> to recover.
      */
     private void begin(
         final Origin origin, final long first, final long known, final long history, final boolean isNamed)
@@ -336,8 +357,8 @@ public final class OriginLifecycle
     }
 
     /**
-     * If the first messages are missing and no peer claims them within a millisecond, ask the origin itself. Of a
-     * directed stream nobody else has any.
+     * Requests missing messages directly from their publisher if no peer has advertised them within a millisecond. This
+     * applies to the start of a broadcast stream and to any hole in a point-to-point stream.
      */
     private void askOrigin(final Origin origin)
     {
@@ -360,7 +381,10 @@ public final class OriginLifecycle
         }
     }
 
-    /** Messages were refused for want of room. Nobody but its publisher would name those of a directed stream again. */
+    /**
+     * Schedules a request for point-to-point messages that the full log rejected, because periodic syncs do not
+     * advertise them.
+     */
     public void onRefused(final Origin origin, final long first, final long last)
     {
         if (origin.isPointToPoint())
@@ -380,7 +404,8 @@ public final class OriginLifecycle
             {
                 if (authenticator != null && origin.window.isClaimedOnly(hole))
                 {
-                    // any member could claim them in the origin's name, and the genuine ones may follow
+                    // The advertisement may be forged. Declaring a loss would discard the genuine messages with these
+                    // sequences if they are published later.
                     origin.window.retract(hole);
                     return declared;
                 }
@@ -418,8 +443,8 @@ public final class OriginLifecycle
             return false;
         }
 
-        // in a direct cluster a live origin holds what not all peers have, so its own denial decides; in a larger one
-        // it lets go what many have and others still pull
+        // In a full mesh, a live publisher keeps a message until all peers have it, so its report is decisive. In a
+        // larger cluster, it may release messages that other peers can still provide.
         final boolean isOriginLive = peers.isCandidate(peers.addressOf(origin.publisher()));
         if (isOriginLive && topology.isFullMesh())
         {
@@ -430,14 +455,19 @@ public final class OriginLifecycle
             Formulas.hearsayNs(topology.rounds(), rtt.syncIntervalNs(), ackTimeoutNs) + idleSyncsNs;
     }
 
-    /** Whether a hole is available and others of its origin go first. */
+    /**
+     * Returns true if a hole is only waiting its turn: a peer can fill it, and repair of the same origin is making
+     * progress.
+     */
     private boolean isComing(final Origin origin, final Hole hole)
     {
         return clock.nowNs() - origin.window.filledNs() < gapTimeoutNs &&
             claims.isAvailable(origin, hole.first());
     }
 
-    /** The clocks of restored holes start when there is a peer to ask. */
+    /**
+     * Restarts all loss timers if this node has made first contact with a peer. Returns false if it has no peer yet.
+     */
     private boolean meetAnybody()
     {
         hasMetAnybody = peers.provenCount() > 0;
@@ -454,10 +484,10 @@ public final class OriginLifecycle
     }
 
     /**
-     * Declare a hole lost. History is only counted, everything else is reported as a gap. Without any denial it may
-     * have been published meanwhile and is no history.
+     * Declares a hole lost and appends a gap record for the clients. Messages that predate this node's join are skipped
+     * without a gap, provided that a peer reported them as unavailable.
      *
-     * @return false if the log has no room for the gap.
+     * @return false if the log is too full for the gap record.
      */
     private boolean declare(final Origin origin, final Hole hole)
     {
@@ -466,7 +496,7 @@ public final class OriginLifecycle
         {
             counters.add(CounterDescriptor.HISTORY_SKIPPED, origin.dropHistory());
             originHandler.onBeginningMoved(origin);
-            return true; // the rest of the hole is not history and is checked next time
+            return true; // Any remainder of the hole contains required messages and is checked in the next scan.
         }
 
         if (!mergeWithLastGap(origin, hole))

@@ -5,39 +5,41 @@ import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A request that is being answered, and how far that went. Reused for other peers. */
+/**
+ * The progress of the response to one peer's pull request. Instances are pooled.
+ */
 final class PendingResponse
 {
-    /** As many ranges as this engine asks for at a time. A peer that asks for more has to ask again. */
+    /** Space for 64 ranges, the most that this implementation puts in a request. Additional ranges are ignored. */
     private static final int MAX_LENGTH = 64 * RangeFlyweight.LENGTH;
 
     final UnsafeBuffer ranges = new UnsafeBuffer(new byte[MAX_LENGTH]);
     int length;
 
-    /** Offset of the current range; equal to the length at the end. */
+    /** Offset of the range being served. It equals the total length when all ranges have been served. */
     int at;
 
-    /** Next sequence of the current range, if that is not its first. */
+    /** The next sequence to send from the current range, or 0 at the start of a range. */
     long sequence;
     boolean hasMissing;
 
-    /** Null while this is not in use. */
+    /** The requesting peer, or null if this slot is free. */
     Peer peer;
 
-    /** Bytes that the peer got since it has this place. */
+    /** Bytes sent to the peer since this slot was assigned to it. */
     long sentLength;
 
-    /** Bytes left of the peer's turn; an excess counts against the next one. */
+    /** Bytes remaining in the peer's round-robin quantum. An overshoot is deducted from its next quantum. */
     int turnLength;
 
-    /** Token of the question to the journal that must end before this continues. */
+    /** Token of the journal read that must complete before this response can continue. */
     long question = JournalResponder.NONE;
 
-    /** Whether the journal takes no question for the current range, and since when. */
+    /** True while the journal is rejecting the read for the current range. */
     boolean isRefused;
     long refusedNs;
 
-    /** Begin with the ranges of a request. */
+    /** Copies the ranges of a pull request and starts at the first range. */
     void begin(final DirectBuffer buffer, final int offset, final int rangesLength)
     {
         length = Math.min(rangesLength, MAX_LENGTH);
@@ -48,10 +50,10 @@ final class PendingResponse
     }
 
     /**
-     * Continue with the ranges of a newer request, from the one that the journal was already asked for. The ranges
-     * before that one come last.
+     * Switches to a newer request, starting at the range that overlaps the pending journal read. Earlier ranges of the
+     * request are moved to the end.
      *
-     * @return false, and nothing has changed, if the request has no such range.
+     * @return false, without changing anything, if no range overlaps the read.
      */
     boolean resume(
         final long origin,

@@ -17,15 +17,15 @@ import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.TableStore;
 
 /**
- * Tells a random peer each <code>syncInterval</code> what this node holds: origins with missing messages first, then
- * those that changed since they were last named, then the others in rotation. The digest of the table rides along. New
- * peers hear of the table and this node at once.
+ * Drives anti-entropy by advertising the table digest and the available message ranges to a random peer every
+ * <code>syncInterval</code>. Origins with missing messages have priority, followed by changed origins, and then the
+ * others in round-robin order. A new peer receives a sync immediately.
  */
 public final class PeriodicSync
 {
     private static final int MAX_CHECKED = 1_024;
 
-    /** Interval of syncs that name nothing but the table. */
+    /** The minimum interval between syncs that contain only the table digest. */
     private static final long TABLE_INTERVAL_NS = 1_000_000_000L;
 
     private final CycleClock clock;
@@ -65,7 +65,7 @@ public final class PeriodicSync
         this.counters = counters;
         this.writer = writer;
         intervalNs = settings.get(EngineOption.SYNC_INTERVAL);
-        // a random phase keeps nodes that start together apart
+        // A random initial delay prevents nodes that start together from sending their syncs in lockstep.
         dueNs = startNs + 1 + (long)(random.nextDouble() * intervalNs);
     }
 
@@ -118,7 +118,7 @@ public final class PeriodicSync
         return 1;
     }
 
-    /** A new peer need not wait for a sync to learn what the table and this node have. */
+    /** Sends the table digest and the local message range to a new peer without waiting for the next periodic sync. */
     private void greet(final int address)
     {
         writer.begin();
@@ -129,10 +129,10 @@ public final class PeriodicSync
     }
 
     /**
-     * Add origins in rotation while there is room.
+     * Adds matching origins to the sync in round-robin order until the packet is full.
      *
-     * @param from index of the origin that was checked last.
-     * @return index of the origin that was checked last now.
+     * @param from the index of the last origin that the previous call checked.
+     * @return the index of the last origin that this call checked.
      */
     private int add(final int from, final Predicate<Origin> condition)
     {

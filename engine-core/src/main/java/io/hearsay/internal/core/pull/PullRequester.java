@@ -85,7 +85,7 @@ public final class PullRequester
         receiveWindow = settings.getInt(EngineOption.RECEIVE_WINDOW);
     }
 
-    /** A peer claims messages that are lacking. */
+    /** Queues an origin for a pull request after a peer advertised messages that this node has not received. */
     public void onClaim(final Origin origin)
     {
         if (!origin.isPulled())
@@ -96,10 +96,10 @@ public final class PullRequester
     }
 
     /**
-     * A response arrived.
+     * Updates the pending request and the message size estimate after a pull response has arrived.
      *
-     * @param peer     that sent it, or null if it is not known.
-     * @param originId of the first message.
+     * @param peer the sender of the response, or null if the sender is unknown.
+     * @param originId the origin of the first message in the response.
      */
     public void onResponse(final Peer peer, final long originId, final int bodyLength, final int messageCount)
     {
@@ -125,7 +125,9 @@ public final class PullRequester
         }
     }
 
-    /** The request was given up. The response counts all the same, and the peer gets as much time from now on. */
+    /**
+     * Handles a response to a request that has already timed out: raises the peer's timeout and resumes requests to it.
+     */
     private void onLateResponse(final Peer peer, final long originId)
     {
         if (!peer.requestTimer().isPending())
@@ -148,7 +150,7 @@ public final class PullRequester
             peer.requestTimer().minTimeoutNs(), Formulas.pullDeadlineNs(rtt.roundTripNs(peer), isShort, ackTimeoutNs));
     }
 
-    /** A sync of a peer was read. It may have denied what the peer was asked for. */
+    /** Ends the pending request to a peer if its latest sync shows that it has none of the outstanding messages. */
     public void onSyncRead(final Peer peer)
     {
         if (peer.session() == Peer.NONE)
@@ -242,14 +244,17 @@ public final class PullRequester
         }
         if (session.count == 0)
         {
-            return 0; // all claims are beyond the window
+            return 0; // All advertised ranges are beyond the receive window.
         }
 
         start(session, peer);
         return 1;
     }
 
-    /** The log may have room for the next message of this origin only, as others wait for it. */
+    /**
+     * Returns true if the log has space for a response. A nearly full log may still accept a message that unblocks
+     * ordered delivery.
+     */
     private boolean hasRoom(final Origin origin)
     {
         final int spare = reserve.lengthBehindNext(origin);
@@ -292,7 +297,10 @@ public final class PullRequester
         return best;
     }
 
-    /** While a peer is backed off, it is only asked for claims of which it left nothing unanswered. */
+    /**
+     * Returns true if a range may be requested now. The peer's backoff applies only to ranges that have timed out
+     * before.
+     */
     private boolean isAskedNow(final AdvertisedRange claim, final Peer peer)
     {
         return claim.isAsked() && (claim.unanswered() == 0 || !peer.requestTimer().isBackingOff(clock.nowNs()));
@@ -316,7 +324,8 @@ public final class PullRequester
             {
                 continue;
             }
-            // one message beyond the window is asked for: it is refused, but shows that everything before it is missing
+            // Request one message beyond the receive window. It will be rejected, but its arrival shows that the
+            // earlier messages exist and lets loss detection advance the window.
             final boolean isBeyond = lacking > windowEnd && origin.window.highest() < windowEnd;
             final long end = isBeyond && lacking <= claim.last() ?
                 lacking : Math.min(claim.last(), windowEnd);
@@ -456,7 +465,8 @@ public final class PullRequester
             }
         }
 
-        throw new IllegalStateException("all sessions are open");
+        throw new IllegalStateException(
+            "Cannot start a pull request because all " + MAX_SESSIONS + " slots are in use. Report this as a bug.");
     }
 
     private static final class Session

@@ -19,20 +19,21 @@ import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.DirectBuffer;
 
 /**
- * Answers requests from the log and, for messages that left it, from the journal ({@link JournalResponder}). Each peer
- * has one request at a time; a newer one replaces it. What this node no longer holds is denied by a sync.
+ * Serves pull requests from the log, or from the journal for evicted messages ({@link JournalResponder}). A peer's new
+ * request replaces its previous request. If some messages are unavailable, the peer also receives a sync that lists the
+ * available ranges.
  * <p>
- * Peers take turns of {@link #TURN_LENGTH} bytes, so a peer that lacks little does not wait for those that lack
- * everything. At most {@link #MAX_ANSWERS} are answered at a time. If more ask, the peer that got most gives way and
- * has to ask again, peers outside discovery first. A request for which none gives way is counted in
+ * Peers are served round-robin with a quantum of {@link #TURN_LENGTH} bytes, so small requests do not wait for large
+ * requests. When all {@link #MAX_ANSWERS} slots are in use, the peer that has received the most data loses its slot,
+ * starting with peers that discovery does not list. If no slot can be freed, the request is counted in
  * <code>requests-rejected</code>.
  */
 public final class PullResponder
 {
     private static final int MAX_ANSWERS = 64;
-    /** More than a peer asks for at a time, or each request would take two cycles and pull would fall behind push. */
+    /** Enough datagrams to serve a typical request in one duty cycle, so that pulling can keep up with pushing. */
     private static final int MAX_PACKETS_PER_CYCLE = 16;
-    /** Leaves room for requests that the log can answer. */
+    /** Limits the datagrams served from the journal, so that requests served from the log are not starved. */
     private static final int MAX_STORED_PACKETS_PER_CYCLE = 8;
     private static final int MAX_LOOKS_PER_CYCLE = 256;
     private static final int MAX_LOOKS_PER_TURN = 64;
@@ -51,7 +52,7 @@ public final class PullResponder
     private final SyncWriter writer;
     private final ResponseWriter response;
     private final JournalResponder stored;
-    /** Answers in use come first. */
+    /** The pool of responses, with the active responses at the start of the array. */
     private final PendingResponse[] answers = new PendingResponse[MAX_ANSWERS];
     private int looksLeft;
     private int turnLooksLeft;
@@ -82,7 +83,7 @@ public final class PullResponder
         stored = new JournalResponder(clock, store.journal(), peers, sender, settings, counters, response);
     }
 
-    /** A peer asks for the ranges in a buffer. */
+    /** Queues the response to a pull request, given the buffer region that contains the requested ranges. */
     public void onRequest(final Peer peer, final DirectBuffer buffer, final int offset, final int length)
     {
         final PendingResponse answer = peer.answer() != Peer.NONE ? answers[peer.answer()] : open(peer);
@@ -141,7 +142,8 @@ public final class PullResponder
                 answer.sentLength += length;
                 if (!response.sendTo(answer.peer))
                 {
-                    close(answer); // the peer is not verified and asks again once it is
+                    // The anti-amplification limit was reached. The peer will retry after its address is verified.
+                    close(answer);
                     break;
                 }
             }
@@ -159,7 +161,7 @@ public final class PullResponder
         return packets;
     }
 
-    /** Fill the response from the log, within this cycle's limits, and ask the journal for what comes next. */
+    /** Fills a response packet from the log, and starts a journal read if the next message is only in the journal. */
     private void assemble(final PendingResponse answer)
     {
         while (answer.at < answer.length)
@@ -187,9 +189,9 @@ public final class PullResponder
     }
 
     /**
-     * Add the next messages, or skip a range that the log lacks.
+     * Adds the next requested messages to the packet, or skips a range that is unavailable.
      *
-     * @return false if the response is full or has to wait.
+     * @return false if the packet is full or the response must wait for the journal or the next duty cycle.
      */
     private boolean advance(final PendingResponse answer, final Origin origin, final long end)
     {
@@ -221,7 +223,7 @@ public final class PullResponder
         return true;
     }
 
-    /** The origin that a peer asks for, or null. What this node published for one node alone, only that one gets. */
+    /** Returns the origin of a requested range, or null. A point-to-point stream is served only to its destination. */
     private Origin originOf(final PendingResponse answer, final int at)
     {
         final long id = RangeFlyweight.origin(answer.ranges, at);
@@ -279,7 +281,10 @@ public final class PullResponder
         return answer;
     }
 
-    /** A peer that got nothing yet keeps its place, unless it is outside discovery and the new one is not. */
+    /**
+     * Tries to free a response slot by evicting the peer that has received the most data. A peer that has received
+     * nothing is evicted only if discovery lists the new requester but not that peer.
+     */
     private boolean makeRoom(final boolean isForDiscovered)
     {
         PendingResponse most = null;

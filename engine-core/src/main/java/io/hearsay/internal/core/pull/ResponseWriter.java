@@ -13,13 +13,13 @@ import io.hearsay.internal.core.wire.PacketValidator;
 import org.agrona.DirectBuffer;
 
 /**
- * Packs parts of runs into a PullResponse and sends it. Peers outside discovery share 16 MB a second: anyone with the
- * cluster's key could otherwise make this node send at full speed.
+ * Packs message batches into a PullResponse packet and sends it. Peers that discovery does not list share a rate limit
+ * of 16 MB/s, because any holder of the cluster key could otherwise saturate this node's uplink.
  */
 final class ResponseWriter
 {
     private static final long STRANGERS_NS_PER_BYTE = 60;
-    /** Unused time that strangers may save up, worth 256 KB. */
+    /** The burst size of the rate limit for unlisted peers, expressed as time. It corresponds to about 256 KB. */
     private static final long MAX_SAVED_NS = 16_000_000;
 
     private final CycleClock clock;
@@ -44,13 +44,13 @@ final class ResponseWriter
         strangersDueNs = clock.nowNs();
     }
 
-    /** Whether a peer may be answered now: strangers have to wait for their share. */
+    /** Returns true if the rate limit allows a response to a peer. Peers that discovery lists are not limited. */
     boolean hasShare(final Peer peer)
     {
         return strangersDueNs - clock.nowNs() <= 0 || peers.isDiscovered(peer.address());
     }
 
-    /** Begin a response to a peer. The sender must be ready. */
+    /** Starts a response packet to a peer. The packet sender must be ready. */
     void begin(final Peer peer)
     {
         capacity = sender.capacity(peer);
@@ -63,11 +63,11 @@ final class ResponseWriter
     }
 
     /**
-     * Add messages of the run at an offset, as many as fit; all of it if it has a proof.
+     * Adds as many of the requested messages of a batch as fit. A batch with an authenticator is never split.
      *
-     * @param from first sequence, which must be in the run.
-     * @param to   last sequence; the run may end earlier.
-     * @return the number of messages added.
+     * @param from the first requested sequence, which must be in the batch.
+     * @param to the last requested sequence, which may be beyond the batch.
+     * @return the number of requested messages that were added.
      */
     int add(final DirectBuffer buffer, final int run, final long from, final long to)
     {
@@ -93,9 +93,9 @@ final class ResponseWriter
     }
 
     /**
-     * Send the response, which must not be empty.
+     * Sends the response packet, which must not be empty.
      *
-     * @return false if it was withheld since the peer is not verified.
+     * @return false if the packet was withheld because the peer's address is unverified.
      */
     boolean sendTo(final Peer peer)
     {

@@ -14,8 +14,8 @@ import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Writes a PullSync: what this node holds in log and journal. For each origin the lowest range, then a stretch of
- * consecutive ranges in ascending order.
+ * Writes PullSync packets, which advertise the messages available from this node's log and journal. For each origin, a
+ * sync lists the lowest available range and then a series of successive ranges in ascending order.
  */
 public final class SyncWriter
 {
@@ -51,7 +51,7 @@ public final class SyncWriter
         this.counters = counters;
     }
 
-    /** Begin a sync in the sender's packet. The sender must be ready. */
+    /** Starts a sync in the shared packet buffer. The packet sender must be ready. */
     public void begin()
     {
         begin(sender.packet(), PacketFlyweight.BODY_OFFSET, sender.syncCapacity());
@@ -66,7 +66,7 @@ public final class SyncWriter
         share = Math.max(2, capacity / RangeFlyweight.LENGTH / 2);
     }
 
-    /** Whether another origin fits. */
+    /** Returns true if the sync has space for another origin. */
     public boolean hasRoom()
     {
         return end - at >= 2 * RangeFlyweight.LENGTH;
@@ -77,7 +77,7 @@ public final class SyncWriter
         return at - start;
     }
 
-    /** Whether the sync already names an origin. */
+    /** Returns true if the sync already advertises the given origin. */
     boolean contains(final Origin origin)
     {
         for (int i = start; i < at; i += RangeFlyweight.LENGTH)
@@ -93,11 +93,11 @@ public final class SyncWriter
     }
 
     /**
-     * Name what is held of an origin. There must be room.
+     * Advertises the available ranges of an origin. The caller must check {@link #hasRoom} first.
      *
-     * @param isNewest whether to name the newest stretch, or the next one in rotation.
-     * @param isAlone  whether no other origin waits for room.
-     * @return false if nothing is held.
+     * @param isNewest true to list the newest ranges, or false to continue where the previous periodic sync stopped.
+     * @param isAlone true if no other origin needs space in the packet.
+     * @return false if no message of the origin is available.
      */
     public boolean add(final Origin origin, final boolean isNewest, final boolean isAlone)
     {
@@ -121,8 +121,8 @@ public final class SyncWriter
         if (count > 0 && count < max && lowest < lowestEnd &&
             retainedRanges.next(origin, lowestEnd + 1, firsts[from]) == firsts[from])
         {
-            // Between the first record and the second, absence is no denial. If nothing was left out there, the lowest
-            // range is split in two, which makes it one.
+            // Receivers treat sequences between two ranges as unavailable, except between the first and second range.
+            // Splitting the lowest range in two therefore reports the sequences after it as unavailable.
             put(origin.wireId(), lowest, lowest);
             put(origin.wireId(), lowest + 1, lowestEnd);
         }
@@ -138,13 +138,13 @@ public final class SyncWriter
         return true;
     }
 
-    /** Name the digest of the whole table. There must be room. */
+    /** Adds the digest of the whole table to the sync. The packet must have space for it. */
     public void addTable()
     {
         addBuckets(0, TableStore.BUCKET_COUNT - 1);
     }
 
-    /** Name the digest of a range of the table's buckets. There must be room. */
+    /** Adds the digest of a range of table buckets to the sync. The packet must have space for it. */
     public void addBuckets(final int first, final int last)
     {
         put(table.digest(first, last), RangeFlyweight.FIRST_BUCKET + first, RangeFlyweight.FIRST_BUCKET + last);
@@ -155,7 +155,7 @@ public final class SyncWriter
         sender.seal(PacketFlyweight.PULL_SYNC, length(), clock.nowUs());
     }
 
-    /** Send the sealed sync to an address. Returns false if it was withheld. */
+    /** Sends the encrypted sync to an address. Returns false if the anti-amplification limit prevented sending. */
     public boolean sendTo(final int address)
     {
         if (!sender.sendTo(address, clock.nowNs()))

@@ -1,6 +1,6 @@
 /**
- * Anti-entropy for messages and the replicated table. Nodes advertise their message ranges and table digests, request
- * missing data, and respond from the log, journal or table. Messages that no node can provide are reported as gaps,
- * and idle origins expire. Owned by the agent's thread.
+ * Anti-entropy for messages. Nodes advertise their available sequence ranges in syncs, request missing messages, and
+ * serve requests from the log or journal. Messages that no node can provide are reported as gaps, and idle origins are
+ * evicted.
  */
 package io.hearsay.internal.core.pull;

@@ -15,10 +15,12 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The run that own messages are appended to until a cursor passes it. Room for a full datagram is made once, when the
- * run is opened. Each message is written behind the last one, and {@link #publish()} adds all of them to the log at
- * once. Until then nothing else may be appended to the log. With proofs of origin it no longer grows once published:
- * its proof follows the last message.
+ * Builds a batch of locally published messages in place at the head of the log. Opening the batch frees space for a
+ * full datagram. Messages are then written consecutively, and {@link #publish()} commits them together. No other record
+ * may be appended in between.
+ * <p>
+ * A published batch can grow until a log reader consumes it. With origin authentication it cannot grow, because the
+ * authenticator follows the last message.
  */
 final class LocalBatch
 {
@@ -32,7 +34,7 @@ final class LocalBatch
     private final PacketSender sender;
     private final OriginAuthenticator authenticator;
     private final OrderReserve reserve;
-    /** That the messages belong to; null if no run is open. */
+    /** The stream that the open batch belongs to, or null if no batch is open. */
     private Origin stream;
     private long position = NONE;
     private int flags;
@@ -61,13 +63,13 @@ final class LocalBatch
         this.reserve = reserve;
     }
 
-    /** Offset of the record in the log, or -1 if nothing of it is published. */
+    /** Returns the log offset of the batch's record, or -1 if none of its messages has been published. */
     int publishedOffset()
     {
         return publishedCount > 0 ? offset : -1;
     }
 
-    /** Bytes that will be pushed for messages not yet published. */
+    /** Returns the number of bytes that the unpublished messages of this batch will occupy in a push. */
     int unpublishedLength()
     {
         return count == publishedCount ? 0 :
@@ -85,7 +87,8 @@ final class LocalBatch
     }
 
     /**
-     * Whether a message fits into this run and has its stream, topic and flags. The length includes the entry's header.
+     * Returns true if a message fits into the open batch and has the same stream, topic and flags. The length includes
+     * the entry header.
      */
     boolean canAdd(final Origin messageStream, final int messageTopic, final int recordFlags, final int entryLength)
     {
@@ -94,19 +97,22 @@ final class LocalBatch
             count < BatchFlyweight.MAX_COUNT && !isProven() && (newLength <= room || newLength <= updateRoom());
     }
 
-    /** Whether the run has its proof, so that nothing can be added. */
+    /** Returns true if the authenticator has been appended to the batch, after which no message can be added. */
     private boolean isProven()
     {
         return authenticator != null && publishedCount > 0;
     }
 
-    /** Open a run with room for a first entry. Returns false if there is none. The previous run must be published. */
+    /**
+     * Opens a batch with space for its first message. Returns false if the log is full. The previous batch must have
+     * been published.
+     */
     boolean open(final Origin messageStream, final int messageTopic, final int recordFlags, final int entryLength)
     {
         close();
         final int firstLength = ENTRIES_OFFSET + entryLength + authenticatorLength();
         final int wantedLength = Math.max(firstLength, longest());
-        // moves held records out of the way now: the run could not grow past them
+        // This call relocates unacknowledged records that would otherwise stop the batch from growing.
         log.hasCapacity(wantedLength, 0);
         final int claimed = store.claim(
             firstLength, wantedLength / BatchFlyweight.ENTRY_HEADER_LENGTH, reserve.length());
@@ -126,12 +132,12 @@ final class LocalBatch
         return true;
     }
 
-    /** Write a message behind the others. There must be room. */
+    /** Appends a message to the open batch. The caller must have checked that the message fits. */
     void add(final DirectBuffer buffer, final int index, final int messageLength)
     {
         final UnsafeBuffer logBuffer = log.buffer();
         final int entry = offset + length;
-        // copied before anything changes, as the client's memory may be gone
+        // Copy before changing any state, because reading the client's shared memory can fail.
         logBuffer.putBytes(entry + BatchFlyweight.ENTRY_HEADER_LENGTH, buffer, index, messageLength);
         BatchFlyweight.entryLength(logBuffer, entry, messageLength);
         length += BatchFlyweight.ENTRY_HEADER_LENGTH + messageLength;
@@ -145,13 +151,16 @@ final class LocalBatch
         count--;
     }
 
-    /** Offset in the log of the message that was written last. */
+    /** Returns the log offset of the most recently added message. */
     int lastMessage(final int messageLength)
     {
         return offset + length - messageLength;
     }
 
-    /** Make the message that was written last a part. Its header is written here, since the client could change it. */
+    /**
+     * Marks the last added message as a fragment. The fragment header is rewritten from validated values, because the
+     * client can modify its copy concurrently.
+     */
     void markPart(final int messageLength, final int distance, final int offsetInMessage, final int wholeLength)
     {
         final int payload = lastMessage(messageLength);
@@ -159,7 +168,7 @@ final class LocalBatch
         BatchFlyweight.markFragment(log.buffer(), payload - BatchFlyweight.ENTRY_HEADER_LENGTH);
     }
 
-    /** Add the written messages to log, window and index. */
+    /** Commits the added messages to the log, the log index and the stream's window. */
     void publish()
     {
         final long first = stream.window.highest() + 1;
@@ -186,7 +195,9 @@ final class LocalBatch
             BatchFlyweight.count(log.buffer(), body, count);
             if (!log.grow(position, length - publishedLength))
             {
-                throw new IllegalStateException("the room of the own run is gone");
+                throw new IllegalStateException(
+                    "Cannot extend the batch at log position " + position +
+                    " because its reserved space is in use. Report this as a bug.");
             }
         }
 
@@ -207,7 +218,7 @@ final class LocalBatch
         length += authenticator.length();
     }
 
-    /** Longest record for which room is wanted. */
+    /** Returns the maximum length of the batch's log record, such that the batch fits into one datagram. */
     private int longest()
     {
         final int capacity = sender.batchCapacity();
@@ -216,8 +227,8 @@ final class LocalBatch
     }
 
     /**
-     * Close the run if it can no longer grow: a cursor has passed it, something was appended behind it, it was given
-     * up, or its millisecond is over.
+     * Closes the batch if it can no longer grow: it was read or released, another record follows it, or its millisecond
+     * timestamp is out of date.
      */
     void closeIfPassed()
     {
@@ -227,7 +238,7 @@ final class LocalBatch
         {
             close();
         }
-        room = 0; // the room that others need may have changed
+        room = 0; // Force the capacity to be recomputed, because the reserved log space may have changed.
     }
 
     void close()
@@ -239,7 +250,7 @@ final class LocalBatch
         publishedLength = 0;
     }
 
-    /** Update the length that the record may grow to. */
+    /** Recomputes and returns the length to which the batch's log record may grow. */
     private int updateRoom()
     {
         int longest = longest();
@@ -251,7 +262,7 @@ final class LocalBatch
         final int spare = reserve.length();
         if (spare > 0)
         {
-            // while room is reserved for others, nothing is evicted to let a run grow
+            // While log space is reserved for missing messages, a batch may only grow into free space.
             final int free = log.freeLength() + (publishedCount > 0 ? publishedLength : 0) - spare;
             longest = Math.min(longest, free);
         }
@@ -259,7 +270,7 @@ final class LocalBatch
         return room;
     }
 
-    /** Bytes that the proof of an own run takes, with its header. */
+    /** Returns the length of a batch's authenticator including its header, or 0 without origin authentication. */
     int authenticatorLength()
     {
         return authenticator == null ? 0 : BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH + authenticator.length();

@@ -27,12 +27,12 @@ import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.DirectBuffer;
 
 /**
- * Publishes what clients offer. Each message is appended to a stream, whose audience is everyone or one node, in runs
- * ({@link LocalBatch}) that wait in the log for their push.
+ * Appends the messages that clients offer to the broadcast stream or to a point-to-point stream. The messages are
+ * grouped into batches ({@link LocalBatch}), which wait in the log until they are pushed.
  */
 public final class Publisher
 {
-    /** Datagrams of parts that a short message may have to wait for. */
+    /** Maximum number of datagrams with fragments that may be queued ahead of a short message. */
     private static final int MAX_QUEUED_DATAGRAMS = 8;
 
     private final CycleClock clock;
@@ -48,10 +48,10 @@ public final class Publisher
     private final LocalBatch run;
     private final TableWriter tableWriter;
 
-    /** Client that the open run is from, if that is for one node. */
+    /** The client that published the open batch. Point-to-point batches never mix messages of different clients. */
     private long runClient;
 
-    /** Bytes to push until the last part of a long message is pushed. */
+    /** Number of queued bytes up to and including the last queued fragment. */
     private long lengthUntilLastPart;
     private long queuedPartsLength;
     private long unsentLength;
@@ -85,16 +85,16 @@ public final class Publisher
         tableWriter = new TableWriter(table, settings.get(EngineOption.MAX_CLOCK_SKEW));
     }
 
-    /** Whether so many own messages are under way that no other is accepted now, not even a best-effort one. */
+    /** Returns true if the congestion window is full, which blocks both reliable and best-effort messages. */
     public boolean isLimited()
     {
         return !pushLimit.admits(unsentLength + run.unpublishedLength());
     }
 
     /**
-     * The stream of messages to one node. Null if there is no room for another.
+     * Returns the point-to-point stream to a node, creating it if necessary, or null if the origin table is full.
      *
-     * @param from this node's id, or a former one: a long message goes on under the id that it was begun with.
+     * @param from the current ID of this node, or the previous ID if a fragmented message was started under that ID.
      */
     public Origin streamTo(final long from, final long to)
     {
@@ -108,7 +108,10 @@ public final class Publisher
         return lifecycle.findOrAddPointToPoint(from, to, Long.MAX_VALUE);
     }
 
-    /** Tell a client that a message is to a node that is gone. Returns false if the log has no room for that now. */
+    /**
+     * Notifies a client that its message is undeliverable because the destination is unknown or has left. Returns false
+     * if the log is full.
+     */
     public boolean refuse(final long clientId, final long to)
     {
         endRun();
@@ -116,8 +119,8 @@ public final class Publisher
     }
 
     /**
-     * Append a message to a stream: {@link LocalNode#origin()} to everyone, or {@link #streamTo} one node. Returns
-     * false if there is no room now.
+     * Appends a message to the broadcast stream ({@link LocalNode#origin()}) or a point-to-point stream
+     * ({@link #streamTo}). Returns false if the log or the retransmit buffer is full.
      */
     public boolean append(
         final Origin stream,
@@ -176,20 +179,20 @@ public final class Publisher
         return heldMessages.receipts();
     }
 
-    /** Sequence of the message that was appended last. */
+    /** Returns the sequence of the most recently appended message. */
     public long lastSequence()
     {
         return run.stream().window.highest() + run.unpublishedCount();
     }
 
-    /** Number of the last message to everyone, as {@link Receipts} count them. */
+    /** Returns the receipt number of the most recent broadcast; see {@link Receipts#numberOf}. */
     public long lastNumber()
     {
         final int unpublished = run.stream() == localNode.origin() ? run.unpublishedCount() : 0;
         return heldMessages.receipts().numberOf(localNode.origin().window.highest() + unpublished);
     }
 
-    /** Make the message that was appended last a part of a longer one. */
+    /** Marks the most recently appended message as a fragment of a larger message. */
     public void markPart(final int length, final int distance, final int offsetInMessage, final int messageLength)
     {
         run.markPart(length, distance, offsetInMessage, messageLength);
@@ -201,8 +204,8 @@ public final class Publisher
     }
 
     /**
-     * Whether a part of a long message has to wait until those before it are pushed. Short messages of others would
-     * otherwise wait behind many parts.
+     * Returns true if the next fragment must wait until the queued fragments have been pushed. This limits head-of-line
+     * blocking for the short messages of other clients.
      */
     public boolean isQueueLong()
     {
@@ -210,7 +213,7 @@ public final class Publisher
         return queuedPartsLength >= (long)MAX_QUEUED_DATAGRAMS * sender.batchCapacity();
     }
 
-    /** Add the appended messages to the log. Must precede everything that reads it. */
+    /** Commits the appended messages to the log. Must be called before any other component reads the log. */
     public void publish()
     {
         final int count = run.unpublishedCount();
@@ -228,27 +231,30 @@ public final class Publisher
         }
     }
 
-    /** Called before clients' messages are drained. Closes the open run if it can no longer grow. */
+    /** Closes the open batch if it can no longer grow. Must be called before messages are read from the clients. */
     public void beforeDrain()
     {
         run.closeIfPassed();
     }
 
-    /** Publish what is appended. Other records may follow. */
+    /** Publishes and closes the open batch, so that other records can be appended to the log. */
     private void endRun()
     {
         publish();
         run.close();
     }
 
-    /** Own messages were pushed, or need not be. */
+    /** Subtracts local messages from the unsent backlog after they were pushed or skipped. */
     void onSent(final int entriesLength)
     {
         unsentLength -= entriesLength;
         lengthUntilLastPart -= entriesLength;
     }
 
-    /** Whether all own messages were pushed, or need not be: nobody is there, and none is held for who may come. */
+    /**
+     * Returns true if all local messages have been pushed, or if there are no live peers and no unacknowledged
+     * messages.
+     */
     public boolean isSent()
     {
         return unsentLength == 0 || peers.livePeerCount() == 0 && log.unackedLength() == 0;

@@ -13,7 +13,10 @@ import io.hearsay.internal.core.reliability.CongestionWindow;
 import io.hearsay.internal.core.reliability.RetransmitBuffer;
 import io.hearsay.internal.core.spi.PacketTransport;
 
-/** Reports the outcome of each push to the parts that need it. */
+/**
+ * Forwards ACKs and ACK timeouts to RTT estimation, congestion control, retransmission, path MTU discovery and
+ * anti-entropy.
+ */
 public final class PushOutcome implements AckWindowHandler
 {
     private final CycleClock clock;

@@ -27,9 +27,9 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Pushes new messages: a cursor over the log that packs runs into datagrams. Each is sealed once and sent to a few
- * random peers; in a direct cluster to all of them, partly by multicast. A message that already made
- * <code>eagerHops</code> hops is not pushed; its origin becomes hot instead.
+ * Reads new messages from the log, packs them into datagrams, and pushes them to peers. Each datagram is encrypted once
+ * and sent to a few random peers, or to all peers in a full mesh, using multicast where possible. Messages that have
+ * already traveled <code>eagerHops</code> hops are advertised in syncs instead.
  */
 public final class Pusher
 {
@@ -56,12 +56,12 @@ public final class Pusher
     private final int[] targets;
     private final int[] asked;
 
-    /** Messages of the record at the cursor that were already pushed. */
+    /** Number of messages of the current log record that have already been pushed. */
     private int passedCount;
     private int commonSource;
     private int commonOrigin;
 
-    /** The directed stream that the packet belongs to, or {@link Origin#NONE} if it is for everyone. */
+    /** Origin index of the packet's point-to-point stream, or {@link Origin#NONE} for a broadcast packet. */
     private int directed;
 
     public Pusher(
@@ -125,9 +125,8 @@ public final class Pusher
     }
 
     /**
-     * Push own messages again that no peer confirmed in time. Either they or their acknowledgements were lost, and
-     * peers that have them may no longer retain them, so that no sync can name them. Peers that confirmed them are left
-     * out.
+     * Retransmits local messages whose ACKs are overdue. Anti-entropy cannot replace this: if an ACK was lost and the
+     * peer has since evicted the message, its syncs no longer show that it received the message.
      */
     private int repeatOverdue()
     {
@@ -156,7 +155,8 @@ public final class Pusher
             final int bodyLength = part.length();
             if (content.messageCount() > 1 && bodyLength > sender.bodyLength(pathLength(count)))
             {
-                packets += hotOrigins.tellOwn(originAt(logBuffer, record), targets, count); // they pull it in parts
+                // The batch exceeds the path MTU, so advertise it and let the peers pull it in smaller datagrams.
+                packets += hotOrigins.tellOwn(originAt(logBuffer, record), targets, count);
             }
             else
             {
@@ -170,8 +170,8 @@ public final class Pusher
     }
 
     /**
-     * Fill the packet with the next messages of the log, and return the length of its body. Messages to one node share
-     * it with none but others to the same node.
+     * Fills the packet with the next messages of the log and returns the body length. Point-to-point messages share a
+     * packet only with messages to the same destination.
      */
     private int assemble()
     {
@@ -209,7 +209,7 @@ public final class Pusher
     {
         if (passedCount > 0)
         {
-            return true; // partly pushed: the rest follows, whichever peers came or went since
+            return true; // Always finish a partially pushed batch, even if the set of peers has changed.
         }
         if (RecordDescriptor.kind(logBuffer, record) != RecordDescriptor.BATCH ||
             RecordDescriptor.is(logBuffer, record, RecordDescriptor.MOVED))
@@ -246,7 +246,10 @@ public final class Pusher
         return false;
     }
 
-    /** Whether messages are for one other node, and that is live. Otherwise they are repeated when it is. */
+    /**
+     * Returns true if a point-to-point record is outbound and its destination is live. If the destination is down, the
+     * record is retransmitted when it recovers.
+     */
     private boolean shouldPushDirected(final UnsafeBuffer logBuffer, final int record)
     {
         final Origin stream = originAt(logBuffer, record);
@@ -265,8 +268,8 @@ public final class Pusher
     }
 
     /**
-     * Add the rest of the run at the cursor. If it does not fit, it waits for the next packet; it is split only if it
-     * is longer than a whole batch and has no proof. Returns the number of bytes added.
+     * Adds the rest of the current batch to the packet and returns the number of bytes added. A batch that does not fit
+     * waits for the next packet. It is split only if it exceeds an empty packet and has no authenticator.
      */
     private int addRun(final UnsafeBuffer logBuffer, final int record, final int length)
     {
@@ -299,7 +302,7 @@ public final class Pusher
         return part.length();
     }
 
-    /** Copy the selected part of a run into the packet, behind a body of this length. */
+    /** Copies the selected slice of a batch into the packet, after the first <code>length</code> bytes of the body. */
     private void appendPart(final UnsafeBuffer logBuffer, final int record, final int length)
     {
         final int hops = Math.min(BatchFlyweight.hops(logBuffer, record + RecordDescriptor.BODY_OFFSET) + 1, 255);
@@ -315,8 +318,8 @@ public final class Pusher
     }
 
     /**
-     * Select the peers that the packet goes to, and return their number. Leaves out the source and the origin of the
-     * messages, if all of them have the same.
+     * Selects the destinations of the packet and returns their number. Excludes a peer that published or forwarded all
+     * messages in the packet.
      */
     private int select()
     {
@@ -335,7 +338,7 @@ public final class Pusher
     {
         if (count == 0)
         {
-            return; // no live peer but its source or origin
+            return; // No live peer needs these messages.
         }
 
         final long packetNumber = sender.seal(PacketFlyweight.PUSH_MESSAGE, bodyLength, clock.nowUs());
@@ -366,7 +369,7 @@ public final class Pusher
         }
     }
 
-    /** Number of targets that need no copy of their own if one goes to the group. */
+    /** Returns the number of destinations that a single multicast datagram would reach. */
     private int hearingCount(final int count)
     {
         int hearing = 0;
@@ -379,7 +382,7 @@ public final class Pusher
         return hearing;
     }
 
-    /** Longest datagram that reaches all targets in one piece. */
+    /** Returns the smallest path MTU among the selected destinations. */
     private int pathLength(final int count)
     {
         int shortest = sender.interfaceLength();
@@ -391,7 +394,7 @@ public final class Pusher
         return shortest;
     }
 
-    /** In a direct cluster, keep only targets that lack a held record, and count them. */
+    /** In a full mesh, removes the destinations that do not need a retransmission. Returns how many remain. */
     private int retainLacking(final int count, final int record)
     {
         int retained = 0;
@@ -414,7 +417,8 @@ public final class Pusher
         ackWindows.open(packetNumber, content, asked, askedCount, isAllAsked, clock.nowNs(), timeoutNs);
         if (content.ownLength() > 0)
         {
-            // repeated messages are few, and only for peers that did not answer: no other peer waits for them
+            // Retransmissions do not count against the congestion window, so an unresponsive peer does not slow down
+            // traffic to the other peers.
             pushLimit.onSent(content.isRepeated() ? 0 : content.ownLength());
         }
     }

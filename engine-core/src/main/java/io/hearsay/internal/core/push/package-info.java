@@ -1,6 +1,5 @@
 /**
- * Publishes local messages and pushes local and relayed messages to peers. Includes ACK tracking, retransmission,
- * receipts and congestion control, as well as liveness, path MTU and multicast probes and the exchange of sender keys.
- * Owned by the agent's thread.
+ * The send path. It batches locally published messages into the log, and pushes local, relayed and retransmitted
+ * messages to peers. The <code>reliability</code> package tracks the ACKs.
  */
 package io.hearsay.internal.core.push;

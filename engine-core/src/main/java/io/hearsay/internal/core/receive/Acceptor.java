@@ -24,8 +24,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Accepts the messages of a packet into the log, each once. A run is checked against its origin's window as a range and
- * copied once; it is split only if part of it is known already. Messages that are not accepted are counted by cause.
+ * Deduplicates received messages and appends the new messages to the log. Each batch is checked against its origin's
+ * receive window and copied as a whole, unless it contains some duplicates. Rejected messages are counted by cause.
  */
 public final class Acceptor
 {
@@ -75,7 +75,8 @@ public final class Acceptor
     }
 
     /**
-     * Accept new messages of a packet. Returns their number, or {@link AckFlyweight#BACK_PRESSURE} if any was refused.
+     * Appends the new messages of a packet to the log. Returns their number, or {@link AckFlyweight#BACK_PRESSURE} if
+     * any message was rejected.
      */
     int accept(final Packet received)
     {
@@ -121,7 +122,8 @@ public final class Acceptor
         if (isPointToPoint ? id != localNode.id() || last > Origin.MAX_POINT_TO_POINT_SEQUENCE :
             last > Origin.MAX_SEQUENCE)
         {
-            // or for another node, perhaps a former life of this one
+            // The sequence is out of range, or the batch is addressed to another node ID, such as a previous
+            // incarnation.
             refuse(CounterDescriptor.REJECTED_BEYOND_WINDOW, count);
             return;
         }
@@ -186,8 +188,8 @@ public final class Acceptor
     }
 
     /**
-     * Whether a run comes from its origin. Checked before anything of it has an effect, unless all of it is known:
-     * other peers send it, too.
+     * Verifies the origin authenticator of a batch before the batch changes any state. Verification is skipped if the
+     * batch contains only duplicates, which are common and are discarded.
      */
     private boolean isGenuine(final int run, final int runEnd, final long id, final long first, final long last)
     {
@@ -229,7 +231,7 @@ public final class Acceptor
         final long last = first + count - 1;
         if (origin.window.isTooFar(last, receiveWindow))
         {
-            // these messages exist, so what precedes them is missing: the gap rules move the window on
+            // Mark the whole receive window as missing, so that repair or loss detection eventually advances it.
             origin.window.missingUpTo(origin.window.start() + receiveWindow, clock.nowNs(), gapStepNs);
             return refuse(CounterDescriptor.REJECTED_BEYOND_WINDOW, count);
         }

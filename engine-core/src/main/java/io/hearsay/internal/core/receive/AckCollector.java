@@ -14,25 +14,25 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Acknowledges pushes, several with one datagram. A peer's first push is answered at the end of the first duty cycle
- * that brings no other from it. Later ones wait for <code>ackDelay</code>, or less if many wait. If nothing came in
- * the second half of that time, the peer may be waiting for the answer before it sends more, so the next ones are not
- * delayed. All other work of the engines on this thread comes first.
+ * Implements delayed ACKs, which acknowledge several pushes in one datagram. The first push after an idle period is
+ * acknowledged in the first duty cycle that receives no further push from the peer. Later ACKs wait for up to
+ * <code>ackDelay</code>. If no push arrives in the second half of the delay, the peer is probably waiting for the ACK,
+ * so the next ACKs are not delayed.
  * <p>
- * Each peer has a batch from a pool; without a free one it is answered at once. Acknowledgements that cannot be sent
- * for some time are dropped (<code>acks-dropped</code>), which the sender's deadline covers.
+ * ACKs are collected in pooled per-peer batches, and are sent immediately if the pool is empty. ACKs that cannot be
+ * sent are dropped (counter <code>acks-dropped</code>), and the peer recovers through its retransmission timeout.
  */
 public final class AckCollector
 {
     private static final int MAX_RECORDS = 16;
 
-    /** This many are worth a datagram at the end of a duty cycle: the peer may be waiting for them. */
+    /** Number of pending ACKs that are sent without further delay once pushes from the peer stop arriving. */
     private static final int MIN_RECORDS = 4;
 
-    /** The same while more arrive. Bounds the wait to as many cycles. */
+    /** Number of pending ACKs that are sent at the end of a duty cycle even though pushes are still arriving. */
     private static final int MIN_RECORDS_BUSY = 8;
 
-    /** Number of answers that are not delayed after a delay in vain. */
+    /** Number of ACK packets that are sent without delay after a delay failed to collect more ACKs. */
     private static final int PROMPT_COUNT = 16;
 
     private static final int BATCH_COUNT = 64;
@@ -63,9 +63,9 @@ public final class AckCollector
     }
 
     /**
-     * Acknowledge a push.
+     * Queues the ACK for a push.
      *
-     * @param newCount as in {@link AckFlyweight#newCount}.
+     * @param newCount the number of new messages in the push, or a special value of {@link AckFlyweight#newCount}.
      */
     void add(final Peer peer, final long packetNumber, final int newCount)
     {
@@ -90,7 +90,7 @@ public final class AckCollector
         }
     }
 
-    /** Acknowledge one packet at once, to this address, whichever node is believed to be there. */
+    /** Sends a single ACK to an address immediately, regardless of which peer is registered at that address. */
     void answer(final long nodeId, final int address, final long packetNumber, final int newCount)
     {
         if (sender.isReady(clock.nowNs()))

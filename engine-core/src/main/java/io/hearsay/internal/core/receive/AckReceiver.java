@@ -16,8 +16,8 @@ import io.hearsay.internal.core.wire.AckFlyweight;
 import org.agrona.DirectBuffer;
 
 /**
- * Reads acknowledgements. Those of pushes belong to a window of {@link AckWindows}, those of probes show which node is
- * behind an address.
+ * Processes ACK packets. Push ACKs are passed to {@link AckWindows}, and probe ACKs verify the sender's address, path
+ * MTU or multicast reachability.
  */
 public final class AckReceiver
 {
@@ -71,7 +71,7 @@ public final class AckReceiver
                 isExpected ? CounterDescriptor.ACKS_RECEIVED : CounterDescriptor.ACKS_UNSOLICITED);
             if (!isProbe && !isExpected && isKnown)
             {
-                // the peer was not asked, since it left such pushes unanswered, or it answers very late
+                // An unexpected or very late ACK still shows that pushes are reaching the peer again.
                 peers.at(address).onPushAck(Integer.MAX_VALUE);
             }
             if (newCount == AckFlyweight.BACK_PRESSURE && isKnown)
@@ -81,7 +81,7 @@ public final class AckReceiver
         }
     }
 
-    /** Whether a sender is the known peer at an address. Only then its acknowledgements of pushes count. */
+    /** Returns true if the sender is the peer registered at an address. Push ACKs from other senders are ignored. */
     private boolean isPeerAt(final long senderId, final int address)
     {
         final Peer peer = peers.at(address);

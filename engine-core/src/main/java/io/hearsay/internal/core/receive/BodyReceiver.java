@@ -15,7 +15,9 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
 
-/** Dispatches a valid packet by its type. */
+/**
+ * Dispatches each validated packet to the handler for its packet type.
+ */
 public final class BodyReceiver
 {
     private final LocalNode localNode;
@@ -83,7 +85,8 @@ public final class BodyReceiver
             default:
                 counters.increment(CounterDescriptor.RESPONSES_RECEIVED);
                 acceptor.accept(packet);
-                if (!packet.isForged) // else the peer gave no answer, and others are asked
+                // A forged response is ignored, so that the request times out and is sent to another peer.
+                if (!packet.isForged)
                 {
                     requester.onResponse(
                         packet.peer,
@@ -100,8 +103,8 @@ public final class BodyReceiver
         final int newCount = acceptor.accept(packet);
         if (packet.bodyLength == 0 && peers.isProbeAnsweredAt(packet.peer, packet.address))
         {
-            // if two nodes restart or move at the same time, each may take the other for its former life, or expect it
-            // at its former address: one has to answer first
+            // Acknowledge to the source address. If two nodes restart or move at the same time, each has a stale entry
+            // for the other, and neither could be verified otherwise.
             ackCollector.answer(packet.sender, packet.address, packet.number, AckFlyweight.PROBE);
         }
         else if (packet.peer != null)

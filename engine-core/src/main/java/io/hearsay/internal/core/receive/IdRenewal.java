@@ -20,19 +20,24 @@ import io.hearsay.internal.core.spi.SenderKeys;
 import org.agrona.ErrorHandler;
 
 /**
- * Gives this node a new id before a nonce or a sequence repeats under the old one: when another node has the same
- * id, when the clock shows that the machine returned to a snapshot, or when the numbers run out. Nothing is sent
- * between the cause and the new id.
+ * Changes the node ID before a nonce or sequence can be reused. This is necessary when another node has the same ID,
+ * when a clock step suggests a restored VM snapshot, or when packet numbers or sequences are exhausted. No packet is
+ * sent between detecting the condition and changing the ID.
  */
 public final class IdRenewal
 {
-    /** More messages than any duty cycle publishes. */
+    /**
+     * The safety margin below the maximum sequence. It exceeds the number of messages that one duty cycle can publish.
+     */
     private static final long SEQUENCE_MARGIN = 1L << 31;
 
-    /** Far more than a gradual adjustment moves the clock between two duty cycles. */
+    /** The threshold for detecting a clock step. It is far above any gradual NTP adjustment between two duty cycles. */
     private static final long MAX_CLOCK_STEP_US = 1_000_000;
 
-    /** Forged packets must not change the id so often that no peer gets to know this node. */
+    /**
+     * The minimum interval between ID changes caused by conflicts, so that forged packets cannot keep this node
+     * isolated.
+     */
     private static final long CONFLICT_PAUSE_NS = 10_000_000_000L;
 
     private final CycleClock clock;
@@ -46,7 +51,7 @@ public final class IdRenewal
     private final RetransmitBuffer heldMessages;
     private final OriginLifecycle lifecycle;
     private final HotOrigins hotOrigins;
-    /** Null if the cluster's key serves all nodes. */
+    /** Null if all nodes encrypt with the shared cluster key. */
     private final KeyExchange keyExchange;
     private final PacketTransport transport;
     private long clockOffsetUs;
@@ -86,8 +91,8 @@ public final class IdRenewal
     }
 
     /**
-     * A packet with this node's id arrived: either its own came back, or another node has the same id. Where nodes have
-     * identities, that one has to prove it by a handshake.
+     * Handles a packet that carries this node's ID. Either a local packet was reflected or another node has the same
+     * ID. With node identities, a conflict is accepted only after a handshake confirms it.
      */
     void onOwnPacket(final int address, final long packetNumber)
     {
@@ -114,11 +119,11 @@ public final class IdRenewal
     private void onConflict(final String address)
     {
         conflictNs = clock.nowNs();
-        halt("another node sent under the old one, from " + address +
-            ": is this a cloned machine, or does somebody else have the cluster's key?");
+        halt("another node at " + address + " used the same ID. " +
+            "Unless this machine was cloned, the cluster key may be compromised and should be rotated.");
     }
 
-    /** Called when a duty cycle begins. */
+    /** Changes the node ID if necessary. Must run at the start of each duty cycle, before any packet is sent. */
     public void onCycle()
     {
         final String twin = keyExchange == null ? null : keyExchange.pollTwin();
@@ -131,11 +136,11 @@ public final class IdRenewal
         clockOffsetUs = offsetUs;
         if (Math.abs(stepUs) > MAX_CLOCK_STEP_US)
         {
-            halt("the clock was set by " + stepUs / 1_000 + " ms, as after a return to a snapshot");
+            halt("the system clock jumped by " + stepUs / 1_000 + " ms. No action is required.");
         }
         else if (sender.isExhausted() || localNode.origin().window.highest() > Origin.MAX_SEQUENCE - SEQUENCE_MARGIN)
         {
-            halt("the old one has no numbers left");
+            halt("the packet or sequence numbers of the previous ID were exhausted. No action is required.");
         }
         if (cause != null)
         {
@@ -149,7 +154,7 @@ public final class IdRenewal
         cause = reason;
     }
 
-    /** Messages published so far stay, as those of an origin that has ended, and are repaired like any other's. */
+    /** Changes the node ID. Messages published under the old ID remain in the log and are repaired by anti-entropy. */
     private void renew()
     {
         final Origin before = localNode.origin();
@@ -163,7 +168,7 @@ public final class IdRenewal
         }
         counters.increment(CounterDescriptor.IDS_RENEWED);
         errorHandler.onError(new IllegalStateException(
-            "this node goes on under a new id, " + Long.toHexString(localNode.id()) + ": " + cause));
+            "Node ID changed to " + Long.toHexString(localNode.id()) + " because " + cause));
         cause = null;
     }
 

@@ -8,7 +8,10 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
 import org.agrona.DirectBuffer;
 
-/** The authentic packet that is being handled, from its validation until its messages are accepted. Reused. */
+/**
+ * The decoded header and batch offsets of the authenticated packet being processed. One instance is reused for all
+ * packets.
+ */
 final class Packet
 {
     DirectBuffer buffer;
@@ -20,26 +23,26 @@ final class Packet
     boolean isLeaving;
     private byte flags;
 
-    /** Offset of the body in the buffer. */
+    /** Offset of the packet body in the buffer. */
     int body;
 
     int bodyLength;
 
-    /** The sender, or null if only a probe may be answered. */
+    /** The sending peer, or null if the peer table is full or another live peer has the source address. */
     Peer peer;
 
     int runCount;
     int messageCount;
 
-    /** Whether a run in it does not come from its origin. */
+    /** True if a batch in the packet failed origin authentication. */
     boolean isForged;
 
     private final int[] runEnds = new int[PacketFlyweight.MAX_PACKET_LENGTH / BatchFlyweight.HEADER_LENGTH];
 
     /**
-     * Wrap a packet whose header and tag are valid.
+     * Decodes the header of a packet that has been authenticated and decrypted.
      *
-     * @param paddedLength length of the body and its padding.
+     * @param paddedLength the length of the body including its padding.
      */
     void wrap(final int fromAddress, final DirectBuffer datagram, final int offset, final int paddedLength)
     {
@@ -60,8 +63,8 @@ final class Packet
     }
 
     /**
-     * Validates flags and body. Keeps the ends of its runs, so that only this method has to visit every message.
-     * Returns null if they are valid, else the counter of the violation.
+     * Validates the flags and the body, and records where each batch ends so that the messages are scanned only once.
+     * Returns null if the packet is valid, or else the counter for the violation.
      */
     CounterDescriptor check()
     {
@@ -78,14 +81,14 @@ final class Packet
             null : CounterDescriptor.MALFORMED_BODY;
     }
 
-    /** Whether this is a message of a handshake, not checked otherwise. */
+    /** Returns true if the packet is a handshake message. The content of the message is not validated. */
     boolean isHandshake()
     {
         return type == PacketFlyweight.KEY_EXCHANGE && bodyLength == KeyFlyweight.LENGTH &&
             KeyFlyweight.isHandshake(KeyFlyweight.kind(buffer, body));
     }
 
-    /** Offset behind a run. */
+    /** Returns the exclusive end offset of the batch with the given index. */
     int runEnd(final int index)
     {
         return runEnds[index];

@@ -26,7 +26,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
-/** Validates received packets: header, protection, body. Invalid ones have no effect and are counted by cause. */
+/**
+ * Validates, authenticates and decrypts received packets, and then dispatches them. Invalid packets are dropped and
+ * counted by cause.
+ */
 public final class PacketReceiver implements PacketHandler
 {
     private static final int NO_CODE = -1;
@@ -44,11 +47,11 @@ public final class PacketReceiver implements PacketHandler
     private final UnsafeBuffer hash = new UnsafeBuffer(new byte[OriginAuthenticator.HASH_LENGTH]);
     private final BodyReceiver bodies;
     private final IdRenewal idRenewal;
-    /** Null if the cluster's key serves all nodes. */
+    /** Null if all nodes encrypt with the shared cluster key. */
     private final KeyExchange keyExchange;
     private final Prober prober;
     private final HotOrigins hotOrigins;
-    /** Offset of the code of the packet that is being opened. */
+    /** Offset of the pairwise MAC for this node in the packet being decrypted. */
     private int code;
 
     public PacketReceiver(
@@ -114,7 +117,8 @@ public final class PacketReceiver implements PacketHandler
         }
 
         packet.wrap(address, buffer, offset, paddedLength);
-        if (packet.sender == localNode.id() && !packet.isHandshake()) // which a clone of this node may begin
+        // Handshakes with the local node ID are processed normally, because they detect clones of this node.
+        if (packet.sender == localNode.id() && !packet.isHandshake())
         {
             idRenewal.onOwnPacket(address, packet.number);
             if (packet.type != PacketFlyweight.KEY_EXCHANGE || sender.isUsed(packet.number))
@@ -155,8 +159,8 @@ public final class PacketReceiver implements PacketHandler
     }
 
     /**
-     * Finds the code by which the sender shows this node that a packet is its own, and takes all codes out of the size,
-     * as when the packet was sealed.
+     * Locates this node's pairwise MAC in the packet trailer. Also restores the header's size field to the value it had
+     * at encryption, before the MACs were appended.
      */
     private void findCode(
         final MutableDirectBuffer buffer, final int offset, final int sealedLength, final int length)
@@ -167,7 +171,10 @@ public final class PacketReceiver implements PacketHandler
         PacketFlyweight.size(buffer, offset, sealedLength - PacketFlyweight.LABEL_LENGTH);
     }
 
-    /** Every member can seal in the name of its peers, but has no code of theirs. */
+    /**
+     * Verifies the pairwise MAC. Any member can encrypt with another member's sender key, so only this MAC
+     * authenticates the sender.
+     */
     private boolean isFromSender(final DirectBuffer buffer, final int offset, final int paddedLength)
     {
         final int bodyLength = paddedLength - PacketFlyweight.padding(buffer, offset);
@@ -190,7 +197,7 @@ public final class PacketReceiver implements PacketHandler
         return isUnused ? CounterDescriptor.MALFORMED_TYPE : violation;
     }
 
-    /** An origin that left no longer sees which nodes lack its messages, so the others spread them. */
+    /** Starts advertising the messages of a publisher that has left, because it can no longer retransmit them. */
     private void onOriginLeft(final long originId)
     {
         final Origin origin = origins.find(originId);

@@ -12,9 +12,9 @@ import org.agrona.ErrorHandler;
 import org.agrona.collections.Long2LongCounterMap;
 
 /**
- * Counts refused packets by cause. If no valid packet comes from an address and others from there are refused
- * repeatedly, one of the two nodes is misconfigured. That is reported once per address and cause. All addresses outside
- * discovery count as one, so strangers cause few reports.
+ * Counts rejected packets by cause. Repeated rejections from an address without a live peer indicate a
+ * misconfiguration, which is logged once per address and cause. All addresses that discovery does not list are treated
+ * as one, so unknown senders cannot fill the error log.
  */
 public final class Rejections
 {
@@ -22,7 +22,7 @@ public final class Rejections
     private static final int VERSION = 0;
     private static final int FLAGS = (1 << CAUSE_BITS) - 1;
 
-    /** A single packet may have been damaged on its way. */
+    /** Number of rejections before an error is logged. A single packet may simply have been corrupted in transit. */
     private static final int REPORTED_AFTER = 3;
 
     private final PeerTable peers;
@@ -46,21 +46,21 @@ public final class Rejections
         this.protection = protection;
     }
 
-    /** A packet has an invalid header. */
+    /** Records a packet with an invalid header. */
     void onHeader(final int address, final CounterDescriptor cause, final DirectBuffer packet, final int offset)
     {
         counters.increment(cause);
         if (cause == CounterDescriptor.MALFORMED_VERSION && isNews(address, VERSION))
         {
-            tell(address, "speaks version " + PacketFlyweight.version(packet, offset) + " of the protocol, this node " +
-                "version " + PacketFlyweight.VERSION + ": run the same release of Hearsay on both");
+            tell(address, "the sender uses protocol version " + PacketFlyweight.version(packet, offset) +
+                ", but this node uses version " + PacketFlyweight.VERSION + ". Run the same Hearsay release on both.");
         }
     }
 
     /**
-     * The protection refused a packet.
+     * Records a packet that failed authentication, decryption or replay protection.
      *
-     * @param code negative result of {@link PacketProtection#open}.
+     * @param code the negative result of {@link PacketProtection#open}.
      */
     void onRefused(final int address, final int code, final DirectBuffer packet, final int offset)
     {
@@ -75,13 +75,13 @@ public final class Rejections
         }
     }
 
-    /** A packet is authentic, but its flags or body are invalid. */
+    /** Records an authenticated packet with unsupported flags or a malformed body. */
     void onBody(final int address, final CounterDescriptor cause)
     {
         counters.increment(cause);
         if (cause == CounterDescriptor.REJECTED_FLAGS && counts.incrementAndGet(key(address, FLAGS)) == 1)
         {
-            tell(address, "uses what this release does not know: upgrade this node");
+            tell(address, "the sender uses a protocol feature that this release does not support. Upgrade this node.");
         }
     }
 
@@ -101,8 +101,8 @@ public final class Rejections
     private void tell(final int address, final String reason)
     {
         final String who = transport.describe(address) +
-            (peers.isDiscovered(address) ? "" : " (discovery does not name it)");
-        errorHandler.onError(new IllegalStateException("not heard: " + who + " " + reason));
+            (peers.isDiscovered(address) ? "" : " (not listed by discovery)");
+        errorHandler.onError(new IllegalStateException("Rejected packet from " + who + ": " + reason));
     }
 
     private static CounterDescriptor counterOf(final int code)

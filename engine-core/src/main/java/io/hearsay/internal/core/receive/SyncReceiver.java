@@ -26,7 +26,10 @@ import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.IntArrayList;
 
-/** Reads a PullSync, in which a peer names what it holds, and answers with what the peer lacks. */
+/**
+ * Processes PullSync packets, in which a peer advertises its available messages. Schedules requests for missing
+ * messages, and replies with a sync if this node has messages that the peer is missing.
+ */
 public final class SyncReceiver
 {
     private static final int MAX_ANSWERED_ORIGINS = 256;
@@ -144,7 +147,10 @@ public final class SyncReceiver
         }
     }
 
-    /** A peer names messages of a directed stream: those for this node, or those that it got from this node. */
+    /**
+     * Handles the advertised ranges of a point-to-point stream. Outbound ranges act as ACKs, and inbound ranges may
+     * trigger requests.
+     */
     private void onDirected(final Peer peer, final long id, final DirectBuffer buffer, final int from, final int to)
     {
         final long highest = RangeFlyweight.last(buffer, to - RangeFlyweight.LENGTH);
@@ -180,7 +186,7 @@ public final class SyncReceiver
         final boolean isOrigin = peer.id() == origin.publisher();
         if (isOrigin)
         {
-            // only the origin itself knows what exists: claims of other peers may be wrong
+            // Only the publisher's advertisement marks messages as missing, because other peers may be wrong.
             origin.window.missingUpTo(
                 Math.min(highest, origin.window.start() + receiveWindow), clock.nowNs(), gapStepNs);
         }
@@ -210,7 +216,8 @@ public final class SyncReceiver
     {
         if (first <= last)
         {
-            if (peers.isCandidate(peer.address())) // else nothing would clear the denial later
+            // Record reports only from live peers, because reports are cleared at the moment a peer fails.
+            if (peers.isCandidate(peer.address()))
             {
                 origin.window.deny(first, last, peer.bit(), isOrigin);
             }
@@ -251,7 +258,7 @@ public final class SyncReceiver
 
     private void answer(final Peer peer)
     {
-        // a new node with the same table learns so at once, and one that was not greeted need not wait for an idle sync
+        // Send the table digest to a joining peer, so that its initial sync need not wait for a periodic sync.
         final boolean isTableNamed = peer.isNew() && table.isComplete() && !table.isEmpty();
         if (answered.isEmpty() && !isTableNamed || clock.nowNs() - peer.lastSyncSentNs() < rtt.syncIntervalNs() ||
             !sender.isReady(clock.nowNs()))

@@ -1,5 +1,5 @@
 /**
- * From a datagram to the log: validates packets, dispatches them by type, accepts their messages and acknowledges them.
- * Owned by the agent's thread.
+ * The receive path. It validates and decrypts packets, dispatches them by type, appends new messages to the log, and
+ * sends ACKs. It also detects node ID conflicts.
  */
 package io.hearsay.internal.core.receive;

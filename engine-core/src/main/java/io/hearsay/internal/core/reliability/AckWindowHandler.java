@@ -1,22 +1,24 @@
 package io.hearsay.internal.core.reliability;
 
-/** Notified by {@link AckWindows} of what acknowledgements show. Lengths are those of a push's body. */
+/**
+ * Receives the ACK and timeout events of {@link AckWindows}. Lengths are in bytes and exclude packet headers.
+ */
 public interface AckWindowHandler
 {
     void onAnswer(int address, int length, long roundTripNs);
 
-    /** A peer did not answer a push before its deadline. */
+    /** Called when a peer has not acknowledged a push within the retransmission timeout (RTO). */
     void onUnanswered(int address, int length, long sentNs);
 
-    /** A peer refused messages for want of room. */
+    /** Called when a peer signals back pressure because it could not accept the pushed messages. */
     void onNoRoom();
 
-    /** A push ended without a majority for a run of this origin. */
+    /** Called for the origin of each batch in a push that too few peers accepted. */
     void onMissed(int originIndex);
 
-    /** A peer has all messages of a run. */
+    /** Called when a peer has acknowledged all messages of a batch. */
     void onHeldBy(int address, int originIndex, long firstSequence, int count);
 
-    /** A push of own messages ended. Not called for repeated pushes. */
+    /** Called when a push with local messages completes or times out. Not called for retransmissions. */
     void onOwnEnded(int length, boolean isExpired, long elapsedNs);
 }

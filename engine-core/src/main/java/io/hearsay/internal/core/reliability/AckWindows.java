@@ -8,13 +8,12 @@ import org.agrona.BitUtil;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * Pushes that wait for acknowledgements, by packet number. At most <code>ackWindows</code> at a time; further pushes
- * wait (counter <code>pushes-delayed</code>).
+ * Tracks pushes that are waiting for ACKs, with one ACK window per packet. When <code>ackWindows</code> windows are
+ * open, further pushes wait (counter <code>pushes-delayed</code>).
  * <p>
- * Windows are opened and freed in the order of their packet numbers, so everything of variable size lies in rings: the
- * runs of a packet and their message counts. A window <em>ends</em> once, at its deadline at the latest, with or
- * without a majority. It stays known until all asked peers answered, or for <code>ackTimeout</code> unless its place is
- * needed, because late answers still tell which peers have a message.
+ * Windows are opened and freed in packet number order, so their data is stored in ring buffers. A window completes
+ * exactly once, when its outcome is known or its deadline expires. Late ACKs still confirm messages, so a completed
+ * window is kept until all ACKs arrive, <code>ackTimeout</code> expires, or its slot is needed.
  */
 public final class AckWindows
 {
@@ -58,10 +57,12 @@ public final class AckWindows
     private static final byte REPEATED = 16;
 
     /**
-     * @param capacity   most windows at a time.
-     * @param stride     most peers asked by one push.
-     * @param bodyLength longest body of a push of several messages.
-     * @param lingerNs   time for which late answers matter.
+     * Allocates the ring buffers for the ACK windows.
+     *
+     * @param capacity the maximum number of open windows.
+     * @param stride the maximum number of peers that are expected to acknowledge one push.
+     * @param bodyLength the maximum body length of a push with several messages.
+     * @param lingerNs how long after a push its ACKs are still processed.
      */
     public AckWindows(
         final int capacity,
@@ -100,7 +101,7 @@ public final class AckWindows
         runMessages = new int[runs];
     }
 
-    /** Whether another push can be tracked, whatever it contains. May free windows past their deadline. */
+    /** Returns true if another push of any size can be tracked. Frees expired windows if necessary. */
     public boolean hasRoom()
     {
         while (!hasFreeWindow())
@@ -124,10 +125,10 @@ public final class AckWindows
     }
 
     /**
-     * Wait for the acknowledgements of a push. There must be room.
+     * Starts tracking the ACKs of a push. The caller must check {@link #hasRoom} first.
      *
-     * @param count      number of asked peers, at least 1.
-     * @param isAllAsked whether the push goes to all peers, so that it ends when all of them answered.
+     * @param count the number of peers that are expected to acknowledge, at least 1.
+     * @param isAllAsked true if the push needs an ACK from all of these peers rather than a majority.
      */
     public void open(
         final long packetNumber,
@@ -142,7 +143,7 @@ public final class AckWindows
         long deadline = nowNs + timeoutNs;
         if (openPosition > duePosition)
         {
-            // deadlines never decrease, so only the first one has to be checked
+            // Keep the deadlines in ascending order, so that only the oldest window has to be checked for expiry.
             final long before = deadlineNs[(int)(openPosition - 1) & slotMask];
             deadline = before - deadline > 0 ? before : deadline;
         }
@@ -173,10 +174,11 @@ public final class AckWindows
     }
 
     /**
-     * A push was acknowledged.
+     * Handles the ACK of a push.
      *
-     * @param count number of new messages, or {@link AckFlyweight#BACK_PRESSURE}.
-     * @return false if it is ignored: no open window, a peer that was not asked, a second answer, or a wrong count.
+     * @param count the number of messages that were new to the peer, or {@link AckFlyweight#BACK_PRESSURE}.
+     * @return false if the ACK is for an unknown packet, comes from an unexpected peer, is a duplicate, or has an
+     *     invalid count.
      */
     public boolean onAck(final int address, final long packetNumber, final int count, final long nowNs)
     {
@@ -193,7 +195,7 @@ public final class AckWindows
         }
         if (!isNoRoom)
         {
-            reportHolder(slot, address); // a peer that was not asked got its copy all the same
+            reportHolder(slot, address); // Even an unexpected ACK confirms that the peer has the messages.
         }
         if (askedIndex < 0)
         {
@@ -219,7 +221,7 @@ public final class AckWindows
         return true;
     }
 
-    /** End pushes whose deadline passed, and free old windows. Returns the number of deadlines that passed. */
+    /** Times out overdue pushes and frees old windows. Returns the number of deadlines that expired. */
     public int onCycle(final long nowNs)
     {
         int result = 0;

@@ -8,9 +8,9 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 
 /**
- * The peers that own messages are held for, as bits ({@link Peer#bit()}). Updated once per millisecond and when peers
- * come or go. With more than {@value #MAX_PEERS} live addresses, peers are not told apart: all bits are set, and only
- * the hold timeout ends the wait for a dead one.
+ * Computes the set of peers whose ACKs the retransmit buffer waits for, as a bit mask of {@link Peer#bit()}. The set is
+ * refreshed every millisecond and when the peer count changes. With more than {@value #MAX_PEERS} peers all bits are
+ * set, so only <code>deliveryTimeout</code> ends the wait for a failed peer.
  */
 final class AwaitedPeers
 {
@@ -37,13 +37,13 @@ final class AwaitedPeers
         timeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
     }
 
-    /** Whether own messages published now are held for all peers, because every push goes to all of them. */
+    /** Returns true if new broadcasts are pushed directly to all peers and therefore need an ACK from every peer. */
     boolean includesAll()
     {
         return topology.isFullMesh() && topology.eagerHops() > 0;
     }
 
-    /** Live peers that were heard from; all bits if none was yet. */
+    /** Returns the live peers as a bit mask, or a mask with all bits set if no peer is known yet. */
     long live()
     {
         refresh();
@@ -51,10 +51,8 @@ final class AwaitedPeers
     }
 
     /**
-     * Live peers that answer pushes of this length. A peer does not if it left three of them in a row unanswered, for
-     * at least <code>ackTimeout</code>.
-     *
-     * @param bodyLength length of a push of one message alone.
+     * Returns the live peers that acknowledge pushes of the given body length, as a bit mask. A peer is excluded after
+     * three consecutive timeouts, once the first of them is <code>ackTimeout</code> old.
      */
     long answering(final int bodyLength)
     {

@@ -1,17 +1,19 @@
 package io.hearsay.internal.core.reliability;
 
 /**
- * Limit on the bytes of own messages that wait for acknowledgements. It settles where the slowest peer is just kept
- * busy, before its socket overflows.
+ * Congestion control for locally published messages. The window limits the unacknowledged bytes in flight, so that the
+ * slowest peer stays busy but its socket buffer does not overflow.
  * <p>
- * Adapts once per round trip, queueing included, and only to what was heard since. Halved if a peer had no room or more
- * than a quarter of the ended pushes ended by deadline. Else lowered by an eighth, not below what any socket takes, if
- * even the quickest push queued for long. Else, if it was reached and the queue is short or the limit is below what any
- * socket takes, doubled up to a threshold and raised gently above it.
- * <p>
- * The threshold is what the limit was last lowered to. After losses it is half of what worked before the first of them,
- * as in TCP (RFC 5681, section 3.1), so an outage costs a few round trips, however far the limit fell. Pure: time is a
- * parameter.
+ * The window is adjusted at most once per RTT, including queueing delay, by the first rule that applies:
+ * <ol>
+ * <li>It is halved if a peer signaled back pressure or more than a quarter of the pushes timed out.</li>
+ * <li>It shrinks by an eighth if even the fastest push had a long queueing delay, but not below the size that any
+ * socket buffer can absorb.</li>
+ * <li>It grows if it was full and either the queueing delay is short or the window is below that size. It doubles up to
+ * the slow start threshold and grows linearly above it.</li>
+ * </ol>
+ * The threshold is the size to which the window was last reduced. During an outage it remains at half of the window
+ * before the first loss, as in TCP (RFC 5681, section 3.1), so recovery takes only a few RTTs.
  */
 public final class CongestionWindow
 {
@@ -21,10 +23,10 @@ public final class CongestionWindow
     private static final long RECOVERY_NS = 1_000_000_000;
     private static final long NONE = Long.MAX_VALUE;
 
-    /** A shorter queue cannot be told from the delay of collected acknowledgements. */
+    /** Queueing delays below this value cannot be distinguished from delayed ACKs. */
     private static final long SHORT_QUEUE_NS = 1_000_000;
 
-    /** A longer queue makes others wait, and may overflow a socket's buffer. */
+    /** Queueing delays above this value add noticeable latency and risk overflowing a socket buffer. */
     private static final long LONG_QUEUE_NS = 3_000_000;
 
     private final long minimum;
@@ -44,14 +46,18 @@ public final class CongestionWindow
     private long nowNs;
     private long threshold = Long.MAX_VALUE;
 
-    /** Whether nothing sent since the limit was halved for losses has been acknowledged. */
+    /** True from a window reduction caused by loss until a push sent after that reduction is acknowledged. */
     private boolean isSilent;
 
-    /** Losses of what was sent before do not lower the limit again: they belong to the same outage or queue. */
+    /**
+     * Timeouts of pushes sent before this time belong to the same congestion event and do not shrink the window again.
+     */
     private long lossEndNs = Long.MIN_VALUE / 2;
 
     /**
-     * @param safeLength bytes that any peer's socket buffers, however late it is read.
+     * Creates a congestion window with an initial size of 32 datagrams.
+     *
+     * @param safeLength the number of bytes that every peer's socket can buffer even if the peer is not reading.
      */
     public CongestionWindow(final int datagramLength, final long maximum, final long safeLength)
     {
@@ -63,9 +69,9 @@ public final class CongestionWindow
     }
 
     /**
-     * Whether more own bytes may be accepted, besides some that are not sent yet. Once the limit is reached, an eighth
-     * of it must be free again, which is at least a datagram. Otherwise each acknowledgement would release a few
-     * messages, and datagrams would be nearly empty just when there is most to carry.
+     * Returns true if the window admits more data in addition to the given unsent bytes. A full window reopens only
+     * when an eighth of it is free. This avoids silly window syndrome, in which each ACK releases a nearly empty
+     * datagram.
      */
     public boolean admits(final long unsent)
     {
@@ -81,11 +87,11 @@ public final class CongestionWindow
     }
 
     /**
-     * A push no longer waits for acknowledgements.
+     * Removes a completed or timed-out push from the bytes in flight.
      *
-     * @param length    bytes of own messages in it.
-     * @param isExpired whether its deadline passed.
-     * @param elapsedNs time since it was sent.
+     * @param length the number of bytes of local messages in the push.
+     * @param isExpired true if the push timed out.
+     * @param elapsedNs the time since the push was sent.
      */
     public void onEnded(final int length, final boolean isExpired, final long elapsedNs)
     {
@@ -115,9 +121,11 @@ public final class CongestionWindow
     }
 
     /**
-     * @param roundTripNs smallest recent round trip, 0 if unknown.
-     * @param pullBudget  bytes that a peer which pushes miss can pull in a round trip. Faster pushes would leave it
-     *                    behind until no node retains what it lacks.
+     * Adjusts the congestion window if a round trip has passed and new feedback has arrived.
+     *
+     * @param roundTripNs the recent minimum RTT, or 0 if unknown.
+     * @param pullBudget the number of bytes that a peer can pull per RTT. It caps the window, because a peer that
+     *     relies on pulling would otherwise fall behind until the messages are evicted everywhere.
      */
     public void onCycle(final long cycleNs, final long roundTripNs, final long pullBudget)
     {
@@ -154,7 +162,8 @@ public final class CongestionWindow
         }
 
         periodStartNs = nowNs;
-        periodNs = quickestNs == NONE ? periodNs : quickestNs; // a new limit shows its effect after that
+        // A window change takes one RTT plus the queueing delay to have a measurable effect.
+        periodNs = quickestNs == NONE ? periodNs : quickestNs;
         quickestNs = NONE;
         endedCount = 0;
         expiredCount = 0;
@@ -162,7 +171,7 @@ public final class CongestionWindow
         wasReached = false;
     }
 
-    /** Recovering from half of what worked takes a second, or less where round trips are short. */
+    /** Returns the additive increase per round trip, sized so that a halved window recovers within one second. */
     private long step(final long roundNs)
     {
         return Math.max(datagramLength, threshold / (RECOVERY_NS / Math.min(RECOVERY_NS, roundNs)));

@@ -18,18 +18,23 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Held records of one stream, in the order of its sequences, and how far they were repeated. */
+/**
+ * Tracks the unacknowledged log records of one stream in sequence order, and schedules their retransmission.
+ */
 final class HeldStream
 {
-    /** No record. */
+    /** Returned instead of a log offset if there is no matching record. */
     static final int NONE = -1;
 
-    /** Records repeated at a time. */
+    /** Maximum number of records that are retransmitted in one burst. */
     private static final int MAX_REPEATED = 16;
     private static final int MAX_VISITED = 256;
     private static final long NOBODY = -1;
 
-    /** After one deadline missed messages are pulled; after this many, their holders may no longer retain them. */
+    /**
+     * Number of RTOs before a broadcast is retransmitted. Anti-entropy starts after one RTO and usually repairs the
+     * loss first.
+     */
     private static final int REPEAT_DEADLINES = 4;
 
     private final CycleClock clock;
@@ -41,11 +46,11 @@ final class HeldStream
     private final PeerTable peers;
     private final long ackTimeoutNs;
     Origin stream;
-    /** Nothing before this sequence is held. */
+    /** All messages before this sequence have been released from the retransmit buffer. */
     long from;
-    /** Everything before this sequence had time to spread. */
+    /** All messages before this sequence are old enough to have propagated through the cluster. */
     long spreadTo;
-    /** Bytes that are held. */
+    /** Total length of the unacknowledged records, in bytes. */
     long length;
     private long repeatFrom;
     private long repeatedNs;
@@ -92,7 +97,7 @@ final class HeldStream
         log.clearUnacked(record);
     }
 
-    /** The first record that may be held; {@link #NONE} if nothing is. */
+    /** Returns the oldest record that may be unacknowledged, or {@link #NONE} if all records have been released. */
     int first()
     {
         return length == 0 ? NONE : recordFrom(from);
@@ -103,7 +108,7 @@ final class HeldStream
         return recordFrom(RecordDescriptor.last(log.buffer(), record) + 1);
     }
 
-    /** The record with this sequence or, if it has left the log, the next one. */
+    /** Returns the record that contains a sequence, or the next record of the stream if that record was evicted. */
     int recordFrom(final long sequence)
     {
         final long highest = stream.window.highest();
@@ -111,7 +116,10 @@ final class HeldStream
         return retained > highest ? NONE : retainedIndex.get(stream.index(), retained);
     }
 
-    /** Number of messages in a record. A long one counts with the first of its parts that is given up. */
+    /**
+     * Counts the messages of a record that have not yet been reported as undeliverable. A fragmented message counts
+     * only once.
+     */
     int countUnreported(final int record)
     {
         final UnsafeBuffer logBuffer = log.buffer();
@@ -137,10 +145,11 @@ final class HeldStream
     }
 
     /**
-     * Next record whose acknowledgement is overdue, or {@link #NONE}. A few of the oldest are returned at a time: the
-     * next few as soon as these are confirmed, else the same ones after a pause that grows.
+     * Returns the next record to retransmit, or {@link #NONE}. The oldest overdue records are returned in bursts. The
+     * next burst follows once the previous burst is acknowledged; otherwise the same burst is retried with exponential
+     * backoff.
      *
-     * @param pushed position up to which everything was pushed once.
+     * @param pushed the log position up to which all records have been pushed once.
      */
     int nextOverdue(final long pushed)
     {
@@ -193,7 +202,10 @@ final class HeldStream
         return true;
     }
 
-    /** Longer if pushes go to random peers, since most of these do not lack the message. */
+    /**
+     * Returns the delay before a retransmission. The delay is longer outside a full mesh, because a retransmission to
+     * random peers mostly sends duplicates.
+     */
     private long repeatDelayNs()
     {
         if (stream.isPointToPoint())
@@ -212,7 +224,7 @@ final class HeldStream
             ackTimeoutNs : Math.min(ackTimeoutNs, REPEAT_DEADLINES * rtt.rtoNs(rtt.roundTripNs()));
     }
 
-    /** Time since a record was appended, in whole milliseconds. Its timestamp wraps. */
+    /** Returns the age of a log record with millisecond resolution, allowing for wraparound of its 32-bit timestamp. */
     long ageNs(final int record)
     {
         final int appendedMs = log.buffer().getInt(record + RecordDescriptor.TIME_OFFSET);

@@ -11,13 +11,13 @@ import io.hearsay.internal.core.peer.Peer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Which peers have each held message to everyone, as bits in its record. Enough are all that were live when it was
- * published; in a cluster that is not direct, a majority of as many as a push goes to, once the others had time to get
- * it.
+ * Tracks which peers have acknowledged each local broadcast, using a bit mask in its log record. In a full mesh, all
+ * peers that were live at publication must acknowledge. In larger clusters, a majority of the fanout is sufficient once
+ * the message has had time to propagate.
  */
 final class Holders
 {
-    /** All bits, including those that no peer has. */
+    /** A peer mask with all bits set, including unassigned bits. */
     static final long ALL_PEERS = -1L;
 
     private final Topology topology;
@@ -26,7 +26,10 @@ final class Holders
     private final StalePeerBits staleBits;
     private final AwaitedPeers awaitedPeers;
     private final HeldStream everyone;
-    /** Per bit of a peer: it has all held messages up to this sequence, so its next sync is read from there on. */
+    /**
+     * For each peer bit, the sequence up to which the peer has confirmed all buffered messages. Processing of the
+     * peer's next sync starts there.
+     */
     private final long[] confirmedTo = new long[Long.SIZE];
 
     Holders(
@@ -45,12 +48,13 @@ final class Holders
         this.everyone = everyone;
     }
 
-    /** A record was published, or grew. */
+    /** Initializes the set of outstanding ACKs for a record that was just published or extended. */
     void onPublished(final int record)
     {
         if (awaitedPeers.includesAll())
         {
-            clearForgotten(); // else this record would lose the bits of peers that took over those of others
+            // Clear the bits of removed peers first, because new peers in this record's mask may have reused them.
+            clearForgotten();
             log.buffer().putShort(record + RecordDescriptor.EXPECTED_ACKS_OFFSET, RecordDescriptor.ALL_PEERS);
             log.buffer().putLong(record + RecordDescriptor.HOLDERS_OFFSET, awaitedPeers.live());
         }
@@ -67,15 +71,15 @@ final class Holders
             logBuffer, record, RecordDescriptor.flags(logBuffer, record) | RecordDescriptor.CONFIRMED);
     }
 
-    /** Whether at least one peer is known to have a record. */
+    /** Returns true if at least one peer has acknowledged a record. */
     boolean isAny(final int record)
     {
         return RecordDescriptor.is(log.buffer(), record, RecordDescriptor.CONFIRMED);
     }
 
     /**
-     * Whether enough peers have a record. One that no longer answers is not awaited. But if no peer answers, it is this
-     * node that is cut off, and all live ones are.
+     * Returns true if enough peers have acknowledged a record. Unresponsive peers are ignored, unless all peers are
+     * unresponsive, which suggests that this node is partitioned.
      */
     boolean isEnough(final int record)
     {
@@ -97,20 +101,23 @@ final class Holders
         return Long.bitCount(bits(record)) >= asked / 2 + 1;
     }
 
-    /** Whether a record is so old that the peers which got its push had time to pass it on. */
+    /** Returns true if a record is old enough for its first recipients to have propagated it through the cluster. */
     boolean isSpread(final int record)
     {
         return everyone.ageNs(record) >= rtt.spreadNs(topology.rounds());
     }
 
-    /** Peers that still lack a record, as bits: all if none is known to have it, or if it is not held for all. */
+    /**
+     * Returns the peers that have not acknowledged a record, as a bit mask. All bits are set if there is no ACK yet or
+     * if the record needs only a majority.
+     */
     long lacking(final int record)
     {
         clearForgotten();
         return isForAll(record) && isAny(record) ? bits(record) : ALL_PEERS;
     }
 
-    /** Sequence up to which a peer is known to have everything. */
+    /** Returns the sequence up to which a peer has confirmed all buffered messages. */
     long confirmedTo(final Peer peer)
     {
         clearForgotten();
@@ -122,7 +129,7 @@ final class Holders
         confirmedTo[peer.bit()] = sequence;
     }
 
-    /** This node continues under another id. */
+    /** Resets the confirmed sequences after this node has changed its ID. */
     void onRenewal()
     {
         Arrays.fill(confirmedTo, 0);
@@ -138,7 +145,7 @@ final class Holders
         return log.buffer().getShort(record + RecordDescriptor.EXPECTED_ACKS_OFFSET) == RecordDescriptor.ALL_PEERS;
     }
 
-    /** Clear the bits of forgotten peers before any is used, since another peer may have one by now. */
+    /** Clears the bits of removed peers from all buffered records, because new peers may have reused those bits. */
     private void clearForgotten()
     {
         if (staleBits.mask() == 0)

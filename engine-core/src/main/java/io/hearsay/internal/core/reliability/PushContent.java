@@ -3,8 +3,8 @@ package io.hearsay.internal.core.reliability;
 import java.util.Arrays;
 
 /**
- * The runs in the push packet that is being assembled, in order. Reused for every packet, and grows to the most runs
- * that a datagram can hold.
+ * Describes the batches in the push packet that is being assembled. One instance is reused for all packets, and its
+ * arrays grow as needed.
  */
 public final class PushContent
 {
@@ -42,7 +42,7 @@ public final class PushContent
         ownLength += ownBytes;
     }
 
-    /** Everything in the packet was pushed before, to more peers. */
+    /** Marks the packet as a retransmission. */
     public void markRepeated()
     {
         isRepeated = true;
@@ -73,7 +73,7 @@ public final class PushContent
         return messageCount;
     }
 
-    /** Bytes of own messages in the packet. */
+    /** Returns the number of bytes of locally published messages in the packet. */
     public int ownLength()
     {
         return ownLength;

@@ -7,11 +7,12 @@ import io.hearsay.internal.core.node.Formulas;
 import io.hearsay.internal.core.node.StalePeerBits;
 
 /**
- * How far own reliable messages got: up to which one all are settled, and the last one that was given up, so that a
- * live peer may lack it. All own messages have one number each, which continues when this node takes a new id.
+ * Tracks delivery confirmation for reliable broadcasts. A message is <em>settled</em> once it is either confirmed or
+ * reported as unconfirmed. Messages are identified by receipt numbers, which, unlike sequences, continue across node ID
+ * changes.
  * <p>
- * A peer that leaves pushes unanswered is not waited for with room in the log, but it is here: until it names what it
- * missed, is no longer live, or <code>deliveryTimeout</code> passed.
+ * The retransmit buffer stops waiting for an unresponsive peer, but receipts keep waiting until that peer confirms the
+ * messages, the peer fails, or <code>deliveryTimeout</code> expires.
  */
 public final class Receipts
 {
@@ -21,14 +22,20 @@ public final class Receipts
     private final HeldStream everyone;
     private final long holdTimeoutNs;
 
-    /** What a peer missed for so long it may have declared lost, and then it acknowledges it as known. */
+    /**
+     * ACKs for messages older than this are not trusted, because a peer also acknowledges messages that it has declared
+     * lost.
+     */
     private final long lossTimeoutNs;
 
-    /** Own messages under former ids. */
+    /** Number of messages that this node broadcast under its previous IDs. */
     private long formerCount;
     private long givenUp;
 
-    /** Live peers that lack messages which are no longer held, as bits, and per bit the first and the last of these. */
+    /**
+     * Bit mask of the live peers that have not acknowledged some messages already released from the retransmit buffer.
+     * The arrays below store the range of those messages for each peer.
+     */
     private long lacking;
     private final long[] firstLacking = new long[Long.SIZE];
     private final long[] lastLacking = new long[Long.SIZE];
@@ -50,19 +57,19 @@ public final class Receipts
         lossTimeoutNs = gapTimeoutNs - Formulas.gapStepNs(gapTimeoutNs);
     }
 
-    /** Number of the own message with this sequence. */
+    /** Converts the sequence of a local broadcast to its receipt number, which continues across node ID changes. */
     public long numberOf(final long sequence)
     {
         return formerCount + sequence;
     }
 
-    /** Number of the last message that was given up, so that a live peer may lack it; 0 if none was. */
+    /** Returns the receipt number of the last message whose delivery could not be confirmed, or 0 if there is none. */
     public long givenUp()
     {
         return givenUp;
     }
 
-    /** Number of the last message before the first one that may still be confirmed or given up. */
+    /** Returns the receipt number up to which every message has a final outcome, either confirmed or unconfirmed. */
     public long settled()
     {
         long first = everyone.from;
@@ -80,9 +87,10 @@ public final class Receipts
     }
 
     /**
-     * Enough peers confirmed messages, which are no longer held.
+     * Records that a range of messages was released from the retransmit buffer.
      *
-     * @param unconfirmed peers that did not, as bits; those that are live are still waited for here.
+     * @param unconfirmed the bit mask of peers that have not acknowledged the range. The receipt waits for those that
+     *     are live.
      */
     void onReleased(final long ageNs, final long unconfirmed, final long first, final long last)
     {
@@ -104,7 +112,7 @@ public final class Receipts
         lacking |= peers;
     }
 
-    /** A peer has these messages. */
+    /** Records that a peer has confirmed a range of messages. */
     void onHeld(final int bit, final long first, final long last)
     {
         if ((lacking >>> bit & 1) == 0)
@@ -136,7 +144,7 @@ public final class Receipts
         }
     }
 
-    /** This node continues under another id, and waits for nothing that it published before. */
+    /** Reports all pending messages as unconfirmed after this node has changed its ID. */
     void onRenewal(final long last, final boolean isSettled)
     {
         if (!isSettled || lacking != 0)

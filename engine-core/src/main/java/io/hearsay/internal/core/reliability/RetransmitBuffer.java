@@ -25,16 +25,16 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.ErrorHandler;
 
 /**
- * Holds own messages in the log until enough of their stream's audience has them, and gives them up if that takes too
- * long. What one node does not get is reported to the client that offered it.
+ * Keeps reliable local messages in the log until enough peers acknowledge them or <code>deliveryTimeout</code> expires.
+ * An undeliverable point-to-point message is reported to the client that sent it.
  * <p>
- * Held records take at most half of the log, those to single nodes at most a quarter, and each stream of these at most
- * what it leaves free of that. So a node that stands still keeps nobody from publishing to others.
+ * Unacknowledged records may use half of the log, and point-to-point records a quarter. Each point-to-point stream may
+ * use only as much of that quarter as remains free, so a stalled destination cannot block messages to other nodes.
  */
 public final class RetransmitBuffer
 {
-    static final String ALONE = "no other node confirmed the last messages, which may be lost (counter " +
-        "delivery-timeouts): check that others run, what discovery names, and the network between";
+    static final String ALONE = "No other node acknowledged the latest messages, so they may be lost (counter " +
+        "delivery-timeouts). Check that other nodes are running, reachable, and listed in hearsay.discovery.";
 
     private static final int NONE = HeldStream.NONE;
     private static final int MAX_VISITED = 256;
@@ -56,14 +56,17 @@ public final class RetransmitBuffer
     private final AwaitedPeers awaitedPeers;
     private final Holders holders;
     private final Receipts receipts;
-    /** One for everyone, and one for each node that messages are held for, or were. */
+    /** The broadcast stream at index 0, followed by reusable entries for point-to-point streams. */
     private final ArrayList<HeldStream> streams = new ArrayList<>();
     private final long holdTimeoutNs;
     private final long ackTimeoutNs;
     private int next;
     private long lastNoRoomNs = Long.MIN_VALUE / 2;
     private boolean isAlone;
-    /** Must-deliver messages published without a peer to hold them for, until a peer names the last of them. */
+    /**
+     * Number of reliable messages that were published while no peer was live. It is reset when a peer advertises the
+     * last of them.
+     */
     private long unheldCount;
     private long lastUnheld;
 
@@ -103,7 +106,10 @@ public final class RetransmitBuffer
         ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
     }
 
-    /** Whether reliable messages of a stream are held: not if nobody else will come, or is meant. */
+    /**
+     * Returns true if the reliable messages of a stream must be buffered, because another node is expected to receive
+     * them.
+     */
     public boolean isHeld(final Origin stream)
     {
         return stream.isPointToPoint() ? stream.isOutbound() :
@@ -124,10 +130,10 @@ public final class RetransmitBuffer
     }
 
     /**
-     * Messages were published.
+     * Starts tracking newly published messages.
      *
-     * @param record     that they were appended to.
-     * @param heldLength added to what is held.
+     * @param record the offset of the log record that contains the messages.
+     * @param heldLength the number of bytes that the messages added to the retransmit buffer.
      */
     public void onPublished(
         final Origin stream, final int record, final int count, final long clientId, final long heldLength)
@@ -159,8 +165,8 @@ public final class RetransmitBuffer
     }
 
     /**
-     * Returns true if this node is the whole cluster, so that its messages need no acknowledgement. A leaving node
-     * never is: it marks its peers as departed although they keep running.
+     * Returns true if this node is the whole cluster, so that its messages need no ACK. Always returns false while this
+     * node is leaving, because it then marks peers as departed although they keep running.
      */
     private boolean isOnlyMember()
     {
@@ -172,7 +178,10 @@ public final class RetransmitBuffer
         return receipts;
     }
 
-    /** Number of own reliable messages that may be lost if this node ends now. Visits every held record. */
+    /**
+     * Returns the number of reliable local messages that could be lost if this node stopped now. Scans every
+     * unacknowledged record.
+     */
     public long unconfirmedCount()
     {
         long count = peers.isAnybodyMissed() ? unheldCount : 0;
@@ -188,8 +197,8 @@ public final class RetransmitBuffer
     }
 
     /**
-     * A peer has some messages. They are confirmed only if they are a whole record. If paths no longer carry a record,
-     * it is pushed in parts, and a sync tells which peers have all of it.
+     * Handles a peer's ACK for a range of messages. Only an ACK for a whole record confirms the record. A record that
+     * was split to fit the path MTU is confirmed by a later sync instead.
      */
     public void onHeldBy(final Peer peer, final int originIndex, final long first, final int count)
     {
@@ -205,7 +214,9 @@ public final class RetransmitBuffer
         }
     }
 
-    /** A peer's sync names a range of messages of a stream that this node publishes, which may be unknown: null. */
+    /**
+     * Treats a range of local messages that a peer advertised in a sync as acknowledged. The stream is null if unknown.
+     */
     public void onNamed(final Peer peer, final Origin stream, final long first, final long last)
     {
         final HeldStream held = find(stream);
@@ -272,16 +283,16 @@ public final class RetransmitBuffer
         counters.add(CounterDescriptor.MESSAGES_CONFIRMED, count(record));
     }
 
-    /** A live peer refused messages for want of room. */
+    /** Postpones delivery timeouts because a live peer has signaled back pressure. */
     public void onNoRoom()
     {
         lastNoRoomNs = clock.nowNs();
     }
 
     /**
-     * Next held record to push again, or {@link HeldStream#NONE}.
+     * Returns the log offset of the next record to retransmit, or {@link HeldStream#NONE}.
      *
-     * @param pushed position up to which everything was pushed once.
+     * @param pushed the log position up to which all records have been pushed once.
      */
     public int nextOverdue(final long pushed)
     {
@@ -295,8 +306,8 @@ public final class RetransmitBuffer
     }
 
     /**
-     * Whether a peer should get a held record again. Before <code>ackTimeout</code> it must have been heard from since,
-     * as it may be gone.
+     * Returns true if a record should be retransmitted to a peer. Until <code>ackTimeout</code> expires, peers that
+     * have been silent since the publication are skipped, because they may have failed.
      */
     public boolean isLackedBy(final Peer peer, final int record)
     {
@@ -305,7 +316,10 @@ public final class RetransmitBuffer
             (ageNs >= ackTimeoutNs || peer.lastSeenNs() >= clock.nowNs() - ageNs);
     }
 
-    /** Give up what took too long or has nobody to go to. Looks at one of the streams to single nodes. */
+    /**
+     * Releases records that are confirmed, have timed out, or have no destination left. Each call checks the broadcast
+     * stream and at most one point-to-point stream.
+     */
     public int onCycle()
     {
         receipts.onCycle();
@@ -315,7 +329,7 @@ public final class RetransmitBuffer
         return advance(everyone) + (held.length > 0 && held != everyone ? advance(held) : 0);
     }
 
-    /** Release what enough peers had before the others had time to get it. */
+    /** Releases records that had enough ACKs and were only waiting for the propagation time to pass. */
     private void releaseSpread()
     {
         int record = everyone.length == 0 || awaitedPeers.includesAll() ?
@@ -331,7 +345,7 @@ public final class RetransmitBuffer
         }
     }
 
-    /** Pass what is no longer held at the beginning of a stream. */
+    /** Advances the start of a stream past the records that are confirmed or can be abandoned. */
     private int advance(final HeldStream held)
     {
         final Origin stream = held.stream;
@@ -342,7 +356,8 @@ public final class RetransmitBuffer
         for (int record = held.recordFrom(held.from); record != NONE && work < MAX_VISITED;)
         {
             final long last = last(record);
-            if (isHeld(record) && !(held == everyone && releaseIfEnough(record)) && // peers may be gone since
+            // Check the ACKs again, because a peer whose ACK was outstanding may have failed or left.
+            if (isHeld(record) && !(held == everyone && releaseIfEnough(record)) &&
                 (isAwaited && !isExpired(record) || !giveUp(held, record, last)))
             {
                 break;
@@ -360,7 +375,7 @@ public final class RetransmitBuffer
         return everyone.ageNs(record) >= holdTimeoutNs && clock.nowNs() - lastNoRoomNs >= holdTimeoutNs;
     }
 
-    /** Returns false if the log has no room to report it. */
+    /** Abandons an unacknowledged record. Returns false if the log is too full to notify the client. */
     private boolean giveUp(final HeldStream held, final int record, final long last)
     {
         if (held != everyone)
@@ -373,7 +388,8 @@ public final class RetransmitBuffer
                 held.stream.markReported(reported);
                 return false;
             }
-            held.release(retainedIndex.get(held.stream.index(), last)); // the report may have moved it
+            // Look up the record again, because appending the notification may have moved it in the log.
+            held.release(retainedIndex.get(held.stream.index(), last));
             return true;
         }
 
@@ -382,13 +398,15 @@ public final class RetransmitBuffer
         receipts.onGivenUp(last);
         if (!holders.isAny(record) && !isAlone && peers.isAnybodyMissed())
         {
-            stopHolding(); // reported once until a peer confirms anything, never if all others left on purpose
+            stopHolding(); // This also suppresses the error below until a peer acknowledges a message.
             errorHandler.onError(new IllegalStateException(ALONE));
         }
         return true;
     }
 
-    /** Tell a client that a node does not get some of its messages. Returns false if the log has no room for that. */
+    /**
+     * Notifies a client that some of its point-to-point messages are undeliverable. Returns false if the log is full.
+     */
     public boolean report(final long clientId, final long to, final int count)
     {
         final boolean isReported = store.report(clientId, to, count, DeliveryDescriptor.GAP_CAUSE_UNDELIVERABLE);
@@ -396,7 +414,7 @@ public final class RetransmitBuffer
         return isReported;
     }
 
-    /** Hold nothing more of what a client published for single nodes. */
+    /** Releases all unacknowledged point-to-point messages of a client without reporting them. */
     public void discard(final long clientId)
     {
         for (final HeldStream held : streams)
@@ -411,13 +429,13 @@ public final class RetransmitBuffer
         }
     }
 
-    /** Hold nothing more for everyone until a peer confirms something: no other node is there. */
+    /** Stops buffering broadcasts for peers that have not appeared yet. The next ACK from any peer undoes this. */
     public void stopHolding()
     {
         isAlone = true;
     }
 
-    /** This node continues under another id. What it published to everyone before is no longer held. */
+    /** Releases all unacknowledged broadcasts after this node has changed its ID. */
     public void onRenewal()
     {
         receipts.onRenewal(everyone.stream.window.highest(), everyone.length == 0);
@@ -430,7 +448,7 @@ public final class RetransmitBuffer
         unheldCount = 0;
     }
 
-    /** The stream with held messages of an origin, or null if there is none. */
+    /** Returns the retransmission state of an origin, or null if there is none. */
     private HeldStream find(final Origin stream)
     {
         for (int i = 0; i < streams.size(); i++)

@@ -21,13 +21,13 @@ import org.agrona.concurrent.ringbuffer.RingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
- * Publishes entries of the table for this engine: what peers ask for, as messages to one node, and what the node says
- * of itself. A client like any other, so they are repeated until they arrive, and wait when there is no room. Peers
- * take turns.
+ * Publishes table entries on behalf of the engine: entries that peers request, as point-to-point messages, and this
+ * node's member entry and trust list, as broadcasts. It attaches as an internal client, so it reuses the normal
+ * retransmission, fragmentation and flow control. Requesting peers are served round-robin.
  */
 public final class TablePublisher implements ClientPort
 {
-    /** Among the clients of the engine. */
+    /** The client ID that is reserved for the engine's internal table publisher. */
     public static final long ID = -1;
 
     private static final int RING_LENGTH = 256 * 1024;
@@ -46,11 +46,15 @@ public final class TablePublisher implements ClientPort
     private long to;
     private int written;
 
-    /** Null until a peer asks, and once the engine leaves. */
+    /** The publication ring buffer, which is allocated on first use. */
     private ManyToOneRingBuffer ring;
     private boolean isClosed;
 
-    /** @param clients attaches this one; false if the engine leaves. */
+    /**
+     * Creates a publisher that attaches itself to the engine on first use.
+     *
+     * @param clients attaches a client port, and returns false if the engine is shutting down.
+     */
     public TablePublisher(
         final Topology topology,
         final TableStore table,
@@ -63,7 +67,7 @@ public final class TablePublisher implements ClientPort
         this.clients = clients;
     }
 
-    /** Gives a peer the entries in a range of buckets, in the following cycles. */
+    /** Schedules the table entries in a range of hash buckets to be sent to a peer. */
     void add(final Peer peer, final int firstBucket, final int lastBucket)
     {
         final Answer answer = isClosed ? null : find(peer.id());
@@ -112,8 +116,8 @@ public final class TablePublisher implements ClientPort
     }
 
     /**
-     * Publishes an entry to everyone. It is not held: who misses it finds it by the table's digests. Returns false if
-     * there is no room now, or the engine leaves.
+     * Broadcasts a table entry as a best-effort message, relying on anti-entropy to repair any loss. Returns false if
+     * the ring buffer is full or the engine is shutting down.
      */
     public boolean publish(final DirectBuffer entry, final int length)
     {
@@ -141,7 +145,10 @@ public final class TablePublisher implements ClientPort
         return written;
     }
 
-    /** Returns false if the ring is full, or this was enough for a cycle. */
+    /**
+     * Queues a table entry for the requesting peer. Returns false if the ring buffer is full or the limit per duty
+     * cycle is reached.
+     */
     private boolean answer(final DirectBuffer buffer, final int offset, final int length)
     {
         final boolean isWritten =
@@ -167,7 +174,8 @@ public final class TablePublisher implements ClientPort
 
         ring.buffer().putInt(index + PublicationDescriptor.TOPIC_OFFSET, BatchFlyweight.TABLE_TOPIC);
         ring.buffer().putInt(index + PublicationDescriptor.FLAGS_OFFSET, flags);
-        ring.buffer().putLong(index + PublicationDescriptor.PAYLOAD_OFFSET, to); // overwritten if it is to everyone
+        // For a broadcast, the payload overwrites this destination field.
+        ring.buffer().putLong(index + PublicationDescriptor.PAYLOAD_OFFSET, to);
         ring.buffer().putBytes(index + payloadOffset, buffer, offset, length);
         ring.commit(index);
         return true;
@@ -188,7 +196,7 @@ public final class TablePublisher implements ClientPort
     @Override
     public RingBuffer delivery()
     {
-        return ring; // never used: there are no topics
+        return ring; // This client subscribes to no topics, so its delivery ring is never written.
     }
 
     @Override
@@ -209,7 +217,10 @@ public final class TablePublisher implements ClientPort
         isClosed = true;
     }
 
-    /** What a peer asked for: a pass through the table for the buckets that were asked for before it began. */
+    /**
+     * The progress of sending requested buckets to one peer. Buckets requested during a table scan wait for the next
+     * scan.
+     */
     private static final class Answer
     {
         private final long[] asked = new long[TableStore.BUCKET_COUNT / Long.SIZE];
@@ -219,7 +230,7 @@ public final class TablePublisher implements ClientPort
         private long position;
         private long end;
 
-        /** Goes on, and returns whether the peer has everything. */
+        /** Continues the table scan. Returns true once all requested entries have been queued for the peer. */
         private boolean isOver(final TableStore table, final EntryConsumer consumer)
         {
             final boolean isNext = position >= end && isAsked;
@@ -229,7 +240,8 @@ public final class TablePublisher implements ClientPort
                 Arrays.fill(asked, 0);
                 isAsked = false;
             }
-            if (isNext || position < table.tail()) // entries not sent yet may have moved to the head
+            // Restart the scan, because compaction may have moved unsent entries to the head of the table.
+            if (isNext || position < table.tail())
             {
                 position = table.tail();
                 end = table.head();

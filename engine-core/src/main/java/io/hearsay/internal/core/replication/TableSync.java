@@ -19,21 +19,22 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Finds entries of the table that a push missed, by digests of ranges of buckets. An idle sync names the digest of all.
- * A node that has another one asks for the range, and gets the digests of its parts, then of their buckets, then the
- * entries of those that differ ({@link TablePublisher}). It asks one peer at a time, so a new node gets the table once.
+ * Anti-entropy for the replicated table, based on a hierarchy of digests over hash buckets. Periodic syncs carry the
+ * digest of the whole table. A node with a different digest requests the digests of 16 subranges, then those of single
+ * buckets, and finally the entries of the buckets that differ ({@link TablePublisher}). It syncs with one peer at a
+ * time, so a new node downloads the table only once.
  */
 public final class TableSync
 {
     private static final int PART_COUNT = 16;
     private static final int LAST_BUCKET = TableStore.BUCKET_COUNT - 1;
 
-    /** Silence after which the peer that was asked is done, or gone. */
+    /** The idle time after which a table sync with one peer is considered over and another peer may be used. */
     private static final long SILENCE_NS = 200 * CycleClock.MS_NS;
 
     /**
-     * A bucket is compared once it was equal to that of a peer. If it still differs after it was asked for twice, it
-     * changes all the time.
+     * The score at which a bucket's initial sync is complete. A matching digest reaches the score immediately. Each
+     * request for the bucket adds one, so a bucket that is written continuously also completes.
      */
     private static final int COMPARED = 3;
 
@@ -50,11 +51,11 @@ public final class TableSync
     private int wantedLength;
     private long askedId;
 
-    /** When that peer was asked, or was last seen to have sent entries. */
+    /** The time at which the last table request was sent or requested entries last arrived. */
     private long activeNs;
     private long answeredCount;
 
-    /** Comparisons of each bucket, up to {@link #COMPARED}; null unless this node is new and others write. */
+    /** The initial sync score of each bucket, up to {@link #COMPARED}. Null unless the initial sync is in progress. */
     private byte[] comparisons;
     private int comparedCount;
 
@@ -80,7 +81,7 @@ public final class TableSync
         this.answers = answers;
     }
 
-    /** A peer names a digest. */
+    /** Compares a digest from a peer with the local table, and queues a request for the bucket range if they differ. */
     public void onDigest(final Peer peer, final DirectBuffer buffer, final int at)
     {
         table.correctFutureVersions(localNode.id(), clock.nowUs());
@@ -95,7 +96,7 @@ public final class TableSync
         {
             if ((first == last || table.digest(first, last) == 0) && !table.isFull())
             {
-                // all of it will come
+                // The peer will respond to this request with entries rather than more digests.
                 onCompared(peer, first, last, 1);
             }
             RangeFlyweight.put(
@@ -108,7 +109,10 @@ public final class TableSync
         }
     }
 
-    /** Notes what a peer has, until each bucket was compared: not all at the same time, since others may write. */
+    /**
+     * Records progress of the initial table sync. Buckets complete individually, because concurrent writes may prevent
+     * all digests from matching at the same time.
+     */
     private void onCompared(final Peer peer, final int first, final int last, final int weight)
     {
         if (table.isComplete() || peer.isNew() && isAnybodyElse())
@@ -130,7 +134,9 @@ public final class TableSync
         }
     }
 
-    /** Whether a node that is not new is there, or may be. */
+    /**
+     * Returns true if a live peer has a complete table, or a discovered node that has not yet responded might have one.
+     */
     private boolean isAnybodyElse()
     {
         for (int i = 0; i < peers.candidateCount(); i++)
@@ -145,7 +151,10 @@ public final class TableSync
         return false;
     }
 
-    /** While a peer answers, only its answers are compared. */
+    /**
+     * Returns true if a bucket range may be requested from a peer. While a sync is in progress, only subranges from the
+     * same peer are requested.
+     */
     private boolean mayAsk(final Peer peer, final int first, final int last)
     {
         if (entryReceiver.responseCount() != answeredCount)
@@ -157,7 +166,7 @@ public final class TableSync
         return clock.nowNs() - activeNs >= SILENCE_NS || peer.id() == askedId && last - first < LAST_BUCKET;
     }
 
-    /** A PullSync was read: asks its sender for what differs. */
+    /** Requests the bucket ranges whose digests differed in the PullSync packet that was just processed. */
     public void onSyncRead(final Peer peer)
     {
         if (wantedLength > 0 && sendRequest(peer, wantedLength))
@@ -192,7 +201,10 @@ public final class TableSync
         return true;
     }
 
-    /** A peer asks for ranges, each with its own digest. */
+    /**
+     * Handles a request for bucket ranges. For each range whose digest differs, sends either finer digests or the
+     * entries.
+     */
     public void onRequest(final Peer peer, final DirectBuffer buffer, final int offset, final int length)
     {
         table.correctFutureVersions(localNode.id(), clock.nowUs());
@@ -214,7 +226,7 @@ public final class TableSync
         }
     }
 
-    /** Whether the digest in a record is not the one of this node. */
+    /** Returns true if the digest in a range record differs from the local digest of the same buckets. */
     private boolean isDifferent(final DirectBuffer buffer, final int at, final int first, final int last)
     {
         return RangeFlyweight.origin(buffer, at) != table.digest(first, last);

@@ -34,7 +34,7 @@ final class FuzzedNode
 
     /** What an agent may tell a person while somebody means harm. */
     private static final List<String> EXPECTED =
-        List.of("no other node ", "not heard: ", "this node goes on under a new id");
+        List.of("No other node ", "Rejected packet from ", "Node ID changed to");
 
     private static final CounterDescriptor[] COPIES = {
         CounterDescriptor.MESSAGES_BY_PUSH, CounterDescriptor.MESSAGES_BY_PULL, CounterDescriptor.DUPLICATES_DROPPED,

@@ -356,7 +356,7 @@ class GossipAgentTest
         assertFalse(node.transport.isRetained(ADDRESS));
         assertTrue(node.transport.takeSent().isEmpty(), "nothing invalid is ever answered");
         assertTrue(node.errors.stream().map(Throwable::getMessage).allMatch(
-            (message) -> message.startsWith("not heard: ") || message.startsWith("no other node ")));
+            (message) -> message.startsWith("Rejected packet from ") || message.startsWith("No other node ")));
     }
 
     /** The only packet sent of a type. */

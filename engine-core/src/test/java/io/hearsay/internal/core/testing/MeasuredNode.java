@@ -68,7 +68,7 @@ public final class MeasuredNode implements PacketTransport
             new SplittableRandom(1),
             settings.conclude(),
             counters,
-            (throwable) -> assertTrue(throwable.getMessage().startsWith("no other node "), throwable::toString),
+            (throwable) -> assertTrue(throwable.getMessage().startsWith("No other node "), throwable::toString),
             log,
             null,
             null,

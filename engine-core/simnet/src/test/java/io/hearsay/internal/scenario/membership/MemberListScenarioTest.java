@@ -221,7 +221,9 @@ class MemberListScenarioTest
         for (int i = 0; i < 2; i++)
         {
             assertEquals(
-                List.of("node-2 at 10.0.0.2:7400 has hearsay.fanout=5 (here 3): set the same on all nodes"),
+                List.of(
+                    "Member node-2 at 10.0.0.2:7400 uses hearsay.fanout=5 (local value 3). Configure the same values " +
+                    "on all nodes."),
                 cluster.node(i).errors().stream().map(Throwable::getMessage).toList());
         }
         assertEquals(2, cluster.node(2).errors().size());

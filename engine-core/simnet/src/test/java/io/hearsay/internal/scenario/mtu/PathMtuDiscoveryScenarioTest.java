@@ -105,8 +105,8 @@ class PathMtuDiscoveryScenarioTest
         final SimulatedNode node = cluster.node(0);
         assertEquals(1, node.errors().size());
         assertEquals(
-            "10.0.0.3:7400 does not get messages of more than 974 bytes: the path there drops IP packets of 1200 " +
-                "bytes; let it carry them",
+            "The peer at 10.0.0.3:7400 cannot receive messages longer than 974 bytes because the network path drops " +
+            "1200-byte IP packets. Increase the path MTU.",
             node.errors().get(0).getMessage());
         assertTrue(node.counter(CounterDescriptor.SEND_TOO_LONG) > 0);
     }

@@ -219,8 +219,8 @@ class RetransmissionScenarioTest
         assertEquals(1_000, publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED));
         assertTrue(publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS) >= held);
         assertEquals(2, publisher.errors().size(), publisher.errors().toString());
-        assertTrue(publisher.errors().get(0).getMessage().startsWith("no other node was heard from"));
-        assertTrue(publisher.errors().get(1).getMessage().startsWith("no other node confirmed"));
+        assertTrue(publisher.errors().get(0).getMessage().startsWith("No other node responded"));
+        assertTrue(publisher.errors().get(1).getMessage().startsWith("No other node acknowledged"));
     }
 
     @Test

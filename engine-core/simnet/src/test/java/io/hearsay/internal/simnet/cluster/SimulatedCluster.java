@@ -45,7 +45,7 @@ public final class SimulatedCluster
     private static final long LAZY_CYCLE_NS = 1_000_000;
     /** The time that a slow or paused node may need to leave, in addition to the close timeout. */
     private static final long LEAVE_NS = 60_000_000_000L;
-    private static final String ALONE = "no other node ";
+    private static final String ALONE = "No other node ";
 
     private final SimulatedNetwork network;
     private final SplittableRandom random;
@@ -468,9 +468,9 @@ public final class SimulatedCluster
             {
                 final String message = String.valueOf(error.getMessage());
                 final boolean isExpected =
-                    isDisturbed() && (message.startsWith(ALONE) || message.startsWith("not heard: ")) ||
+                    isDisturbed() && (message.startsWith(ALONE) || message.startsWith("Rejected packet from ")) ||
                     node.counter(CounterDescriptor.IDS_RENEWED) > 0 && message.startsWith("this node goes on under") ||
-                    isThin && message.contains("does not get messages of more than");
+                    isThin && message.contains("cannot receive messages longer than");
                 if (!isExpected && --allowed < 0)
                 {
                     throw failure(node.address() + " reported " + node.errors(), error);
