@@ -218,7 +218,7 @@ final class Attachment
     /** Runs one heartbeat duty cycle for a client that does not use the shared heartbeat thread. */
     int doWork()
     {
-        return isClosed ? Host.ENDED : maintainIfDue();
+        return isClosed ? Host.TERMINATED : maintainIfDue();
     }
 
     private int maintainIfDue()

@@ -260,7 +260,7 @@ final class ClientConnection
     /** Returns the position up to which delivery is uncertain. This includes all messages from earlier connections. */
     long unconfirmedPosition()
     {
-        return firstPosition + readField(ClientFile::givenUp, 0);
+        return firstPosition + readField(ClientFile::unconfirmed, 0);
     }
 
     /** Copies a message into a claim and commits it. Returns the position after it, or a negative result code. */
@@ -402,7 +402,7 @@ final class ClientConnection
 
     boolean isRejected()
     {
-        return state() == ClientFileDescriptor.STATE_REFUSED;
+        return state() == ClientFileDescriptor.STATE_REJECTED;
     }
 
     /** Returns the engine's reason for closing this client, or 0 if the client is open or will reattach. */

@@ -326,7 +326,7 @@ public final class ClientContext
     int flags()
     {
         return (isUnordered || replays() || isPublishOnly() ? 0 : ClientFileDescriptor.FLAG_ORDERED) |
-            (deliversLocal ? ClientFileDescriptor.FLAG_OWN : 0) |
+            (deliversLocal ? ClientFileDescriptor.FLAG_LOCAL : 0) |
             (history != null && !replays() ? ClientFileDescriptor.FLAG_RETAINED : 0) |
             (replays() ? ClientFileDescriptor.FLAG_REPLAYS : 0) |
             (tailsJournal() ? ClientFileDescriptor.FLAG_FOLLOWS : 0) |

@@ -105,7 +105,7 @@ final class Conductor
     {
         try
         {
-            if (!host.runs(this::doWork, this::abort))
+            if (!host.tryRun(this::doWork, this::abort))
             {
                 thread.setDaemon(true);
                 thread.start();
@@ -162,7 +162,7 @@ final class Conductor
     private void run()
     {
         final IdleStrategy idleStrategy = new BackoffIdleStrategy(10, 10, 1_000, MAX_PARK_NS);
-        for (int work = doWork(); work != Host.ENDED; work = doWork())
+        for (int work = doWork(); work != Host.TERMINATED; work = doWork())
         {
             Thread.interrupted();
             idleStrategy.idle(work);
@@ -182,7 +182,7 @@ final class Conductor
             {
                 shutDown();
             }
-            return Host.ENDED;
+            return Host.TERMINATED;
         }
         catch (final OutOfMemoryError ex)
         {

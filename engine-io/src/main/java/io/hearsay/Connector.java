@@ -252,12 +252,12 @@ final class Connector
         final int reason = connection.reason();
         final String cause = switch (reason)
         {
-            case ClientFileDescriptor.REFUSED_TOO_MANY ->
+            case ClientFileDescriptor.REJECTED_TOO_MANY ->
                 "the client limit is reached. Increase hearsay.maxClients";
-            case ClientFileDescriptor.REFUSED_INVALID ->
+            case ClientFileDescriptor.REJECTED_INVALID ->
                 "the client file is invalid. See the engine's error log";
-            case ClientFileDescriptor.REFUSED_NO_JOURNAL -> NO_JOURNAL;
-            case ClientFileDescriptor.REFUSED_CLOSING -> "the engine is closing";
+            case ClientFileDescriptor.REJECTED_NO_JOURNAL -> NO_JOURNAL;
+            case ClientFileDescriptor.REJECTED_CLOSING -> "the engine is closing";
             default -> "unknown reason code " + reason;
         };
         return "The engine in " + directory + " rejected this client: " + cause;

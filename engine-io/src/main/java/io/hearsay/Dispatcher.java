@@ -99,7 +99,7 @@ final class Dispatcher
                 invoke(call.callback);
             }
 
-            return count == 0 && isRetired ? Host.ENDED : count;
+            return count == 0 && isRetired ? Host.TERMINATED : count;
         }
     }
 

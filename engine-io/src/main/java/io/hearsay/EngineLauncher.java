@@ -133,7 +133,7 @@ final class EngineLauncher
         final long nodeId = senderKeys == null ? random : senderKeys.nodeId(random);
         final EngineResources resources = resources(nodeId);
         resources.directory().trackFiles();
-        final Host.Port port = open(resources, seed);
+        final Host.Endpoint port = open(resources, seed);
         final PacketTransport transport = undoable(port.transport());
         resources.file().address(port.address());
 
@@ -179,10 +179,10 @@ final class EngineLauncher
             port.address());
     }
 
-    private Host.Port open(final EngineResources resources, final long seed)
+    private Host.Endpoint open(final EngineResources resources, final long seed)
     {
         final String address = inputs.get(EngineProperty.BIND);
-        final Host.Port simulated = inputs.host.open(address);
+        final Host.Endpoint simulated = inputs.host.open(address);
         if (simulated != null)
         {
             return simulated;
@@ -191,7 +191,7 @@ final class EngineLauncher
         final UdpTransport udp =
             undoable(UdpTransport.bind(address, inputs.settings, resources.counters(), resources.errors()));
         joinMulticastGroup(udp, inputs.get(EngineProperty.MULTICAST));
-        return new Host.Port(
+        return new Host.Endpoint(
             inputs.transportDecorator.apply(lossy(udp, seed, resources.counters())),
             udp.localAddress(),
             new AdvertisedAddress(udp.localAddress())::select);

@@ -34,7 +34,7 @@ final class EngineThread implements AutoCloseable
         this.host = host;
         this.agent = agent;
         this.errorHandler = errorHandler;
-        if (host.runs(this::cycle, agent::abort))
+        if (host.tryRun(this::cycle, agent::abort))
         {
             runner = null;
             return;
@@ -49,7 +49,7 @@ final class EngineThread implements AutoCloseable
     {
         try
         {
-            return isReleased() ? Host.ENDED : agent.doWork();
+            return isReleased() ? Host.TERMINATED : agent.doWork();
         }
         catch (final Exception ex)
         {
@@ -71,7 +71,7 @@ final class EngineThread implements AutoCloseable
 
     private static void run(final Runnable task)
     {
-        TimerSlack.remove();
+        TimerSlack.minimize();
         task.run();
     }
 

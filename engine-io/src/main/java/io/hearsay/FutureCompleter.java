@@ -74,7 +74,7 @@ final class FutureCompleter
                 Thread.interrupted();
             }
 
-            return count == 0 && isRetired ? Host.ENDED : count;
+            return count == 0 && isRetired ? Host.TERMINATED : count;
         }
     }
 

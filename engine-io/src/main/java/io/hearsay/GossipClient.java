@@ -112,7 +112,7 @@ public final class GossipClient implements AutoCloseable
         JvmFlags.require();
         context.conclude();
         final GossipClient client = new GossipClient(new Connector(directory, context, host));
-        if (!context.isManualKeepAlive() && !host.runs(client.attachment::doWork, client.attachment::close))
+        if (!context.isManualKeepAlive() && !host.tryRun(client.attachment::doWork, client.attachment::close))
         {
             ClientHeartbeat.add(client.attachment);
         }

@@ -148,7 +148,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
             if (!isLiveRequested)
             {
                 isLiveRequested = true;
-                file.askForLive();
+                file.requestLive();
             }
         }
         return true;
@@ -160,7 +160,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
      */
     private boolean tail()
     {
-        if (!isScanDue && !isCatchingUp && !reader.isMore())
+        if (!isScanDue && !isCatchingUp && !reader.hasNext())
         {
             return false;
         }
@@ -189,7 +189,7 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     }
 
     @Override
-    public void onRun(
+    public void onBatch(
         final long position,
         final boolean isLocal,
         final long timeMs,

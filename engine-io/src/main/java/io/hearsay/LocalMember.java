@@ -13,7 +13,7 @@ import io.hearsay.internal.net.AdvertisedAddress;
 /** Keeps this node's member entry and seed list up to date as discovery results arrive. Thread-safe. */
 final class LocalMember
 {
-    private final Host.Port port;
+    private final Host.Endpoint port;
     private final Consumer<MemberEntry> entryListener;
     private final Consumer<String[]> seedListener;
     private final boolean isNamedByAddress;
@@ -27,7 +27,7 @@ final class LocalMember
      */
     LocalMember(
         final MemberEntry entry,
-        final Host.Port port,
+        final Host.Endpoint port,
         final Consumer<MemberEntry> entryListener,
         final Consumer<String[]> seedListener)
     {
@@ -89,7 +89,7 @@ final class LocalMember
         final List<String> advertised = discovered.advertised();
         if (advertised.isEmpty())
         {
-            return port.addressForOthers().apply(discovered.seeds());
+            return port.advertisedAddress().apply(discovered.seeds());
         }
 
         final List<String> external = advertised.stream().filter(address -> !isLoopback(address)).toList();

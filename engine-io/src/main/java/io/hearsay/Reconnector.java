@@ -84,9 +84,9 @@ final class Reconnector
                     report(new IllegalStateException(connector.timeoutMessage()));
                 }
             }
-            case ClientFileDescriptor.STATE_REFUSED ->
+            case ClientFileDescriptor.STATE_REJECTED ->
             {
-                final boolean isClosing = candidate.reason() == ClientFileDescriptor.REFUSED_CLOSING;
+                final boolean isClosing = candidate.reason() == ClientFileDescriptor.REJECTED_CLOSING;
                 final String message = connector.rejectionMessage(candidate);
                 drop();
                 // A rejection by a closing engine is expected, and the client waits for the engine to restart.

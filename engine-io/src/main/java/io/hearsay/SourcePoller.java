@@ -67,7 +67,7 @@ final class SourcePoller
     void start(final CountDownLatch released)
     {
         final boolean isInline = host != Host.REAL || !source.mayBlock();
-        if (isInline && (!poll() || host.runs(() -> doWork(released), this::close)))
+        if (isInline && (!poll() || host.tryRun(() -> doWork(released), this::close)))
         {
             return;
         }
@@ -93,7 +93,7 @@ final class SourcePoller
 
     private void run(final CountDownLatch released)
     {
-        while (doWork(released) != Host.ENDED && !isClosed)
+        while (doWork(released) != Host.TERMINATED && !isClosed)
         {
             try
             {
@@ -110,13 +110,13 @@ final class SourcePoller
     {
         if (isClosed || released.getCount() == 0)
         {
-            return Host.ENDED;
+            return Host.TERMINATED;
         }
         if (firstLookup.getCount() == 0 && host.nanoTime() - nextLookupNs < 0)
         {
             return 0;
         }
-        return poll() ? 1 : Host.ENDED;
+        return poll() ? 1 : Host.TERMINATED;
     }
 
     /** Performs an address lookup and schedules the next lookup. Returns false if no further lookup is needed. */

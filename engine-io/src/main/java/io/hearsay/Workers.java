@@ -21,7 +21,7 @@ final class Workers
         private volatile Thread thread;
         private volatile boolean needsSignal;
 
-        /** Returns the amount of work done, or {@link Host#ENDED}. Must not throw. */
+        /** Returns the amount of work done, or {@link Host#TERMINATED}. Must not throw. */
         abstract int doWork();
 
         /** Ensures that another duty cycle starts after this call. */
@@ -36,7 +36,7 @@ final class Workers
 
         private void run()
         {
-            for (int work = doWork(); work != Host.ENDED; work = doWork())
+            for (int work = doWork(); work != Host.TERMINATED; work = doWork())
             {
                 if (work == 0 && needsSignal)
                 {
@@ -59,7 +59,7 @@ final class Workers
 
     synchronized void start(final String name, final Worker worker)
     {
-        if (!host.runs(worker::doWork, () -> {}))
+        if (!host.tryRun(worker::doWork, () -> {}))
         {
             final Thread thread = new Thread(worker::run, name);
             thread.setDaemon(true);

@@ -165,14 +165,14 @@ class DiscoveryResultsTest
             }
 
             @Override
-            public boolean runs(final IntSupplier cycle, final Runnable abort)
+            public boolean tryRun(final IntSupplier cycle, final Runnable abort)
             {
                 return services.add(cycle);
             }
         };
         member = new LocalMember(
             new MemberEntry(Map.of(), new byte[0]),
-            new Host.Port(null, "0.0.0.0:7400", seeds -> routedAddress),
+            new Host.Endpoint(null, "0.0.0.0:7400", seeds -> routedAddress),
             updated -> entry = updated,
             seeds -> seedLists.add(List.of(seeds)));
         refresh = new DiscoveryRefresh(
@@ -183,7 +183,7 @@ class DiscoveryResultsTest
     private void advance(final long durationNs)
     {
         nowNs += durationNs;
-        services.removeIf(service -> service.getAsInt() == Host.ENDED);
+        services.removeIf(service -> service.getAsInt() == Host.TERMINATED);
     }
 
     /** An address source that fails if no addresses are set or if it is called outside the test thread. */

@@ -232,7 +232,7 @@ class GossipClientTest
         {
             final MessageClaim claim = new MessageClaim();
             assertTrue(client.tryClaim(10, claim) > 0);
-            engine.cutOff(engine.ports.get(0), reason);
+            engine.disconnect(engine.ports.get(0), reason);
             invoker.invoke();
 
             assertFalse(claim.commit());
@@ -259,7 +259,7 @@ class GossipClientTest
         {
             client.offer(message, 0, text("one"));
             invoker.invoke();
-            engine.cutOff(engine.ports.get(0), ClientPort.CLOSED_TOO_SLOW);
+            engine.disconnect(engine.ports.get(0), ClientPort.CLOSED_TOO_SLOW);
             invoker.invoke();
 
             assertEquals(GossipClient.CLOSED, client.offer(message, 0, 1));

@@ -201,7 +201,7 @@ class JournalDeathTest
         final JournalHandler handler = new JournalHandler()
         {
             @Override
-            public void onRun(
+            public void onBatch(
                 final long position,
                 final boolean isOwn,
                 final long timeMs,

@@ -41,7 +41,7 @@ public final class ManualHost implements Host
     /** Runs one duty cycle of each service that has a background thread in production, such as discovery. */
     public void runServices()
     {
-        services.removeIf(service -> service.getAsInt() == ENDED);
+        services.removeIf(service -> service.getAsInt() == TERMINATED);
     }
 
     /** Advances the monotonic clock and the wall clock. */
@@ -75,7 +75,7 @@ public final class ManualHost implements Host
     }
 
     @Override
-    public boolean runs(final IntSupplier cycle, final Runnable abort)
+    public boolean tryRun(final IntSupplier cycle, final Runnable abort)
     {
         return services.add(cycle);
     }

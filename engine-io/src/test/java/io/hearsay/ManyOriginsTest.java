@@ -54,7 +54,7 @@ class ManyOriginsTest
             .segmentLength(SEGMENT_LENGTH)
             .syncPolicy(SyncPolicy.NONE)
             .errorHandler(ManyOriginsTest::fail)
-            .manualKeepAlive(true)))
+            .manualMaintenance(true)))
         {
             for (long origin = first; origin < first + ORIGINS; origin++)
             {
@@ -63,10 +63,10 @@ class ManyOriginsTest
                 final int length = BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH;
                 while (journal.append(run, 0, length, false, 1) == MessageJournal.FULL)
                 {
-                    journal.keeper().doWork();
+                    journal.maintenance().doWork();
                 }
             }
-            while (journal.keeper().doWork() > 0)
+            while (journal.maintenance().doWork() > 0)
             {
                 // Run journal maintenance until it has processed all appended records.
             }

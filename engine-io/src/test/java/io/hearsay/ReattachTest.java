@@ -161,7 +161,7 @@ class ReattachTest
                 received.clear();
                 final long before = offer(client, "a");
                 invoker.invoke();
-                engine.cutOff(engine.ports.get(0), reason);
+                engine.disconnect(engine.ports.get(0), reason);
                 assertEquals(GossipClient.NOT_CONNECTED, offer(client, "lost"));
                 assertFalse(client.isClosed());
 

@@ -28,19 +28,19 @@ public final class Discoveries
     public static List<AddressSource> parse(final String text)
     {
         final List<String> rawAddresses = new ArrayList<>();
-        final List<AddressSource> parts = new ArrayList<>();
-        for (final String part : text.split(","))
+        final List<AddressSource> sources = new ArrayList<>();
+        for (final String entry : text.split(","))
         {
-            final String trimmed = part.strip();
+            final String trimmed = entry.strip();
             if (trimmed.startsWith(FILE) && trimmed.length() > FILE.length())
             {
-                parts.add(FileDiscovery.of(Path.of(trimmed.substring(FILE.length()))));
+                sources.add(FileDiscovery.of(Path.of(trimmed.substring(FILE.length()))));
             }
             else if (trimmed.startsWith(DNS))
             {
-                parts.add(dns(trimmed));
+                sources.add(dns(trimmed));
             }
-            else if (AddressLiteral.parse(trimmed, 1) != null || HostNames.isNamed(trimmed))
+            else if (AddressLiteral.parse(trimmed, 1) != null || HostNames.hasHostName(trimmed))
             {
                 rawAddresses.add(trimmed);
             }
@@ -53,9 +53,9 @@ public final class Discoveries
 
         if (!rawAddresses.isEmpty())
         {
-            parts.add(0, StaticDiscovery.of(rawAddresses.toArray(new String[0])));
+            sources.add(0, StaticDiscovery.of(rawAddresses.toArray(new String[0])));
         }
-        return parts;
+        return sources;
     }
 
     /**
@@ -69,7 +69,7 @@ public final class Discoveries
         {
             return StaticDiscovery.of();
         }
-        if (AddressLiteral.parse(text, 1) == null && !HostNames.isNamed(text))
+        if (AddressLiteral.parse(text, 1) == null && !HostNames.hasHostName(text))
         {
             throw new IllegalArgumentException(
                 "'" + text + "' is not a valid address. Expected host:port or [v6]:port.");
@@ -77,20 +77,20 @@ public final class Discoveries
         return StaticDiscovery.of(text);
     }
 
-    private static AddressSource dns(final String part)
+    private static AddressSource dns(final String entry)
     {
-        final String name = part.substring(DNS.length());
+        final String name = entry.substring(DNS.length());
         final int colon = name.indexOf(':');
         if (colon < 0 && AddressLiteral.isName(name, name.length()))
         {
             return DnsDiscovery.ofService(name);
         }
-        if (HostNames.isNamed(name))
+        if (HostNames.hasHostName(name))
         {
             return DnsDiscovery.of(name.substring(0, colon), AddressLiteral.parsePort(name, colon + 1));
         }
 
         throw new IllegalArgumentException(
-            "'" + part + "' is not a valid DNS discovery entry. Expected dns:NAME:PORT or dns:SERVICE.");
+            "'" + entry + "' is not a valid DNS discovery entry. Expected dns:NAME:PORT or dns:SERVICE.");
     }
 }

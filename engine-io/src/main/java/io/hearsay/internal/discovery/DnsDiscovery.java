@@ -32,7 +32,7 @@ final class DnsDiscovery implements AddressSource
     private final HostNames hosts;
     private final NanoClock clock;
     private List<DnsQuery.Target> targets;
-    private String[] answer = new String[0];
+    private String[] cachedResult = new String[0];
     private boolean isCached;
     private long nextNs;
 
@@ -78,18 +78,18 @@ final class DnsDiscovery implements AddressSource
         final long nowNs = clock.nanoTime();
         if (isCached && nextNs - nowNs > 0)
         {
-            return answer.clone();
+            return cachedResult.clone();
         }
 
         final boolean[] isFailed = new boolean[1];
-        answer = ask((error) ->
+        cachedResult = resolve((error) ->
         {
             isFailed[0] = true;
             errorHandler.onError(error);
         });
         isCached = !isFailed[0]; // A cached failure would look like a successful, possibly empty, result.
         nextNs = nowNs + intervalNs;
-        return answer.clone();
+        return cachedResult.clone();
     }
 
     @Override
@@ -99,7 +99,7 @@ final class DnsDiscovery implements AddressSource
         return Math.min(RETRY_INTERVAL_NS, intervalNs);
     }
 
-    private String[] ask(final ErrorHandler errorHandler)
+    private String[] resolve(final ErrorHandler errorHandler)
     {
         if (port == SERVICE)
         {

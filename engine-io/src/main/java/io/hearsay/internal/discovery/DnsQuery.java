@@ -51,7 +51,7 @@ final class DnsQuery implements NameLookup
     {
         final List<InetAddress> found = new ArrayList<>();
         IOException failure = null;
-        Class<? extends InetAddress> lacking = null;
+        Class<? extends InetAddress> failedFamily = null;
         try
         {
             addV4(name, found);
@@ -63,7 +63,7 @@ final class DnsQuery implements NameLookup
                 throw ex; // No DNS server responded, so skip the AAAA query to avoid a second timeout.
             }
             failure = ex;
-            lacking = Inet4Address.class;
+            failedFamily = Inet4Address.class;
         }
         try
         {
@@ -72,7 +72,7 @@ final class DnsQuery implements NameLookup
         catch (final IOException ex)
         {
             failure = failure == null ? ex : failure;
-            lacking = Inet6Address.class;
+            failedFamily = Inet6Address.class;
         }
 
         if (found.isEmpty())
@@ -81,7 +81,7 @@ final class DnsQuery implements NameLookup
         }
         if (failure != null)
         {
-            throw new PartialResult(found.toArray(new InetAddress[0]), lacking, failure);
+            throw new PartialResult(found.toArray(new InetAddress[0]), failedFamily, failure);
         }
 
         return found.toArray(new InetAddress[0]);
@@ -151,7 +151,7 @@ final class DnsQuery implements NameLookup
         }
         catch (final NameNotFoundException ex)
         {
-            throw new IOException(name + HostNames.NOT_KNOWN, ex);
+            throw new IOException(name + HostNames.NOT_FOUND, ex);
         }
         catch (final CommunicationException ex)
         {

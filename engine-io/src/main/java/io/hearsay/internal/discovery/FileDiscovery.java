@@ -72,7 +72,7 @@ final class FileDiscovery implements AddressSource
             {
                 content = next;
                 rawAddresses = parse(new String(next, StandardCharsets.UTF_8), errorHandler);
-                names.retain(rawAddresses.stream().filter(HostNames::isNamed)
+                names.retain(rawAddresses.stream().filter(HostNames::hasHostName)
                     .map((raw) -> raw.substring(0, AddressLiteral.portColon(raw))).toList());
             }
         }
@@ -110,28 +110,28 @@ final class FileDiscovery implements AddressSource
     {
         final List<String> found = new ArrayList<>();
         int number = 0;
-        int brokenCount = 0;
+        int invalidCount = 0;
         final int start = !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? 1 : 0;
         for (final String line : text.substring(start).split("\\R", -1))
         {
             number++;
             final int comment = line.indexOf('#');
             final String rawAddress = (comment < 0 ? line : line.substring(0, comment)).strip();
-            if (AddressLiteral.parse(rawAddress, 1) != null || HostNames.isNamed(rawAddress))
+            if (AddressLiteral.parse(rawAddress, 1) != null || HostNames.hasHostName(rawAddress))
             {
                 found.add(rawAddress);
             }
-            else if (!rawAddress.isEmpty() && ++brokenCount <= MAX_REPORTED)
+            else if (!rawAddress.isEmpty() && ++invalidCount <= MAX_REPORTED)
             {
                 final String shown = rawAddress.substring(0, Math.min(MAX_SHOWN, rawAddress.length()));
                 errorHandler.onError(new IllegalArgumentException(
                     path + ":" + number + " is skipped because it is not a valid host:port address: " + shown));
             }
         }
-        if (brokenCount > MAX_REPORTED)
+        if (invalidCount > MAX_REPORTED)
         {
             errorHandler.onError(new IllegalArgumentException(
-                path + ": " + (brokenCount - MAX_REPORTED) + " more lines with invalid addresses were skipped."));
+                path + ": " + (invalidCount - MAX_REPORTED) + " more lines with invalid addresses were skipped."));
         }
 
         return found;

@@ -20,7 +20,7 @@ import org.agrona.ErrorHandler;
 final class HostNames
 {
     /** Appended to a host name to form the error message for an unknown host. */
-    static final String NOT_KNOWN = " was not found in DNS. Check the name. The lookup will be retried.";
+    static final String NOT_FOUND = " was not found in DNS. Check the name. The lookup will be retried.";
 
     private final NameLookup lookup;
     private final Map<String, InetAddress[]> lastFound = new ConcurrentHashMap<>();
@@ -31,7 +31,7 @@ final class HostNames
     }
 
     /** Returns true if the address consists of a host name, as opposed to an IP address, and a valid port. */
-    static boolean isNamed(final String rawAddress)
+    static boolean hasHostName(final String rawAddress)
     {
         final int colon = AddressLiteral.portColon(rawAddress);
         return colon > 0 && AddressLiteral.isName(rawAddress, colon) &&
@@ -47,9 +47,9 @@ final class HostNames
         final ErrorHandler errorHandler,
         final Consumer<Collection<String>> partialResults)
     {
-        if (rawAddresses.stream().anyMatch(HostNames::isNamed))
+        if (rawAddresses.stream().anyMatch(HostNames::hasHostName))
         {
-            partialResults.accept(rawAddresses.stream().filter(rawAddress -> !isNamed(rawAddress)).toList());
+            partialResults.accept(rawAddresses.stream().filter(rawAddress -> !hasHostName(rawAddress)).toList());
         }
 
         final Set<String> found = new LinkedHashSet<>();
@@ -69,7 +69,7 @@ final class HostNames
     /** Resolves an address and adds the results. IP addresses are added unchanged, and unresolved names are omitted. */
     private void add(final String rawAddress, final Set<String> found, final ErrorHandler errorHandler)
     {
-        if (!isNamed(rawAddress))
+        if (!hasHostName(rawAddress))
         {
             found.add(rawAddress);
             return;
@@ -96,14 +96,14 @@ final class HostNames
         catch (final PartialResult ex)
         {
             errorHandler.onError(ex);
-            final InetAddress[] hosts = ex.completedBy(lastFound.get(name));
+            final InetAddress[] hosts = ex.mergeWith(lastFound.get(name));
             lastFound.put(name, hosts);
             return hosts;
         }
         catch (final UnknownHostException ex)
         {
             // Wrap the JDK's exception, whose message may contain only the host name.
-            errorHandler.onError(new IOException(name + NOT_KNOWN, ex));
+            errorHandler.onError(new IOException(name + NOT_FOUND, ex));
             return lastFound.get(name);
         }
         catch (final IOException ex)

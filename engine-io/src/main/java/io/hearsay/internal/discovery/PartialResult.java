@@ -15,22 +15,22 @@ final class PartialResult extends IOException
     private static final long serialVersionUID = 1L;
 
     private final InetAddress[] found;
-    private final Class<? extends InetAddress> lacking;
+    private final Class<? extends InetAddress> failedFamily;
 
-    PartialResult(final InetAddress[] found, final Class<? extends InetAddress> lacking, final IOException cause)
+    PartialResult(final InetAddress[] found, final Class<? extends InetAddress> failedFamily, final IOException cause)
     {
         super(cause.getMessage(), cause);
         this.found = found.clone();
-        this.lacking = lacking;
+        this.failedFamily = failedFamily;
     }
 
     /** Returns the resolved addresses plus the previously known addresses of the family whose lookup failed. */
-    InetAddress[] completedBy(final InetAddress[] before)
+    InetAddress[] mergeWith(final InetAddress[] before)
     {
         final List<InetAddress> all = new ArrayList<>(List.of(found));
         if (before != null)
         {
-            Arrays.stream(before).filter(lacking::isInstance).forEach(all::add);
+            Arrays.stream(before).filter(failedFamily::isInstance).forEach(all::add);
         }
         return all.toArray(new InetAddress[0]);
     }

@@ -27,7 +27,7 @@ final class StaticDiscovery implements AddressSource
         names = new HostNames(lookup);
         Arrays.stream(this.rawAddresses).forEach((rawAddress) -> Objects.requireNonNull(rawAddress, "rawAddress"));
         refreshIntervalNs =
-            Arrays.stream(this.rawAddresses).anyMatch(HostNames::isNamed) ? NAMES_REFRESH_INTERVAL_NS : 0;
+            Arrays.stream(this.rawAddresses).anyMatch(HostNames::hasHostName) ? NAMES_REFRESH_INTERVAL_NS : 0;
     }
 
     /** Creates a source from <code>host:port</code> or <code>[v6]:port</code> strings, which may contain host names. */
@@ -64,6 +64,6 @@ final class StaticDiscovery implements AddressSource
     @Override
     public String toString()
     {
-        return String.join(",", Arrays.stream(rawAddresses).filter(HostNames::isNamed).toList());
+        return String.join(",", Arrays.stream(rawAddresses).filter(HostNames::hasHostName).toList());
     }
 }

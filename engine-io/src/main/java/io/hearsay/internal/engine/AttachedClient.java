@@ -15,8 +15,8 @@ import org.agrona.concurrent.ringbuffer.RingBuffer;
 final class AttachedClient implements ClientPort
 {
     final ClientFile file;
-    private final HeartbeatMonitor life;
-    private long foldedDropped;
+    private final HeartbeatMonitor heartbeat;
+    private long lastDroppedCount;
     private boolean isLeaving;
     private boolean isAbandoned;
     private boolean isClosed;
@@ -24,7 +24,7 @@ final class AttachedClient implements ClientPort
     AttachedClient(final ClientFile file, final long livenessTimeoutNs, final long nowNs)
     {
         this.file = file;
-        life = new HeartbeatMonitor(livenessTimeoutNs, file.heartbeatMs(), nowNs);
+        heartbeat = new HeartbeatMonitor(livenessTimeoutNs, file.heartbeatMs(), nowNs);
     }
 
     @Override
@@ -54,7 +54,7 @@ final class AttachedClient implements ClientPort
     @Override
     public boolean deliversLocal()
     {
-        return file.has(ClientFileDescriptor.FLAG_OWN);
+        return file.has(ClientFileDescriptor.FLAG_LOCAL);
     }
 
     @Override
@@ -90,7 +90,7 @@ final class AttachedClient implements ClientPort
     @Override
     public boolean isLiveRequested()
     {
-        return file.asksForLive();
+        return file.isLiveRequested();
     }
 
     @Override
@@ -139,9 +139,9 @@ final class AttachedClient implements ClientPort
     }
 
     /** Checks the client's heartbeat. Returns true if it has timed out while the client is still attached. */
-    boolean fallsSilent(final long nowNs)
+    boolean hasTimedOut(final long nowNs)
     {
-        return !isClosed && !isLeaving && !life.isAlive(file.heartbeatMs(), nowNs);
+        return !isClosed && !isLeaving && !heartbeat.isAlive(file.heartbeatMs(), nowNs);
     }
 
     /** Records that the client has requested to detach, so its heartbeat is no longer monitored. */
@@ -174,8 +174,8 @@ final class AttachedClient implements ClientPort
     long takeDropped()
     {
         final long dropped = file.dropped();
-        final long delta = dropped - foldedDropped;
-        foldedDropped = dropped;
+        final long delta = dropped - lastDroppedCount;
+        lastDroppedCount = dropped;
         return Math.max(0, delta);
     }
 }

@@ -28,13 +28,13 @@ final class ClientRegistry implements MessageHandler
     private static final String UNKNOWN_COMMAND =
         "Received an unknown command from a local process. Use the same Hearsay version in all processes.";
 
-    private static final IOException MORE_REFUSED =
+    private static final IOException MORE_REJECTED =
         new IOException(
             "More clients were rejected because their files are invalid. See the clients-rejected counter.");
 
     private final ArrayList<AttachedClient> clients = new ArrayList<>();
     private final Path directory;
-    private final ProtocolAgent gossip;
+    private final ProtocolAgent protocol;
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
     private final NanoClock clock;
@@ -44,9 +44,9 @@ final class ClientRegistry implements MessageHandler
     private int detailedCount;
     private boolean isLeaving;
 
-    ClientRegistry(final EngineResources resources, final ProtocolAgent gossip)
+    ClientRegistry(final EngineResources resources, final ProtocolAgent protocol)
     {
-        this.gossip = gossip;
+        this.protocol = protocol;
         directory = resources.directory().path();
         counters = resources.counters();
         errorHandler = resources.errors();
@@ -60,7 +60,7 @@ final class ClientRegistry implements MessageHandler
     {
         if (length < CommandDescriptor.LENGTH)
         {
-            refuse(UNKNOWN_COMMAND);
+            reject(UNKNOWN_COMMAND);
             return;
         }
 
@@ -69,7 +69,7 @@ final class ClientRegistry implements MessageHandler
         {
             case CommandDescriptor.ATTACH_TYPE_ID -> attach(clientId);
             case CommandDescriptor.DETACH_TYPE_ID -> detach(clientId);
-            default -> refuse(UNKNOWN_COMMAND);
+            default -> reject(UNKNOWN_COMMAND);
         }
     }
 
@@ -77,10 +77,10 @@ final class ClientRegistry implements MessageHandler
     void leave()
     {
         isLeaving = true;
-        gossip.leave().run();
+        protocol.leave().run();
     }
 
-    private void refuse(final String cause)
+    private void reject(final String cause)
     {
         counters.increment(CounterDescriptor.COMMANDS_REJECTED);
         errorHandler.onError(new IllegalArgumentException(cause));
@@ -90,7 +90,7 @@ final class ClientRegistry implements MessageHandler
     {
         if (find(clientId) != null)
         {
-            refuse("Cannot attach client " + clientId + ": it is already attached.");
+            reject("Cannot attach client " + clientId + ": it is already attached.");
             return;
         }
 
@@ -101,7 +101,7 @@ final class ClientRegistry implements MessageHandler
         }
 
         final AttachedClient client = new AttachedClient(file, livenessTimeoutNs, clock.nanoTime());
-        if (gossip.attach().test(client))
+        if (protocol.attach().test(client))
         {
             clients.add(client);
             countRequestHandler(client, 1);
@@ -111,9 +111,9 @@ final class ClientRegistry implements MessageHandler
         {
             counters.increment(CounterDescriptor.CLIENTS_REJECTED);
             final boolean isReadable = journal != null && !journal.isFailed();
-            file.state(ClientFileDescriptor.STATE_REFUSED, isLeaving ? ClientFileDescriptor.REFUSED_CLOSING :
-                client.replays() && !isReadable ? ClientFileDescriptor.REFUSED_NO_JOURNAL :
-                ClientFileDescriptor.REFUSED_TOO_MANY);
+            file.state(ClientFileDescriptor.STATE_REJECTED, isLeaving ? ClientFileDescriptor.REJECTED_CLOSING :
+                client.replays() && !isReadable ? ClientFileDescriptor.REJECTED_NO_JOURNAL :
+                ClientFileDescriptor.REJECTED_TOO_MANY);
             release(client);
         }
     }
@@ -135,18 +135,18 @@ final class ClientRegistry implements MessageHandler
         catch (final IOException ex)
         {
             counters.increment(CounterDescriptor.CLIENTS_REJECTED);
-            errorHandler.onError(detailedCount < MAX_DETAILED ? ex : MORE_REFUSED);
+            errorHandler.onError(detailedCount < MAX_DETAILED ? ex : MORE_REJECTED);
             detailedCount = Math.min(detailedCount + 1, MAX_DETAILED);
-            tellRefused(clientId);
+            notifyRejected(clientId);
             return null;
         }
     }
 
-    private void tellRefused(final long clientId)
+    private void notifyRejected(final long clientId)
     {
         try
         {
-            ClientFile.refuse(directory, clientId);
+            ClientFile.reject(directory, clientId);
         }
         catch (final IOException ignore)
         {
@@ -163,7 +163,7 @@ final class ClientRegistry implements MessageHandler
         }
 
         client.onLeaving();
-        if (!gossip.detach().test(clientId))
+        if (!protocol.detach().test(clientId))
         {
             client.onClosed(ClientPort.CLOSED_BY_CLIENT);
         }
@@ -196,7 +196,7 @@ final class ClientRegistry implements MessageHandler
                 count++;
                 try
                 {
-                    foldDropped(client);
+                    collectDropped(client);
                 }
                 finally
                 {
@@ -208,15 +208,15 @@ final class ClientRegistry implements MessageHandler
         return count;
     }
 
-    void checkSilence(final long nowNs)
+    void checkHeartbeats(final long nowNs)
     {
         for (int i = clients.size() - 1; i >= 0; i--)
         {
             final AttachedClient client = clients.get(i);
-            if (client.fallsSilent(nowNs))
+            if (client.hasTimedOut(nowNs))
             {
                 client.onAbandoned();
-                if (!gossip.abandon().test(client.id()))
+                if (!protocol.abandon().test(client.id()))
                 {
                     client.onClosed(ClientPort.CLOSED_TIMED_OUT);
                 }
@@ -225,15 +225,15 @@ final class ClientRegistry implements MessageHandler
     }
 
     /** Adds each client's count of dropped messages to the engine's counter. */
-    void foldCounters()
+    void collectCounters()
     {
         for (int i = 0; i < clients.size(); i++)
         {
-            foldDropped(clients.get(i));
+            collectDropped(clients.get(i));
         }
     }
 
-    private void foldDropped(final AttachedClient client)
+    private void collectDropped(final AttachedClient client)
     {
         final long dropped = client.takeDropped();
         if (dropped > 0)

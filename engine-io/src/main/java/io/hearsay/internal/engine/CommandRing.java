@@ -41,7 +41,7 @@ final class CommandRing implements ControlledMessageHandler
         }
         if (read == RingReader.CORRUPT)
         {
-            empty();
+            reset();
         }
 
         return count;
@@ -71,12 +71,12 @@ final class CommandRing implements ControlledMessageHandler
             stuckCount = 0;
             if (reader.skipClaim() <= 0)
             {
-                empty();
+                reset();
             }
         }
     }
 
-    private void empty()
+    private void reset()
     {
         reader.reset();
         errorHandler.onError(new IllegalStateException(

@@ -30,14 +30,14 @@ public final class EngineAgent implements Agent
     private static final int COMMAND_LIMIT = 16;
     private static final long HEARTBEAT_INTERVAL_NS = 100_000_000L;
     /** Margin added to the close timeout, so that the protocol agent's timeout expires first. */
-    private static final long CLOSE_SPARE_NS = 1_000_000_000L;
+    private static final long CLOSE_MARGIN_NS = 1_000_000_000L;
 
     private final EngineResources resources;
     private final EngineFile file;
     private final EngineCounters counters;
     private final EngineErrors errors;
     private final Journal journal;
-    private final ProtocolAgent gossip;
+    private final ProtocolAgent protocol;
     private final ClientRegistry clients;
     private final KeyringCommands keys;
     private final CommandRing commands;
@@ -64,7 +64,8 @@ public final class EngineAgent implements Agent
     }
 
     EngineAgent(
-        final EngineResources resources, final ProtocolAgent gossip, final KeyringCommands keys, final String roleName)
+        final EngineResources resources, final ProtocolAgent protocol, final KeyringCommands keys,
+        final String roleName)
     {
         this.resources = resources;
         file = resources.file();
@@ -72,11 +73,11 @@ public final class EngineAgent implements Agent
         heartbeatDeadlineNs = resources.clock().nanoTime();
         errors = resources.errors();
         journal = resources.journal();
-        this.gossip = gossip;
-        nodeId = gossip.nodeId().getAsLong();
+        this.protocol = protocol;
+        nodeId = protocol.nodeId().getAsLong();
         this.keys = keys;
         this.roleName = roleName;
-        clients = new ClientRegistry(resources, gossip);
+        clients = new ClientRegistry(resources, protocol);
         commands = new CommandRing(file.commands(), errors);
         dutyCycle = new DutyCycle(counters, SLOW_CYCLE_THRESHOLD_NS);
     }
@@ -84,7 +85,7 @@ public final class EngineAgent implements Agent
     @Override
     public void onStart()
     {
-        gossip.agent().onStart();
+        protocol.agent().onStart();
     }
 
     @Override
@@ -101,7 +102,7 @@ public final class EngineAgent implements Agent
         if (isCloseRequested)
         {
             clients.leave();
-            if (gossip.hasLeft().getAsBoolean())
+            if (protocol.hasLeft().getAsBoolean())
             {
                 release();
                 return 0;
@@ -129,19 +130,19 @@ public final class EngineAgent implements Agent
         if (nowNs - heartbeatDeadlineNs >= 0)
         {
             heartbeatDeadlineNs = nowNs + HEARTBEAT_INTERVAL_NS;
-            nodeId = gossip.nodeId().getAsLong();
+            nodeId = protocol.nodeId().getAsLong();
             file.nodeId(nodeId);
             file.activityMs(resources.clock().milliTime());
-            clients.checkSilence(nowNs);
-            clients.foldCounters();
+            clients.checkHeartbeats(nowNs);
+            clients.collectCounters();
             commands.checkStuck();
-            showJournal();
+            updateJournalCounters();
         }
 
-        return work + gossip.agent().doWork();
+        return work + protocol.agent().doWork();
     }
 
-    private void showJournal()
+    private void updateJournalCounters()
     {
         if (journal != null)
         {
@@ -152,7 +153,7 @@ public final class EngineAgent implements Agent
             counters.set(CounterDescriptor.JOURNAL_DAMAGED, journal.damageCount());
             counters.set(CounterDescriptor.JOURNAL_SYNC_FAILURES, journal.syncFailureCount());
             counters.set(CounterDescriptor.JOURNAL_SEGMENTS_REMOVED, journal.removedSegmentCount());
-            counters.set(CounterDescriptor.JOURNAL_ORIGINS_EVICTED, journal.forgottenOriginCount());
+            counters.set(CounterDescriptor.JOURNAL_ORIGINS_EVICTED, journal.evictedOriginCount());
             counters.set(CounterDescriptor.JOURNAL_HOLES_CLOSED, journal.closedHoleCount());
         }
     }
@@ -180,7 +181,7 @@ public final class EngineAgent implements Agent
         boolean isInterrupted = false;
         final IdleStrategy idleStrategy = new BackoffIdleStrategy();
         final long startNs = System.nanoTime();
-        final long timeoutNs = resources.closeTimeoutNs() + CLOSE_SPARE_NS;
+        final long timeoutNs = resources.closeTimeoutNs() + CLOSE_MARGIN_NS;
         try
         {
             while (!isReleased && !isBroken && System.nanoTime() - startNs < timeoutNs)
@@ -220,7 +221,7 @@ public final class EngineAgent implements Agent
         isReleased = true;
         try
         {
-            close(gossip.agent()::onClose);
+            close(protocol.agent()::onClose);
             close(journal);
             close(clients::close);
             close(keys);
@@ -267,7 +268,7 @@ public final class EngineAgent implements Agent
     /** Returns an upper bound for the duration of {@link #onClose()}, including a safety margin. */
     public long closeTimeoutMs()
     {
-        return TimeUnit.NANOSECONDS.toMillis(resources.closeTimeoutNs() + 5 * CLOSE_SPARE_NS);
+        return TimeUnit.NANOSECONDS.toMillis(resources.closeTimeoutNs() + 5 * CLOSE_MARGIN_NS);
     }
 
     /** Returns a latch that is counted down when all resources have been released. */

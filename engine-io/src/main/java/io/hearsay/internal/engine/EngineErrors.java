@@ -59,7 +59,7 @@ public final class EngineErrors implements ErrorHandler, AutoCloseable
         final boolean isNew = log(throwable);
         if (isNew || !isDistinctOnly)
         {
-            tell(next, throwable);
+            notifyHandler(next, throwable);
         }
     }
 
@@ -89,7 +89,7 @@ public final class EngineErrors implements ErrorHandler, AutoCloseable
         }
     }
 
-    private static void tell(final ErrorHandler handler, final Throwable throwable)
+    private static void notifyHandler(final ErrorHandler handler, final Throwable throwable)
     {
         try
         {

@@ -29,16 +29,16 @@ public interface Host extends NanoClock, EpochClock
     ThreadLocal<Host> CURRENT = new CurrentHost();
 
     /** Returned by a duty cycle in place of a work count when its service has terminated. */
-    int ENDED = -1;
+    int TERMINATED = -1;
 
     /**
      * A bound network endpoint.
      *
      * @param transport sends and receives datagrams.
      * @param address the local address that the transport is bound to.
-     * @param addressForOthers selects the address to advertise, given the seed addresses.
+     * @param advertisedAddress selects the address to advertise, given the seed addresses.
      */
-    record Port(PacketTransport transport, String address, Function<List<String>, String> addressForOthers)
+    record Endpoint(PacketTransport transport, String address, Function<List<String>, String> advertisedAddress)
     {
     }
 
@@ -92,11 +92,11 @@ public interface Host extends NanoClock, EpochClock
     /**
      * Offers the duty cycle of a background service to this host, so that a simulation can run it without a thread.
      *
-     * @param cycle runs one duty cycle, and returns the work count or {@link #ENDED}.
+     * @param cycle runs one duty cycle, and returns the work count or {@link #TERMINATED}.
      * @param abort releases the service's memory and files as if the process had crashed.
      * @return true if the host will run the service, or false if the caller must start a thread.
      */
-    default boolean runs(final IntSupplier cycle, final Runnable abort)
+    default boolean tryRun(final IntSupplier cycle, final Runnable abort)
     {
         return false;
     }
@@ -125,7 +125,7 @@ public interface Host extends NanoClock, EpochClock
     }
 
     /** Opens a simulated endpoint for a bind address. Returns null if the caller must bind a real socket. */
-    default Port open(final String bind)
+    default Endpoint open(final String bind)
     {
         return null;
     }

@@ -15,7 +15,7 @@ public final class TimerSlack
     }
 
     /** Minimizes the current thread's timer slack. Has no effect on other systems or if /proc is not writable. */
-    public static void remove()
+    public static void minimize()
     {
         try
         {

@@ -60,13 +60,13 @@ final class ActiveSegment implements AutoCloseable
     }
 
     /** Records that the agent thread will append no more records to this segment. */
-    void full()
+    void markFull()
     {
         isFull = true;
     }
 
     /** Records that the file was truncated, so its mapping must not be accessed. Called on the maintenance thread. */
-    void lost()
+    void markLost()
     {
         isLost = true;
     }

@@ -11,7 +11,7 @@ import org.agrona.ErrorHandler;
  */
 final class DamageReport
 {
-    private static final int MAX_OF_A_FILE = 8;
+    private static final int MAX_REPORTS_PER_FILE = 8;
 
     private final ErrorHandler errorHandler;
     private Path lastPath;
@@ -23,9 +23,9 @@ final class DamageReport
         this.errorHandler = errorHandler;
     }
 
-    void onDamage(final Path path, final long offset, final String what)
+    void onDamage(final Path path, final long offset, final String description)
     {
-        report(path, path + " at offset " + offset + ": " + what);
+        report(path, path + " at offset " + offset + ": " + description);
     }
 
     void onUnusable(final Path path, final Exception ex)
@@ -38,10 +38,11 @@ final class DamageReport
         count = count + 1;
         countOfPath = path.equals(lastPath) ? countOfPath + 1 : 1;
         lastPath = path;
-        if (countOfPath <= MAX_OF_A_FILE)
+        if (countOfPath <= MAX_REPORTS_PER_FILE)
         {
             errorHandler.onError(new InvalidFileException(
-                countOfPath < MAX_OF_A_FILE ? message : message + " (Further errors in this file are not reported.)"));
+                countOfPath < MAX_REPORTS_PER_FILE ? message :
+                message + " (Further errors in this file are not reported.)"));
         }
     }
 

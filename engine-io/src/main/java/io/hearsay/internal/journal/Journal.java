@@ -36,11 +36,11 @@ public final class Journal implements MessageJournal, AutoCloseable
     private final RangeTable history;
     private final StoredOrigins stored;
     private final RemovalNotices notices;
-    private final ReadRequests questions = new ReadRequests();
+    private final ReadRequests readRequests = new ReadRequests();
     private final SegmentWriter writer;
     private final SegmentCatalog catalog;
     private final JournalSync sync;
-    private final JournalMaintenance keeper;
+    private final JournalMaintenance maintenance;
     private final UnsafeBuffer gap = new UnsafeBuffer(new byte[RecordDescriptor.GAP_LENGTH]);
     private final ErrorHandler errorHandler;
     /** Null if the caller or a simulated host runs the maintenance cycles. */
@@ -62,13 +62,13 @@ public final class Journal implements MessageJournal, AutoCloseable
         catalog = new SegmentCatalog(context, recovery, history, notices);
         stored.restore(recovery.segments, history);
         sync = new JournalSync(context, catalog.forcedPosition(position), context.nanoClock.nanoTime());
-        keeper = new JournalMaintenance(
+        maintenance = new JournalMaintenance(
             context,
             writer,
             catalog,
             new SegmentTail(history, damage),
             sync,
-            new RangeScan(questions, catalog, damage),
+            new RangeScan(readRequests, catalog, damage),
             recovery.nextFirst());
         errorHandler = context.errorHandler;
     }
@@ -87,7 +87,7 @@ public final class Journal implements MessageJournal, AutoCloseable
         try
         {
             final Journal journal = new Journal(context, directory);
-            if (!context.isExternalKeeper)
+            if (!context.isManualMaintenance)
             {
                 journal.prepare();
                 journal.start(context.host);
@@ -104,40 +104,40 @@ public final class Journal implements MessageJournal, AutoCloseable
     /** Creates the first segment synchronously, so that the first append succeeds unless the disk is full. */
     private void prepare()
     {
-        while (!writer.hasSegment() && !keeper.isDiskFull())
+        while (!writer.hasSegment() && !maintenance.isDiskFull())
         {
-            keeper.doWork();
+            maintenance.doWork();
         }
     }
 
     private void start(final Host host)
     {
-        if (host.runs(() -> isClosed ? Host.ENDED : keeper.doWork(), this::close))
+        if (host.tryRun(() -> isClosed ? Host.TERMINATED : maintenance.doWork(), this::close))
         {
             return;
         }
 
         thread = new ServiceTask(
-            this::keep,
+            this::runMaintenance,
             () -> isFailed = true,
             "The node continues without journaling (journal-failed). Restart the node.",
-            errorHandler).start(keeper.roleName());
+            errorHandler).start(maintenance.roleName());
     }
 
-    private void keep()
+    private void runMaintenance()
     {
         final IdleStrategy idleStrategy = new BackoffIdleStrategy(1, 1, MIN_PARK_NS, MAX_PARK_NS);
         while (!isClosed)
         {
-            idleStrategy.idle(keeper.doWork());
+            idleStrategy.idle(maintenance.doWork());
         }
-        keeper.onClose();
+        maintenance.onClose();
     }
 
-    /** Returns the maintenance agent, which the caller must run if {@link JournalContext#manualKeepAlive} is set. */
-    public Agent keeper()
+    /** Returns the maintenance agent, which the caller must run if {@link JournalContext#manualMaintenance} is set. */
+    public Agent maintenance()
     {
-        return keeper;
+        return maintenance;
     }
 
     @Override
@@ -148,7 +148,7 @@ public final class Journal implements MessageJournal, AutoCloseable
 
     @Override
     public long append(
-        final DirectBuffer buffer, final int offset, final int length, final boolean isOwn, final long timeMs)
+        final DirectBuffer buffer, final int offset, final int length, final boolean isLocal, final long timeMs)
     {
         if (length > RecordDescriptor.MAX_BODY_LENGTH)
         {
@@ -163,7 +163,7 @@ public final class Journal implements MessageJournal, AutoCloseable
         }
 
         final long position = writer.append(
-            RecordDescriptor.RUN, isOwn ? RecordDescriptor.OWN : 0, timeMs, buffer, offset, length);
+            RecordDescriptor.BATCH, isLocal ? RecordDescriptor.LOCAL : 0, timeMs, buffer, offset, length);
         if (position != FULL)
         {
             final long first = BatchFlyweight.firstSequence(buffer, offset);
@@ -202,21 +202,21 @@ public final class Journal implements MessageJournal, AutoCloseable
     @Override
     public long storedFrom(final long origin)
     {
-        notices.listen();
+        notices.poll();
         return isFailed ? Long.MAX_VALUE : stored.storedFrom(origin);
     }
 
     @Override
     public boolean requestRead(final long token, final long origin, final long first, final long last)
     {
-        return !isFailed && questions.ask(token, origin, first, last);
+        return !isFailed && readRequests.offer(token, origin, first, last);
     }
 
     @Override
     public int poll(final ReadHandler handler, final int limit)
     {
-        notices.listen();
-        return questions.poll(handler, limit);
+        notices.poll();
+        return readRequests.poll(handler, limit);
     }
 
     /** Returns the position up to which messages are synced to disk and survive a power failure. Thread-safe. */
@@ -228,13 +228,13 @@ public final class Journal implements MessageJournal, AutoCloseable
     /** Returns true if the next segment cannot be created because of a full disk or another I/O error. Thread-safe. */
     public boolean isDiskFull()
     {
-        return keeper.isDiskFull();
+        return maintenance.isDiskFull();
     }
 
     /** Returns the number of appends that failed because no segment had free space. Called on the agent thread. */
-    public long noRoomCount()
+    public long backPressureCount()
     {
-        return writer.noRoomCount();
+        return writer.backPressureCount();
     }
 
     /** Returns the number of corrupt records and corrupt or truncated files found since startup. Thread-safe. */
@@ -262,9 +262,9 @@ public final class Journal implements MessageJournal, AutoCloseable
     }
 
     /** Returns the number of origins evicted from the deduplication history since startup. Thread-safe. */
-    public long forgottenOriginCount()
+    public long evictedOriginCount()
     {
-        return history.forgottenCount();
+        return history.evictedCount();
     }
 
     /**
@@ -292,15 +292,15 @@ public final class Journal implements MessageJournal, AutoCloseable
         {
             if (thread == null)
             {
-                keeper.onClose();
+                maintenance.onClose();
             }
             else
             {
-                awaitEnd();
+                awaitTermination();
             }
             if (isFailed)
             {
-                keeper.abandon();
+                maintenance.abandon();
             }
         }
         finally
@@ -310,7 +310,7 @@ public final class Journal implements MessageJournal, AutoCloseable
     }
 
     /** Waits indefinitely for the maintenance thread, because it uses the mappings and files until it terminates. */
-    private void awaitEnd()
+    private void awaitTermination()
     {
         boolean isInterrupted = false;
         while (thread.isAlive())

@@ -37,7 +37,7 @@ public final class JournalContext
     ErrorHandler errorHandler = Throwable::printStackTrace;
     BlockWriter blockWriter = BlockWriter::writeFully;
     Host host = Host.REAL;
-    boolean isExternalKeeper;
+    boolean isManualMaintenance;
 
     /** Creates a configuration for a dedicated journal directory, which is created on open if it does not exist. */
     public JournalContext(final Path directory)
@@ -172,10 +172,10 @@ public final class JournalContext
         return this;
     }
 
-    /** Sets whether the caller runs {@link Journal#keeper()}, in which case no maintenance thread is started. */
-    public JournalContext manualKeepAlive(final boolean isExternal)
+    /** Sets whether the caller runs {@link Journal#maintenance()}, in which case no maintenance thread is started. */
+    public JournalContext manualMaintenance(final boolean isManual)
     {
-        isExternalKeeper = isExternal;
+        isManualMaintenance = isManual;
         return this;
     }
 

@@ -33,7 +33,7 @@ final class JournalDirectory
         final DirectoryLock lock = DirectoryLock.tryAcquire(path, LOCK_NAME);
         if (lock == null)
         {
-            throw new FileSystemException(path.toString(), null, (DirectoryLock.isHeldHere(path) ?
+            throw new FileSystemException(path.toString(), null, (DirectoryLock.isHeldByThisProcess(path) ?
                 "is already locked by this process" : "is locked by another process") +
                 ". Each engine needs a separate journal directory.");
         }

@@ -12,10 +12,10 @@ public interface JournalHandler
      * buffer is valid only during the call.
      *
      * @param position the start of the record. {@link JournalReader#position()} returns its end.
-     * @param isOwn true if the messages were published on the node that wrote the journal.
+     * @param isLocal true if the messages were published on the node that wrote the journal.
      * @param timeMs the time of the append, in milliseconds since the epoch.
      */
-    void onRun(long position, boolean isOwn, long timeMs, DirectBuffer buffer, int offset, int length);
+    void onBatch(long position, boolean isLocal, long timeMs, DirectBuffer buffer, int offset, int length);
 
     /**
      * Called for a gap record, which counts the messages that were omitted because the journal was full for too long.

@@ -25,20 +25,20 @@ final class JournalMaintenance implements Agent
     private final SegmentCatalog catalog;
     private final SegmentTail tail;
     private final JournalSync sync;
-    private final RangeScan lookup;
+    private final RangeScan rangeScan;
     private final SegmentPreparation preparation;
     private final JournalContext context;
     private final ArrayList<StoredSegment> pending;
     private final Runnable cycle = this::cycle;
     private int workCount;
     private long nextFirst;
-    private long askedPosition;
+    private long requestPosition;
     private long retryNs;
     private long indexNs;
     private boolean isIndexPending = true;
     private boolean isIndexFailing;
-    private boolean isShortOfMemory;
-    private long memoryNs;
+    private boolean isOutOfMemory;
+    private long memoryRetryNs;
     private volatile boolean isDiskFull;
 
     JournalMaintenance(
@@ -47,7 +47,7 @@ final class JournalMaintenance implements Agent
         final SegmentCatalog catalog,
         final SegmentTail tail,
         final JournalSync sync,
-        final RangeScan lookup,
+        final RangeScan rangeScan,
         final long nextFirst)
     {
         this.writer = writer;
@@ -55,7 +55,7 @@ final class JournalMaintenance implements Agent
         pending = catalog.pending;
         this.tail = tail;
         this.sync = sync;
-        this.lookup = lookup;
+        this.rangeScan = rangeScan;
         this.nextFirst = nextFirst;
         preparation = new SegmentPreparation(context, catalog.spare);
         this.context = context;
@@ -88,14 +88,14 @@ final class JournalMaintenance implements Agent
         try
         {
             final long nowNs = context.nanoClock.nanoTime();
-            if (isShortOfMemory && memoryNs - nowNs > 0)
+            if (isOutOfMemory && memoryRetryNs - nowNs > 0)
             {
                 return;
             }
             checkLengths();
             workCount = prepare(nowNs) + follow() + releaseAll() + sync.sync(pending, nowNs) + complete() +
-                index(nowNs) + retain() + answer();
-            isShortOfMemory = false;
+                index(nowNs) + applyRetention() + serveReads();
+            isOutOfMemory = false;
         }
         catch (final OutOfMemoryError ex)
         {
@@ -105,14 +105,14 @@ final class JournalMaintenance implements Agent
 
     private void onOutOfMemory(final OutOfMemoryError error)
     {
-        if (isShortOfMemory)
+        if (isOutOfMemory)
         {
             throw error;
         }
 
-        isShortOfMemory = true;
-        memoryNs = context.nanoClock.nanoTime() + context.retryIntervalNs;
-        lookup.leaveSegment();
+        isOutOfMemory = true;
+        memoryRetryNs = context.nanoClock.nanoTime() + context.retryIntervalNs;
+        rangeScan.leaveSegment();
         tail.release();
         context.errorHandler.onError(new IllegalStateException(
             "The journal ran out of memory and will retry once before failing. Increase the heap size (-Xmx).",
@@ -141,9 +141,9 @@ final class JournalMaintenance implements Agent
         for (int i = 0; i < pending.size(); i++)
         {
             final StoredSegment segment = pending.get(i);
-            if (segment.active != null && tail.isCut(segment) && lookup.isIn(segment))
+            if (segment.active != null && tail.isTruncated(segment) && rangeScan.isScanning(segment))
             {
-                lookup.leaveSegment();
+                rangeScan.leaveSegment();
             }
         }
     }
@@ -157,7 +157,7 @@ final class JournalMaintenance implements Agent
 
         try
         {
-            if (!preparation.isUnderWay())
+            if (!preparation.isInProgress())
             {
                 preparation.begin(nextFirst, context.epochClock.time());
             }
@@ -193,10 +193,10 @@ final class JournalMaintenance implements Agent
         for (int i = 0; i < pending.size(); i++)
         {
             final StoredSegment segment = pending.get(i);
-            if (segment.active != null && !segment.isTakenIn())
+            if (segment.active != null && !segment.isScanned())
             {
                 workCount += tail.follow(segment);
-                if (!segment.isTakenIn())
+                if (!segment.isScanned())
                 {
                     return workCount;
                 }
@@ -214,10 +214,11 @@ final class JournalMaintenance implements Agent
         {
             final StoredSegment segment = pending.get(i);
             // Check isFull first, because the end offset is stable only once the segment is full.
-            if (segment.active != null && segment.active.isFull() && segment.isTakenIn() && !lookup.isIn(segment))
+            if (segment.active != null && segment.active.isFull() && segment.isScanned() &&
+                !rangeScan.isScanning(segment))
             {
                 tail.release();
-                segment.close(sync.isToBeForced(segment.active));
+                segment.close(sync.needsForce(segment.active));
                 count++;
             }
         }
@@ -252,31 +253,31 @@ final class JournalMaintenance implements Agent
         return isIndexFailing ? 0 : 1;
     }
 
-    private int retain()
+    private int applyRetention()
     {
-        final StoredSegment removed = catalog.retain(context.epochClock.time());
+        final StoredSegment removed = catalog.applyRetention(context.epochClock.time());
         if (removed == null)
         {
             return 0;
         }
 
-        lookup.onRemoved(removed);
+        rangeScan.onRemoved(removed);
         return 1;
     }
 
     /** Serves a read request. Records appended before the request are scanned first, so the response includes them. */
-    private int answer()
+    private int serveReads()
     {
-        if (!lookup.isOpen())
+        if (!rangeScan.isOpen())
         {
-            if (!lookup.take())
+            if (!rangeScan.pollRequest())
             {
                 return 0;
             }
-            askedPosition = appendedPosition();
+            requestPosition = appendedPosition();
         }
 
-        return isTakenIn(askedPosition) ? lookup.step() : follow();
+        return isScanned(requestPosition) ? rangeScan.step() : follow();
     }
 
     private long appendedPosition()
@@ -293,13 +294,13 @@ final class JournalMaintenance implements Agent
         return 0;
     }
 
-    private boolean isTakenIn(final long position)
+    private boolean isScanned(final long position)
     {
         for (int i = 0; i < pending.size(); i++)
         {
             final StoredSegment segment = pending.get(i);
-            if (segment.active != null && !segment.isTakenIn() &&
-                segment.firstPosition + segment.takenInOffset < position)
+            if (segment.active != null && !segment.isScanned() &&
+                segment.firstPosition + segment.scannedOffset < position)
             {
                 return false;
             }
@@ -312,7 +313,7 @@ final class JournalMaintenance implements Agent
     @Override
     public void onClose()
     {
-        uninterrupted(this::end);
+        uninterrupted(this::shutDown);
     }
 
     /**
@@ -324,12 +325,12 @@ final class JournalMaintenance implements Agent
         {
             try
             {
-                lookup.leaveSegment();
-                lookup.unmap();
+                rangeScan.leaveSegment();
+                rangeScan.unmap();
                 tail.release();
                 for (final StoredSegment segment : pending)
                 {
-                    segment.takenInOffset = segment.active == null ? segment.takenInOffset : segment.active.endOffset();
+                    segment.scannedOffset = segment.active == null ? segment.scannedOffset : segment.active.endOffset();
                 }
                 sync.syncAll(pending, context.nanoClock.nanoTime());
             }
@@ -348,17 +349,17 @@ final class JournalMaintenance implements Agent
         }
     }
 
-    private void end()
+    private void shutDown()
     {
         checkLengths();
         preparation.close();
         removeUnused();
-        while (!isTakenIn(Long.MAX_VALUE) && follow() > 0)
+        while (!isScanned(Long.MAX_VALUE) && follow() > 0)
         {
             // Keep scanning until every appended record has been processed.
         }
-        lookup.leaveSegment();
-        lookup.unmap();
+        rangeScan.leaveSegment();
+        rangeScan.unmap();
         releaseAll();
         sync.syncAll(pending, context.nanoClock.nanoTime());
         complete();

@@ -79,7 +79,7 @@ public final class JournalReader implements AutoCloseable
             try
             {
                 final SegmentFile last = SegmentFile.read(file.getValue(), file.getKey());
-                if (last.isBegun() || last.isTruncated())
+                if (last.hasRecords() || last.isTruncated())
                 {
                     return Math.max(endOfRecords(last), last.isTruncated() ? blankEnd : 0);
                 }
@@ -165,9 +165,9 @@ public final class JournalReader implements AutoCloseable
      * Returns true if the mapped segment has another committed record. Even if it does not, {@link #poll} may find
      * records in a later segment.
      */
-    public boolean isMore()
+    public boolean hasNext()
     {
-        return memory != null && cursor.isMore();
+        return memory != null && cursor.hasNext();
     }
 
     /**
@@ -193,7 +193,7 @@ public final class JournalReader implements AutoCloseable
             }
             else if (isOpen(result))
             {
-                if (!isLeft())
+                if (!hasWriterMovedOn())
                 {
                     return count;
                 }
@@ -232,11 +232,11 @@ public final class JournalReader implements AutoCloseable
         else if (cursor.timeMs() >= fromMs)
         {
             fromMs = Long.MIN_VALUE;
-            if (cursor.kind() == RecordDescriptor.RUN)
+            if (cursor.kind() == RecordDescriptor.BATCH)
             {
-                handler.onRun(
+                handler.onBatch(
                     cursor.position(),
-                    cursor.isOwn(),
+                    cursor.isLocal(),
                     cursor.timeMs(),
                     cursor.buffer(),
                     cursor.bodyOffset(),
@@ -250,13 +250,13 @@ public final class JournalReader implements AutoCloseable
     }
 
     /** Returns true if the writer has moved to a later segment, as it may after corruption or a crash. */
-    private boolean isLeft() throws IOException
+    private boolean hasWriterMovedOn() throws IOException
     {
         for (final Map.Entry<Long, Path> file : files().tailMap(segment.firstPosition(), false).entrySet())
         {
             try
             {
-                if (SegmentFile.read(file.getValue(), file.getKey()).isBegun())
+                if (SegmentFile.read(file.getValue(), file.getKey()).hasRecords())
                 {
                     return true;
                 }
@@ -295,13 +295,13 @@ public final class JournalReader implements AutoCloseable
             try
             {
                 final SegmentFile found = SegmentFile.read(file.getValue(), file.getKey());
-                if (found.isBegun() || found.isTruncated())
+                if (found.hasRecords() || found.isTruncated())
                 {
                     if (found.firstPosition() + found.length() > position)
                     {
                         // The writer may have filled an earlier segment since this loop found it empty.
                         final boolean isFilled =
-                            blank != null && SegmentFile.read(blank.path(), blank.firstPosition()).isBegun();
+                            blank != null && SegmentFile.read(blank.path(), blank.firstPosition()).hasRecords();
                         map(isFilled ? blank : found, handler);
                         return true;
                     }

@@ -68,9 +68,9 @@ final class JournalSync
         for (int i = 0; i < pending.size(); i++)
         {
             final StoredSegment segment = pending.get(i);
-            if (isToBeForced(segment))
+            if (needsForce(segment))
             {
-                if (isWaitedWith(segment, isEarly) || !force(segment, nowNs))
+                if (shouldDefer(segment, isEarly) || !force(segment, nowNs))
                 {
                     return count;
                 }
@@ -85,7 +85,7 @@ final class JournalSync
      * Returns true if syncing a segment should be deferred. A full segment is deferred until it can be unmapped, which
      * makes the sync cheaper. The active segment is deferred until the sync interval has elapsed.
      */
-    private boolean isWaitedWith(final StoredSegment segment, final boolean isEarly)
+    private boolean shouldDefer(final StoredSegment segment, final boolean isEarly)
     {
         final ActiveSegment active = segment.active;
         if (active == null)
@@ -93,16 +93,16 @@ final class JournalSync
             return false;
         }
 
-        return active.isFull() ? !segment.isTakenIn() : context.syncPolicy == SyncPolicy.INTERVAL && isEarly;
+        return active.isFull() ? !segment.isScanned() : context.syncPolicy == SyncPolicy.INTERVAL && isEarly;
     }
 
-    private boolean isToBeForced(final StoredSegment segment)
+    private boolean needsForce(final StoredSegment segment)
     {
         return segment.active == null ? segment.unforcedEnd > 0 : isDirty(segment.active);
     }
 
     /** Returns true if a full segment must be synced to disk after it is unmapped. */
-    boolean isToBeForced(final ActiveSegment active)
+    boolean needsForce(final ActiveSegment active)
     {
         return context.syncPolicy != SyncPolicy.NONE && isDirty(active);
     }
@@ -155,7 +155,7 @@ final class JournalSync
         }
         catch (final IOException ex)
         {
-            if (isThere(path))
+            if (isRegularFile(path))
             {
                 throw ex;
             }
@@ -163,7 +163,7 @@ final class JournalSync
         }
     }
 
-    private static boolean isThere(final Path path) throws IOException
+    private static boolean isRegularFile(final Path path) throws IOException
     {
         try
         {

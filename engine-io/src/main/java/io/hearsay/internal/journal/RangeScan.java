@@ -21,11 +21,11 @@ final class RangeScan
     private static final int MAX_HINTS = 1_024;
     private static final long NONE = -1;
 
-    private final OneToOneRingBuffer questionRing;
-    private final OneToOneRingBuffer answerRing;
+    private final OneToOneRingBuffer requestRing;
+    private final OneToOneRingBuffer responseRing;
     private final SegmentCatalog catalog;
     private final DamageReport damage;
-    private final MessageHandler handler = this::onQuestion;
+    private final MessageHandler handler = this::onRequest;
     private final RecordCursor cursor = new RecordCursor();
     /** The journal position at which the previous scan stopped, for each origin. */
     private final Long2LongHashMap hints = new Long2LongHashMap(NONE);
@@ -42,12 +42,12 @@ final class RangeScan
     private long missing;
     private int startOffset;
     private boolean isWrapped;
-    private boolean isRunPending;
+    private boolean isBatchPending;
 
-    RangeScan(final ReadRequests questions, final SegmentCatalog catalog, final DamageReport damage)
+    RangeScan(final ReadRequests requests, final SegmentCatalog catalog, final DamageReport damage)
     {
-        questionRing = questions.questionRing;
-        answerRing = questions.answerRing;
+        requestRing = requests.requestRing;
+        responseRing = requests.responseRing;
         this.catalog = catalog;
         this.damage = damage;
     }
@@ -58,13 +58,13 @@ final class RangeScan
     }
 
     /** Dequeues the next read request, and returns false if there is none. No request may be in progress. */
-    boolean take()
+    boolean pollRequest()
     {
-        questionRing.read(handler, 1);
+        requestRing.read(handler, 1);
         return isOpen;
     }
 
-    private void onQuestion(final int type, final MutableDirectBuffer buffer, final int offset, final int length)
+    private void onRequest(final int type, final MutableDirectBuffer buffer, final int offset, final int length)
     {
         token = buffer.getLong(offset + ReadRequests.TOKEN_OFFSET);
         origin = buffer.getLong(offset + ReadRequests.ORIGIN_OFFSET);
@@ -87,12 +87,12 @@ final class RangeScan
         while (segment != null && budget > 0)
         {
             final int from = cursor.nextOffset();
-            if (!isRunPending && !find())
+            if (!isBatchPending && !find())
             {
                 leaveSegment();
                 continue;
             }
-            if (isRunPending && !answer())
+            if (isBatchPending && !sendBatch())
             {
                 return MAX_STEP_LENGTH - budget;
             }
@@ -199,7 +199,7 @@ final class RangeScan
         final int result = cursor.next();
         if (result == RecordCursor.RECORD)
         {
-            isRunPending = cursor.kind() == RecordDescriptor.RUN && cursor.origin() == origin &&
+            isBatchPending = cursor.kind() == RecordDescriptor.BATCH && cursor.origin() == origin &&
                 cursor.firstSequence() <= last && cursor.lastSequence() >= first;
             return true;
         }
@@ -212,20 +212,20 @@ final class RangeScan
         return true;
     }
 
-    private boolean answer()
+    private boolean sendBatch()
     {
         final int length = cursor.bodyLength();
-        final int index = answerRing.tryClaim(ReadRequests.RUN, ReadRequests.RUN_OFFSET + length);
+        final int index = responseRing.tryClaim(ReadRequests.BATCH, ReadRequests.BATCH_OFFSET + length);
         if (index == RingBuffer.INSUFFICIENT_CAPACITY)
         {
             return false;
         }
 
-        answerRing.buffer().putLong(index + ReadRequests.TOKEN_OFFSET, token);
-        answerRing.buffer().putBytes(index + ReadRequests.RUN_OFFSET, cursor.buffer(), cursor.bodyOffset(), length);
-        answerRing.commit(index);
+        responseRing.buffer().putLong(index + ReadRequests.TOKEN_OFFSET, token);
+        responseRing.buffer().putBytes(index + ReadRequests.BATCH_OFFSET, cursor.buffer(), cursor.bodyOffset(), length);
+        responseRing.commit(index);
         missing -= Math.min(last, cursor.lastSequence()) - Math.max(first, cursor.firstSequence()) + 1;
-        isRunPending = false;
+        isBatchPending = false;
         if (hints.size() >= MAX_HINTS)
         {
             hints.clear();
@@ -236,20 +236,20 @@ final class RangeScan
 
     private int end()
     {
-        final int index = answerRing.tryClaim(ReadRequests.END, Long.BYTES);
+        final int index = responseRing.tryClaim(ReadRequests.END, Long.BYTES);
         if (index == RingBuffer.INSUFFICIENT_CAPACITY)
         {
             return 0;
         }
 
-        answerRing.buffer().putLong(index + ReadRequests.TOKEN_OFFSET, token);
-        answerRing.commit(index);
+        responseRing.buffer().putLong(index + ReadRequests.TOKEN_OFFSET, token);
+        responseRing.commit(index);
         isOpen = false;
         return 1;
     }
 
     /** Returns true if the segment is being scanned and must therefore stay mapped. */
-    boolean isIn(final StoredSegment stored)
+    boolean isScanning(final StoredSegment stored)
     {
         return segment == stored;
     }
@@ -270,7 +270,7 @@ final class RangeScan
     void leaveSegment()
     {
         segment = null;
-        isRunPending = false;
+        isBatchPending = false;
         cursor.release();
     }
 

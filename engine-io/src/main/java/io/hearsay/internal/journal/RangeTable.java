@@ -24,9 +24,9 @@ final class RangeTable
     private final int maxTotal;
     private final Long2ObjectHashMap<OriginRanges> byOrigin = new Long2ObjectHashMap<>();
     /** Sentinel of the circular LRU list. Its newer link is the oldest origin, and its older link is the newest. */
-    private final OriginRanges ends = new OriginRanges(0);
+    private final OriginRanges sentinel = new OriginRanges(0);
     private int total;
-    private volatile long forgottenCount;
+    private volatile long evictedCount;
     private volatile long closedHoleCount;
 
     RangeTable(final int maxOrigins, final int maxRanges)
@@ -38,8 +38,8 @@ final class RangeTable
 
     void add(final long origin, final long first, final long last)
     {
-        OriginRanges ranges = ends.older;
-        if (ranges == ends || ranges.origin != origin)
+        OriginRanges ranges = sentinel.older;
+        if (ranges == sentinel || ranges.origin != origin)
         {
             ranges = byOrigin.get(SecretHash.mix(origin));
             if (ranges == null)
@@ -61,22 +61,22 @@ final class RangeTable
             closedHoleCount = closedHoleCount + 1;
         }
         total += ranges.count() - before;
-        while (byOrigin.size() > maxOrigins || total > maxTotal && ends.newer != ends.older)
+        while (byOrigin.size() > maxOrigins || total > maxTotal && sentinel.newer != sentinel.older)
         {
-            final OriginRanges oldest = ends.newer;
+            final OriginRanges oldest = sentinel.newer;
             total -= oldest.count();
             byOrigin.remove(SecretHash.mix(oldest.origin));
             unlink(oldest);
-            forgottenCount = forgottenCount + 1;
+            evictedCount = evictedCount + 1;
         }
     }
 
     private void link(final OriginRanges ranges)
     {
-        ranges.older = ends.older;
-        ranges.newer = ends;
-        ends.older.newer = ranges;
-        ends.older = ranges;
+        ranges.older = sentinel.older;
+        ranges.newer = sentinel;
+        sentinel.older.newer = ranges;
+        sentinel.older = ranges;
     }
 
     private static void unlink(final OriginRanges ranges)
@@ -113,7 +113,7 @@ final class RangeTable
     List<OriginRanges> byAge()
     {
         final List<OriginRanges> all = new ArrayList<>(size());
-        for (OriginRanges ranges = ends.newer; ranges != ends; ranges = ranges.newer)
+        for (OriginRanges ranges = sentinel.newer; ranges != sentinel; ranges = ranges.newer)
         {
             all.add(ranges);
         }
@@ -132,9 +132,9 @@ final class RangeTable
         return total;
     }
 
-    long forgottenCount()
+    long evictedCount()
     {
-        return forgottenCount;
+        return evictedCount;
     }
 
     long closedHoleCount()

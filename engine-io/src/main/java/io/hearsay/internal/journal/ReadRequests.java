@@ -16,10 +16,10 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 final class ReadRequests
 {
     /** Message type of a read request, which contains a token, an origin, and the first and last sequence numbers. */
-    static final int QUESTION = 1;
+    static final int REQUEST = 1;
 
     /** Message type of a partial response, which contains the request token and one stored message batch. */
-    static final int RUN = 2;
+    static final int BATCH = 2;
 
     /** Message type that completes a response and contains only the request token. */
     static final int END = 3;
@@ -28,19 +28,19 @@ final class ReadRequests
     static final int ORIGIN_OFFSET = TOKEN_OFFSET + Long.BYTES;
     static final int FIRST_OFFSET = ORIGIN_OFFSET + Long.BYTES;
     static final int LAST_OFFSET = FIRST_OFFSET + Long.BYTES;
-    static final int QUESTION_LENGTH = LAST_OFFSET + Long.BYTES;
-    static final int RUN_OFFSET = TOKEN_OFFSET + Long.BYTES;
+    static final int REQUEST_LENGTH = LAST_OFFSET + Long.BYTES;
+    static final int BATCH_OFFSET = TOKEN_OFFSET + Long.BYTES;
 
-    private static final int MAX_OPEN = 64;
-    private static final int QUESTION_RING_LENGTH = 8 * 1024;
-    private static final int ANSWER_RING_LENGTH = 1024 * 1024;
+    private static final int MAX_IN_FLIGHT = 64;
+    private static final int REQUEST_RING_LENGTH = 8 * 1024;
+    private static final int RESPONSE_RING_LENGTH = 1024 * 1024;
 
-    final OneToOneRingBuffer questionRing = ring(QUESTION_RING_LENGTH);
-    final OneToOneRingBuffer answerRing = ring(ANSWER_RING_LENGTH);
-    private final UnsafeBuffer question = new UnsafeBuffer(new byte[QUESTION_LENGTH]);
-    private final ControlledMessageHandler answerHandler = this::onAnswer;
+    final OneToOneRingBuffer requestRing = ring(REQUEST_RING_LENGTH);
+    final OneToOneRingBuffer responseRing = ring(RESPONSE_RING_LENGTH);
+    private final UnsafeBuffer request = new UnsafeBuffer(new byte[REQUEST_LENGTH]);
+    private final ControlledMessageHandler responseHandler = this::onResponse;
     private ReadHandler handler;
-    private int openCount;
+    private int inFlightCount;
     private boolean isAborted;
 
     private static OneToOneRingBuffer ring(final int length)
@@ -49,41 +49,41 @@ final class ReadRequests
             new UnsafeBuffer(ByteBuffer.allocateDirect(length + RingBufferDescriptor.TRAILER_LENGTH)));
     }
 
-    boolean ask(final long token, final long origin, final long first, final long last)
+    boolean offer(final long token, final long origin, final long first, final long last)
     {
-        if (openCount >= MAX_OPEN)
+        if (inFlightCount >= MAX_IN_FLIGHT)
         {
             return false;
         }
 
-        question.putLong(TOKEN_OFFSET, token);
-        question.putLong(ORIGIN_OFFSET, origin);
-        question.putLong(FIRST_OFFSET, first);
-        question.putLong(LAST_OFFSET, last);
-        if (!questionRing.write(QUESTION, question, 0, QUESTION_LENGTH))
+        request.putLong(TOKEN_OFFSET, token);
+        request.putLong(ORIGIN_OFFSET, origin);
+        request.putLong(FIRST_OFFSET, first);
+        request.putLong(LAST_OFFSET, last);
+        if (!requestRing.write(REQUEST, request, 0, REQUEST_LENGTH))
         {
             return false;
         }
 
-        openCount++;
+        inFlightCount++;
         return true;
     }
 
-    int poll(final ReadHandler answers, final int limit)
+    int poll(final ReadHandler readHandler, final int limit)
     {
-        if (limit <= 0 || openCount == 0)
+        if (limit <= 0 || inFlightCount == 0)
         {
             return 0;
         }
 
-        handler = answers;
+        handler = readHandler;
         isAborted = false;
         int count = 0;
         int read;
         do
         {
             // A single read stops where the ring buffer wraps around, so keep reading.
-            read = answerRing.controlledRead(answerHandler, limit - count);
+            read = responseRing.controlledRead(responseHandler, limit - count);
             count += read;
         }
         while (read > 0 && count < limit && !isAborted);
@@ -92,16 +92,16 @@ final class ReadRequests
         return count;
     }
 
-    private ControlledMessageHandler.Action onAnswer(
+    private ControlledMessageHandler.Action onResponse(
         final int type, final MutableDirectBuffer buffer, final int offset, final int length)
     {
         final long token = buffer.getLong(offset + TOKEN_OFFSET);
         if (type == END)
         {
-            openCount--;
+            inFlightCount--;
             handler.onEnd(token);
         }
-        else if (!handler.onBatch(token, buffer, offset + RUN_OFFSET, length - RUN_OFFSET))
+        else if (!handler.onBatch(token, buffer, offset + BATCH_OFFSET, length - BATCH_OFFSET))
         {
             isAborted = true;
             return ControlledMessageHandler.Action.ABORT;

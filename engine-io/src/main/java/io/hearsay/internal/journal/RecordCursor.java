@@ -64,7 +64,7 @@ final class RecordCursor
     }
 
     /** Returns true if the writer has committed the next record. */
-    boolean isMore()
+    boolean hasNext()
     {
         return limit - nextOffset >= RecordDescriptor.MIN_ALIGNED_LENGTH &&
             segment.getIntVolatile(nextOffset + RecordDescriptor.LENGTH_OFFSET) > 0;
@@ -90,7 +90,7 @@ final class RecordCursor
             return state;
         }
 
-        image.take(segment, offset, length);
+        image.copyFrom(segment, offset, length);
         return image.crc(length, segmentCrc) == record.getInt(RecordDescriptor.CRC_OFFSET) ? contents() : CORRUPT;
     }
 
@@ -125,7 +125,7 @@ final class RecordCursor
      * Works like {@link #next}, but reads only the headers and skips the checksum. Use this only for records that this
      * process has written.
      */
-    int nextOwn()
+    int nextHeader()
     {
         final int state = enter();
         if (state != RECORD)
@@ -133,12 +133,12 @@ final class RecordCursor
             return state;
         }
 
-        image.take(segment, offset, Math.min(length, PREFIX_LENGTH));
+        image.copyFrom(segment, offset, Math.min(length, PREFIX_LENGTH));
         if (kind() == RecordDescriptor.END)
         {
             return END;
         }
-        return kind() == RecordDescriptor.RUN && length < PREFIX_LENGTH ? CORRUPT : RECORD;
+        return kind() == RecordDescriptor.BATCH && length < PREFIX_LENGTH ? CORRUPT : RECORD;
     }
 
     /**
@@ -165,7 +165,7 @@ final class RecordCursor
     {
         switch (kind())
         {
-            case RecordDescriptor.RUN:
+            case RecordDescriptor.BATCH:
                 final int end = PacketValidator.endOfBatch(record, RecordDescriptor.BODY_OFFSET, length, length);
                 return end == length ? RECORD : CORRUPT;
 
@@ -181,7 +181,7 @@ final class RecordCursor
     }
 
     /**
-     * Returns a copy of the current record that is valid until the cursor advances. After {@link #nextOwn}, the copy
+     * Returns a copy of the current record that is valid until the cursor advances. After {@link #nextHeader}, the copy
      * contains only the headers.
      */
     UnsafeBuffer buffer()
@@ -231,9 +231,9 @@ final class RecordCursor
         return record.getByte(RecordDescriptor.KIND_OFFSET);
     }
 
-    boolean isOwn()
+    boolean isLocal()
     {
-        return (record.getByte(RecordDescriptor.FLAGS_OFFSET) & RecordDescriptor.OWN) != 0;
+        return (record.getByte(RecordDescriptor.FLAGS_OFFSET) & RecordDescriptor.LOCAL) != 0;
     }
 
     long timeMs()

@@ -25,7 +25,7 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 final class RecordDescriptor
 {
     /** Kind of record that contains a batch of messages. */
-    static final byte RUN = 1;
+    static final byte BATCH = 1;
 
     /** Kind of record that contains the number of messages omitted from the journal at this position. */
     static final byte GAP = 2;
@@ -34,7 +34,7 @@ final class RecordDescriptor
     static final byte END = 3;
 
     /** Flag that marks messages as published by a client of the local engine. */
-    static final byte OWN = 1;
+    static final byte LOCAL = 1;
 
     static final int ALIGNMENT = 8;
     static final int LENGTH_OFFSET = 0;

@@ -17,7 +17,7 @@ final class RecordImage
     private final CRC32C crc = new CRC32C();
 
     /** Copies a record, or a prefix of it, into this buffer. */
-    void take(final DirectBuffer source, final int offset, final int length)
+    void copyFrom(final DirectBuffer source, final int offset, final int length)
     {
         buffer.putBytes(0, source, offset, length);
     }

@@ -48,7 +48,7 @@ final class Recovery
     {
         final Recovery recovery = new Recovery(context, history, damage);
         final long known = recovery.readHistory();
-        recovery.removeBlanks();
+        recovery.removeUnusedSegments();
         for (final Map.Entry<Long, Path> file : recovery.files.entrySet())
         {
             recovery.recover(file.getValue(), file.getKey(), file.getKey() > known);
@@ -67,7 +67,7 @@ final class Recovery
             try
             {
                 final StoredSegment segment = SegmentIndex.read(index.getValue(), index.getKey());
-                segment.index.forEachKnown(history::add);
+                segment.index.forEachInHistory(history::add);
                 nextFirst = segment.nextPosition();
                 return segment.firstPosition;
             }
@@ -81,7 +81,7 @@ final class Recovery
     }
 
     /** Deletes preallocated segments that contain no records, so that appending resumes in the preceding segment. */
-    private void removeBlanks() throws IOException
+    private void removeUnusedSegments() throws IOException
     {
         while (!files.isEmpty())
         {
@@ -108,7 +108,7 @@ final class Recovery
         }
     }
 
-    private void recover(final Path path, final long first, final boolean isBehindHistory) throws IOException
+    private void recover(final Path path, final long first, final boolean isAfterHistory) throws IOException
     {
         final SegmentFile file;
         try
@@ -131,9 +131,9 @@ final class Recovery
         {
             damage.onDamage(path, file.fileLength(), "The file is truncated. Expected " + file.length() + " bytes.");
         }
-        if (!isIndexed(file, isBehindHistory))
+        if (!isIndexed(file, isAfterHistory))
         {
-            scan(file, isBehindHistory);
+            scan(file, isAfterHistory);
         }
     }
 
@@ -149,7 +149,7 @@ final class Recovery
         segments.addLast(segment);
     }
 
-    private boolean isIndexed(final SegmentFile file, final boolean isBehindHistory)
+    private boolean isIndexed(final SegmentFile file, final boolean isAfterHistory)
     {
         final Path index = indexes.get(file.firstPosition());
         if (index == null)
@@ -169,7 +169,7 @@ final class Recovery
         catch (final IOException ex)
         {
             // Invalid indexes that follow the newest valid index have already been reported by readHistory().
-            if (!isBehindHistory)
+            if (!isAfterHistory)
             {
                 damage.onUnusable(index, ex);
             }
@@ -178,19 +178,19 @@ final class Recovery
         return false;
     }
 
-    private void scan(final SegmentFile file, final boolean isBehindHistory) throws IOException
+    private void scan(final SegmentFile file, final boolean isAfterHistory) throws IOException
     {
         final StoredSegment segment =
             new StoredSegment(file.path(), file.firstPosition(), file.length(), history.emptyCopy());
         final int end;
         try (SegmentMemory memory = file.mapReadOnly())
         {
-            end = scan.scan(memory, segment, isBehindHistory ? history : null);
+            end = scan.scan(memory, segment, isAfterHistory ? history : null);
         }
         segments.addLast(segment);
         if (files.lastKey() == file.firstPosition() && !file.isTruncated() && isOpen(end, file))
         {
-            segment.takenInOffset = scan.endOffset();
+            segment.scannedOffset = scan.endOffset();
             segment.active = reopen(file, scan.endOffset(), end == RecordCursor.TORN);
         }
         else

@@ -37,7 +37,7 @@ final class RemovalNotices
      * Queues a removal notice for each sequence range in a segment. Returns false if the queue is full, in which case
      * the call must be repeated with the same segment. Called on the maintenance thread.
      */
-    boolean tell(final StoredSegment removed) throws IOException
+    boolean offer(final StoredSegment removed) throws IOException
     {
         if (segment != removed)
         {
@@ -61,7 +61,7 @@ final class RemovalNotices
     }
 
     /** Applies the queued removal notices. Called on the agent thread. */
-    void listen()
+    void poll()
     {
         ring.read(handler);
     }

@@ -132,7 +132,7 @@ final class SegmentCatalog
      * Removes the oldest segment if it exceeds the retention limits, after notifying the agent thread. Returns the
      * removed segment, or null if none was removed.
      */
-    StoredSegment retain(final long nowMs)
+    StoredSegment applyRetention(final long nowMs)
     {
         final StoredSegment oldest = segments.peekFirst();
         if (oldest == null || !oldest.isIndexed() || oldest.active != null ||
@@ -142,7 +142,7 @@ final class SegmentCatalog
         }
         try
         {
-            if (!notices.tell(oldest))
+            if (!notices.offer(oldest))
             {
                 return null;
             }

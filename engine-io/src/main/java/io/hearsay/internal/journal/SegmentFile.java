@@ -12,9 +12,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * A segment file whose header has been validated, so that it is safe to map.
  *
- * @param isBegun true if the writer has started at least one record in the segment.
+ * @param hasRecords true if the writer has started at least one record in the segment.
  */
-record SegmentFile(Path path, long firstPosition, int length, long fileLength, boolean isBegun)
+record SegmentFile(Path path, long firstPosition, int length, long fileLength, boolean hasRecords)
 {
     /** Combined length of the segment header and the first record's length field. */
     private static final int PREFIX_LENGTH = SegmentDescriptor.HEADER_LENGTH + Integer.BYTES;

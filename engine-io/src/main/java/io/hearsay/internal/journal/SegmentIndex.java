@@ -44,9 +44,9 @@ final class SegmentIndex
     private static final int FIRST_MS_OFFSET = END_OFFSET + Long.BYTES;
     private static final int LAST_MS_OFFSET = FIRST_MS_OFFSET + Long.BYTES;
     private static final int RECORDS_OFFSET = LAST_MS_OFFSET + Long.BYTES;
-    private static final int STORED_OFFSET = RECORDS_OFFSET + Long.BYTES;
-    private static final int KNOWN_OFFSET = STORED_OFFSET + Integer.BYTES;
-    private static final int HEADER_LENGTH = KNOWN_OFFSET + Integer.BYTES;
+    private static final int STORED_COUNT_OFFSET = RECORDS_OFFSET + Long.BYTES;
+    private static final int HISTORY_COUNT_OFFSET = STORED_COUNT_OFFSET + Integer.BYTES;
+    private static final int HEADER_LENGTH = HISTORY_COUNT_OFFSET + Integer.BYTES;
 
     /** Sanity limit for the range counts in an index header, which no valid journal reaches. */
     private static final int MAX_COUNT = 4 * 1024 * 1024;
@@ -55,20 +55,20 @@ final class SegmentIndex
 
     private final Path path;
     private final int storedCount;
-    private final int knownCount;
+    private final int historyCount;
     /** The last origin ID in each block of sequence ranges, which is used to find the block to search. */
     private final long[] lastOrigins;
     /** The most recently read index block. With up to a few hundred origins, the whole index fits in one block. */
     private final UnsafeBuffer block;
     private int blockNumber = -1;
 
-    private SegmentIndex(final Path path, final int storedCount, final int knownCount)
+    private SegmentIndex(final Path path, final int storedCount, final int historyCount)
     {
         this.path = path;
         this.storedCount = storedCount;
-        this.knownCount = knownCount;
+        this.historyCount = historyCount;
         lastOrigins = new long[(storedCount + BLOCK_COUNT - 1) / BLOCK_COUNT];
-        block = new UnsafeBuffer(new byte[Math.min(storedCount + knownCount, BLOCK_COUNT) * RangeFlyweight.LENGTH]);
+        block = new UnsafeBuffer(new byte[Math.min(storedCount + historyCount, BLOCK_COUNT) * RangeFlyweight.LENGTH]);
     }
 
     /**
@@ -149,8 +149,8 @@ final class SegmentIndex
 
             final int length = header.getInt(LENGTH_OFFSET, BIG_ENDIAN);
             final long end = header.getLong(END_OFFSET, BIG_ENDIAN);
-            final int stored = header.getInt(STORED_OFFSET, BIG_ENDIAN);
-            final int known = header.getInt(KNOWN_OFFSET, BIG_ENDIAN);
+            final int stored = header.getInt(STORED_COUNT_OFFSET, BIG_ENDIAN);
+            final int known = header.getInt(HISTORY_COUNT_OFFSET, BIG_ENDIAN);
             if (!SegmentDescriptor.isLength(length) || header.getLong(FIRST_OFFSET, BIG_ENDIAN) != firstPosition ||
                 end < firstPosition + SegmentDescriptor.HEADER_LENGTH || end > firstPosition + length ||
                 stored < 0 || stored > MAX_COUNT || known < 0 || known > MAX_COUNT ||
@@ -177,7 +177,7 @@ final class SegmentIndex
         final CRC32C crc = new CRC32C();
         crc.update(header.byteArray());
         boolean areRanges = true;
-        final int count = storedCount + knownCount;
+        final int count = storedCount + historyCount;
         for (int i = 0; i < count; i++)
         {
             if (i % BLOCK_COUNT == 0)
@@ -206,7 +206,7 @@ final class SegmentIndex
     private int readBlock(final FileChannel channel, final int number) throws IOException
     {
         final int first = number * BLOCK_COUNT;
-        final int length = Math.min(BLOCK_COUNT, storedCount + knownCount - first) * RangeFlyweight.LENGTH;
+        final int length = Math.min(BLOCK_COUNT, storedCount + historyCount - first) * RangeFlyweight.LENGTH;
         blockNumber = -1;
         read(path, channel, HEADER_LENGTH + (long)first * RangeFlyweight.LENGTH, block, length);
         blockNumber = number;
@@ -326,9 +326,9 @@ final class SegmentIndex
     }
 
     /** Visits the sequence ranges of the deduplication history, starting with the least recently updated origin. */
-    void forEachKnown(final RangeHandler handler) throws IOException
+    void forEachInHistory(final RangeHandler handler) throws IOException
     {
-        forEach(storedCount, storedCount + knownCount, handler);
+        forEach(storedCount, storedCount + historyCount, handler);
     }
 
     private void forEach(final int from, final int to, final RangeHandler handler) throws IOException

@@ -21,7 +21,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class SegmentMemory implements AutoCloseable
 {
-    private static final String FILE_OF_PROPERTIES = "system.properties";
+    private static final String PROPERTIES_FILE_KEY = "system.properties";
     private static final String NO_FILE = "/dev/null";
     private static final String LIBRARY =
         "The journal requires net.openhft:chronicle-bytes on the class path. Use the version from hearsay-bom.";
@@ -32,9 +32,9 @@ final class SegmentMemory implements AutoCloseable
     static
     {
         // Prevent Chronicle Bytes from loading a system.properties file from the working directory.
-        if (System.getProperty(FILE_OF_PROPERTIES) == null)
+        if (System.getProperty(PROPERTIES_FILE_KEY) == null)
         {
-            System.setProperty(FILE_OF_PROPERTIES, NO_FILE);
+            System.setProperty(PROPERTIES_FILE_KEY, NO_FILE);
         }
     }
 
@@ -119,7 +119,7 @@ final class SegmentMemory implements AutoCloseable
         {
             if (forced == null)
             {
-                if (isCut())
+                if (isTruncated())
                 {
                     // Mapping the truncated file would extend it again and hide the data loss.
                     throw new IOException(file.file() + " was truncated while the journal was writing to it.");
@@ -136,7 +136,7 @@ final class SegmentMemory implements AutoCloseable
     }
 
     /** Returns true if the file has been truncated, in which case accessing the mapping can cause a SIGBUS. */
-    boolean isCut()
+    boolean isTruncated()
     {
         try
         {

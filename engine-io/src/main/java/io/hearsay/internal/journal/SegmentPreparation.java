@@ -47,7 +47,7 @@ final class SegmentPreparation implements AutoCloseable
         this.spare = spare;
     }
 
-    boolean isUnderWay()
+    boolean isInProgress()
     {
         return channel != null;
     }

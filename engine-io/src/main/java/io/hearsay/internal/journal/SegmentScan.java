@@ -29,14 +29,14 @@ final class SegmentScan
         try
         {
             int result = walk(segment, history);
-            int garbage = garbageBehind(result);
+            int garbage = garbageAfter(result);
             int offset = -1;
             while (garbage >= 0 && offset != cursor.offset())
             {
                 // The unexpected bytes may be records that were appended during the scan, so resume scanning.
                 offset = cursor.offset();
                 result = walk(segment, history);
-                garbage = garbageBehind(result);
+                garbage = garbageAfter(result);
             }
 
             if (result == RecordCursor.REMOVED || garbage >= 0 && cursor.isRemoved())
@@ -82,7 +82,7 @@ final class SegmentScan
         return result;
     }
 
-    private int garbageBehind(final int result)
+    private int garbageAfter(final int result)
     {
         return switch (result)
         {

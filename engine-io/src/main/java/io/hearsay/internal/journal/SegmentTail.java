@@ -26,19 +26,19 @@ final class SegmentTail
         if (stored != segment)
         {
             segment = stored;
-            cursor.wrap(active.memory, stored.firstPosition, stored.takenInOffset);
+            cursor.wrap(active.memory, stored.firstPosition, stored.scannedOffset);
         }
 
         final int from = cursor.nextOffset();
         final int limit = Math.min(active.endOffset(), from + MAX_STEP_LENGTH);
         while (cursor.nextOffset() < limit)
         {
-            final int result = cursor.nextOwn();
+            final int result = cursor.nextHeader();
             if (result == RecordCursor.RECORD)
             {
                 segment.onRecord(cursor, history);
                 // Advance the offset last, so that the record is scanned again after an OutOfMemoryError.
-                segment.takenInOffset = cursor.nextOffset();
+                segment.scannedOffset = cursor.nextOffset();
             }
             else
             {
@@ -53,7 +53,7 @@ final class SegmentTail
             }
         }
 
-        stored.takenInOffset = cursor.nextOffset();
+        stored.scannedOffset = cursor.nextOffset();
         return cursor.nextOffset() - from;
     }
 
@@ -61,11 +61,11 @@ final class SegmentTail
      * Returns true if an active segment's file has been truncated. The first detection marks the segment as lost and
      * reports the error.
      */
-    boolean isCut(final StoredSegment stored)
+    boolean isTruncated(final StoredSegment stored)
     {
-        if (!stored.active.isLost() && stored.active.memory.isCut())
+        if (!stored.active.isLost() && stored.active.memory.isTruncated())
         {
-            stored.active.lost();
+            stored.active.markLost();
             damage.onDamage(
                 stored.path, 0, "The file was truncated while the journal was writing to it. Its records are lost.");
         }

@@ -17,7 +17,7 @@ final class SegmentWriter
     private final RecordImage image = new RecordImage();
     private ActiveSegment active;
     private long position;
-    private long noRoomCount;
+    private long backPressureCount;
 
     /** Creates a writer that appends at the given position. The active segment is null if none exists yet. */
     SegmentWriter(final ActiveSegment active, final long position)
@@ -59,9 +59,9 @@ final class SegmentWriter
     }
 
     /** Returns the number of appends that failed because no segment had free space. */
-    long noRoomCount()
+    long backPressureCount()
     {
-        return noRoomCount;
+        return backPressureCount;
     }
 
     long append(
@@ -76,12 +76,12 @@ final class SegmentWriter
         final int alignedLength = RecordDescriptor.align(length);
         if (active != null && active.isLost())
         {
-            active.full();
+            active.markFull();
             active = null;
         }
         if ((active == null || active.length - active.endOffset() < alignedLength) && !roll(timeMs))
         {
-            noRoomCount++;
+            backPressureCount++;
             return MessageJournal.FULL;
         }
 
@@ -133,13 +133,13 @@ final class SegmentWriter
             {
                 commit(RecordDescriptor.BODY_OFFSET, RecordDescriptor.END, (byte)0, timeMs);
             }
-            active.full();
+            active.markFull();
         }
         next.set(null);
         if (segment.isLost())
         {
             // The preallocated segment was truncated before its first use.
-            segment.full();
+            segment.markFull();
             active = null;
             return false;
         }

@@ -24,7 +24,7 @@ final class StoredOrigins
     private final int[] newer;
     private int count;
     /** Sentinel slot of the circular LRU list. Its newer link is the oldest slot, and its older link is the newest. */
-    private final int ends;
+    private final int sentinel;
 
     StoredOrigins(final int capacity)
     {
@@ -36,9 +36,9 @@ final class StoredOrigins
         removed = new long[capacity];
         older = new int[capacity + 1];
         newer = new int[capacity + 1];
-        ends = capacity;
-        older[ends] = ends;
-        newer[ends] = ends;
+        sentinel = capacity;
+        older[sentinel] = sentinel;
+        newer[sentinel] = sentinel;
     }
 
     /** Rebuilds the table at startup from the recovered segments, in position order, and the deduplication history. */
@@ -105,8 +105,8 @@ final class StoredOrigins
 
     private int slotOf(final long origin)
     {
-        final int newest = older[ends];
-        if (newest != ends && origins[newest] == origin)
+        final int newest = older[sentinel];
+        if (newest != sentinel && origins[newest] == origin)
         {
             return newest;
         }
@@ -114,7 +114,7 @@ final class StoredOrigins
         int slot = (int)slots.get(SecretHash.mix(origin));
         if (slot == NONE)
         {
-            slot = count < origins.length ? count++ : forgetOldest();
+            slot = count < origins.length ? count++ : evictOldest();
             slots.put(SecretHash.mix(origin), slot);
             origins[slot] = origin;
             lowest[slot] = Long.MAX_VALUE;
@@ -130,9 +130,9 @@ final class StoredOrigins
         return slot;
     }
 
-    private int forgetOldest()
+    private int evictOldest()
     {
-        final int slot = newer[ends];
+        final int slot = newer[sentinel];
         slots.remove(SecretHash.mix(origins[slot]));
         unlink(slot);
         return slot;
@@ -140,10 +140,10 @@ final class StoredOrigins
 
     private void link(final int slot)
     {
-        older[slot] = older[ends];
-        newer[slot] = ends;
-        newer[older[ends]] = slot;
-        older[ends] = slot;
+        older[slot] = older[sentinel];
+        newer[slot] = sentinel;
+        newer[older[sentinel]] = slot;
+        older[sentinel] = slot;
     }
 
     private void unlink(final int slot)

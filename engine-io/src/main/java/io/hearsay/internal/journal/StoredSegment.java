@@ -26,7 +26,7 @@ final class StoredSegment
     /** The position up to which this unmapped segment still has to be synced to disk, or 0 if no sync is needed. */
     long unforcedEnd;
     /** The offset up to which the segment's records have been scanned. */
-    int takenInOffset = SegmentDescriptor.HEADER_LENGTH;
+    int scannedOffset = SegmentDescriptor.HEADER_LENGTH;
     long firstMs;
     long lastMs;
     long recordCount;
@@ -44,7 +44,7 @@ final class StoredSegment
     /** Adds the cursor's current record to this metadata, and to the deduplication history unless that is null. */
     void onRecord(final RecordCursor cursor, final RangeTable history)
     {
-        if (cursor.kind() == RecordDescriptor.RUN)
+        if (cursor.kind() == RecordDescriptor.BATCH)
         {
             if (history != null)
             {
@@ -96,17 +96,17 @@ final class StoredSegment
     }
 
     /** Unmaps a fully scanned segment. If a disk sync is required, the segment stays pending until it is synced. */
-    void close(final boolean isToBeForced)
+    void close(final boolean needsForce)
     {
-        unforcedEnd = isToBeForced ? active.endPosition() : 0;
+        unforcedEnd = needsForce ? active.endPosition() : 0;
         active.close();
         active = null;
     }
 
     /** Returns true if all appended records have been scanned. Requires {@link #active} to be non-null. */
-    boolean isTakenIn()
+    boolean isScanned()
     {
-        return active.isLost() || takenInOffset >= active.endOffset();
+        return active.isLost() || scannedOffset >= active.endOffset();
     }
 
     /** Returns true if the segment has an index, or needs no index because it is unreadable. */

@@ -20,7 +20,7 @@ final class DatagramBatch
     private int limit;
     private int count;
     private int segmentLength;
-    private int socketLength;
+    private int socketSegmentLength;
 
     /** Creates a batch for a connected channel, with a limit of 2 to {@link UdpSegmentation#MAX_SEGMENTS} datagrams. */
     DatagramBatch(final DatagramChannel channel, final int limit, final int maxDatagramLength)
@@ -37,14 +37,14 @@ final class DatagramBatch
     }
 
     /** Returns true if a datagram of this length can be added, or false if the batch must be written first. */
-    boolean hasRoom(final int length)
+    boolean canAdd(final int length)
     {
         return count == 0 ||
             count < limit && length <= segmentLength && length <= bytes.remaining() &&
             bytes.position() == count * segmentLength;
     }
 
-    /** Copies a datagram into the batch. The caller must check {@link #hasRoom} first. */
+    /** Copies a datagram into the batch. The caller must check {@link #canAdd} first. */
     void add(final DirectBuffer packet, final int offset, final int length)
     {
         if (count++ == 0)
@@ -78,7 +78,7 @@ final class DatagramBatch
     }
 
     /** Configures the socket so that GSO does not split a datagram that is sent outside the batch. */
-    void beforeLone(final int length) throws IOException
+    void prepareSingleSend(final int length) throws IOException
     {
         prepare(length, false);
     }
@@ -93,7 +93,7 @@ final class DatagramBatch
     }
 
     /** Disables GSO permanently for this channel, so that datagrams are sent one at a time. */
-    void onRefused()
+    void disableGso()
     {
         limit = 1;
     }
@@ -113,13 +113,14 @@ final class DatagramBatch
      * Updates the socket's GSO segment length if necessary. For a single datagram, GSO is turned off if it would split
      * the datagram or if the kernel has previously rejected a GSO send.
      */
-    private void prepare(final int length, final boolean isCut) throws IOException
+    private void prepare(final int length, final boolean isSegmented) throws IOException
     {
-        if (isCut ? socketLength != length : socketLength != 0 && (socketLength < length || limit == 1))
+        if (isSegmented ? socketSegmentLength != length :
+            socketSegmentLength != 0 && (socketSegmentLength < length || limit == 1))
         {
-            final int next = isCut ? length : 0;
+            final int next = isSegmented ? length : 0;
             UdpSegmentation.segmentLength(descriptor, next);
-            socketLength = next;
+            socketSegmentLength = next;
         }
     }
 }

@@ -122,14 +122,14 @@ public final class LocalAddress
 
     boolean canReach(final InetSocketAddress remote)
     {
-        return objection(remote) == null;
+        return rejectionReason(remote) == null;
     }
 
     /**
      * Returns the reason why this socket cannot send to an address, or null if it can. Only a socket bound to the IPv6
      * wildcard can reach both address families.
      */
-    String objection(final InetSocketAddress remote)
+    String rejectionReason(final InetSocketAddress remote)
     {
         final InetAddress host = remote.getAddress();
         final byte[] bytes = host.getAddress();

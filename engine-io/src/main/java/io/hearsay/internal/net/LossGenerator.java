@@ -12,14 +12,15 @@ public interface LossGenerator
     boolean shouldDrop(int address, int length);
 
     /** Creates a generator that drops each datagram with a probability from 0 to 1. The seed makes it deterministic. */
-    static LossGenerator uniform(final double share, final long seed)
+    static LossGenerator uniform(final double probability, final long seed)
     {
-        if (!(share >= 0.0 && share <= 1.0))
+        if (!(probability >= 0.0 && probability <= 1.0))
         {
-            throw new IllegalArgumentException("The loss probability must be between 0 and 1, but was " + share + ".");
+            throw new IllegalArgumentException(
+                "The loss probability must be between 0 and 1, but was " + probability + ".");
         }
 
         final SplittableRandom random = new SplittableRandom(seed);
-        return (address, length) -> random.nextDouble() < share;
+        return (address, length) -> random.nextDouble() < probability;
     }
 }

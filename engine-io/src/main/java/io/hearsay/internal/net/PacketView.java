@@ -19,11 +19,11 @@ final class PacketView
     ByteBuffer of(final DirectBuffer packet, final int offset, final int length)
     {
         packet.boundsCheck(offset, length);
-        final ByteBuffer own = packet.byteBuffer();
-        if (own != null && own.isDirect())
+        final ByteBuffer backing = packet.byteBuffer();
+        if (backing != null && backing.isDirect())
         {
             final int start = packet.wrapAdjustment() + offset;
-            return own.limit(start + length).position(start);
+            return backing.limit(start + length).position(start);
         }
 
         if (copy == null)

@@ -54,7 +54,7 @@ final class PeerRanking
         }
     }
 
-    void forget(final int handle)
+    void reset(final int handle)
     {
         received[handle] = 0;
         sent[handle] = 0;

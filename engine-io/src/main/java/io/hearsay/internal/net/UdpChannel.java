@@ -30,7 +30,7 @@ final class UdpChannel
     /** The datagrams queued for the next GSO send. Null until the first datagram is queued. */
     DatagramBatch batch;
     /** True if GRO is enabled, in which case one read may return several coalesced datagrams. */
-    boolean isMerging;
+    boolean isGroEnabled;
     private int unreachableCount;
     private int readyAt = -1;
     private boolean isBusy;
@@ -122,9 +122,9 @@ final class UdpChannel
     }
 
     /** Enables UDP generic receive offload (GRO) if the system supports it. */
-    void merge()
+    void enableGro()
     {
-        isMerging = UdpSegmentation.merge(channel);
+        isGroEnabled = UdpSegmentation.enableGro(channel);
     }
 
     boolean isConnected()

@@ -30,9 +30,9 @@ final class UdpChannels
     private final Consumer<SelectionKey> onReadyConsumer = this::onReady;
     private UdpChannel[] byAddress = new UdpChannel[0];
     /** The multicast receive channel of each connected peer, indexed by address handle. */
-    private UdpChannel[] joined = new UdpChannel[0];
+    private UdpChannel[] multicastReceivers = new UdpChannel[0];
     private MulticastGroup group;
-    private UdpChannel toGroup;
+    private UdpChannel multicastSender;
     private int limit;
     private int connectedCount;
     private int failureCount;
@@ -41,10 +41,10 @@ final class UdpChannels
     private int selectCount;
 
     /** The only channel returned by the last nonempty select. Null if there were several or the channel was busy. */
-    private UdpChannel lone;
+    private UdpChannel soleReady;
 
     /** The channel to poll directly, because it was the only ready channel in two nonempty selects, or null. */
-    private UdpChannel expected;
+    private UdpChannel directPollChannel;
     private long selectedNs;
 
     private UdpChannels(
@@ -120,7 +120,7 @@ final class UdpChannels
         if (capacity > byAddress.length)
         {
             byAddress = Arrays.copyOf(byAddress, capacity);
-            joined = Arrays.copyOf(joined, capacity);
+            multicastReceivers = Arrays.copyOf(multicastReceivers, capacity);
         }
     }
 
@@ -153,13 +153,13 @@ final class UdpChannels
             throw new IOException("Multicast requires SO_REUSEPORT support and hearsay.connectedPeers greater than 0.");
         }
         group = multicastGroup;
-        toGroup = UdpChannel.sendTo(group, local, bufferLength);
+        multicastSender = UdpChannel.sendTo(group, local, bufferLength);
     }
 
     /** Returns the channel that sends to the multicast group, or null if multicast is disabled. */
-    UdpChannel toGroup()
+    UdpChannel multicastSender()
     {
-        return toGroup;
+        return multicastSender;
     }
 
     /** Opens a channel for a connected peer's multicast datagrams. Returns null if multicast is disabled. */
@@ -167,9 +167,9 @@ final class UdpChannels
     {
         if (group != null)
         {
-            joined[address] = UdpChannel.join(group, get(address).peer, address, bufferLength, selector);
+            multicastReceivers[address] = UdpChannel.join(group, get(address).peer, address, bufferLength, selector);
         }
-        return joined[address];
+        return multicastReceivers[address];
     }
 
     void disconnect(final int address) throws IOException
@@ -179,10 +179,11 @@ final class UdpChannels
         {
             byAddress[address] = null;
             connectedCount--;
-            final UdpChannel heard = joined[address];
-            joined[address] = null;
-            expected = expected == channel || expected == heard ? null : expected;
-            CloseHelper.closeAll(channel.channel, heard == null ? null : heard.channel);
+            final UdpChannel multicastReceiver = multicastReceivers[address];
+            multicastReceivers[address] = null;
+            directPollChannel =
+                directPollChannel == channel || directPollChannel == multicastReceiver ? null : directPollChannel;
+            CloseHelper.closeAll(channel.channel, multicastReceiver == null ? null : multicastReceiver.channel);
         }
     }
 
@@ -196,9 +197,9 @@ final class UdpChannels
         Arrays.fill(ready, 0, readyCount, null);
         readyIndex = 0;
         final long nowNs = clock.nanoTime();
-        if (expected != null && nowNs - selectedNs < SELECT_INTERVAL_NS)
+        if (directPollChannel != null && nowNs - selectedNs < SELECT_INTERVAL_NS)
         {
-            ready[0] = expected;
+            ready[0] = directPollChannel;
             readyCount = 1;
             return;
         }
@@ -209,9 +210,9 @@ final class UdpChannels
         selector.selectNow(onReadyConsumer);
         if (readyCount > 0)
         {
-            final UdpChannel alone = readyCount == 1 && !ready[0].isBusy() ? ready[0] : null;
-            expected = alone == lone ? alone : null;
-            lone = alone;
+            final UdpChannel candidate = readyCount == 1 && !ready[0].isBusy() ? ready[0] : null;
+            directPollChannel = candidate == soleReady ? candidate : null;
+            soleReady = candidate;
             readyIndex = (selectCount & Integer.MAX_VALUE) % readyCount;
         }
     }
@@ -241,13 +242,13 @@ final class UdpChannels
         {
             CloseHelper.close(errorReporter::onError, channel == null ? null : channel.channel);
         }
-        for (final UdpChannel channel : joined)
+        for (final UdpChannel channel : multicastReceivers)
         {
             CloseHelper.close(errorReporter::onError, channel == null ? null : channel.channel);
         }
         Arrays.fill(byAddress, null);
-        Arrays.fill(joined, null);
-        CloseHelper.close(errorReporter::onError, toGroup == null ? null : toGroup.channel);
+        Arrays.fill(multicastReceivers, null);
+        CloseHelper.close(errorReporter::onError, multicastSender == null ? null : multicastSender.channel);
         connectedCount = 0;
         CloseHelper.close(errorReporter::onError, unconnected.channel);
         // The port is not released until the selector is closed.

@@ -54,7 +54,7 @@ final class UdpReceiver
      */
     int poll(final PacketHandler handler, final int limit)
     {
-        int handedOver = 0;
+        int dispatched = 0;
         int budget = limit;
         UdpChannel channel;
         while (budget > 0 && (channel = channels.nextReady()) != null)
@@ -68,11 +68,11 @@ final class UdpReceiver
             if (result != NOTHING)
             {
                 budget -= Math.max(result, 1);
-                handedOver += result;
+                dispatched += result;
             }
         }
 
-        return handedOver;
+        return dispatched;
     }
 
     private int receive(final UdpChannel channel, final PacketHandler handler)
@@ -103,7 +103,7 @@ final class UdpReceiver
         }
 
         channel.onReceived();
-        return handOver(channel, channel.address, handler);
+        return dispatch(channel, channel.address, handler);
     }
 
     private int receiveUnconnected(final UdpChannel channel, final PacketHandler handler) throws IOException
@@ -117,7 +117,7 @@ final class UdpReceiver
         final int known = addresses.find(sender);
         if (known != NULL_ADDRESS)
         {
-            return handOver(channel, known, handler);
+            return dispatch(channel, known, handler);
         }
 
         final int provisional = addresses.beginProvisional(sender);
@@ -127,15 +127,15 @@ final class UdpReceiver
             return DROPPED;
         }
 
-        final int result = handOver(channel, provisional, handler);
+        final int result = dispatch(channel, provisional, handler);
         addresses.endProvisional();
         return result;
     }
 
-    private int handOver(final UdpChannel channel, final int address, final PacketHandler handler)
+    private int dispatch(final UdpChannel channel, final int address, final PacketHandler handler)
     {
         final int end = byteBuffer.position();
-        final int length = channel.isMerging ? lengthOfEach(buffer, end) : end;
+        final int length = channel.isGroEnabled ? inferSegmentLength(buffer, end) : end;
         if (length > PacketFlyweight.MAX_PACKET_LENGTH)
         {
             counters.increment(TRANSPORT_TRUNCATED);
@@ -168,7 +168,7 @@ final class UdpReceiver
      * single datagram if its first length field is valid and covers it completely, or if no later length field is
      * consistent.
      */
-    static int lengthOfEach(final UnsafeBuffer buffer, final int end)
+    static int inferSegmentLength(final UnsafeBuffer buffer, final int end)
     {
         final long first = end < PacketFlyweight.BODY_OFFSET ? end : lengthAt(buffer, 0);
         if (first == end && end <= PacketFlyweight.MAX_PACKET_LENGTH)
@@ -177,12 +177,12 @@ final class UdpReceiver
         }
 
         int length = end;
-        int most = 0;
+        int bestMatch = 0;
         if (first >= PacketFlyweight.BODY_OFFSET && first < end)
         {
-            most = agreeing(buffer, (int)first, end);
-            length = most > 0 ? (int)first : end;
-            if (most == end - first)
+            bestMatch = matchingBytes(buffer, (int)first, end);
+            length = bestMatch > 0 ? (int)first : end;
+            if (bestMatch == end - first)
             {
                 return length;
             }
@@ -191,10 +191,10 @@ final class UdpReceiver
         final int longest = Math.min(PacketFlyweight.MAX_PACKET_LENGTH, end - PacketFlyweight.BODY_OFFSET);
         for (int i = PacketFlyweight.BODY_OFFSET; i <= longest; i++)
         {
-            final int agreeing = lengthAt(buffer, i) == Math.min(i, end - i) ? agreeing(buffer, i, end) : 0;
-            if (agreeing > most)
+            final int matchingBytes = lengthAt(buffer, i) == Math.min(i, end - i) ? matchingBytes(buffer, i, end) : 0;
+            if (matchingBytes > bestMatch)
             {
-                most = agreeing;
+                bestMatch = matchingBytes;
                 length = i;
             }
         }
@@ -203,7 +203,7 @@ final class UdpReceiver
     }
 
     /** Counts the bytes in all datagrams after the first whose length fields match a candidate GRO segment length. */
-    private static int agreeing(final UnsafeBuffer buffer, final int length, final int end)
+    private static int matchingBytes(final UnsafeBuffer buffer, final int length, final int end)
     {
         int result = 0;
         for (int at = length; at + PacketFlyweight.BODY_OFFSET <= end; at += length)

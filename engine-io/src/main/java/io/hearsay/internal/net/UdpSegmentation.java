@@ -90,7 +90,7 @@ final class UdpSegmentation
      * Enables GRO on a socket, and returns false if it is unsupported. The JDK does not expose the segment length, so
      * the receiver must infer it from the data.
      */
-    static boolean merge(final DatagramChannel channel)
+    static boolean enableGro(final DatagramChannel channel)
     {
         try
         {

@@ -25,8 +25,8 @@ final class UdpSender
     private final int maxDatagramLength;
     private final int maxGsoSegments;
     private final PacketView packetView = new PacketView();
-    private UdpChannel[] keeping = new UdpChannel[8];
-    private int keepingCount;
+    private UdpChannel[] queuedChannels = new UdpChannel[8];
+    private int queuedCount;
 
     /**
      * Creates a sender.
@@ -59,7 +59,7 @@ final class UdpSender
 
         final DatagramBatch batch = batchOf(channel);
         final boolean isFirst = batch.count() == 0;
-        if (!batch.hasRoom(length) && !flush(channel))
+        if (!batch.canAdd(length) && !flush(channel))
         {
             return BACK_PRESSURED;
         }
@@ -69,7 +69,7 @@ final class UdpSender
         }
         if (isFirst)
         {
-            keep(channel);
+            enqueue(channel);
         }
         batch.add(packet, offset, length);
         return length;
@@ -88,15 +88,15 @@ final class UdpSender
     void flush()
     {
         int count = 0;
-        for (int i = 0; i < keepingCount; i++)
+        for (int i = 0; i < queuedCount; i++)
         {
-            if (!flush(keeping[i]))
+            if (!flush(queuedChannels[i]))
             {
-                keeping[count++] = keeping[i];
+                queuedChannels[count++] = queuedChannels[i];
             }
         }
-        Arrays.fill(keeping, count, keepingCount, null);
-        keepingCount = count;
+        Arrays.fill(queuedChannels, count, queuedCount, null);
+        queuedCount = count;
     }
 
     /** Flushes a channel that is about to be closed. Datagrams that cannot be sent are counted and dropped. */
@@ -114,12 +114,12 @@ final class UdpSender
                 counters.add(TRANSPORT_UNSENT, batch.count());
             }
             int i = 0;
-            while (keeping[i] != channel)
+            while (queuedChannels[i] != channel)
             {
                 i++;
             }
-            keeping[i] = keeping[--keepingCount];
-            keeping[keepingCount] = null;
+            queuedChannels[i] = queuedChannels[--queuedCount];
+            queuedChannels[queuedCount] = null;
         }
         batch.free();
     }
@@ -151,13 +151,13 @@ final class UdpSender
         return channel.batch;
     }
 
-    private void keep(final UdpChannel channel)
+    private void enqueue(final UdpChannel channel)
     {
-        if (keepingCount == keeping.length)
+        if (queuedCount == queuedChannels.length)
         {
-            keeping = Arrays.copyOf(keeping, 2 * keepingCount);
+            queuedChannels = Arrays.copyOf(queuedChannels, 2 * queuedCount);
         }
-        keeping[keepingCount++] = channel;
+        queuedChannels[queuedCount++] = channel;
     }
 
     /** Sends the datagrams queued for a channel. Returns false if they remain queued because of back pressure. */
@@ -188,7 +188,7 @@ final class UdpSender
                 return false;
             }
             // The kernel, the interface or the path may not support GSO, so fall back to individual sends.
-            batch.onRefused();
+            batch.disableGso();
             sendSingly(channel, batch);
             errors.onSendFailed(channel.peer, ex);
         }
@@ -216,7 +216,7 @@ final class UdpSender
             final int length = datagram.remaining();
             if (channel.batch != null)
             {
-                channel.batch.beforeLone(length);
+                channel.batch.prepareSingleSend(length);
             }
             return resultOf(
                 target == null ? channel.channel.write(datagram) : channel.channel.send(datagram, target), length);

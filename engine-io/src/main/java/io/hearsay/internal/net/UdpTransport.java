@@ -48,7 +48,7 @@ public final class UdpTransport implements PacketTransport
     private final PeerRanking ranking = new PeerRanking();
     private final UdpReceiver receiver;
     private final UdpSender sender;
-    private final boolean isMerging;
+    private final boolean isGroEnabled;
     private boolean isPolling;
     private boolean isClosed;
 
@@ -66,10 +66,10 @@ public final class UdpTransport implements PacketTransport
         addresses = new AddressTable(2 * settings.getInt(EngineOption.MAX_PEERS));
 
         maxDatagramLength = MaxDatagramLength.of(local.address.getAddress());
-        isMerging = settings.getInt(EngineOption.MAX_GSO_SEGMENTS) > 1;
-        if (isMerging)
+        isGroEnabled = settings.getInt(EngineOption.MAX_GSO_SEGMENTS) > 1;
+        if (isGroEnabled)
         {
-            channels.unconnected.merge();
+            channels.unconnected.enableGro();
         }
         final ChannelErrors errors = new Errors();
         receiver = new UdpReceiver(channels, addresses, ranking, errors, counters);
@@ -179,9 +179,9 @@ public final class UdpTransport implements PacketTransport
     public String rejectionReason(final String rawAddress)
     {
         final InetSocketAddress address = AddressLiteral.parse(rawAddress, 1);
-        final String objection =
-            address == null ? PacketTransport.super.rejectionReason(rawAddress) : local.objection(address);
-        return objection == null ? "the address table is full. Increase hearsay.maxPeers" : objection;
+        final String reason =
+            address == null ? PacketTransport.super.rejectionReason(rawAddress) : local.rejectionReason(address);
+        return reason == null ? "the address table is full. Increase hearsay.maxPeers" : reason;
     }
 
     @Override
@@ -196,7 +196,7 @@ public final class UdpTransport implements PacketTransport
     {
         if (addresses.release(address))
         {
-            ranking.forget(address);
+            ranking.reset(address);
             disconnect(address);
         }
     }
@@ -246,7 +246,7 @@ public final class UdpTransport implements PacketTransport
     @Override
     public boolean hasMulticast()
     {
-        return channels.toGroup() != null;
+        return channels.multicastSender() != null;
     }
 
     @Override
@@ -254,7 +254,8 @@ public final class UdpTransport implements PacketTransport
     {
         if (address == MULTICAST)
         {
-            return isClosed || !hasMulticast() ? FAILED : sender.send(channels.toGroup(), packet, offset, length);
+            return isClosed || !hasMulticast() ? FAILED :
+                sender.send(channels.multicastSender(), packet, offset, length);
         }
 
         final InetSocketAddress target = addresses.get(address);
@@ -295,7 +296,7 @@ public final class UdpTransport implements PacketTransport
             isClosed = true;
             if (hasMulticast())
             {
-                sender.onClosing(channels.toGroup());
+                sender.onClosing(channels.multicastSender());
             }
             for (final UdpChannel channel : channels.byAddress())
             {
@@ -339,19 +340,19 @@ public final class UdpTransport implements PacketTransport
         try
         {
             channels.connect(best, addresses.get(best));
-            if (isMerging)
+            if (isGroEnabled)
             {
-                channels.get(best).merge();
+                channels.get(best).enableGro();
             }
             final UdpChannel joined = channels.joinPeer(best);
-            if (joined != null && isMerging)
+            if (joined != null && isGroEnabled)
             {
-                joined.merge();
+                joined.enableGro();
             }
         }
         catch (final IOException ex)
         {
-            ranking.forget(best);
+            ranking.reset(best);
             counters.increment(TRANSPORT_ERRORS);
             errorReporter.onSendFailed(ex, addresses.get(best));
         }
@@ -381,7 +382,7 @@ public final class UdpTransport implements PacketTransport
         counters.increment(TRANSPORT_UNREACHABLE);
         if (channel.isConnected() && channel.onUnreachable() >= MAX_UNREACHABLE)
         {
-            ranking.forget(channel.address);
+            ranking.reset(channel.address);
             disconnect(channel.address);
         }
     }

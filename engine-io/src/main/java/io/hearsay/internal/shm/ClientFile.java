@@ -15,13 +15,13 @@ import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 import static io.hearsay.internal.shm.ClientFileDescriptor.ALL_TOPICS;
-import static io.hearsay.internal.shm.ClientFileDescriptor.ASKS_FOR_LIVE_OFFSET;
+import static io.hearsay.internal.shm.ClientFileDescriptor.LIVE_REQUESTED_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.CLIENT_ID_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.CONFIRMED_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.DELIVERY_RING_LENGTH_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.DROPPED_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.FLAGS_OFFSET;
-import static io.hearsay.internal.shm.ClientFileDescriptor.GIVEN_UP_OFFSET;
+import static io.hearsay.internal.shm.ClientFileDescriptor.UNCONFIRMED_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.HEARTBEAT_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.LAYOUT_VERSION;
 import static io.hearsay.internal.shm.ClientFileDescriptor.LIVE_POSITION_OFFSET;
@@ -31,9 +31,9 @@ import static io.hearsay.internal.shm.ClientFileDescriptor.PID_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.PUBLICATION_RING_LENGTH_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.PUBLICATION_RING_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.REASON_OFFSET;
-import static io.hearsay.internal.shm.ClientFileDescriptor.REFUSED_INVALID;
+import static io.hearsay.internal.shm.ClientFileDescriptor.REJECTED_INVALID;
 import static io.hearsay.internal.shm.ClientFileDescriptor.STATE_OFFSET;
-import static io.hearsay.internal.shm.ClientFileDescriptor.STATE_REFUSED;
+import static io.hearsay.internal.shm.ClientFileDescriptor.STATE_REJECTED;
 import static io.hearsay.internal.shm.ClientFileDescriptor.TOPIC_COUNT_OFFSET;
 import static io.hearsay.internal.shm.ClientFileDescriptor.fileName;
 import static io.hearsay.internal.shm.ClientFileDescriptor.isRingLength;
@@ -48,7 +48,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 public final class ClientFile implements AutoCloseable
 {
     private final Path path;
-    private final ClientInfo facts;
+    private final ClientInfo info;
     private final Object key;
     private final MappedByteBuffer head;
     private final MappedByteBuffer tail;
@@ -59,7 +59,7 @@ public final class ClientFile implements AutoCloseable
 
     private ClientFile(
         final Path path,
-        final ClientInfo facts,
+        final ClientInfo info,
         final Object key,
         final MappedByteBuffer head,
         final MappedByteBuffer tail)
@@ -68,24 +68,24 @@ public final class ClientFile implements AutoCloseable
         this.key = key;
         this.head = head;
         this.tail = tail;
-        this.facts = facts;
-        header = new UnsafeBuffer(head, 0, PageAlignment.LENGTH);
+        this.info = info;
+        header = new UnsafeBuffer(head, 0, PageAlignment.PAGE_SIZE);
         publication = new ManyToOneRingBuffer(new UnsafeBuffer(
-            head, PUBLICATION_RING_OFFSET, facts.publicationRingLength() + RingBufferDescriptor.TRAILER_LENGTH));
+            head, PUBLICATION_RING_OFFSET, info.publicationRingLength() + RingBufferDescriptor.TRAILER_LENGTH));
         delivery = new ManyToOneRingBuffer(new UnsafeBuffer(
-            tail, 0, facts.deliveryRingLength() + RingBufferDescriptor.TRAILER_LENGTH));
+            tail, 0, info.deliveryRingLength() + RingBufferDescriptor.TRAILER_LENGTH));
     }
 
-    public static ClientFile create(final Path directory, final ClientInfo facts) throws IOException
+    public static ClientFile create(final Path directory, final ClientInfo info) throws IOException
     {
-        final Path path = directory.resolve(fileName(facts.id()));
+        final Path path = directory.resolve(fileName(info.id()));
         final ClientFile file;
-        try (FileChannel channel = MappedFiles.create(path, length(facts)))
+        try (FileChannel channel = MappedFiles.create(path, length(info)))
         {
-            file = mapNew(path, channel, facts);
+            file = mapNew(path, channel, info);
         }
 
-        ClientFileDescriptor.initialise(file.header, facts);
+        ClientFileDescriptor.initialize(file.header, info);
         return file;
     }
 
@@ -95,7 +95,7 @@ public final class ClientFile implements AutoCloseable
         final Path path = directory.resolve(fileName(clientId));
         try (FileChannel channel = MappedFiles.open(path))
         {
-            if (channel.size() < PageAlignment.LENGTH)
+            if (channel.size() < PageAlignment.PAGE_SIZE)
             {
                 throw new InvalidFileException(path + " is truncated: it has only " + channel.size() + " bytes.");
             }
@@ -116,12 +116,12 @@ public final class ClientFile implements AutoCloseable
     private static ClientInfo validated(final Path path, final FileChannel channel, final long clientId)
         throws IOException
     {
-        final MappedByteBuffer mapped = channel.map(READ_WRITE, 0, PageAlignment.LENGTH);
+        final MappedByteBuffer mapped = channel.map(READ_WRITE, 0, PageAlignment.PAGE_SIZE);
         try
         {
             final UnsafeBuffer header = new UnsafeBuffer(mapped);
             MappedFiles.requireLayout(path, "client file", header, MAGIC, LAYOUT_VERSION);
-            final ClientInfo facts = new ClientInfo(
+            final ClientInfo info = new ClientInfo(
                 header.getLong(CLIENT_ID_OFFSET),
                 header.getLong(PID_OFFSET),
                 header.getInt(PUBLICATION_RING_LENGTH_OFFSET),
@@ -129,10 +129,10 @@ public final class ClientFile implements AutoCloseable
                 header.getInt(FLAGS_OFFSET),
                 null);
             final int topicCount = header.getInt(TOPIC_COUNT_OFFSET);
-            if (facts.id() != clientId || !isRingLength(facts.publicationRingLength()) ||
-                !isRingLength(facts.deliveryRingLength()) || length(facts) != channel.size())
+            if (info.id() != clientId || !isRingLength(info.publicationRingLength()) ||
+                !isRingLength(info.deliveryRingLength()) || length(info) != channel.size())
             {
-                throw new InvalidFileException(path + " is truncated or corrupt: " + facts);
+                throw new InvalidFileException(path + " is truncated or corrupt: " + info);
             }
             if (topicCount < ALL_TOPICS || topicCount > MAX_TOPICS)
             {
@@ -140,11 +140,11 @@ public final class ClientFile implements AutoCloseable
             }
 
             return new ClientInfo(
-                facts.id(),
-                facts.pid(),
-                facts.publicationRingLength(),
-                facts.deliveryRingLength(),
-                facts.flags(),
+                info.id(),
+                info.pid(),
+                info.publicationRingLength(),
+                info.deliveryRingLength(),
+                info.flags(),
                 ClientFileDescriptor.topics(header, topicCount));
         }
         finally
@@ -154,21 +154,21 @@ public final class ClientFile implements AutoCloseable
     }
 
     /** Marks an invalid client file as rejected. Does nothing if the file is too short to contain a header. */
-    public static void refuse(final Path directory, final long clientId) throws IOException
+    public static void reject(final Path directory, final long clientId) throws IOException
     {
         try (FileChannel channel = MappedFiles.open(directory.resolve(fileName(clientId))))
         {
-            if (channel.size() < PageAlignment.LENGTH)
+            if (channel.size() < PageAlignment.PAGE_SIZE)
             {
                 return;
             }
 
-            final MappedByteBuffer mapped = channel.map(READ_WRITE, 0, PageAlignment.LENGTH);
+            final MappedByteBuffer mapped = channel.map(READ_WRITE, 0, PageAlignment.PAGE_SIZE);
             try
             {
                 final UnsafeBuffer header = new UnsafeBuffer(mapped);
-                header.putInt(REASON_OFFSET, REFUSED_INVALID);
-                header.putIntRelease(STATE_OFFSET, STATE_REFUSED);
+                header.putInt(REASON_OFFSET, REJECTED_INVALID);
+                header.putIntRelease(STATE_OFFSET, STATE_REJECTED);
             }
             finally
             {
@@ -177,12 +177,12 @@ public final class ClientFile implements AutoCloseable
         }
     }
 
-    private static ClientFile mapNew(final Path path, final FileChannel channel, final ClientInfo facts)
+    private static ClientFile mapNew(final Path path, final FileChannel channel, final ClientInfo info)
         throws IOException
     {
         try
         {
-            return map(path, channel, facts);
+            return map(path, channel, info);
         }
         catch (final IOException ex)
         {
@@ -191,19 +191,19 @@ public final class ClientFile implements AutoCloseable
         }
     }
 
-    private static ClientFile map(final Path path, final FileChannel channel, final ClientInfo facts)
+    private static ClientFile map(final Path path, final FileChannel channel, final ClientInfo info)
         throws IOException
     {
-        final long headLength = PUBLICATION_RING_OFFSET + paddedLength(facts.publicationRingLength());
+        final long headLength = PUBLICATION_RING_OFFSET + paddedLength(info.publicationRingLength());
         final MappedByteBuffer head = channel.map(READ_WRITE, 0, headLength);
         try
         {
             return new ClientFile(
                 path,
-                facts,
+                info,
                 keyOf(path),
                 head,
-                channel.map(READ_WRITE, headLength, paddedLength(facts.deliveryRingLength())));
+                channel.map(READ_WRITE, headLength, paddedLength(info.deliveryRingLength())));
         }
         catch (final IOException ex)
         {
@@ -217,26 +217,26 @@ public final class ClientFile implements AutoCloseable
         return Files.readAttributes(path, BasicFileAttributes.class, NOFOLLOW_LINKS).fileKey();
     }
 
-    private static long length(final ClientInfo facts)
+    private static long length(final ClientInfo info)
     {
         return PUBLICATION_RING_OFFSET +
-            paddedLength(facts.publicationRingLength()) + paddedLength(facts.deliveryRingLength());
+            paddedLength(info.publicationRingLength()) + paddedLength(info.deliveryRingLength());
     }
 
     public long id()
     {
-        return facts.id();
+        return info.id();
     }
 
     /** Returns the process ID that the client reported, which is not verified. */
     public long pid()
     {
-        return facts.pid();
+        return info.pid();
     }
 
     public boolean has(final int flag)
     {
-        return (facts.flags() & flag) != 0;
+        return (info.flags() & flag) != 0;
     }
 
     /**
@@ -245,7 +245,7 @@ public final class ClientFile implements AutoCloseable
      */
     public int[] topics()
     {
-        return facts.topics();
+        return info.topics();
     }
 
     public ManyToOneRingBuffer publication()
@@ -300,14 +300,14 @@ public final class ClientFile implements AutoCloseable
     }
 
     /** Returns true if the client has finished replaying the journal and is waiting for live delivery. */
-    public boolean asksForLive()
+    public boolean isLiveRequested()
     {
-        return header.getIntVolatile(ASKS_FOR_LIVE_OFFSET) != 0;
+        return header.getIntVolatile(LIVE_REQUESTED_OFFSET) != 0;
     }
 
-    public void askForLive()
+    public void requestLive()
     {
-        header.putIntRelease(ASKS_FOR_LIVE_OFFSET, 1);
+        header.putIntRelease(LIVE_REQUESTED_OFFSET, 1);
     }
 
     /** Returns the publication ring position up to which every live node has received the client's messages. */
@@ -320,18 +320,18 @@ public final class ClientFile implements AutoCloseable
      * Returns the publication ring position up to which a live node may have missed messages. Read {@link #confirmed()}
      * first to obtain a consistent pair of positions.
      */
-    public long givenUp()
+    public long unconfirmed()
     {
-        return header.getLongVolatile(GIVEN_UP_OFFSET);
+        return header.getLongVolatile(UNCONFIRMED_OFFSET);
     }
 
     /**
      * Publishes both delivery confirmation positions. The unconfirmed position is written first, so that the client
      * never mistakes an unconfirmed message for a confirmed message.
      */
-    public void settled(final long confirmed, final long givenUp)
+    public void settled(final long confirmed, final long unconfirmed)
     {
-        header.putLongRelease(GIVEN_UP_OFFSET, givenUp);
+        header.putLongRelease(UNCONFIRMED_OFFSET, unconfirmed);
         header.putLongRelease(CONFIRMED_OFFSET, confirmed);
     }
 

@@ -96,21 +96,21 @@ public final class ClientFileDescriptor
     public static final int LIVE_POSITION_OFFSET = REASON_OFFSET + Integer.BYTES;
     public static final int HEARTBEAT_OFFSET = 4 * BitUtil.CACHE_LINE_LENGTH;
     public static final int DROPPED_OFFSET = 6 * BitUtil.CACHE_LINE_LENGTH;
-    public static final int ASKS_FOR_LIVE_OFFSET = 8 * BitUtil.CACHE_LINE_LENGTH;
+    public static final int LIVE_REQUESTED_OFFSET = 8 * BitUtil.CACHE_LINE_LENGTH;
     public static final int CONFIRMED_OFFSET = 10 * BitUtil.CACHE_LINE_LENGTH;
-    public static final int GIVEN_UP_OFFSET = CONFIRMED_OFFSET + Long.BYTES;
+    public static final int UNCONFIRMED_OFFSET = CONFIRMED_OFFSET + Long.BYTES;
     public static final int TOPICS_OFFSET = 16 * BitUtil.CACHE_LINE_LENGTH;
     public static final int MAX_TOPICS = 256;
 
     /** Topic count that marks a client as subscribed to all topics. */
     public static final int ALL_TOPICS = -1;
-    public static final int PUBLICATION_RING_OFFSET = PageAlignment.LENGTH;
+    public static final int PUBLICATION_RING_OFFSET = PageAlignment.PAGE_SIZE;
 
     /** Requests delivery of each origin's messages in sequence order. */
     public static final int FLAG_ORDERED = 1;
 
     /** Requests delivery of messages that were published by clients of the same engine. */
-    public static final int FLAG_OWN = 2;
+    public static final int FLAG_LOCAL = 2;
 
     /** Requests delivery of the messages retained in the engine's log before new messages. */
     public static final int FLAG_RETAINED = 4;
@@ -133,14 +133,14 @@ public final class ClientFileDescriptor
     /** The initial state, before the engine has processed the client's attach command. */
     public static final int STATE_NEW = 0;
     public static final int STATE_ATTACHED = 1;
-    public static final int STATE_REFUSED = 2;
+    public static final int STATE_REJECTED = 2;
     public static final int STATE_CLOSED = 3;
 
     /** Rejection reason used when the engine has reached <code>hearsay.maxClients</code>. */
-    public static final int REFUSED_TOO_MANY = 1;
-    public static final int REFUSED_INVALID = 2;
-    public static final int REFUSED_NO_JOURNAL = 3;
-    public static final int REFUSED_CLOSING = 4;
+    public static final int REJECTED_TOO_MANY = 1;
+    public static final int REJECTED_INVALID = 2;
+    public static final int REJECTED_NO_JOURNAL = 3;
+    public static final int REJECTED_CLOSING = 4;
 
     /** Minimum ring capacity in bytes, which is sufficient for the longest unfragmented message. */
     public static final int MIN_RING_LENGTH = 64 * 1024;
@@ -173,18 +173,18 @@ public final class ClientFileDescriptor
     }
 
     /** Writes the header of a new file. The magic number is written last to mark the header as complete. */
-    static void initialise(final AtomicBuffer header, final ClientInfo facts)
+    static void initialize(final AtomicBuffer header, final ClientInfo info)
     {
         header.putInt(VERSION_OFFSET, LAYOUT_VERSION);
-        header.putInt(FLAGS_OFFSET, facts.flags());
-        header.putLong(CLIENT_ID_OFFSET, facts.id());
-        header.putLong(PID_OFFSET, facts.pid());
-        header.putInt(PUBLICATION_RING_LENGTH_OFFSET, facts.publicationRingLength());
-        header.putInt(DELIVERY_RING_LENGTH_OFFSET, facts.deliveryRingLength());
-        header.putInt(TOPIC_COUNT_OFFSET, facts.topics() == null ? ALL_TOPICS : facts.topics().length);
-        for (int i = 0; facts.topics() != null && i < facts.topics().length; i++)
+        header.putInt(FLAGS_OFFSET, info.flags());
+        header.putLong(CLIENT_ID_OFFSET, info.id());
+        header.putLong(PID_OFFSET, info.pid());
+        header.putInt(PUBLICATION_RING_LENGTH_OFFSET, info.publicationRingLength());
+        header.putInt(DELIVERY_RING_LENGTH_OFFSET, info.deliveryRingLength());
+        header.putInt(TOPIC_COUNT_OFFSET, info.topics() == null ? ALL_TOPICS : info.topics().length);
+        for (int i = 0; info.topics() != null && i < info.topics().length; i++)
         {
-            header.putInt(TOPICS_OFFSET + i * Integer.BYTES, facts.topics()[i]);
+            header.putInt(TOPICS_OFFSET + i * Integer.BYTES, info.topics()[i]);
         }
         header.putLongRelease(MAGIC_OFFSET, MAGIC);
     }

@@ -82,7 +82,7 @@ public final class DirectoryLock implements AutoCloseable
         return key == null ? directory.toRealPath() : key;
     }
 
-    public static boolean isHeldHere(final Path directory) throws IOException
+    public static boolean isHeldByThisProcess(final Path directory) throws IOException
     {
         return HELD.containsKey(key(directory));
     }
@@ -91,15 +91,15 @@ public final class DirectoryLock implements AutoCloseable
      * Returns true if the lock file's path still refers to the locked file. The previous owner may have deleted the
      * file after this process opened it but before the lock was acquired.
      */
-    boolean isNamed() throws IOException
+    boolean isLinked() throws IOException
     {
         // Reopening and closing the file would release the lock. Instead, give the file a distinctive length through
         // the channel, and check that length through the path.
         final long mark = 1 + (System.nanoTime() + ProcessHandle.current().pid() * 7_919 & 0xF_FFFF);
         channel.write(ByteBuffer.allocate(1), mark - 1);
-        final boolean isNamed = Files.size(file) == mark;
+        final boolean isLinked = Files.size(file) == mark;
         channel.truncate(0);
-        return isNamed;
+        return isLinked;
     }
 
     @Override

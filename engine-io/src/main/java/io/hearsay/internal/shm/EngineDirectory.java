@@ -92,19 +92,19 @@ public final class EngineDirectory implements AutoCloseable
                 {
                     throw inUse(path);
                 }
-                boolean isNamed = false;
+                boolean isLinked = false;
                 try
                 {
-                    isNamed = lock.isNamed();
+                    isLinked = lock.isLinked();
                 }
                 finally
                 {
-                    if (!isNamed)
+                    if (!isLinked)
                     {
                         lock.close();
                     }
                 }
-                if (isNamed)
+                if (isLinked)
                 {
                     return lock;
                 }

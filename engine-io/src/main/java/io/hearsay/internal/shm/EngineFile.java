@@ -18,8 +18,8 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 import static io.hearsay.internal.shm.EngineFileDescriptor.ACTIVITY_OFFSET;
 import static io.hearsay.internal.shm.EngineFileDescriptor.ADDRESS_LENGTH_OFFSET;
 import static io.hearsay.internal.shm.EngineFileDescriptor.ADDRESS_OFFSET;
-import static io.hearsay.internal.shm.EngineFileDescriptor.ANSWERS_LENGTH;
-import static io.hearsay.internal.shm.EngineFileDescriptor.ANSWERS_LENGTH_OFFSET;
+import static io.hearsay.internal.shm.EngineFileDescriptor.RESPONSES_LENGTH;
+import static io.hearsay.internal.shm.EngineFileDescriptor.RESPONSES_LENGTH_OFFSET;
 import static io.hearsay.internal.shm.EngineFileDescriptor.COMMAND_RING_LENGTH;
 import static io.hearsay.internal.shm.EngineFileDescriptor.COMMAND_RING_LENGTH_OFFSET;
 import static io.hearsay.internal.shm.EngineFileDescriptor.COMMAND_RING_OFFSET;
@@ -37,7 +37,7 @@ import static io.hearsay.internal.shm.EngineFileDescriptor.NODE_ID_OFFSET;
 import static io.hearsay.internal.shm.EngineFileDescriptor.PUBLICATION_RING_LENGTH_OFFSET;
 import static io.hearsay.internal.shm.EngineFileDescriptor.VALUES_LENGTH;
 import static io.hearsay.internal.shm.EngineFileDescriptor.VALUES_LENGTH_OFFSET;
-import static io.hearsay.internal.shm.EngineFileDescriptor.answersOffset;
+import static io.hearsay.internal.shm.EngineFileDescriptor.responsesOffset;
 import static io.hearsay.internal.shm.EngineFileDescriptor.metadataOffset;
 import static java.nio.channels.FileChannel.MapMode.READ_ONLY;
 import static java.nio.channels.FileChannel.MapMode.READ_WRITE;
@@ -49,7 +49,7 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
  */
 public final class EngineFile implements AutoCloseable
 {
-    private static final String DRAFT_SUFFIX = ".new";
+    private static final String TEMPORARY_SUFFIX = ".new";
 
     private final MappedByteBuffer mapped;
     private final UnsafeBuffer header;
@@ -64,19 +64,19 @@ public final class EngineFile implements AutoCloseable
     private EngineFile(
         final MappedByteBuffer mapped,
         final int commandLength,
-        final int answersLength,
+        final int responsesLength,
         final int metadataLength,
         final int valuesLength,
         final int errorLogLength,
         final int statusLength)
     {
-        final int metadataOffset = (int)metadataOffset(commandLength, answersLength);
+        final int metadataOffset = (int)metadataOffset(commandLength, responsesLength);
         this.mapped = mapped;
-        header = new UnsafeBuffer(mapped, 0, PageAlignment.LENGTH);
+        header = new UnsafeBuffer(mapped, 0, PageAlignment.PAGE_SIZE);
         commands = new ManyToOneRingBuffer(
             new UnsafeBuffer(mapped, COMMAND_RING_OFFSET, commandLength + RingBufferDescriptor.TRAILER_LENGTH));
         responses = new UnsafeBuffer(
-            mapped, (int)answersOffset(commandLength), answersLength + BroadcastBufferDescriptor.TRAILER_LENGTH);
+            mapped, (int)responsesOffset(commandLength), responsesLength + BroadcastBufferDescriptor.TRAILER_LENGTH);
         metadata = new UnsafeBuffer(mapped, metadataOffset, metadataLength);
         values = new UnsafeBuffer(mapped, metadataOffset + metadataLength, valuesLength);
         errorLog = new UnsafeBuffer(mapped, metadataOffset + metadataLength + valuesLength, errorLogLength);
@@ -87,33 +87,33 @@ public final class EngineFile implements AutoCloseable
     /** Creates the file of a new engine under a temporary name, and renames it atomically once it is complete. */
     public static EngineFile create(final Path directory, final EngineInfo info) throws IOException
     {
-        final Path draft = directory.resolve(FILE_NAME + DRAFT_SUFFIX);
-        Files.deleteIfExists(draft);
+        final Path temporary = directory.resolve(FILE_NAME + TEMPORARY_SUFFIX);
+        Files.deleteIfExists(temporary);
         final int statusLength = StatusDescriptor.length(info.statusRows(), info.clientRows());
-        final long length = metadataOffset(COMMAND_RING_LENGTH, ANSWERS_LENGTH) +
+        final long length = metadataOffset(COMMAND_RING_LENGTH, RESPONSES_LENGTH) +
             METADATA_LENGTH + VALUES_LENGTH + ERROR_LOG_LENGTH + statusLength;
         final EngineFile file;
-        try (FileChannel channel = MappedFiles.create(draft, length))
+        try (FileChannel channel = MappedFiles.create(temporary, length))
         {
             file = new EngineFile(
                 channel.map(READ_WRITE, 0, length),
                 COMMAND_RING_LENGTH,
-                ANSWERS_LENGTH,
+                RESPONSES_LENGTH,
                 METADATA_LENGTH,
                 VALUES_LENGTH,
                 ERROR_LOG_LENGTH,
                 statusLength);
         }
 
-        EngineFileDescriptor.initialise(file.header, info);
+        EngineFileDescriptor.initialize(file.header, info);
         try
         {
-            Files.move(draft, directory.resolve(FILE_NAME), ATOMIC_MOVE);
+            Files.move(temporary, directory.resolve(FILE_NAME), ATOMIC_MOVE);
         }
         catch (final IOException ex)
         {
             file.close();
-            Files.deleteIfExists(draft);
+            Files.deleteIfExists(temporary);
             throw ex;
         }
 
@@ -138,7 +138,7 @@ public final class EngineFile implements AutoCloseable
     public static EngineFile openReadOnly(final Path directory) throws IOException
     {
         final Path path = directory.resolve(FILE_NAME);
-        try (FileChannel channel = MappedFiles.openForeign(path))
+        try (FileChannel channel = MappedFiles.openUntrusted(path))
         {
             return map(path, channel, READ_ONLY);
         }
@@ -148,7 +148,7 @@ public final class EngineFile implements AutoCloseable
         throws IOException
     {
         final long length = channel.size();
-        if (length < PageAlignment.LENGTH || length > Integer.MAX_VALUE)
+        if (length < PageAlignment.PAGE_SIZE || length > Integer.MAX_VALUE)
         {
             throw new InvalidFileException(path + " is not a valid engine file: its length is " + length + " bytes.");
         }
@@ -167,17 +167,18 @@ public final class EngineFile implements AutoCloseable
 
     private static EngineFile validated(final Path path, final MappedByteBuffer mapped) throws InvalidFileException
     {
-        final UnsafeBuffer header = new UnsafeBuffer(mapped, 0, PageAlignment.LENGTH);
+        final UnsafeBuffer header = new UnsafeBuffer(mapped, 0, PageAlignment.PAGE_SIZE);
         MappedFiles.requireLayout(path, "engine file", header, MAGIC, LAYOUT_VERSION);
         final int commandLength = header.getInt(COMMAND_RING_LENGTH_OFFSET);
-        final int answersLength = header.getInt(ANSWERS_LENGTH_OFFSET);
+        final int responsesLength = header.getInt(RESPONSES_LENGTH_OFFSET);
         final int metadataLength = header.getInt(METADATA_LENGTH_OFFSET);
         final int valuesLength = header.getInt(VALUES_LENGTH_OFFSET);
         final int errorLogLength = header.getInt(ERROR_LOG_LENGTH_OFFSET);
-        final boolean isSized = metadataLength > 0 && valuesLength > 0 && errorLogLength > 0 &&
-            isPowerOfTwo(commandLength) && isPowerOfTwo(answersLength);
+        final boolean hasValidLengths = metadataLength > 0 && valuesLength > 0 && errorLogLength > 0 &&
+            isPowerOfTwo(commandLength) && isPowerOfTwo(responsesLength);
         // The status tables and histograms occupy the rest of the file.
-        final long statusLength = !isSized ? 0 : mapped.capacity() - metadataOffset(commandLength, answersLength) -
+        final long statusLength =
+            !hasValidLengths ? 0 : mapped.capacity() - metadataOffset(commandLength, responsesLength) -
             metadataLength - valuesLength - errorLogLength;
         if (statusLength <= 0 ||
             !ClientFileDescriptor.isRingLength(header.getInt(PUBLICATION_RING_LENGTH_OFFSET)) ||
@@ -187,18 +188,18 @@ public final class EngineFile implements AutoCloseable
         }
 
         return new EngineFile(
-            mapped, commandLength, answersLength, metadataLength, valuesLength, errorLogLength, (int)statusLength);
+            mapped, commandLength, responsesLength, metadataLength, valuesLength, errorLogLength, (int)statusLength);
     }
 
     private static boolean isPowerOfTwo(final int length)
     {
-        return length >= PageAlignment.LENGTH && Integer.bitCount(length) == 1;
+        return length >= PageAlignment.PAGE_SIZE && Integer.bitCount(length) == 1;
     }
 
     /** Returns the engine attributes stored in the file header. */
     public EngineInfo info()
     {
-        return EngineFileDescriptor.facts(header);
+        return EngineFileDescriptor.info(header);
     }
 
     public long nodeId()

@@ -95,8 +95,8 @@ public final class EngineFileDescriptor
     public static final int ERROR_LOG_LENGTH_OFFSET = VALUES_LENGTH_OFFSET + Integer.BYTES;
     public static final int PUBLICATION_RING_LENGTH_OFFSET = ERROR_LOG_LENGTH_OFFSET + Integer.BYTES;
     public static final int DELIVERY_RING_LENGTH_OFFSET = PUBLICATION_RING_LENGTH_OFFSET + Integer.BYTES;
-    public static final int ANSWERS_LENGTH_OFFSET = DELIVERY_RING_LENGTH_OFFSET + Integer.BYTES;
-    public static final int STATUS_ROWS_OFFSET = ANSWERS_LENGTH_OFFSET + Integer.BYTES;
+    public static final int RESPONSES_LENGTH_OFFSET = DELIVERY_RING_LENGTH_OFFSET + Integer.BYTES;
+    public static final int STATUS_ROWS_OFFSET = RESPONSES_LENGTH_OFFSET + Integer.BYTES;
     public static final int CLIENT_ROWS_OFFSET = STATUS_ROWS_OFFSET + Integer.BYTES;
     public static final int ADDRESS_LENGTH_OFFSET = 256;
     public static final int ADDRESS_OFFSET = ADDRESS_LENGTH_OFFSET + Integer.BYTES;
@@ -105,9 +105,9 @@ public final class EngineFileDescriptor
 
     /** Value of the activity timestamp after the engine has closed. */
     public static final long ACTIVITY_CLOSED = -1;
-    public static final int COMMAND_RING_OFFSET = PageAlignment.LENGTH;
+    public static final int COMMAND_RING_OFFSET = PageAlignment.PAGE_SIZE;
     public static final int COMMAND_RING_LENGTH = 64 * 1024;
-    public static final int ANSWERS_LENGTH = 64 * 1024;
+    public static final int RESPONSES_LENGTH = 64 * 1024;
     public static final int METADATA_LENGTH = 256 * 1024;
 
     /** In Agrona's counter layout, the values buffer is a quarter of the length of the metadata buffer. */
@@ -118,39 +118,39 @@ public final class EngineFileDescriptor
     {
     }
 
-    static long answersOffset(final int commandRingLength)
+    static long responsesOffset(final int commandRingLength)
     {
         return COMMAND_RING_OFFSET + PageAlignment.align((long)commandRingLength + RingBufferDescriptor.TRAILER_LENGTH);
     }
 
-    static long metadataOffset(final int commandRingLength, final int answersLength)
+    static long metadataOffset(final int commandRingLength, final int responsesLength)
     {
-        return answersOffset(commandRingLength) +
-            PageAlignment.align((long)answersLength + BroadcastBufferDescriptor.TRAILER_LENGTH);
+        return responsesOffset(commandRingLength) +
+            PageAlignment.align((long)responsesLength + BroadcastBufferDescriptor.TRAILER_LENGTH);
     }
 
     /** Writes the header of a new file. The magic number is written last to mark the header as complete. */
-    static void initialise(final AtomicBuffer header, final EngineInfo facts)
+    static void initialize(final AtomicBuffer header, final EngineInfo info)
     {
         header.putInt(VERSION_OFFSET, LAYOUT_VERSION);
-        header.putLong(PID_OFFSET, facts.pid());
-        header.putLong(START_OFFSET, facts.startMs());
-        header.putLong(NODE_ID_OFFSET, facts.nodeId());
-        header.putLong(LIVENESS_TIMEOUT_OFFSET, facts.livenessTimeoutNs());
+        header.putLong(PID_OFFSET, info.pid());
+        header.putLong(START_OFFSET, info.startMs());
+        header.putLong(NODE_ID_OFFSET, info.nodeId());
+        header.putLong(LIVENESS_TIMEOUT_OFFSET, info.livenessTimeoutNs());
         header.putInt(COMMAND_RING_LENGTH_OFFSET, COMMAND_RING_LENGTH);
-        header.putInt(ANSWERS_LENGTH_OFFSET, ANSWERS_LENGTH);
+        header.putInt(RESPONSES_LENGTH_OFFSET, RESPONSES_LENGTH);
         header.putInt(METADATA_LENGTH_OFFSET, METADATA_LENGTH);
         header.putInt(VALUES_LENGTH_OFFSET, VALUES_LENGTH);
         header.putInt(ERROR_LOG_LENGTH_OFFSET, ERROR_LOG_LENGTH);
-        header.putInt(PUBLICATION_RING_LENGTH_OFFSET, facts.publicationRingLength());
-        header.putInt(DELIVERY_RING_LENGTH_OFFSET, facts.deliveryRingLength());
-        header.putInt(STATUS_ROWS_OFFSET, facts.statusRows());
-        header.putInt(CLIENT_ROWS_OFFSET, facts.clientRows());
-        header.putLong(ACTIVITY_OFFSET, facts.startMs());
+        header.putInt(PUBLICATION_RING_LENGTH_OFFSET, info.publicationRingLength());
+        header.putInt(DELIVERY_RING_LENGTH_OFFSET, info.deliveryRingLength());
+        header.putInt(STATUS_ROWS_OFFSET, info.statusRows());
+        header.putInt(CLIENT_ROWS_OFFSET, info.clientRows());
+        header.putLong(ACTIVITY_OFFSET, info.startMs());
         header.putLongRelease(MAGIC_OFFSET, MAGIC);
     }
 
-    static EngineInfo facts(final AtomicBuffer header)
+    static EngineInfo info(final AtomicBuffer header)
     {
         return new EngineInfo(
             header.getLong(PID_OFFSET),

@@ -7,18 +7,18 @@ package io.hearsay.internal.shm;
  */
 public final class HeartbeatMonitor
 {
-    private static final int MIN_LOOKS = 4;
+    private static final int MIN_CHECKS = 4;
 
     private final long timeoutNs;
     private long lastValue;
-    private long lastLookNs;
+    private long lastCheckNs;
     private long silentNs;
 
     public HeartbeatMonitor(final long timeoutNs, final long value, final long nowNs)
     {
         this.timeoutNs = timeoutNs;
         lastValue = value;
-        lastLookNs = nowNs;
+        lastCheckNs = nowNs;
     }
 
     /**
@@ -34,10 +34,10 @@ public final class HeartbeatMonitor
         }
         else if (silentNs < timeoutNs)
         {
-            silentNs += Math.min(Math.max(0, nowNs - lastLookNs), (timeoutNs + MIN_LOOKS - 1) / MIN_LOOKS);
+            silentNs += Math.min(Math.max(0, nowNs - lastCheckNs), (timeoutNs + MIN_CHECKS - 1) / MIN_CHECKS);
         }
 
-        lastLookNs = nowNs;
+        lastCheckNs = nowNs;
         return silentNs < timeoutNs;
     }
 }

@@ -64,7 +64,7 @@ public final class MappedFiles
     static FileChannel open(final Path file) throws IOException
     {
         JvmFlags.require();
-        requireOwn(file);
+        requireSafePermissions(file);
         return FileChannel.open(file, READ, WRITE, NOFOLLOW_LINKS);
     }
 
@@ -74,12 +74,12 @@ public final class MappedFiles
      */
     public static FileChannel openReadOnly(final Path file) throws IOException
     {
-        requireOwn(file);
+        requireSafePermissions(file);
         return FileChannel.open(file, READ, NOFOLLOW_LINKS);
     }
 
     /** Opens a file for reading without checking its owner or permissions. */
-    static FileChannel openForeign(final Path file) throws IOException
+    static FileChannel openUntrusted(final Path file) throws IOException
     {
         JvmFlags.require();
         requireRegular(file);
@@ -102,7 +102,7 @@ public final class MappedFiles
         }
     }
 
-    private static void requireOwn(final Path file) throws IOException
+    private static void requireSafePermissions(final Path file) throws IOException
     {
         requireRegular(file);
         try

@@ -5,7 +5,7 @@ package io.hearsay.internal.shm;
  */
 final class PageAlignment
 {
-    static final int LENGTH = 4_096;
+    static final int PAGE_SIZE = 4_096;
 
     private PageAlignment()
     {
@@ -13,6 +13,6 @@ final class PageAlignment
 
     static long align(final long length)
     {
-        return length + LENGTH - 1 & -LENGTH;
+        return length + PAGE_SIZE - 1 & -PAGE_SIZE;
     }
 }

@@ -47,7 +47,7 @@ public final class TableFile implements AutoCloseable
     private static final int MAGIC_OFFSET = 0;
     private static final int VERSION_OFFSET = MAGIC_OFFSET + Long.BYTES;
     private static final int LENGTH_OFFSET = VERSION_OFFSET + Integer.BYTES;
-    private static final int MEMORY_OFFSET = PageAlignment.LENGTH;
+    private static final int MEMORY_OFFSET = PageAlignment.PAGE_SIZE;
 
     private final MappedByteBuffer mapped;
     private final UnsafeBuffer memory;
@@ -70,20 +70,20 @@ public final class TableFile implements AutoCloseable
         throws IOException
     {
         final Path path = directory.resolve(FILE_NAME);
-        final TableFile known = Files.notExists(path, LinkOption.NOFOLLOW_LINKS) ? null : openToWrite(path);
-        if (known != null && known.tableLength == tableLength)
+        final TableFile existing = Files.notExists(path, LinkOption.NOFOLLOW_LINKS) ? null : openToWrite(path);
+        if (existing != null && existing.tableLength == tableLength)
         {
-            return known;
+            return existing;
         }
 
-        try (known)
+        try (existing)
         {
-            if (known != null && known.tableLength > tableLength)
+            if (existing != null && existing.tableLength > tableLength)
             {
                 throw new InvalidFileException(path + " was created with a larger hearsay.tableLength. Set it to " +
-                    known.tableLength + ", or delete the file if another node has a copy of the table.");
+                    existing.tableLength + ", or delete the file if another node has a copy of the table.");
             }
-            return create(path, known, tableLength, counters, errorHandler);
+            return create(path, existing, tableLength, counters, errorHandler);
         }
     }
 
@@ -98,26 +98,27 @@ public final class TableFile implements AutoCloseable
     /** Writes the file under a temporary name and then renames it, so that a crash cannot leave a partial file. */
     private static TableFile create(
         final Path path,
-        final TableFile known,
+        final TableFile existing,
         final int tableLength,
         final EngineCounters counters,
         final ErrorHandler errorHandler) throws IOException
     {
-        final Path unfinished = path.resolveSibling(FILE_NAME + ".new");
-        Files.deleteIfExists(unfinished);
-        try (FileChannel channel = MappedFiles.create(unfinished, fileLength(tableLength)))
+        final Path temporary = path.resolveSibling(FILE_NAME + ".new");
+        Files.deleteIfExists(temporary);
+        try (FileChannel channel = MappedFiles.create(temporary, fileLength(tableLength)))
         {
             final TableFile file = new TableFile(map(path, channel, READ_WRITE).load(), tableLength);
             final UnsafeBuffer header = new UnsafeBuffer(file.mapped, 0, MEMORY_OFFSET);
             header.putLong(MAGIC_OFFSET, MAGIC);
             header.putInt(VERSION_OFFSET, LAYOUT_VERSION);
             header.putInt(LENGTH_OFFSET, tableLength);
-            if (known != null)
+            if (existing != null)
             {
-                new TableStore(tableLength, file.memory, counters, errorHandler).copy(known.memory, known.tableLength);
+                new TableStore(tableLength, file.memory, counters, errorHandler)
+                    .copy(existing.memory, existing.tableLength);
                 file.mapped.force();
             }
-            Files.move(unfinished, path, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
             return file;
         }
     }

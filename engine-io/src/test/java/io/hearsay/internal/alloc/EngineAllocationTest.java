@@ -77,7 +77,7 @@ class EngineAllocationTest
     }
 
     @Test
-    void shouldAllocateNothingForLongMessages(@TempDir final Path directory)
+    void shouldAllocateNothingForFragmentedMessages(@TempDir final Path directory)
     {
         start(directory);
         message = new UnsafeBuffer(ByteBuffer.allocateDirect(20_000));

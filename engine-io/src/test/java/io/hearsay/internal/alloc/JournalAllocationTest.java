@@ -28,19 +28,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Timeout(120)
 class JournalAllocationTest implements MessageJournal.ReadHandler
 {
-    private static final int RUNS = 20_000;
+    private static final int APPENDS = 20_000;
     private static final int ORIGINS = 100;
     private static final int MAX_BATCHES = 18;
 
-    private final UnsafeBuffer run = new UnsafeBuffer(ByteBuffer.allocateDirect(1_024));
+    private final UnsafeBuffer batch = new UnsafeBuffer(ByteBuffer.allocateDirect(1_024));
     private final List<Throwable> errors = new ArrayList<>();
     private long sequence;
-    private long answered;
-    private long ended;
+    private long batchesRead;
+    private long readsCompleted;
     private long lowestStored;
 
     @Test
-    void shouldAllocateNothingInTheAgentsCalls(@TempDir final Path directory) throws IOException
+    void shouldAllocateNothingOnAgentThread(@TempDir final Path directory) throws IOException
     {
         try (Journal journal = Journal.open(new JournalContext(directory)
             .segmentLength(1024 * 1024)
@@ -54,7 +54,7 @@ class JournalAllocationTest implements MessageJournal.ReadHandler
             Allocation.assertEndsAtZero(MAX_BATCHES, () -> exchange(journal));
 
             Await.until(() -> journal.removedSegmentCount() > 10 | poll(journal), "segments to be removed");
-            assertTrue(answered > 0 && ended > 0 && lowestStored > 1);
+            assertTrue(batchesRead > 0 && readsCompleted > 0 && lowestStored > 1);
         }
         assertEquals(List.of(), errors);
     }
@@ -66,11 +66,11 @@ class JournalAllocationTest implements MessageJournal.ReadHandler
 
     private void exchange(final Journal journal)
     {
-        for (int i = 0; i < RUNS; i++)
+        for (int i = 0; i < APPENDS; i++)
         {
             sequence++;
-            final int length = putRun(sequence);
-            while (journal.append(run, 0, length, false, sequence) == MessageJournal.FULL)
+            final int length = putBatch(sequence);
+            while (journal.append(batch, 0, length, false, sequence) == MessageJournal.FULL)
             {
                 journal.poll(this, 16);
             }
@@ -91,23 +91,23 @@ class JournalAllocationTest implements MessageJournal.ReadHandler
         return sequence % 2 == 0 ? 0 : sequence % ORIGINS;
     }
 
-    private int putRun(final long sequence)
+    private int putBatch(final long sequence)
     {
-        BatchFlyweight.putHeader(run, 0, origin(sequence), sequence, 1, 1, 1);
-        BatchFlyweight.entryLength(run, BatchFlyweight.HEADER_LENGTH, 400);
+        BatchFlyweight.putHeader(batch, 0, origin(sequence), sequence, 1, 1, 1);
+        BatchFlyweight.entryLength(batch, BatchFlyweight.HEADER_LENGTH, 400);
         return BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH + 400;
     }
 
     @Override
     public boolean onBatch(final long token, final DirectBuffer buffer, final int offset, final int length)
     {
-        answered++;
-        return answered % 5 != 0;
+        batchesRead++;
+        return batchesRead % 5 != 0;
     }
 
     @Override
     public void onEnd(final long token)
     {
-        ended++;
+        readsCompleted++;
     }
 }

@@ -26,7 +26,7 @@ class DiscoveriesTest
     private Path directory;
 
     @Test
-    void shouldKnowEachForm() throws IOException
+    void shouldParseEverySourceType() throws IOException
     {
         assertEquals(List.of(), Discoveries.parse(""));
         assertInstanceOf(StaticDiscovery.class, Discoveries.parse(" 10.0.0.6:7400, host.example:7400,").get(0));
@@ -45,7 +45,7 @@ class DiscoveriesTest
     @ValueSource(strings = {
         "here", "10.0.0.6", "10.0.0.256:7400", "here:0", "here:65536", "dns:", "dns:here:0", "dns:here:x",
         "dns:10.0.0.6", "dns:10.0.0.6:7400", "dns:a:b:7400", "file:", "10.0.0.6:7400,,x", "[::1]", "dns:a b:7400"})
-    void shouldSayWhichPartIsNone(final String text)
+    void shouldIdentifyInvalidEntry(final String text)
     {
         final String message =
             assertThrows(IllegalArgumentException.class, () -> Discoveries.parse(text)).getMessage();

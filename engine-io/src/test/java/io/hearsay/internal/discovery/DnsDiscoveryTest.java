@@ -45,7 +45,7 @@ class DnsDiscoveryTest
     {
         server.hosts("nodes.example", "10.0.0.6", "10.0.0.7", "fd00::7");
         assertEquals(
-            Set.of("10.0.0.6:7400", "10.0.0.7:7400", "[fd00::7]:7400"), ask(discovery("nodes.example", 7_400)));
+            Set.of("10.0.0.6:7400", "10.0.0.7:7400", "[fd00::7]:7400"), resolve(discovery("nodes.example", 7_400)));
         assertEquals(List.of(), errors);
     }
 
@@ -59,15 +59,15 @@ class DnsDiscoveryTest
         assertEquals(
             Set.of(
                 "10.0.0.6:7400", "10.0.0.7:7401", "[fd00::7]:7401", "10.0.0.7:7402", "[fd00::7]:7402"),
-            ask(discovery));
+            resolve(discovery));
         server.service("_hearsay._udp.example", "a.example:7403");
         nowNs += INTERVAL_NS;
-        assertEquals(Set.of("10.0.0.6:7403"), ask(discovery));
+        assertEquals(Set.of("10.0.0.6:7403"), resolve(discovery));
         assertEquals(List.of(), errors);
     }
 
     @Test
-    void shouldAskByTcpWhereTheAnswerIsCut()
+    void shouldFallBackToTcpForTruncatedResponse()
     {
         final String[] many = new String[1_000];
         for (int i = 0; i < many.length; i++)
@@ -75,36 +75,36 @@ class DnsDiscoveryTest
             many[i] = "10.0." + (i >> 8) + "." + (i & 0xFF);
         }
         server.hosts("many.example", many);
-        assertEquals(1_000, ask(discovery("many.example", 7_400)).size());
+        assertEquals(1_000, resolve(discovery("many.example", 7_400)).size());
     }
 
     @Test
-    void shouldAskAgainOnlyAfterTheInterval()
+    void shouldCacheResultForRefreshInterval()
     {
         final DnsDiscovery discovery = discovery("nodes.example", 7_400);
         server.hosts("nodes.example", "10.0.0.6");
-        assertEquals(Set.of("10.0.0.6:7400"), ask(discovery));
-        final int questions = server.questions();
+        assertEquals(Set.of("10.0.0.6:7400"), resolve(discovery));
+        final int queryCount = server.queryCount();
         server.hosts("nodes.example", "10.0.0.7");
         nowNs += INTERVAL_NS - 1;
-        assertEquals(Set.of("10.0.0.6:7400"), ask(discovery));
-        assertEquals(questions, server.questions());
+        assertEquals(Set.of("10.0.0.6:7400"), resolve(discovery));
+        assertEquals(queryCount, server.queryCount());
         nowNs++;
-        assertEquals(Set.of("10.0.0.7:7400"), ask(discovery));
+        assertEquals(Set.of("10.0.0.7:7400"), resolve(discovery));
     }
 
     @Test
-    void shouldKeepTheLastAnswerWhileALookupFails()
+    void shouldKeepPreviousResultWhileLookupFails()
     {
         final DnsDiscovery discovery = discovery("nodes.example", 7_400);
         server.hosts("nodes.example", "10.0.0.6");
-        assertEquals(Set.of("10.0.0.6:7400"), ask(discovery));
+        assertEquals(Set.of("10.0.0.6:7400"), resolve(discovery));
         final int[] codes = {NameServer.SERVER_FAILURE, NameServer.NO_SUCH_NAME};
         for (int i = 0; i < codes.length; i++)
         {
             server.responseCode(codes[i]);
             nowNs += INTERVAL_NS;
-            assertEquals(Set.of("10.0.0.6:7400"), ask(discovery));
+            assertEquals(Set.of("10.0.0.6:7400"), resolve(discovery));
             assertEquals(i + 1, errors.size());
             assertTrue(errors.get(i).getMessage().startsWith("nodes.example "), errors.get(i).getMessage());
         }
@@ -112,30 +112,30 @@ class DnsDiscoveryTest
         server.responseCode(NameServer.NO_ERROR);
         server.hosts("nodes.example");
         nowNs += RETRY_NS;
-        assertEquals(Set.of("10.0.0.6:7400"), ask(discovery), "An empty response must count as a failure.");
+        assertEquals(Set.of("10.0.0.6:7400"), resolve(discovery), "An empty response must count as a failure.");
         assertEquals("nodes.example has no A or AAAA records in DNS.", errors.get(2).getMessage());
         server.hosts("nodes.example", "10.0.0.8");
         nowNs += RETRY_NS;
-        assertEquals(Set.of("10.0.0.8:7400"), ask(discovery), "A failed lookup must be retried early.");
+        assertEquals(Set.of("10.0.0.8:7400"), resolve(discovery), "A failed lookup must be retried early.");
     }
 
     @ParameterizedTest
     @ValueSource(ints = {NameServer.A, NameServer.AAAA})
-    void shouldUseTheAddressesOfOneFamilyWhileTheOthersCanNotBeHad(final int failedType)
+    void shouldUsePartialResultWhenOneAddressFamilyFails(final int failedType)
     {
         final boolean isV4 = failedType == NameServer.AAAA;
         server.hosts("nodes.example", "10.0.0.6", "fd00::6");
         server.failType(failedType);
         final DnsDiscovery discovery = discovery("nodes.example", 7_400);
         assertEquals(
-            Set.of(isV4 ? "10.0.0.6:7400" : "[fd00::6]:7400"), ask(discovery),
+            Set.of(isV4 ? "10.0.0.6:7400" : "[fd00::6]:7400"), resolve(discovery),
             "The first lookup must return a partial result.");
         assertEquals(1, errors.size());
         assertTrue(errors.get(0).getMessage().startsWith("nodes.example cannot be resolved"), errors.toString());
 
         server.failType(0);
         nowNs += RETRY_NS;
-        assertEquals(Set.of("10.0.0.6:7400", "[fd00::6]:7400"), ask(discovery));
+        assertEquals(Set.of("10.0.0.6:7400", "[fd00::6]:7400"), resolve(discovery));
         server.failType(failedType);
         for (int i = 7; i < 10; i++)
         {
@@ -144,35 +144,35 @@ class DnsDiscoveryTest
             assertEquals(
                 isV4 ? Set.of("10.0.0." + i + ":7400", "[fd00::6]:7400") :
                     Set.of("10.0.0.6:7400", "[fd00::" + i + "]:7400"),
-                ask(discovery),
+                resolve(discovery),
                 "The failed address family must keep its previous addresses.");
         }
         assertEquals(4, errors.size());
         server.failType(0);
         server.hosts("nodes.example", "10.0.0.9");
         nowNs += RETRY_NS;
-        assertEquals(Set.of("10.0.0.9:7400"), ask(discovery), "A name may have only IPv4 addresses.");
+        assertEquals(Set.of("10.0.0.9:7400"), resolve(discovery), "A name may have only IPv4 addresses.");
     }
 
     @Test
-    void shouldKeepTheTargetsWhileTheServiceCanNotBeLookedUp() throws IOException
+    void shouldKeepTargetsWhileSrvLookupFails() throws IOException
     {
         server.hosts("a.example", "10.0.0.6");
         server.service("_hearsay._udp.example", "a.example:7400");
         final DnsDiscovery discovery = discovery("_hearsay._udp.example", 0);
-        ask(discovery);
+        resolve(discovery);
         server.service("_hearsay._udp.example");
         nowNs += INTERVAL_NS;
-        assertEquals(Set.of("10.0.0.6:7400"), ask(discovery));
+        assertEquals(Set.of("10.0.0.6:7400"), resolve(discovery));
         assertEquals("_hearsay._udp.example has no usable SRV records in DNS.", errors.get(0).getMessage());
         assertEquals(1, errors.size());
     }
 
     @Test
-    void shouldSayThatNobodyAnswers() throws IOException
+    void shouldReportUnresponsiveDnsServer() throws IOException
     {
         server.close();
-        assertEquals(Set.of(), ask(discovery("nodes.example", 7_400)));
+        assertEquals(Set.of(), resolve(discovery("nodes.example", 7_400)));
         assertTrue(errors.get(0).getMessage().startsWith("nodes.example cannot be resolved"), errors.toString());
     }
 
@@ -181,13 +181,13 @@ class DnsDiscoveryTest
     {
         final DnsDiscovery discovery = discovery("nodes.example", 7_400);
         server.responseCode(NameServer.SERVER_FAILURE);
-        ask(discovery);
-        ask(discovery);
+        resolve(discovery);
+        resolve(discovery);
         assertEquals(2, errors.size());
     }
 
     @Test
-    void shouldRefuseWhatIsNoPort()
+    void shouldRejectInvalidPort()
     {
         assertThrows(IllegalArgumentException.class, () -> DnsDiscovery.of("a.example", 0));
         assertThrows(IllegalArgumentException.class, () -> DnsDiscovery.of("a.example", 65_536));
@@ -199,7 +199,7 @@ class DnsDiscoveryTest
         return new DnsDiscovery(name, port, server.address(), INTERVAL_NS, () -> nowNs);
     }
 
-    private Set<String> ask(final DnsDiscovery discovery)
+    private Set<String> resolve(final DnsDiscovery discovery)
     {
         return Set.of(discovery.addresses(errors::add));
     }

@@ -50,7 +50,7 @@ class EngineDiscoveryTest
     }
 
     @Test
-    void shouldFollowAFileWhosePeersComeAndGo() throws IOException
+    void shouldTrackChangesToDiscoveryFile() throws IOException
     {
         final Path file = directory.resolve("peers");
         write(file);
@@ -79,7 +79,7 @@ class EngineDiscoveryTest
     }
 
     @Test
-    void shouldCountWhatDiscoveryCanNotSay() throws IOException
+    void shouldCountDiscoveryFailures() throws IOException
     {
         final Path file = directory.resolve("peers");
         launch(context -> context.discovery("file:" + file));
@@ -94,7 +94,7 @@ class EngineDiscoveryTest
     }
 
     @Test
-    void shouldMeetWhomTheProgramAdds()
+    void shouldDiscoverPeersFromCustomSource()
     {
         final Set<String> list = ConcurrentHashMap.newKeySet();
         launch(context -> context.discovery(() -> list));
@@ -111,7 +111,7 @@ class EngineDiscoveryTest
     }
 
     @Test
-    void shouldMeetWhomANameServerNames() throws IOException
+    void shouldDiscoverPeersFromDns() throws IOException
     {
         try (NameServer server = new NameServer())
         {

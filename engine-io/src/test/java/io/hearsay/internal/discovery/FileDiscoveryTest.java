@@ -36,7 +36,7 @@ class FileDiscoveryTest
     }
 
     @Test
-    void shouldReadAnAddressALine() throws IOException
+    void shouldReadOneAddressPerLine() throws IOException
     {
         Files.writeString(file, "# the cluster\n10.0.0.6:7400\r\n\n  [fd00::7]:7400\t# a comment\n10.0.0.6:7400");
         assertAddresses("10.0.0.6:7400", "[fd00::7]:7400");
@@ -44,7 +44,7 @@ class FileDiscoveryTest
     }
 
     @Test
-    void shouldReportABrokenLineOnceAndUseTheOthers() throws IOException
+    void shouldSkipInvalidLinesAndReportThemOnce() throws IOException
     {
         Files.write(file, "10.0.0.6:7400\n10.0.0.7\n\n\u00fc\n10.0.0.8:7400\n10.0.0.9:0".getBytes("ISO-8859-1"));
         assertAddresses("10.0.0.6:7400", "10.0.0.8:7400");
@@ -59,20 +59,20 @@ class FileDiscoveryTest
     }
 
     @Test
-    void shouldReportSomeOfManyBrokenLinesAndHowManyThereAre() throws IOException
+    void shouldLimitReportsOfInvalidLines() throws IOException
     {
-        final int brokenCount = 10_000;
-        Files.writeString(file, "malformed\n".repeat(brokenCount) + "10.0.0.6:7400\n");
+        final int invalidCount = 10_000;
+        Files.writeString(file, "malformed\n".repeat(invalidCount) + "10.0.0.6:7400\n");
         assertAddresses("10.0.0.6:7400");
         assertEquals(FileDiscovery.MAX_REPORTED + 1, errors.size());
         final String last = errors.get(FileDiscovery.MAX_REPORTED).getMessage();
         assertEquals(
-            file + ": " + (brokenCount - FileDiscovery.MAX_REPORTED) +
+            file + ": " + (invalidCount - FileDiscovery.MAX_REPORTED) +
             " more lines with invalid addresses were skipped.", last);
     }
 
     @Test
-    void shouldReadWhatAnEditorMarkedAsUnicode() throws IOException
+    void shouldIgnoreByteOrderMark() throws IOException
     {
         Files.writeString(file, "\ufeff10.0.0.6:7400\r\n10.0.0.7:7400\r\n");
         assertAddresses("10.0.0.6:7400", "10.0.0.7:7400");
@@ -80,7 +80,7 @@ class FileDiscoveryTest
     }
 
     @Test
-    void shouldSeeEachChange() throws IOException
+    void shouldDetectEveryChange() throws IOException
     {
         for (int i = 1; i <= 50; i++)
         {
@@ -95,7 +95,7 @@ class FileDiscoveryTest
     }
 
     @Test
-    void shouldKeepWhatItReadWhileTheFileIsGone() throws IOException
+    void shouldKeepPreviousAddressesWhileFileIsUnreadable() throws IOException
     {
         assertAddresses();
         assertEquals(1, errors.size());
@@ -110,7 +110,7 @@ class FileDiscoveryTest
     }
 
     @Test
-    void shouldRefuseAFileThatIsTooLong() throws IOException
+    void shouldRejectOversizedFile() throws IOException
     {
         Files.writeString(file, "10.0.0.6:7400");
         assertAddresses("10.0.0.6:7400");
@@ -123,7 +123,7 @@ class FileDiscoveryTest
     }
 
     @Test
-    void shouldLookNamesUp() throws IOException
+    void shouldResolveHostNames() throws IOException
     {
         Files.writeString(file, "one.example:7400\ngone.example:7401\n10.0.0.9:7402");
         assertAddresses("10.0.0.7:7400", "10.0.0.9:7402");

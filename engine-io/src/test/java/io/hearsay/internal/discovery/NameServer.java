@@ -35,7 +35,7 @@ public final class NameServer implements AutoCloseable
     private static final int MAX_UDP_LENGTH = 512;
 
     private final Map<String, List<byte[]>> records = new ConcurrentHashMap<>();
-    private final AtomicInteger questions = new AtomicInteger();
+    private final AtomicInteger queryCount = new AtomicInteger();
     private final String address;
     private final DatagramSocket datagrams;
     private final ServerSocket connections;
@@ -87,9 +87,9 @@ public final class NameServer implements AutoCloseable
         failedType = type;
     }
 
-    int questions()
+    int queryCount()
     {
-        return questions.get();
+        return queryCount.get();
     }
 
     public void hosts(final String name, final String... literals)
@@ -151,8 +151,9 @@ public final class NameServer implements AutoCloseable
             {
                 packet.setLength(MAX_UDP_LENGTH);
                 datagrams.receive(packet);
-                final byte[] answer = answer(ByteBuffer.wrap(packet.getData(), 0, packet.getLength()), MAX_UDP_LENGTH);
-                datagrams.send(new DatagramPacket(answer, answer.length, packet.getSocketAddress()));
+                final byte[] response =
+                    response(ByteBuffer.wrap(packet.getData(), 0, packet.getLength()), MAX_UDP_LENGTH);
+                datagrams.send(new DatagramPacket(response, response.length, packet.getSocketAddress()));
             }
         }
         catch (final IOException ignore)
@@ -170,12 +171,12 @@ public final class NameServer implements AutoCloseable
                 try (Socket socket = connections.accept())
                 {
                     final DataInputStream in = new DataInputStream(socket.getInputStream());
-                    final byte[] question = new byte[in.readUnsignedShort()];
-                    in.readFully(question);
-                    final byte[] answer = answer(ByteBuffer.wrap(question), 0xFFFF);
+                    final byte[] query = new byte[in.readUnsignedShort()];
+                    in.readFully(query);
+                    final byte[] response = response(ByteBuffer.wrap(query), 0xFFFF);
                     final DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-                    out.writeShort(answer.length);
-                    out.write(answer);
+                    out.writeShort(response.length);
+                    out.write(response);
                     out.flush();
                 }
             }
@@ -186,20 +187,20 @@ public final class NameServer implements AutoCloseable
         }
     }
 
-    private byte[] answer(final ByteBuffer question, final int maxLength) throws IOException
+    private byte[] response(final ByteBuffer query, final int maxLength) throws IOException
     {
-        questions.incrementAndGet();
-        final int id = question.getShort();
-        question.position(HEADER_LENGTH);
+        queryCount.incrementAndGet();
+        final int id = query.getShort();
+        query.position(HEADER_LENGTH);
         final StringBuilder name = new StringBuilder();
-        for (int length = question.get(); length > 0; length = question.get())
+        for (int length = query.get(); length > 0; length = query.get())
         {
             final byte[] label = new byte[length];
-            question.get(label);
+            query.get(label);
             name.append(name.length() == 0 ? "" : ".").append(new String(label, StandardCharsets.US_ASCII));
         }
-        final int type = question.getShort();
-        final int questionEnd = question.position() + Short.BYTES;
+        final int type = query.getShort();
+        final int queryEnd = query.position() + Short.BYTES;
         final List<byte[]> found = records.get(key(name.toString(), type));
         final int code = type == failedType ? SERVER_FAILURE :
             responseCode != NO_ERROR || found != null ? responseCode : NO_SUCH_NAME;
@@ -208,14 +209,14 @@ public final class NameServer implements AutoCloseable
         final DataOutputStream out = new DataOutputStream(bytes);
         final int count = found == null || code != NO_ERROR ? 0 : found.size();
         final int length = count == 0 ? 0 : count * (HEADER_LENGTH + found.get(0).length);
-        final boolean isCut = questionEnd + length > maxLength;
+        final boolean isTruncated = queryEnd + length > maxLength;
         out.writeShort(id);
-        out.writeShort(0x8180 | (isCut ? 0x200 : 0) | code);
+        out.writeShort(0x8180 | (isTruncated ? 0x200 : 0) | code);
         out.writeShort(1);
-        out.writeShort(isCut ? 0 : count);
+        out.writeShort(isTruncated ? 0 : count);
         out.writeInt(0);
-        out.write(question.array(), question.arrayOffset() + HEADER_LENGTH, questionEnd - HEADER_LENGTH);
-        for (int i = 0; i < count && !isCut; i++)
+        out.write(query.array(), query.arrayOffset() + HEADER_LENGTH, queryEnd - HEADER_LENGTH);
+        for (int i = 0; i < count && !isTruncated; i++)
         {
             out.writeShort(0xC000 | HEADER_LENGTH); // Write a compression pointer to the queried name.
             out.writeShort(type);

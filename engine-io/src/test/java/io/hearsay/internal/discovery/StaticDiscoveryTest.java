@@ -21,16 +21,16 @@ class StaticDiscoveryTest
     private final List<Throwable> errors = new ArrayList<>();
 
     @Test
-    void shouldPassLiteralsAndGarbageOnAsTheyAre()
+    void shouldReturnLiteralsAndInvalidEntriesUnchanged()
     {
         final String[] raw = {"10.0.0.6:7400", "[::1]:7400", "", "garbage", "10.0.0.256:7400", "host.example:0"};
-        final StaticDiscovery discovery = new StaticDiscovery(StaticDiscoveryTest::refuse, raw);
+        final StaticDiscovery discovery = new StaticDiscovery(StaticDiscoveryTest::failLookup, raw);
         assertArrayEquals(raw, discovery.addresses(errors::add));
         assertEquals(0, discovery.refreshIntervalNs());
     }
 
     @Test
-    void shouldLookNamesUpEachTime()
+    void shouldResolveHostNamesOnEveryCall()
     {
         names.put("host.example", new InetAddress[]{Hosts.of("10.0.0.7"), Hosts.of("fd00::7")});
         final StaticDiscovery discovery = new StaticDiscovery(this::lookUp, "10.0.0.6:7400", "host.example:7401");
@@ -44,7 +44,7 @@ class StaticDiscoveryTest
     }
 
     @Test
-    void shouldTellOnceOfANameThatWasNeverFound()
+    void shouldSkipAndReportUnresolvedName()
     {
         final StaticDiscovery discovery = new StaticDiscovery(this::lookUp, "host.example:7400", "10.0.0.6:7400");
         assertArrayEquals(new String[]{"10.0.0.6:7400"}, discovery.addresses(errors::add));
@@ -52,7 +52,7 @@ class StaticDiscoveryTest
     }
 
     @Test
-    void shouldKeepTheLastAnswerWhileANameCanNotBeLookedUp()
+    void shouldKeepPreviousResultWhileLookupFails()
     {
         names.put("host.example", new InetAddress[]{Hosts.of("10.0.0.7")});
         final StaticDiscovery discovery = new StaticDiscovery(this::lookUp, "host.example:7400");
@@ -64,16 +64,16 @@ class StaticDiscoveryTest
     }
 
     @Test
-    void shouldSayWhatIsWrongWithANameEvenIfTheResolverDoesNot()
+    void shouldExplainUnknownHost()
     {
-        new StaticDiscovery(StaticDiscoveryTest::refuse, "host.example:7400").addresses(errors::add);
+        new StaticDiscovery(StaticDiscoveryTest::failLookup, "host.example:7400").addresses(errors::add);
         assertEquals(
             "host.example was not found in DNS. Check the name. The lookup will be retried.",
             errors.get(0).getMessage());
     }
 
     @Test
-    void shouldNameEachAddressOnce()
+    void shouldRemoveDuplicateAddresses()
     {
         names.put("host.example", new InetAddress[]{Hosts.of("10.0.0.7")});
         final StaticDiscovery discovery = new StaticDiscovery(this::lookUp, "10.0.0.7:7400", "host.example:7400");
@@ -81,7 +81,7 @@ class StaticDiscoveryTest
     }
 
     @Test
-    void shouldNotFollowChangesOfTheCallersArray()
+    void shouldCopyAddressArray()
     {
         final String[] raw = {"10.0.0.6:7400"};
         final StaticDiscovery discovery = StaticDiscovery.of(raw);
@@ -106,7 +106,7 @@ class StaticDiscoveryTest
     }
 
     @Test
-    void shouldRefuseNull()
+    void shouldRejectNull()
     {
         assertThrows(NullPointerException.class, () -> StaticDiscovery.of("10.0.0.6:7400", null));
     }
@@ -114,10 +114,10 @@ class StaticDiscoveryTest
     private InetAddress[] lookUp(final String name) throws UnknownHostException
     {
         final InetAddress[] found = names.get(name);
-        return found == null ? refuse(name) : found;
+        return found == null ? failLookup(name) : found;
     }
 
-    private static InetAddress[] refuse(final String name) throws UnknownHostException
+    private static InetAddress[] failLookup(final String name) throws UnknownHostException
     {
         throw new UnknownHostException(name);
     }

@@ -47,7 +47,7 @@ class ClientRegistryTest
     {
         directory = parent.resolve("engine");
         engine = new FakeEngine(directory);
-        registry = new ClientRegistry(engine.resources, engine.gossip);
+        registry = new ClientRegistry(engine.resources, engine.protocol);
     }
 
     @AfterEach
@@ -77,18 +77,18 @@ class ClientRegistryTest
         return file;
     }
 
-    private void pass(final ClientFile file, final LongUnaryOperator heartbeat)
+    private void advanceTime(final ClientFile file, final LongUnaryOperator heartbeat)
     {
         for (long passed = 0; passed < 3 * TIMEOUT_NS; passed += STEP_NS)
         {
             file.heartbeatMs(heartbeat.applyAsLong(file.heartbeatMs()));
             nowNs += STEP_NS;
-            registry.checkSilence(nowNs);
+            registry.checkHeartbeats(nowNs);
         }
     }
 
     @Test
-    void shouldLetASilentClientGoAndPublishWhatItOffered() throws IOException
+    void shouldCloseTimedOutClientAndPublishItsPendingMessages() throws IOException
     {
         try (ClientFile file = attach(1); ClientFile other = attach(2))
         {
@@ -98,7 +98,7 @@ class ClientRegistryTest
                 assertTrue(i <= TIMEOUT_NS / STEP_NS + 1, "The silent client did not time out.");
                 other.heartbeatMs(other.heartbeatMs() + 1);
                 nowNs += STEP_NS;
-                registry.checkSilence(nowNs);
+                registry.checkHeartbeats(nowNs);
             }
             registry.sweep();
 
@@ -112,28 +112,28 @@ class ClientRegistryTest
     }
 
     @Test
-    void shouldKeepAClientWhateverItsClockSays() throws IOException
+    void shouldKeepClientWhoseClockJumps() throws IOException
     {
         try (ClientFile file = attach(1))
         {
-            pass(file, last -> last + 100);
-            pass(file, last -> last - 86_400_000);
-            pass(file, last -> ~last);
-            pass(file, last -> last == 0 ? Long.MIN_VALUE : 0);
+            advanceTime(file, last -> last + 100);
+            advanceTime(file, last -> last - 86_400_000);
+            advanceTime(file, last -> ~last);
+            advanceTime(file, last -> last == 0 ? Long.MIN_VALUE : 0);
 
             assertEquals(ClientFileDescriptor.STATE_ATTACHED, file.state());
         }
     }
 
     @Test
-    void shouldNotTakeAStandStillOfItsOwnForADeath() throws IOException
+    void shouldNotTimeOutClientAfterEnginePause() throws IOException
     {
         try (ClientFile file = attach(1))
         {
-            registry.checkSilence(nowNs);
+            registry.checkHeartbeats(nowNs);
             nowNs += 1_000 * TIMEOUT_NS;
-            registry.checkSilence(nowNs);
-            registry.checkSilence(nowNs + STEP_NS);
+            registry.checkHeartbeats(nowNs);
+            registry.checkHeartbeats(nowNs + STEP_NS);
 
             assertEquals(ClientFileDescriptor.STATE_ATTACHED, file.state());
             assertEquals(0, engine.counters.get(CounterDescriptor.CLIENT_TIMEOUTS));
@@ -141,7 +141,7 @@ class ClientRegistryTest
     }
 
     @Test
-    void shouldNotCallAClientSilentThatSaidThatItGoes() throws IOException
+    void shouldNotTimeOutDetachingClient() throws IOException
     {
         final ClientRegistry other = new ClientRegistry(engine.resources, new ProtocolAgent(
             engine,
@@ -162,7 +162,7 @@ class ClientRegistryTest
             for (int i = 0; i < 1_000; i++)
             {
                 nowNs += STEP_NS;
-                other.checkSilence(nowNs);
+                other.checkHeartbeats(nowNs);
             }
             assertEquals(
                 ClientFileDescriptor.STATE_ATTACHED, leaving.state(),
@@ -173,7 +173,7 @@ class ClientRegistryTest
     }
 
     @Test
-    void shouldCountAndReportCommandsThatMakeNoSense() throws IOException
+    void shouldCountAndReportInvalidCommands() throws IOException
     {
         try (ClientFile file = attach(1))
         {
@@ -190,7 +190,7 @@ class ClientRegistryTest
     }
 
     @Test
-    void shouldLeaveRoomInTheErrorLogWhateverCommandsSay()
+    void shouldNotFillErrorLogWithInvalidCommands()
     {
         for (int i = 0; i < 1_000; i++)
         {
@@ -210,15 +210,15 @@ class ClientRegistryTest
     }
 
     @Test
-    void shouldTellAClientThatItsFileIsRefused() throws IOException
+    void shouldReportRejectionReasonToClient() throws IOException
     {
         try (ClientFile file = create(1))
         {
             write(1, ClientFileDescriptor.VERSION_OFFSET, 99);
             command(CommandDescriptor.ATTACH_TYPE_ID, 1);
 
-            assertEquals(ClientFileDescriptor.STATE_REFUSED, file.state());
-            assertEquals(ClientFileDescriptor.REFUSED_INVALID, file.reason());
+            assertEquals(ClientFileDescriptor.STATE_REJECTED, file.state());
+            assertEquals(ClientFileDescriptor.REJECTED_INVALID, file.reason());
         }
 
         Files.write(directory.resolve("client-2.dat"), new byte[100]);
@@ -231,19 +231,19 @@ class ClientRegistryTest
         engine.maxClients = 0;
         try (ClientFile tooMany = attach(4))
         {
-            assertEquals(ClientFileDescriptor.REFUSED_TOO_MANY, tooMany.reason());
+            assertEquals(ClientFileDescriptor.REJECTED_TOO_MANY, tooMany.reason());
         }
 
         registry.leave();
         try (ClientFile late = attach(5))
         {
-            assertEquals(ClientFileDescriptor.REFUSED_CLOSING, late.reason());
+            assertEquals(ClientFileDescriptor.REJECTED_CLOSING, late.reason());
         }
         assertEquals(5, engine.counters.get(CounterDescriptor.CLIENTS_REJECTED));
     }
 
     @Test
-    void shouldOutliveAnyBytesInAHeader() throws IOException
+    void shouldSurviveCorruptClientHeader() throws IOException
     {
         Seeded.run(300, random ->
         {
@@ -262,8 +262,8 @@ class ClientRegistryTest
                 {
                     assertTrue(port.topics() == null || port.topics().length <= ClientFileDescriptor.MAX_TOPICS);
                 }
-                registry.checkSilence(nowNs += STEP_NS);
-                registry.foldCounters();
+                registry.checkHeartbeats(nowNs += STEP_NS);
+                registry.collectCounters();
                 command(CommandDescriptor.DETACH_TYPE_ID, id);
                 registry.sweep();
                 file.delete();

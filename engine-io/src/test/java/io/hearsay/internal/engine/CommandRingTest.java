@@ -43,7 +43,7 @@ class CommandRingTest
     }
 
     @Test
-    void shouldReadInOrderUpToTheLimitAndRoundTheEnd()
+    void shouldReadInOrderUpToLimitAcrossWrapAround()
     {
         final List<String> sent = new ArrayList<>();
         for (int i = 0; i < 2_000; i++)
@@ -68,7 +68,7 @@ class CommandRingTest
     }
 
     @Test
-    void shouldPassACommandWhoseHandlerThrows()
+    void shouldSkipCommandWhoseHandlerThrows()
     {
         write(1, "bad");
         write(1, "good");
@@ -84,7 +84,7 @@ class CommandRingTest
     }
 
     @Test
-    void shouldOutliveAnyBytes()
+    void shouldRecoverFromRandomCorruption()
     {
         Seeded.run(3_000, random ->
         {
@@ -114,7 +114,7 @@ class CommandRingTest
     }
 
     @Test
-    void shouldPassACommandThatItsWriterDidNotFinish()
+    void shouldSkipUncommittedCommand()
     {
         assertTrue(ring.tryClaim(1, 20) > 0);
         assertTrue(write(2, "next"));
@@ -131,7 +131,7 @@ class CommandRingTest
     }
 
     @Test
-    void shouldPassAPlaceThatAWriterClaimedAndNeverWrote()
+    void shouldSkipClaimWithoutHeader()
     {
         buffer.putLong(CAPACITY + RingBufferDescriptor.TAIL_POSITION_OFFSET, 64);
         for (int i = 0; i <= CommandRing.STUCK_CHECKS; i++)

@@ -24,7 +24,7 @@ class EngineAgentTest
     Path parent;
 
     @Test
-    void shouldFreeEverythingAtItsEndWhateverTheProtocolThrows() throws IOException
+    void shouldReleaseResourcesWhenProtocolFailsToClose() throws IOException
     {
         final Path directory = parent.resolve("engine");
         final FakeEngine engine = new FakeEngine(directory);
@@ -40,7 +40,7 @@ class EngineAgentTest
     }
 
     @Test
-    void shouldRunNoCycleAfterAnErrorInOne() throws IOException
+    void shouldStopDutyCyclesAfterError() throws IOException
     {
         final FakeEngine engine = new FakeEngine(parent.resolve("engine"));
         engine.hasLeft = false;
@@ -53,7 +53,7 @@ class EngineAgentTest
     }
 
     @Test
-    void shouldTellAClientThatComesWhileItCloses() throws Exception
+    void shouldRejectClientDuringShutdown() throws Exception
     {
         final Path directory = parent.resolve("engine");
         final FakeEngine engine = new FakeEngine(directory);
@@ -67,7 +67,7 @@ class EngineAgentTest
             engine.file.commands().write(CommandDescriptor.ATTACH_TYPE_ID, command, 0, CommandDescriptor.LENGTH);
             engine.agent.doWork();
 
-            assertEquals(ClientFileDescriptor.REFUSED_CLOSING, client.reason());
+            assertEquals(ClientFileDescriptor.REJECTED_CLOSING, client.reason());
         }
         engine.hasLeft = true;
         engine.agent.onClose();

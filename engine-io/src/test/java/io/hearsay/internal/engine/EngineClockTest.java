@@ -38,7 +38,7 @@ class EngineClockTest
     }
 
     @Test
-    void shouldNotBeFooledByPausesBetweenTheTwoClocks()
+    void shouldToleratePausesBetweenClockReads()
     {
         pauseUs = 20_000;
         run(10 * SECOND_NS, 50);
@@ -50,7 +50,7 @@ class EngineClockTest
     }
 
     @Test
-    void shouldFindTheMicrosecondsThatTheMillisecondsHide()
+    void shouldDeriveMicrosecondsFromMillisecondClock()
     {
         assertTrue(epochUs - clock.microTime() < 1_000);
         run(2 * SECOND_NS, 50);
@@ -65,7 +65,7 @@ class EngineClockTest
 
     /** A node restored from a VM snapshot must see the clock step immediately, so that it changes its node ID. */
     @Test
-    void shouldShowInTheNextCycleThatAClockWasSet()
+    void shouldApplyClockStepInNextCycle()
     {
         run(2 * SECOND_NS, 100);
         for (final long stepUs : new long[]{-3_600_000_000L, 7_200_000_000L, -1_000_000, 1_000_000})
@@ -77,7 +77,7 @@ class EngineClockTest
     }
 
     @Test
-    void shouldFollowAClockThatIsSet()
+    void shouldRecalibrateAfterClockStep()
     {
         run(2 * SECOND_NS, 100);
         epochUs -= 3_600_000_000L;

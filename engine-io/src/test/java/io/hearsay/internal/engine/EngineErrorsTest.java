@@ -81,7 +81,7 @@ class EngineErrorsTest
     }
 
     @Test
-    void shouldListOneCauseOnceWhereverItShows()
+    void shouldDeduplicateErrorsWithDifferentStackTraces()
     {
         final EngineErrors errors = new EngineErrors(buffer, null, error -> {});
         for (int i = 0; i < 4; i++)
@@ -97,7 +97,7 @@ class EngineErrorsTest
     }
 
     @Test
-    void shouldTellTheApplicationsLogOnceOfEachError()
+    void shouldLogEachDistinctErrorOnceByDefault()
     {
         final EngineErrors errors = new EngineErrors(buffer, null, null);
         errors.onError(here());
@@ -110,7 +110,7 @@ class EngineErrorsTest
     }
 
     @Test
-    void shouldTellTheApplicationsLogWhatDiscoveryCanNotFindOut(@TempDir final Path directory)
+    void shouldLogDiscoveryFailuresByDefault(@TempDir final Path directory)
     {
         try (GossipEngine engine = GossipEngine.launch(TestEngines.context(directory.resolve("engine"))
             .discovery("file:" + directory.resolve("peers")).discovery(() -> List.of("limits"))))

@@ -49,14 +49,14 @@ public final class FakeEngine implements Agent
     public final OfferedKeys offeredKeys;
     public volatile boolean isDraining = true;
     final EngineResources resources;
-    final ProtocolAgent gossip;
+    final ProtocolAgent protocol;
     public int maxClients = 8;
     public int closeCount;
     Error closeFault;
     Error cycleFault;
     int cycleCount;
     boolean hasLeft = true;
-    private final UnsafeBuffer run = new UnsafeBuffer(java.nio.ByteBuffer.allocateDirect(16 * 1024));
+    private final UnsafeBuffer batch = new UnsafeBuffer(java.nio.ByteBuffer.allocateDirect(16 * 1024));
     private final long nodeId;
     private long sequence;
 
@@ -105,9 +105,9 @@ public final class FakeEngine implements Agent
             null,
             null,
             EngineOption.CLOSE_TIMEOUT.defaultValue());
-        gossip = new ProtocolAgent(
+        protocol = new ProtocolAgent(
             this, () -> this.nodeId, this::attach, this::detach, this::abandon, () -> {}, () -> hasLeft);
-        agent = new EngineAgent(resources, gossip, keys, "fake");
+        agent = new EngineAgent(resources, protocol, keys, "fake");
     }
 
     private boolean attach(final ClientPort port)
@@ -139,7 +139,7 @@ public final class FakeEngine implements Agent
             {
                 counters.increment(CounterDescriptor.CLIENT_TIMEOUTS);
                 drain(port);
-                cutOff(port, ClientPort.CLOSED_TIMED_OUT);
+                disconnect(port, ClientPort.CLOSED_TIMED_OUT);
                 return true;
             }
         }
@@ -148,7 +148,7 @@ public final class FakeEngine implements Agent
     }
 
     /** Disconnects a client in the same way as the real protocol agent. */
-    public void cutOff(final ClientPort port, final int reason)
+    public void disconnect(final ClientPort port, final int reason)
     {
         ports.remove(port);
         port.onClosed(reason);
@@ -183,17 +183,17 @@ public final class FakeEngine implements Agent
         buffer.getBytes(index + PublicationDescriptor.PAYLOAD_OFFSET, payload);
         published.add(payload);
         BatchFlyweight.putHeader(
-            run, 0, nodeId, ++sequence, buffer.getInt(index + PublicationDescriptor.TOPIC_OFFSET), 0, 1);
-        BatchFlyweight.entryLength(run, BatchFlyweight.HEADER_LENGTH, payload.length);
+            batch, 0, nodeId, ++sequence, buffer.getInt(index + PublicationDescriptor.TOPIC_OFFSET), 0, 1);
+        BatchFlyweight.entryLength(batch, BatchFlyweight.HEADER_LENGTH, payload.length);
         final int at = BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH;
-        run.putBytes(at, payload);
+        batch.putBytes(at, payload);
         for (final ClientPort port : ports)
         {
             if (port.topics() != null && port.topics().length == 0)
             {
                 continue;
             }
-            port.delivery().write(DeliveryDescriptor.BATCH_TYPE_ID, run, 0, at + payload.length);
+            port.delivery().write(DeliveryDescriptor.BATCH_TYPE_ID, batch, 0, at + payload.length);
         }
     }
 

@@ -85,7 +85,7 @@ final class FuzzedEngine
                 new EngineResources(
                     claimed, file, counters, counterReader, log, clock, null, null, null, 0),
                 gossip, keys, "fuzzed");
-            honest = ClientFile.create(directory, facts(HONEST_ID, ClientFileDescriptor.FLAG_OWN, null));
+            honest = ClientFile.create(directory, clientInfo(HONEST_ID, ClientFileDescriptor.FLAG_LOCAL, null));
         }
         catch (final IOException ex)
         {
@@ -97,7 +97,7 @@ final class FuzzedEngine
         assertEquals(ClientFileDescriptor.STATE_ATTACHED, honest.state());
     }
 
-    static ClientInfo facts(final long id, final int flags, final int[] topics)
+    static ClientInfo clientInfo(final long id, final int flags, final int[] topics)
     {
         return new ClientInfo(id, 1, RING_LENGTH, RING_LENGTH, flags, topics);
     }
@@ -179,7 +179,7 @@ final class FuzzedEngine
         command.setMemory(0, 40, (byte)0);
         assertTrue(honest.publication().write(PublicationDescriptor.MESSAGE_TYPE_ID, command, 0, 40));
         final long id = newClientId();
-        try (ClientFile next = ClientFile.create(directory, facts(id, 0, null)))
+        try (ClientFile next = ClientFile.create(directory, clientInfo(id, 0, null)))
         {
             for (int i = 0; i < 2_000 && next.state() == ClientFileDescriptor.STATE_NEW; i++)
             {

@@ -28,7 +28,7 @@ class SharedMemoryFuzzer
     private static final int MAX_STEPS = 200;
     private static final int PUBLICATION = ClientFileDescriptor.PUBLICATION_RING_OFFSET;
     private static final int PADDED_RING = FuzzedEngine.RING_LENGTH + 4_096;
-    private static final int[] PLACES = {
+    private static final int[] SECTIONS = {
         0,
         ClientFileDescriptor.STATE_OFFSET,
         ClientFileDescriptor.TOPICS_OFFSET,
@@ -41,11 +41,11 @@ class SharedMemoryFuzzer
 
     private FuzzBytes bytes;
     private ClientFile client;
-    private boolean isAsked;
+    private boolean isAttachRequested;
 
     @MethodSource("seeds")
     @FuzzTest(maxDuration = "5m")
-    void shouldServeWhateverIsInSharedMemory(final byte[] input) throws IOException
+    void shouldSurviveCorruptSharedMemory(final byte[] input) throws IOException
     {
         if (engine == null)
         {
@@ -53,7 +53,7 @@ class SharedMemoryFuzzer
         }
         bytes = new FuzzBytes(input);
         client = null;
-        isAsked = false;
+        isAttachRequested = false;
         for (int i = 0; i < MAX_STEPS && !bytes.isEmpty(); i++)
         {
             step(bytes.nextByte());
@@ -67,48 +67,48 @@ class SharedMemoryFuzzer
     {
         if (client == null)
         {
-            arrive(choice);
+            createClient(choice);
         }
 
         switch (choice & 15)
         {
             case 1, 2 -> attach();
-            case 3, 4, 5 -> spoil(PLACES[(choice >> 4) % PLACES.length]);
+            case 3, 4, 5 -> corrupt(SECTIONS[(choice >> 4) % SECTIONS.length]);
             case 6 -> command(choice >> 4);
             case 7 -> keyring();
-            case 8 -> spoilCommands(choice >> 4);
+            case 8 -> corruptCommands(choice >> 4);
             case 9, 10 -> publish(choice >> 4);
-            case 11 -> cut();
+            case 11 -> truncate();
             case 12 -> engine.command(CommandDescriptor.DETACH_TYPE_ID, client.id());
-            case 13 -> spoilAnswers();
+            case 13 -> corruptResponses();
             case 14 -> leave();
             default -> engine.step(1L << 2 * (choice >> 4));
         }
     }
 
-    private void arrive(final int choice) throws IOException
+    private void createClient(final int choice) throws IOException
     {
         final int[] topics = (choice & 0x30) == 0 ? null : new int[choice >> 4 & 3];
         client = ClientFile.create(
-            engine.directory, FuzzedEngine.facts(engine.newClientId(), choice & 7, topics));
-        isAsked = false;
+            engine.directory, FuzzedEngine.clientInfo(engine.newClientId(), choice & 7, topics));
+        isAttachRequested = false;
     }
 
     private void attach()
     {
-        isAsked = true;
+        isAttachRequested = true;
         engine.command(CommandDescriptor.ATTACH_TYPE_ID, client.id());
     }
 
-    private void spoil(final int place) throws IOException
+    private void corrupt(final int section) throws IOException
     {
-        final int behind = bytes.nextByte() * 8;
-        final byte[] some = bytes.next(1 + bytes.below(32));
+        final int offset = bytes.nextByte() * 8;
+        final byte[] data = bytes.next(1 + bytes.below(32));
         try (FileChannel channel = channel())
         {
-            if (channel != null && place + behind + some.length <= channel.size())
+            if (channel != null && section + offset + data.length <= channel.size())
             {
-                channel.write(ByteBuffer.wrap(some), place + behind);
+                channel.write(ByteBuffer.wrap(data), section + offset);
             }
         }
     }
@@ -116,12 +116,12 @@ class SharedMemoryFuzzer
     /**
      * Truncates the client file only if the engine has not mapped it, because truncating a mapped file causes a SIGBUS.
      */
-    private void cut() throws IOException
+    private void truncate() throws IOException
     {
         final int length = bytes.nextShort() * 4;
         try (FileChannel channel = channel())
         {
-            if (!isAsked && channel != null)
+            if (!isAttachRequested && channel != null)
             {
                 channel.truncate(Math.min(length, channel.size() - 1));
                 client.close();
@@ -171,7 +171,7 @@ class SharedMemoryFuzzer
         engine.command(CommandDescriptor.KEYRING_TYPE_ID, command.array(), 12 + text.length);
     }
 
-    private void spoilCommands(final int choice)
+    private void corruptCommands(final int choice)
     {
         final var buffer = engine.file.commands().buffer();
         final int capacity = engine.file.commands().capacity();
@@ -185,11 +185,11 @@ class SharedMemoryFuzzer
         }
     }
 
-    private void spoilAnswers()
+    private void corruptResponses()
     {
-        final byte[] some = bytes.next(1 + bytes.below(32));
+        final byte[] data = bytes.next(1 + bytes.below(32));
         final int at = bytes.nextByte() < 128 ? bytes.nextShort() : engine.file.responses().capacity() - 128;
-        engine.file.responses().putBytes(Math.min(at, engine.file.responses().capacity() - some.length), some);
+        engine.file.responses().putBytes(Math.min(at, engine.file.responses().capacity() - data.length), data);
     }
 
     private int number(final int capacity)

@@ -15,14 +15,14 @@ class TimerSlackTest
     private static final Path SELF = Path.of("/proc/thread-self");
 
     @Test
-    void shouldApplyToTheCallingThreadAlone() throws IOException
+    void shouldAffectOnlyCallingThread() throws IOException
     {
         assumeTrue(Files.exists(SELF) && Files.exists(slack()), "Linux only");
         final String before = Files.readString(slack());
 
         final String inThread = CompletableFuture.supplyAsync(() ->
         {
-            TimerSlack.remove();
+            TimerSlack.minimize();
             return read();
         }, (task) -> new Thread(task).start()).join();
 

@@ -10,9 +10,9 @@ final class CountingHandler implements JournalHandler
     int count;
 
     @Override
-    public void onRun(
+    public void onBatch(
         final long position,
-        final boolean isOwn,
+        final boolean isLocal,
         final long timeMs,
         final DirectBuffer buffer,
         final int offset,

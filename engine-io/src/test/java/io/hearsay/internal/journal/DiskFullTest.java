@@ -68,13 +68,13 @@ class DiskFullTest
         while (fixture.tryAppend(2, sequence, 1, 8_000) != MessageJournal.FULL)
         {
             sequence++;
-            fixture.keep();
+            fixture.runMaintenance();
         }
         return sequence;
     }
 
     @Test
-    void shouldSayOnceThatThereIsNoRoomAndGoOnWhenThereIs()
+    void shouldReportFullDiskOnceAndResumeWhenSpaceIsFreed()
     {
         for (final long offset : new long[]{0, 1 << 20})
         {
@@ -85,7 +85,7 @@ class DiskFullTest
             long sequence = 1;
             for (int episode = 1; episode <= 3; episode++)
             {
-                fixture.keep();
+                fixture.runMaintenance();
                 assertFalse(journal.isDiskFull());
                 isFull = true;
                 sequence = fillUp(sequence);
@@ -97,19 +97,19 @@ class DiskFullTest
                 assertEquals(List.of(), fixture.names(".tmp"));
                 final int before = attempts;
                 fixture.nowNs += RETRY_NS - 1;
-                fixture.keep();
+                fixture.runMaintenance();
                 assertEquals(before, attempts);
                 fixture.nowNs += 1;
-                fixture.keep();
+                fixture.runMaintenance();
                 assertEquals(before + 1, attempts);
                 assertEquals(episode, fixture.errors.size());
                 assertEquals(MessageJournal.FULL, fixture.tryAppend(2, sequence, 1, 8_000));
 
                 isFull = false;
-                fixture.keep();
+                fixture.runMaintenance();
                 assertTrue(journal.isDiskFull());
                 fixture.nowNs += RETRY_NS;
-                fixture.keep();
+                fixture.runMaintenance();
                 assertFalse(journal.isDiskFull());
                 assertTrue(journal.appendGap(3, 5) > 0);
             }
@@ -123,7 +123,7 @@ class DiskFullTest
     }
 
     @Test
-    void shouldOpenOnAFullDiskAndAnswerFromWhatIsThere()
+    void shouldOpenAndServeReadsOnFullDisk()
     {
         open(1 << 20);
         fixture.fill(2, 1, 200);
@@ -132,12 +132,12 @@ class DiskFullTest
         final Journal journal = open(1 << 20);
         assertTrue(journal.isDiskFull());
         assertEquals("2:1-200", fixture.restored());
-        assertEquals(200, fixture.ask(2, 1, 200).size());
+        assertEquals(200, fixture.readRange(2, 1, 200).size());
         assertTrue(fixture.tryAppend(2, 201, 1, 8_000) > 0);
     }
 
     @Test
-    void shouldKeepASegmentWhoseIndexCanNotBeWrittenAndWriteItLater() throws IOException
+    void shouldRetainSegmentUntilIndexWriteSucceeds() throws IOException
     {
         fixture.open(context -> context.retainedLength(1));
         // Make the index write fail by creating a nonempty directory with the index file's name.
@@ -150,12 +150,12 @@ class DiskFullTest
         fixture.fill(2, 201, 300);
         assertEquals(1, fixture.errors.size(), fixture.errors.toString());
         assertTrue(Files.exists(fixture.segment(0)));
-        assertEquals(300, fixture.ask(2, 1, 300).size());
+        assertEquals(300, fixture.readRange(2, 1, 300).size());
 
         Files.delete(index.resolve("in the way"));
         Files.delete(index);
         fixture.nowNs += 10 * RETRY_NS;
-        fixture.keep();
+        fixture.runMaintenance();
         assertFalse(Files.exists(fixture.segment(0)));
         assertEquals(2, fixture.names(".journal").size());
         fixture.reopen();
@@ -163,7 +163,7 @@ class DiskFullTest
     }
 
     @Test
-    void shouldRefuseASecondOwnerInTheSameProcess() throws IOException
+    void shouldRejectSecondWriterInSameProcess() throws IOException
     {
         fixture.open();
         fixture.append(2, 1, 1, 0);
@@ -179,7 +179,7 @@ class DiskFullTest
     }
 
     @Test
-    void shouldRefuseWhatMakesNoSense()
+    void shouldRejectInvalidConfiguration()
     {
         for (final JournalContext context : List.of(
             fixture.context().segmentLength(1 << 19),
@@ -199,7 +199,7 @@ class DiskFullTest
     }
 
     @Test
-    void shouldWriteIndexesWhileThereIsNoRoomForASegmentSoThatOldOnesLeave()
+    void shouldIndexAndExpireSegmentsWhileDiskIsFull()
     {
         fixture.open(context -> context.retryIntervalNs(RETRY_NS).retainedMs(1_000).blockWriter(
             (channel, block, position) ->
@@ -218,7 +218,7 @@ class DiskFullTest
         {
             fixture.nowNs += RETRY_NS;
             fixture.nowMs += 1_000;
-            fixture.keep();
+            fixture.runMaintenance();
         }
         assertTrue(Files.exists(fixture.directory.resolve(SegmentDescriptor.indexName(0))));
         assertFalse(Files.exists(fixture.segment(0)));

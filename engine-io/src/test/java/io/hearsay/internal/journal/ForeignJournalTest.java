@@ -36,22 +36,22 @@ class ForeignJournalTest
     }
 
     @Test
-    void shouldRefuseADirectoryThatOthersCanChange() throws IOException
+    void shouldRejectWorldWritableDirectory() throws IOException
     {
         for (final Path open : new Path[]{fixture.directory, parent})
         {
             chmod(open, "rwxrwxrwx");
-            assertRefused(open, () -> Journal.open(fixture.context()));
-            assertRefused(open, () -> JournalReader.open(fixture.directory));
-            assertRefused(open, () -> JournalInspector.requireJournal(fixture.directory));
-            assertRefused(open, () -> new JournalInspector(fixture.directory, fixture.errors::add));
+            assertRejected(open, () -> Journal.open(fixture.context()));
+            assertRejected(open, () -> JournalReader.open(fixture.directory));
+            assertRejected(open, () -> JournalInspector.requireJournal(fixture.directory));
+            assertRejected(open, () -> new JournalInspector(fixture.directory, fixture.errors::add));
             chmod(open, "rwx------");
         }
         assertEquals(3, fixture.readAll().size());
     }
 
     @Test
-    void shouldNeitherReadNorContinueASegmentThatOthersCanChange() throws IOException
+    void shouldIgnoreWorldWritableSegment() throws IOException
     {
         final Path segment = fixture.segment(0);
         chmod(segment, "rw-rw-rw-");
@@ -70,7 +70,7 @@ class ForeignJournalTest
         assertTrue(fixture.errors.get(0).getMessage().contains("chmod go-w " + segment), fixture.errors.toString());
     }
 
-    private static void assertRefused(final Path open, final Executable use)
+    private static void assertRejected(final Path open, final Executable use)
     {
         final String message = assertThrows(IOException.class, use).getMessage();
         assertTrue(message.contains(open + ": can be changed by others (mode 777)"), message);

@@ -40,10 +40,10 @@ class InterruptedMaintenanceTest
     }
 
     @Test
-    void shouldGoOn() throws Exception
+    void shouldContinueAfterInterrupt() throws Exception
     {
         Thread.currentThread().interrupt();
-        fixture.journal.keeper().doWork();
+        fixture.journal.maintenance().doWork();
         assertTrue(Thread.interrupted());
         assertEquals(0, fixture.journal.damageCount());
         fixture.append(5, 2, 1, 100);
@@ -52,7 +52,7 @@ class InterruptedMaintenanceTest
     }
 
     @Test
-    void shouldForceAllAtTheEnd()
+    void shouldSyncOnCloseDespiteInterrupt()
     {
         for (int sequence = 2; sequence <= 200; sequence++)
         {

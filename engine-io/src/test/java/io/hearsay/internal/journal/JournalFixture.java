@@ -28,7 +28,7 @@ final class JournalFixture implements AutoCloseable
     static final long NONE = Long.MAX_VALUE;
 
     final List<Throwable> errors = new ArrayList<>();
-    final UnsafeBuffer run = new UnsafeBuffer(new byte[RecordDescriptor.MAX_BODY_LENGTH]);
+    final UnsafeBuffer batch = new UnsafeBuffer(new byte[RecordDescriptor.MAX_BODY_LENGTH]);
     final Path directory;
     long nowMs = 1_000_000;
     long nowNs = Long.MAX_VALUE - 5_000_000_000L; // The clock deliberately overflows in some tests.
@@ -48,7 +48,7 @@ final class JournalFixture implements AutoCloseable
             .epochClock(() -> nowMs)
             .nanoClock(() -> nowNs)
             .errorHandler(errors::add)
-            .manualKeepAlive(true);
+            .manualMaintenance(true);
     }
 
     Journal open()
@@ -61,7 +61,7 @@ final class JournalFixture implements AutoCloseable
         try
         {
             journal = Journal.open(options.apply(context()));
-            keep();
+            runMaintenance();
             return journal;
         }
         catch (final IOException ex)
@@ -71,11 +71,11 @@ final class JournalFixture implements AutoCloseable
     }
 
     /** Runs the maintenance agent until it is idle. */
-    void keep()
+    void runMaintenance()
     {
         try
         {
-            for (int i = 0; journal.keeper().doWork() > 0; i++)
+            for (int i = 0; journal.maintenance().doWork() > 0; i++)
             {
                 assertTrue(i < 1_000_000, "The maintenance agent never became idle.");
             }
@@ -87,16 +87,16 @@ final class JournalFixture implements AutoCloseable
     }
 
     /** Encodes a batch whose payloads are derived from the origin and the sequence numbers. Returns its length. */
-    int putRun(final long origin, final long first, final int count, final int payloadLength)
+    int putBatch(final long origin, final long first, final int count, final int payloadLength)
     {
-        BatchFlyweight.putHeader(run, 0, origin, first, 7, 1, count);
-        BatchFlyweight.publishedMs(run, 0, nowMs);
+        BatchFlyweight.putHeader(batch, 0, origin, first, 7, 1, count);
+        BatchFlyweight.publishedMs(batch, 0, nowMs);
         int at = BatchFlyweight.HEADER_LENGTH;
         for (int i = 0; i < count; i++)
         {
-            BatchFlyweight.entryLength(run, at, payloadLength);
+            BatchFlyweight.entryLength(batch, at, payloadLength);
             at += BatchFlyweight.ENTRY_HEADER_LENGTH;
-            run.setMemory(at, payloadLength, (byte)(origin * 31 + first + i));
+            batch.setMemory(at, payloadLength, (byte)(origin * 31 + first + i));
             at += payloadLength;
         }
 
@@ -105,7 +105,7 @@ final class JournalFixture implements AutoCloseable
 
     long tryAppend(final long origin, final long first, final int count, final int payloadLength)
     {
-        return journal.append(run, 0, putRun(origin, first, count, payloadLength), origin == 1, nowMs);
+        return journal.append(batch, 0, putBatch(origin, first, count, payloadLength), origin == 1, nowMs);
     }
 
     long append(final long origin, final long first, final int count, final int payloadLength)
@@ -113,7 +113,7 @@ final class JournalFixture implements AutoCloseable
         long position = tryAppend(origin, first, count, payloadLength);
         if (position == MessageJournal.FULL)
         {
-            keep();
+            runMaintenance();
             position = tryAppend(origin, first, count, payloadLength);
         }
         assertTrue(position > 0, "The journal is full.");
@@ -127,7 +127,7 @@ final class JournalFixture implements AutoCloseable
         {
             append(origin, sequence, 1, 8_000);
         }
-        keep();
+        runMaintenance();
     }
 
     void reopen()
@@ -157,7 +157,7 @@ final class JournalFixture implements AutoCloseable
     }
 
     /** Executes a read request, verifies each message, and returns the sequence numbers in the response. */
-    TreeSet<Long> ask(final long origin, final long first, final long last)
+    TreeSet<Long> readRange(final long origin, final long first, final long last)
     {
         final TreeSet<Long> sequences = new TreeSet<>();
         final boolean[] isEnd = new boolean[1];
@@ -165,7 +165,7 @@ final class JournalFixture implements AutoCloseable
         for (int i = 0; !isEnd[0]; i++)
         {
             assertTrue(i < 100_000, "The read request did not complete.");
-            keep();
+            runMaintenance();
             journal.poll(
                 new MessageJournal.ReadHandler()
                 {
@@ -233,9 +233,9 @@ final class JournalFixture implements AutoCloseable
         final JournalHandler handler = new JournalHandler()
         {
             @Override
-            public void onRun(
+            public void onBatch(
                 final long position,
-                final boolean isOwn,
+                final boolean isLocal,
                 final long timeMs,
                 final DirectBuffer buffer,
                 final int offset,
@@ -246,7 +246,7 @@ final class JournalFixture implements AutoCloseable
                     check(buffer, offset, length);
                 }
                 found.add(BatchFlyweight.origin(buffer, offset) + "/" + BatchFlyweight.firstSequence(buffer, offset) +
-                    "+" + BatchFlyweight.count(buffer, offset) + (isOwn ? " local" : ""));
+                    "+" + BatchFlyweight.count(buffer, offset) + (isLocal ? " local" : ""));
             }
 
             @Override
@@ -335,7 +335,7 @@ final class JournalFixture implements AutoCloseable
         }
     }
 
-    static void cut(final Path file, final long length)
+    static void truncate(final Path file, final long length)
     {
         try (RandomAccessFile access = new RandomAccessFile(file.toFile(), "rw"))
         {

@@ -37,7 +37,7 @@ class JournalFuzzer
     private static final int LARGE = 8_000;
     private static final int FLIP = 0;
     private static final int OVERWRITE = 1;
-    private static final int CUT = 2;
+    private static final int TRUNCATE = 2;
     private static final int DELETE = 3;
     private static final int SWAP = 4;
     private static final int FORGE = 5;
@@ -73,7 +73,7 @@ class JournalFuzzer
                     fixture.append(3 + sequence / 10, sequence, 3, 5);
                 }
             }
-            fixture.keep();
+            fixture.runMaintenance();
             fixture.abandon();
             final TreeMap<String, byte[]> files = new TreeMap<>();
             for (final String suffix : new String[]{".journal", ".index"})
@@ -94,7 +94,7 @@ class JournalFuzzer
 
     @MethodSource("seeds")
     @FuzzTest(maxDuration = "5m")
-    void shouldGoOnWhateverTheFilesHold(final byte[] input) throws IOException
+    void shouldRecoverFromArbitraryCorruption(final byte[] input) throws IOException
     {
         final Path directory = PARENT.resolve("corrupt");
         IoUtil.delete(directory.toFile(), true);
@@ -130,7 +130,7 @@ class JournalFuzzer
         {
             case FLIP -> content[at] ^= (byte)(1 << bytes.below(8));
             case OVERWRITE -> overwrite(content, at, bytes);
-            case CUT -> files.put(name, Arrays.copyOf(content, at));
+            case TRUNCATE -> files.put(name, Arrays.copyOf(content, at));
             case DELETE -> files.remove(name);
             case SWAP -> files.put(names.get(bytes.below(names.size())), content);
             default ->
@@ -224,8 +224,8 @@ class JournalFuzzer
                 checkRestored(fixture);
             }
             fixture.isChecked = !isForged;
-            fixture.ask(2, 1, Long.MAX_VALUE);
-            fixture.ask(5, 1, Long.MAX_VALUE);
+            fixture.readRange(2, 1, Long.MAX_VALUE);
+            fixture.readRange(5, 1, Long.MAX_VALUE);
             for (int sequence = 1; sequence <= 200; sequence++)
             {
                 assertTrue(fixture.append(1, sequence, 1, LARGE) > position);
@@ -237,7 +237,7 @@ class JournalFuzzer
             if (!isForged)
             {
                 assertEquals(expected, after);
-                assertEquals(200, fixture.ask(1, 1, Long.MAX_VALUE).size());
+                assertEquals(200, fixture.readRange(1, 1, Long.MAX_VALUE).size());
                 fixture.reopen();
                 assertTrue(fixture.restored().startsWith("1:1-200"), fixture.restored());
             }
@@ -289,10 +289,10 @@ class JournalFuzzer
             {
                 for (final int record : new int[]{1, 0x181})
                 {
-                    for (final int behind : new int[]{0, 20, 32, 36})
+                    for (final int delta : new int[]{0, 20, 32, 36})
                     {
                         seeds.add(new byte[]{
-                            (byte)kind, (byte)file, (byte)(record >> 8), (byte)record, (byte)behind, 3, 1, 2, 3, 4});
+                            (byte)kind, (byte)file, (byte)(record >> 8), (byte)record, (byte)delta, 3, 1, 2, 3, 4});
                     }
                 }
             }

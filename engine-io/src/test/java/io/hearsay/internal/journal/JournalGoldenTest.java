@@ -57,7 +57,7 @@ class JournalGoldenTest
         {
             fixture.open();
             assertEquals("1:1-2 2:7-7 3:1-131", fixture.restored());
-            assertEquals(131, fixture.ask(3, 1, 200).size());
+            assertEquals(131, fixture.readRange(3, 1, 200).size());
             fixture.append(1, 3, 1, 5);
 
             final List<String> found = fixture.readAll();

@@ -33,7 +33,7 @@ class JournalModelTest
     private int removals;
 
     @Test
-    void shouldKeepItsPromises()
+    void shouldMatchModel()
     {
         Seeded.run(8, random ->
         {
@@ -72,14 +72,14 @@ class JournalModelTest
         }
         else if (choice < 95)
         {
-            fixture.keep();
+            fixture.runMaintenance();
             final long origin = 1 + random.nextInt(ORIGINS);
             final long first = 1 + random.nextInt(600);
-            ask(fixture, origin, first, first + random.nextInt(50));
+            checkRead(fixture, origin, first, first + random.nextInt(50));
         }
         else if (choice < 99)
         {
-            fixture.keep();
+            fixture.runMaintenance();
         }
         else
         {
@@ -120,11 +120,11 @@ class JournalModelTest
         assertTrue(storedFrom == Long.MAX_VALUE || known.contains(storedFrom) || known.higher(storedFrom) != null);
     }
 
-    private void ask(final JournalFixture fixture, final long origin, final long first, final long last)
+    private void checkRead(final JournalFixture fixture, final long origin, final long first, final long last)
     {
         final TreeSet<Long> known = appended.getOrDefault(origin, new TreeSet<>());
         final long storedFrom = fixture.journal.storedFrom(origin);
-        final TreeSet<Long> found = fixture.ask(origin, first, last);
+        final TreeSet<Long> found = fixture.readRange(origin, first, last);
         assertTrue(known.containsAll(found));
         if (storedFrom <= last)
         {
@@ -136,7 +136,7 @@ class JournalModelTest
 
     private void check(final JournalFixture fixture)
     {
-        fixture.keep();
+        fixture.runMaintenance();
         final StringBuilder ranges = new StringBuilder();
         appended.forEach((origin, known) ->
         {
@@ -151,13 +151,13 @@ class JournalModelTest
         assertEquals(ranges.toString().trim(), fixture.restored());
         for (long origin = 1; origin <= ORIGINS; origin++)
         {
-            ask(fixture, origin, 1, Long.MAX_VALUE - 1);
+            checkRead(fixture, origin, 1, Long.MAX_VALUE - 1);
             final long storedFrom = fixture.journal.storedFrom(origin);
             final TreeSet<Long> known = appended.getOrDefault(origin, new TreeSet<>());
             if (storedFrom == Long.MAX_VALUE && !known.isEmpty())
             {
                 assertTrue(
-                    !fixture.ask(origin, known.last(), known.last()).contains(known.last()),
+                    !fixture.readRange(origin, known.last(), known.last()).contains(known.last()),
                     "The journal returned a message that it reported as not stored.");
             }
         }

@@ -46,7 +46,7 @@ class JournalReaderTest
     }
 
     @Test
-    void shouldGoOnWhenThereIsMore() throws IOException
+    void shouldReadNewlyAppendedRecords() throws IOException
     {
         try (JournalReader reader = JournalReader.open(fixture.directory))
         {
@@ -66,7 +66,7 @@ class JournalReaderTest
     }
 
     @Test
-    void shouldGoOnFromEveryPosition() throws IOException
+    void shouldSeekToAnyPosition() throws IOException
     {
         fixture.append(2, 1, 1, 10);
         final long first = fixture.append(2, 2, 1, 10);
@@ -82,10 +82,10 @@ class JournalReaderTest
                 reader.seek(positions[sequence]);
                 assertEquals(messages(sequence + 1, 199), JournalFixture.read(reader));
             }
-            for (int behind = 0; behind <= 16; behind += 8)
+            for (int delta = 0; delta <= 16; delta += 8)
             {
-                reader.seek(first + behind);
-                assertEquals(messages(behind == 0 ? 3 : 4, 199), JournalFixture.read(reader));
+                reader.seek(first + delta);
+                assertEquals(messages(delta == 0 ? 3 : 4, 199), JournalFixture.read(reader));
             }
             reader.seek(0);
             assertEquals(messages(1, 199), JournalFixture.read(reader));
@@ -99,14 +99,14 @@ class JournalReaderTest
     }
 
     @Test
-    void shouldBeginAtATime() throws IOException
+    void shouldSeekToTime() throws IOException
     {
         for (int sequence = 1; sequence <= 300; sequence++)
         {
             fixture.nowMs = 1_000 + 10 * sequence;
             fixture.append(2, sequence, 1, 8_000);
         }
-        fixture.keep();
+        fixture.runMaintenance();
         final int oldest = fixture.readAll().size();
         try (JournalReader reader = JournalReader.open(fixture.directory))
         {
@@ -133,7 +133,7 @@ class JournalReaderTest
     }
 
     @Test
-    void shouldSayWhatRetentionTookWhetherItWasBeingReadOrNot() throws IOException
+    void shouldReportRangesRemovedByRetention() throws IOException
     {
         fixture.fill(2, 1, 100);
         try (JournalReader reader = JournalReader.open(fixture.directory);
@@ -155,7 +155,7 @@ class JournalReaderTest
     }
 
     @Test
-    void shouldReadNoMoreThanItIsAskedFor() throws IOException
+    void shouldRespectPollLimit() throws IOException
     {
         fixture.fill(2, 1, 200);
         final CountingHandler handler = new CountingHandler();
@@ -173,7 +173,7 @@ class JournalReaderTest
     }
 
     @Test
-    void shouldRefuseADirectoryThatIsNone()
+    void shouldRejectMissingDirectory()
     {
         assertThrows(IOException.class, () -> JournalReader.open(parent.resolve("nothing")));
     }

@@ -64,14 +64,14 @@ class JournalTest
         assertEquals("", fixture.restored());
         assertEquals(Long.MAX_VALUE, fixture.journal.storedFrom(1));
         assertEquals(List.of(), fixture.readAll());
-        assertEquals(new TreeSet<>(), fixture.ask(1, 1, 10));
+        assertEquals(new TreeSet<>(), fixture.readRange(1, 1, 10));
         fixture.reopen();
         assertEquals(0, fixture.journal.position());
         assertEquals(List.of("0000000000000000.journal"), fixture.names(".journal"));
     }
 
     @Test
-    void shouldKnowAfterARestartWhatWasAppended()
+    void shouldRecoverRecordsAfterRestart()
     {
         fixture.open();
         fixture.append(1, 1, 3, 10);
@@ -96,7 +96,7 @@ class JournalTest
     }
 
     @Test
-    void shouldGoOnAcrossManySegmentsAndRestarts()
+    void shouldAppendAcrossSegmentsAndRestarts()
     {
         fixture.open();
         long position = 0;
@@ -116,7 +116,7 @@ class JournalTest
     }
 
     @Test
-    void shouldAnswerFromAllSegmentsWhatIsAskedFor()
+    void shouldReadRangesAcrossSegments()
     {
         fixture.open();
         for (int sequence = 1; sequence <= 400; sequence++)
@@ -124,54 +124,54 @@ class JournalTest
             fixture.append(5, sequence, 1, 8_000);
             fixture.append(6, 2 * sequence, 1, 0);
         }
-        assertEquals(range(1, 400), fixture.ask(5, 1, 400));
-        assertEquals(range(17, 17), fixture.ask(5, 17, 17));
-        assertEquals(range(390, 400), fixture.ask(5, 390, 500));
-        assertEquals(range(100, 399), fixture.ask(5, 100, 399));
-        assertEquals(new TreeSet<>(), fixture.ask(5, 401, Long.MAX_VALUE));
-        assertEquals(new TreeSet<>(), fixture.ask(7, 1, Long.MAX_VALUE));
-        assertEquals(new TreeSet<>(), fixture.ask(6, 7, 7));
-        assertEquals(400, fixture.ask(6, 1, Long.MAX_VALUE).size());
+        assertEquals(range(1, 400), fixture.readRange(5, 1, 400));
+        assertEquals(range(17, 17), fixture.readRange(5, 17, 17));
+        assertEquals(range(390, 400), fixture.readRange(5, 390, 500));
+        assertEquals(range(100, 399), fixture.readRange(5, 100, 399));
+        assertEquals(new TreeSet<>(), fixture.readRange(5, 401, Long.MAX_VALUE));
+        assertEquals(new TreeSet<>(), fixture.readRange(7, 1, Long.MAX_VALUE));
+        assertEquals(new TreeSet<>(), fixture.readRange(6, 7, 7));
+        assertEquals(400, fixture.readRange(6, 1, Long.MAX_VALUE).size());
         fixture.reopen();
-        assertEquals(range(1, 400), fixture.ask(5, 1, 400));
+        assertEquals(range(1, 400), fixture.readRange(5, 1, 400));
         for (int sequence = 1; sequence <= 400; sequence += 10)
         {
-            assertEquals(range(sequence, sequence + 9), fixture.ask(5, sequence, sequence + 9));
+            assertEquals(range(sequence, sequence + 9), fixture.readRange(5, sequence, sequence + 9));
         }
         // Request the ranges in descending order, so that each scan must wrap around from where the previous scan
         // stopped.
         for (int sequence = 391; sequence >= 1; sequence -= 10)
         {
-            assertEquals(range(sequence, sequence + 9), fixture.ask(5, sequence, sequence + 9));
+            assertEquals(range(sequence, sequence + 9), fixture.readRange(5, sequence, sequence + 9));
         }
     }
 
     @Test
-    void shouldAnswerWhatWasAppendedJustBefore()
+    void shouldReadRecordsAppendedJustBeforeRequest()
     {
         fixture.open();
         fixture.append(5, 1, 3, 10);
-        assertEquals(range(1, 3), fixture.ask(5, 1, 1));
+        assertEquals(range(1, 3), fixture.readRange(5, 1, 1));
         fixture.append(5, 4, 3, 10);
-        assertEquals(range(4, 6), fixture.ask(5, 5, 6));
+        assertEquals(range(4, 6), fixture.readRange(5, 5, 6));
     }
 
     @Test
-    void shouldOfferAgainWhatIsNotTakenAndHoldNoMoreThanTheRing()
+    void shouldRedeliverResponsesUnderBackPressure()
     {
         fixture.open();
         fixture.fill(5, 1, 300);
         assertTrue(fixture.journal.requestRead(1, 5, 1, 300));
         assertTrue(fixture.journal.requestRead(2, 5, 300, 300));
-        fixture.keep();
+        fixture.runMaintenance();
         final List<String> taken = new ArrayList<>();
-        final int[] refusals = new int[1];
+        final int[] attempts = new int[1];
         final MessageJournal.ReadHandler handler = new MessageJournal.ReadHandler()
         {
             @Override
             public boolean onBatch(final long token, final DirectBuffer buffer, final int offset, final int length)
             {
-                if (refusals[0]++ % 3 != 2)
+                if (attempts[0]++ % 3 != 2)
                 {
                     return false;
                 }
@@ -191,7 +191,7 @@ class JournalTest
             final int count = fixture.journal.poll(handler, 2);
             assertEquals(before + count, taken.size());
             assertTrue(count <= 2);
-            fixture.keep();
+            fixture.runMaintenance();
         }
         assertEquals("1 1", taken.get(0));
         assertEquals("1 2", taken.get(1));
@@ -202,7 +202,7 @@ class JournalTest
     }
 
     @Test
-    void shouldTakeSoManyQuestionsAndNoMore()
+    void shouldLimitReadRequestsInFlight()
     {
         fixture.open();
         int count = 0;
@@ -211,8 +211,8 @@ class JournalTest
             count++;
         }
         assertEquals(64, count);
-        fixture.keep();
-        final List<Long> ends = new ArrayList<>();
+        fixture.runMaintenance();
+        final List<Long> sentinel = new ArrayList<>();
         final MessageJournal.ReadHandler handler = new MessageJournal.ReadHandler()
         {
             @Override
@@ -224,23 +224,23 @@ class JournalTest
             @Override
             public void onEnd(final long token)
             {
-                ends.add(token);
+                sentinel.add(token);
             }
         };
         assertEquals(64, fixture.journal.poll(handler, 100));
-        assertEquals(63L, ends.get(63));
+        assertEquals(63L, sentinel.get(63));
         assertTrue(fixture.journal.requestRead(0, 5, 1, 1));
     }
 
     @Test
-    void shouldHaveNoRoomUntilASegmentIsPrepared() throws Exception
+    void shouldRejectAppendsUntilSegmentIsPreallocated() throws Exception
     {
         fixture.journal = Journal.open(fixture.context());
         assertEquals(MessageJournal.FULL, fixture.tryAppend(1, 1, 1, 10));
         assertEquals(MessageJournal.FULL, fixture.journal.appendGap(1, 1));
-        assertEquals(2, fixture.journal.noRoomCount());
+        assertEquals(2, fixture.journal.backPressureCount());
         assertEquals(Long.MAX_VALUE, fixture.journal.storedFrom(1));
-        fixture.keep();
+        fixture.runMaintenance();
         long sequence = 1;
         while (fixture.tryAppend(1, sequence, 1, 8_000) != MessageJournal.FULL)
         {
@@ -249,13 +249,13 @@ class JournalTest
         // Only one segment is available, because the maintenance agent has not run to preallocate the next segment.
         assertEquals(131, sequence);
         final long position = fixture.journal.position();
-        fixture.keep();
+        fixture.runMaintenance();
         assertTrue(fixture.tryAppend(1, sequence, 1, 8_000) > position);
         assertEquals(sequence, fixture.readAll().size());
     }
 
     @Test
-    void shouldRemoveTheOldestSegmentsWhenThereIsTooMuch()
+    void shouldRemoveOldestSegmentsAboveSizeLimit()
     {
         fixture.open(context -> context.retainedLength(4 * JournalFixture.SEGMENT_LENGTH));
         fixture.fill(5, 1, 1_000);
@@ -264,7 +264,7 @@ class JournalTest
         assertEquals(2, fixture.names(".index").size());
         final long storedFrom = fixture.journal.storedFrom(5);
         assertEquals(5 * 130 + 1, storedFrom);
-        assertEquals(range(storedFrom, 1_000), fixture.ask(5, 1, 1_000));
+        assertEquals(range(storedFrom, 1_000), fixture.readRange(5, 1, 1_000));
         assertEquals(Long.MAX_VALUE, fixture.journal.storedFrom(4));
 
         fixture.reopen();
@@ -275,7 +275,7 @@ class JournalTest
     }
 
     @Test
-    void shouldSayThatNothingIsStoredOfAnOriginWhoseSegmentsLeft()
+    void shouldReportOriginAsNotStoredAfterSegmentRemoval()
     {
         fixture.open(context -> context.retainedLength(3 * JournalFixture.SEGMENT_LENGTH));
         fixture.append(9, 1, 5, 10);
@@ -288,7 +288,7 @@ class JournalTest
         fixture.fill(5, 151, 300);
         assertEquals(Long.MAX_VALUE, fixture.journal.storedFrom(9));
         assertEquals(11, fixture.journal.storedFrom(8));
-        assertEquals(new TreeSet<>(), fixture.ask(9, 1, 5));
+        assertEquals(new TreeSet<>(), fixture.readRange(9, 1, 5));
         fixture.reopen();
         assertTrue(fixture.restored().contains("8:3-3,10-10,20-20 9:1-5"), fixture.restored());
         assertEquals(Long.MAX_VALUE, fixture.journal.storedFrom(9));
@@ -296,7 +296,7 @@ class JournalTest
     }
 
     @Test
-    void shouldRemoveSegmentsThatAreTooOldButNotTheActiveOneAndForgetNothing()
+    void shouldExpireOldSegmentsButKeepActiveSegmentAndHistory()
     {
         fixture.open(context -> context.retainedMs(10_000));
         fixture.fill(5, 1, 150);
@@ -304,10 +304,10 @@ class JournalTest
         fixture.fill(5, 151, 300);
         assertEquals(4, fixture.names(".journal").size());
         fixture.nowMs += 5_000;
-        fixture.keep();
+        fixture.runMaintenance();
         assertEquals(3, fixture.names(".journal").size());
         fixture.nowMs += 100_000;
-        fixture.keep();
+        fixture.runMaintenance();
         assertEquals(2, fixture.names(".journal").size());
         assertEquals(1, fixture.names(".index").size());
         assertEquals(2, fixture.journal.removedSegmentCount());
@@ -320,7 +320,7 @@ class JournalTest
     }
 
     @Test
-    void shouldForgetTheOriginsThatWereSilentLongest()
+    void shouldEvictLeastRecentlyActiveOrigins()
     {
         fixture.open(context -> context.maxOrigins(3).maxRanges(2));
         fixture.append(1, 1, 1, 0);
@@ -331,9 +331,9 @@ class JournalTest
         fixture.append(4, 10, 1, 0);
         fixture.append(4, 20, 1, 0);
         fixture.append(4, 30, 1, 0);
-        fixture.keep();
+        fixture.runMaintenance();
         assertEquals("1:1-2 3:1-1 4:1-20,30-30", fixture.restored());
-        assertEquals(1, fixture.journal.forgottenOriginCount());
+        assertEquals(1, fixture.journal.evictedOriginCount());
         assertEquals(2, fixture.journal.closedHoleCount());
         assertEquals(Long.MAX_VALUE, fixture.journal.storedFrom(2));
         fixture.journal.close();
@@ -342,7 +342,7 @@ class JournalTest
     }
 
     @Test
-    void shouldHoldWhatItPromisesOfMoreOriginsThanItKnows()
+    void shouldServeStoredOriginsWhenOriginLimitIsExceeded()
     {
         fixture.open(context -> context.maxOrigins(50));
         for (int origin = 10; origin < 500; origin++)
@@ -350,16 +350,16 @@ class JournalTest
             fixture.append(origin, 1, 1, origin % 10 == 0 ? 8_000 : 4_000);
             fixture.append(5, origin, 1, 0);
         }
-        checkPromises(50);
+        checkStoredOrigins(50);
         fixture.journal.close();
         fixture.open(context -> context.maxOrigins(50));
-        checkPromises(50);
+        checkStoredOrigins(50);
         fixture.journal.close();
         fixture.open(context -> context.maxOrigins(30));
-        checkPromises(30);
+        checkStoredOrigins(30);
     }
 
-    private void checkPromises(final int count)
+    private void checkStoredOrigins(final int count)
     {
         final TreeSet<Long> stored = new TreeSet<>();
         for (long origin = 0; origin < 510; origin++)
@@ -367,37 +367,37 @@ class JournalTest
             if (fixture.journal.storedFrom(origin) != Long.MAX_VALUE)
             {
                 stored.add(origin);
-                assertTrue(fixture.ask(origin, 1, 499).contains(origin == 5 ? 499L : 1L), "origin " + origin);
+                assertTrue(fixture.readRange(origin, 1, 499).contains(origin == 5 ? 499L : 1L), "origin " + origin);
             }
         }
         final TreeSet<Long> expected = range(501 - count, 499);
         expected.add(5L);
         assertEquals(expected, stored);
-        assertEquals(range(10, 499), fixture.ask(5, fixture.journal.storedFrom(5), 499));
+        assertEquals(range(10, 499), fixture.readRange(5, fixture.journal.storedFrom(5), 499));
     }
 
     @Test
-    void shouldForceByPolicy()
+    void shouldSyncAccordingToPolicy()
     {
         fixture.open(context -> context.syncPolicy(SyncPolicy.EACH_BATCH));
         final long batch = fixture.append(1, 1, 1, 100);
         assertTrue(fixture.journal.syncedPosition() < batch);
-        fixture.keep();
+        fixture.runMaintenance();
         assertEquals(batch, fixture.journal.syncedPosition());
         fixture.journal.close();
 
         fixture.open(context -> context.syncPolicy(SyncPolicy.INTERVAL).syncIntervalNs(1_000));
         fixture.append(1, 2, 1, 100);
         fixture.nowNs += 1_000;
-        fixture.keep();
+        fixture.runMaintenance();
         final long interval = fixture.journal.syncedPosition();
         assertEquals(fixture.journal.position(), interval);
         fixture.append(1, 3, 1, 100);
         fixture.nowNs += 999;
-        fixture.keep();
+        fixture.runMaintenance();
         assertEquals(interval, fixture.journal.syncedPosition());
         fixture.nowNs += 1;
-        fixture.keep();
+        fixture.runMaintenance();
         assertEquals(fixture.journal.position(), fixture.journal.syncedPosition());
         fixture.append(1, 4, 1, 100);
         fixture.journal.close();
@@ -407,14 +407,14 @@ class JournalTest
         final long none = fixture.journal.syncedPosition();
         fixture.fill(1, 5, 200);
         fixture.nowNs += Long.MAX_VALUE;
-        fixture.keep();
+        fixture.runMaintenance();
         assertEquals(none, fixture.journal.syncedPosition());
         assertEquals(1, fixture.names(".index").size());
     }
 
     /** A killed process leaves segments that were written but not synced to disk. */
     @Test
-    void shouldForceWhatAnEarlierLifeLeft() throws IOException
+    void shouldSyncRecoveredSegments() throws IOException
     {
         fixture.open(context -> context.syncPolicy(SyncPolicy.NONE));
         fixture.fill(5, 1, 300);
@@ -435,12 +435,12 @@ class JournalTest
         fixture.journal = Journal.open(fixture.context().syncPolicy(SyncPolicy.INTERVAL));
         assertEquals(2, fixture.names(".index").size());
         assertEquals(2 * JournalFixture.SEGMENT_LENGTH, fixture.journal.syncedPosition());
-        fixture.keep();
+        fixture.runMaintenance();
         assertEquals(position, fixture.journal.syncedPosition());
     }
 
     @Test
-    void shouldTakeNothingMoreOnceItsThreadEnded() throws IOException
+    void shouldRejectOperationsAfterMaintenanceThreadFails() throws IOException
     {
         final AtomicReference<Error> fault = new AtomicReference<>();
         fixture.journal = Journal.open(new JournalContext(fixture.directory)
@@ -472,7 +472,7 @@ class JournalTest
     }
 
     @Test
-    void shouldWorkInItsOwnThread() throws IOException
+    void shouldRunMaintenanceOnDedicatedThread() throws IOException
     {
         fixture.journal = Journal.open(new JournalContext(fixture.directory)
             .segmentLength(JournalFixture.SEGMENT_LENGTH).errorHandler(fixture.errors::add));

@@ -16,7 +16,7 @@ class OriginRangesTest
     private static final int SEQUENCES = 200;
 
     @Test
-    void shouldHoldWhatWasAdded()
+    void shouldContainAddedRanges()
     {
         Seeded.run(200, random ->
         {
@@ -53,7 +53,7 @@ class OriginRangesTest
     }
 
     @Test
-    void shouldCloseTheLowestHoleAndForgetNothing()
+    void shouldMergeLowestRangesWithoutLosingSequences()
     {
         Seeded.run(200, random ->
         {
@@ -74,7 +74,7 @@ class OriginRangesTest
     }
 
     @Test
-    void shouldFindTheHighestThatOthersLack()
+    void shouldFindHighestSequenceMissingFromOtherSet()
     {
         Seeded.run(500, random ->
         {
@@ -101,7 +101,7 @@ class OriginRangesTest
      * Without a total limit, a peer that creates sequence holes under many node IDs could consume a gigabyte of heap.
      */
     @Test
-    void shouldForgetTheOldestOriginWhenAllTogetherHaveTooManyRanges()
+    void shouldEvictOldestOriginAboveTotalRangeLimit()
     {
         final RangeTable table = new RangeTable(65_536, 64);
         for (int origin = 1; origin <= 10_000; origin++)
@@ -113,7 +113,7 @@ class OriginRangesTest
         }
         assertEquals(128 * 1024, table.total());
         assertEquals(2_048, table.size());
-        assertEquals(10_000 - 2_048, table.forgottenCount());
+        assertEquals(10_000 - 2_048, table.evictedCount());
         assertEquals(10_000 - 2_047, table.byAge().get(0).origin);
         final int[] count = new int[1];
         table.forEach((origin, first, last) -> count[0]++);
@@ -121,7 +121,7 @@ class OriginRangesTest
     }
 
     @Test
-    void shouldKnowTheGreatestSequences()
+    void shouldHandleMaximumSequenceNumber()
     {
         final OriginRanges ranges = new OriginRanges(1);
         ranges.add(Long.MAX_VALUE, Long.MAX_VALUE, 3);

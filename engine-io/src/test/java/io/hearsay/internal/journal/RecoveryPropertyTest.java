@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 class RecoveryPropertyTest
 {
     @Test
-    void shouldGoOnWhateverTheFilesHold()
+    void shouldRecoverFromRandomCorruption()
     {
         final JournalFuzzer fuzzer = new JournalFuzzer();
         Seeded.run(150, random ->
@@ -25,7 +25,7 @@ class RecoveryPropertyTest
             random.nextBytes(input);
             try
             {
-                fuzzer.shouldGoOnWhateverTheFilesHold(input);
+                fuzzer.shouldRecoverFromArbitraryCorruption(input);
             }
             catch (final IOException ex)
             {

@@ -46,7 +46,7 @@ class RecoveryTest
     }
 
     /** Writes a journal with three 56-byte records, closes it, and returns its end position. */
-    private long three()
+    private long writeThreeRecords()
     {
         fixture.open();
         fixture.append(2, 1, 1, 4);
@@ -70,9 +70,9 @@ class RecoveryTest
     }
 
     @Test
-    void shouldGoOnWhereARecordWasBeingWritten()
+    void shouldDiscardTornRecordAndResume()
     {
-        final long position = three();
+        final long position = writeThreeRecords();
         for (final int length : new int[]{20, 28, 100, 8_000, RecordDescriptor.MAX_LENGTH})
         {
             JournalFixture.write(fixture.segment(0), position,
@@ -90,9 +90,9 @@ class RecoveryTest
     }
 
     @Test
-    void shouldPassOverARecordWhoseCrcIsWrong()
+    void shouldSkipRecordWithCrcMismatch()
     {
-        final long position = three();
+        final long position = writeThreeRecords();
         for (int offset = 64 + 56 + 4; offset < 64 + 56 + 56; offset++)
         {
             fixture.errors.clear();
@@ -101,7 +101,7 @@ class RecoveryTest
             assertEquals("2:1-1,3-3", fixture.restored(), "offset " + offset);
             assertEquals(position, fixture.journal.position());
             assertEquals(List.of("2/1+1", "CORRUPT 120-176", "2/3+1"), fixture.readAll());
-            assertEquals(new TreeSet<>(List.of(1L, 3L)), fixture.ask(2, 1, 10));
+            assertEquals(new TreeSet<>(List.of(1L, 3L)), fixture.readRange(2, 1, 10));
             assertReported(1, fixture.segment(0) + " at offset 120", "CRC");
             fixture.abandon();
             JournalFixture.flip(fixture.segment(0), offset);
@@ -109,9 +109,9 @@ class RecoveryTest
     }
 
     @Test
-    void shouldGoOnBehindADamagedLastRecord()
+    void shouldAppendAfterCorruptLastRecord()
     {
-        final long position = three();
+        final long position = writeThreeRecords();
         JournalFixture.flip(fixture.segment(0), LAST_OF_THREE + 30);
         fixture.open();
         assertEquals("2:1-2", fixture.restored());
@@ -121,9 +121,9 @@ class RecoveryTest
     }
 
     @Test
-    void shouldGiveUpTheRestWhereNoRecordCanBe()
+    void shouldSkipRestOfSegmentAfterInvalidLength()
     {
-        three();
+        writeThreeRecords();
         for (final byte[] length : new byte[][]{
             {1, 0, 0, 0}, {19, 0, 0, 0}, {-1, -1, -1, 127}, {0, 0, 0, -128}, {-1, -1, -1, -1}, {0, 0, 16, 0}})
         {
@@ -136,7 +136,7 @@ class RecoveryTest
             assertEquals(1 << 20, fixture.journal.position());
             fixture.append(2, 9, 1, 4);
             assertEquals(List.of("2/1+1", "CORRUPT 120-1048576", "2/9+1"), fixture.readAll());
-            assertEquals(new TreeSet<>(List.of(1L, 9L)), fixture.ask(2, 1, 10));
+            assertEquals(new TreeSet<>(List.of(1L, 9L)), fixture.readRange(2, 1, 10));
             fixture.abandon();
             // Undo the corruption, and delete the files that recovery created.
             JournalFixture.write(fixture.segment(0), 120, before);
@@ -159,9 +159,9 @@ class RecoveryTest
     }
 
     @Test
-    void shouldNotWriteOverWhatItDoesNotUnderstand()
+    void shouldNotOverwriteUnrecognizedData()
     {
-        final long position = three();
+        final long position = writeThreeRecords();
         JournalFixture.write(fixture.segment(0), 500_001, (byte)1);
         fixture.open();
         assertEquals("2:1-3", fixture.restored());
@@ -183,14 +183,14 @@ class RecoveryTest
     }
 
     @Test
-    void shouldNotGoOnInASegmentThatIsCut()
+    void shouldNotAppendToTruncatedSegment()
     {
-        three();
+        writeThreeRecords();
         for (final int length : new int[]{900_000, 232, 231, 64 + 58, 64})
         {
             fixture.errors.clear();
             final byte[] before = bytes(0, 0, 1 << 20);
-            JournalFixture.cut(fixture.segment(0), length);
+            JournalFixture.truncate(fixture.segment(0), length);
             fixture.open();
             final int whole = length >= 232 ? 3 : length >= 120 ? length >= 176 ? 2 : 1 : 0;
             assertEquals(whole == 0 ? "" : "2:1-" + whole, fixture.restored(), "length " + length);
@@ -207,11 +207,11 @@ class RecoveryTest
     }
 
     @Test
-    void shouldGoOnBehindASegmentWhoseHeaderIsDamaged()
+    void shouldStartNewSegmentAfterCorruptHeader()
     {
         for (final int cut : new int[]{-1, 63, 0})
         {
-            three();
+            writeThreeRecords();
             fixture.errors.clear();
             if (cut < 0)
             {
@@ -219,7 +219,7 @@ class RecoveryTest
             }
             else
             {
-                JournalFixture.cut(fixture.segment(0), cut);
+                JournalFixture.truncate(fixture.segment(0), cut);
             }
             fixture.open();
             assertEquals("", fixture.restored());
@@ -234,7 +234,7 @@ class RecoveryTest
     }
 
     @Test
-    void shouldMakeIndexesAnewThatAreGoneOrDamaged() throws IOException
+    void shouldRebuildMissingOrCorruptIndexes() throws IOException
     {
         fixture.open();
         fixture.fill(2, 1, 600);
@@ -257,7 +257,7 @@ class RecoveryTest
                 assertEquals(kind == 0 ? 0 : Integer.bitCount(damaged), fixture.journal.damageCount());
                 assertEquals("2:1-600", fixture.restored());
                 assertEquals(1, fixture.journal.storedFrom(2));
-                assertEquals(600, fixture.ask(2, 1, 600).size());
+                assertEquals(600, fixture.readRange(2, 1, 600).size());
                 assertEquals(indexes, fixture.names(".index"));
             }
         }
@@ -269,12 +269,12 @@ class RecoveryTest
         {
             case 0 -> Files.delete(index);
             case 1 -> JournalFixture.flip(index, Files.size(index) / 2);
-            default -> JournalFixture.cut(index, Files.size(index) - 1);
+            default -> JournalFixture.truncate(index, Files.size(index) - 1);
         }
     }
 
     @Test
-    void shouldKnowThePastFromAnOlderIndexAndWhatIsBehindIt() throws IOException
+    void shouldRebuildHistoryFromOlderIndexAndLaterSegments() throws IOException
     {
         fixture.open(context -> context.retainedLength(5L << 20));
         fixture.fill(2, 1, 900);
@@ -293,7 +293,7 @@ class RecoveryTest
     }
 
     @Test
-    void shouldReadOnBehindASegmentThatLostAllItsRecords()
+    void shouldReadPastZeroedSegment()
     {
         fixture.open();
         fixture.fill(2, 1, 300);
@@ -304,13 +304,13 @@ class RecoveryTest
         assertEquals(171, found.size());
         assertEquals("REMOVED 1048576-2097152", found.get(130));
         assertEquals("2/261+1", found.get(131));
-        assertEquals(170, fixture.ask(2, 1, 300).size());
+        assertEquals(170, fixture.readRange(2, 1, 300).size());
     }
 
     @Test
-    void shouldLeaveOtherFilesAlone() throws IOException
+    void shouldNotModifyUnrelatedFiles() throws IOException
     {
-        three();
+        writeThreeRecords();
         final Path other = Files.writeString(fixture.directory.resolve("notes.journal"), "mine");
         final Path link = fixture.segment(7L << 20);
         Files.createSymbolicLink(link, other);

@@ -49,7 +49,7 @@ class SegmentBoundaryTest
     }
 
     @Test
-    void shouldEndASegmentWhateverIsLeftOfIt()
+    void shouldRollSegmentWithAnyRemainingSpace()
     {
         int number = 0;
         for (int left = 0; left <= 112; left += 8)
@@ -60,11 +60,11 @@ class SegmentBoundaryTest
                 {
                     continue;
                 }
-                final String what = "left " + left + ", payload " + payloadLength;
+                final String description = "left " + left + ", payload " + payloadLength;
                 try (JournalFixture fixture = new JournalFixture(parent.resolve("journal-" + number++ % 2)))
                 {
-                    check(fixture, left, payloadLength, what);
-                    assertEquals(List.of(), fixture.errors, what);
+                    check(fixture, left, payloadLength, description);
+                    assertEquals(List.of(), fixture.errors, description);
                 }
                 IoUtil.delete(parent.resolve("journal-0").toFile(), true);
                 IoUtil.delete(parent.resolve("journal-1").toFile(), true);
@@ -72,7 +72,7 @@ class SegmentBoundaryTest
         }
     }
 
-    private void check(final JournalFixture fixture, final int left, final int payloadLength, final String what)
+    private void check(final JournalFixture fixture, final int left, final int payloadLength, final String description)
     {
         fixture.open(context -> context.syncPolicy(SyncPolicy.NONE));
         fill(fixture, left);
@@ -82,25 +82,25 @@ class SegmentBoundaryTest
         assertEquals(
             (isFitting ? FIRST_END - left : FIRST_END + SegmentDescriptor.HEADER_LENGTH) + (length + 7 & -8),
             position,
-            what);
+            description);
         final List<String> records = new ArrayList<>();
         for (int i = 1; i <= sequence; i++)
         {
             records.add("3/" + i + "+1");
         }
-        assertEquals(records, fixture.readAll(), what);
-        assertEquals(sequence, fixture.ask(3, 1, sequence).size(), what);
+        assertEquals(records, fixture.readAll(), description);
+        assertEquals(sequence, fixture.readRange(3, 1, sequence).size(), description);
 
         fixture.reopen();
-        assertEquals(position, fixture.journal.position(), what);
-        assertEquals("3:1-" + sequence, fixture.restored(), what);
-        assertTrue(fixture.append(3, ++sequence, 1, 100) > position, what);
+        assertEquals(position, fixture.journal.position(), description);
+        assertEquals("3:1-" + sequence, fixture.restored(), description);
+        assertTrue(fixture.append(3, ++sequence, 1, 100) > position, description);
         records.add("3/" + sequence + "+1");
-        assertEquals(records, fixture.readAll(), what);
+        assertEquals(records, fixture.readAll(), description);
     }
 
     @Test
-    void shouldSayNothingOfASegmentThatIsRemovedWhenAllOfItWasRead() throws IOException
+    void shouldNotReportRemovalOfFullyReadSegment() throws IOException
     {
         try (JournalFixture fixture = new JournalFixture(parent.resolve("journal")))
         {

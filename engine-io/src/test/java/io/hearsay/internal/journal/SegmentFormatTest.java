@@ -62,7 +62,7 @@ class SegmentFormatTest
     }
 
     @Test
-    void shouldWriteTheseBytes() throws IOException
+    void shouldWriteSpecifiedSegmentLayout() throws IOException
     {
         try (JournalFixture fixture = new JournalFixture(directory))
         {
@@ -91,7 +91,7 @@ class SegmentFormatTest
     }
 
     @Test
-    void shouldWriteTheseBytesOfAnIndex() throws IOException
+    void shouldWriteSpecifiedIndexLayout() throws IOException
     {
         final StoredSegment segment =
             new StoredSegment(directory.resolve("0000000000100000.journal"), 1 << 20, 1 << 20, new RangeTable(3, 3));
@@ -120,15 +120,15 @@ class SegmentFormatTest
         assertEquals(7, read.recordCount);
         assertEquals(2, read.originCount());
         final RangeTable known = new RangeTable(3, 3);
-        read.index.forEachKnown(known::add);
+        read.index.forEachInHistory(known::add);
         assertEquals(7, known.get(2).highest());
         for (int i = 0; i < bytes.length; i++)
         {
-            refuse(bytes, i);
+            assertRejected(bytes, i);
         }
     }
 
-    private void refuse(final byte[] bytes, final int offset) throws IOException
+    private void assertRejected(final byte[] bytes, final int offset) throws IOException
     {
         final Path file = directory.resolve("0000000000100000.index");
         bytes[offset] ^= 4;
@@ -171,7 +171,7 @@ class SegmentFormatTest
 
     /** An attacker who can write to the journal directory can also compute a valid CRC. */
     @Test
-    void shouldBearAnIndexThatHoldsAnything() throws IOException
+    void shouldSurviveForgedIndexWithValidCrc() throws IOException
     {
         final Path file = directory.resolve("0000000000100000.index");
         final StoredSegment segment = new StoredSegment(
@@ -182,7 +182,7 @@ class SegmentFormatTest
         }
         SegmentIndex.write(segment, segment.ranges, false);
         final byte[] bytes = Files.readAllBytes(file);
-        int refusedCount = 0;
+        int rejectedCount = 0;
         for (int offset = 0; offset < bytes.length - 4; offset += 4)
         {
             for (final int value : new int[]{-1, 0, 1, 31, 1 << 30, Integer.MIN_VALUE, Integer.MAX_VALUE})
@@ -190,20 +190,20 @@ class SegmentFormatTest
                 final ByteBuffer forged = ByteBuffer.wrap(bytes.clone()).putInt(offset, value);
                 forged.putInt(bytes.length - 4, crcOf(forged.array(), 0, bytes.length - 4));
                 Files.write(file, forged.array());
-                refusedCount += isRefused(file) ? 1 : 0;
+                rejectedCount += isRejected(file) ? 1 : 0;
             }
         }
-        assertTrue(refusedCount > 300, "Too few forged indexes were rejected: " + refusedCount);
+        assertTrue(rejectedCount > 300, "Too few forged indexes were rejected: " + rejectedCount);
     }
 
-    private static boolean isRefused(final Path file) throws IOException
+    private static boolean isRejected(final Path file) throws IOException
     {
         try
         {
             final StoredSegment segment = SegmentIndex.read(file, 1 << 20);
             final RangeTable all = new RangeTable(100, 100);
             segment.forEach(all::add);
-            segment.index.forEachKnown(all::add);
+            segment.index.forEachInHistory(all::add);
             for (int origin = -1; origin < 7; origin++)
             {
                 segment.countWithin(origin, 1, Long.MAX_VALUE);
@@ -218,7 +218,7 @@ class SegmentFormatTest
     }
 
     @Test
-    void shouldRefuseOtherHeaders()
+    void shouldRejectInvalidHeaders()
     {
         final UnsafeBuffer header = new UnsafeBuffer(new byte[SegmentDescriptor.HEADER_LENGTH]);
         SegmentDescriptor.putHeader(header, 1 << 20, 1 << 20, 5);
@@ -238,7 +238,7 @@ class SegmentFormatTest
     }
 
     @Test
-    void shouldKnowItsFilesByName()
+    void shouldFormatAndParseFileNames()
     {
         assertEquals("0000000004000000.journal", SegmentDescriptor.segmentName(64 << 20));
         assertEquals(64 << 20, SegmentDescriptor.firstPosition("0000000004000000.journal", ".journal"));

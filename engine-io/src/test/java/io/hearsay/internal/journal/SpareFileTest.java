@@ -62,7 +62,7 @@ class SpareFileTest
     }
 
     @Test
-    void shouldWriteOverTheFileOfTheOldestSegment() throws IOException
+    void shouldReuseFileOfOldestSegment() throws IOException
     {
         open();
         fixture.fill(5, 1, 390);
@@ -83,11 +83,11 @@ class SpareFileTest
         assertEquals("5:1-651,700-5000", fixture.restored());
         final List<String> found = fixture.readAll();
         assertEquals("5/5000+1", found.get(found.size() - 1));
-        assertEquals(5_000, fixture.ask(5, 5_000, 5_000).first());
+        assertEquals(5_000, fixture.readRange(5, 5_000, 5_000).first());
     }
 
     @Test
-    void shouldBeZeroBehindTheEndAgain() throws IOException
+    void shouldZeroReusedFile() throws IOException
     {
         open();
         fixture.fill(5, 1, 1_000);
@@ -98,7 +98,7 @@ class SpareFileTest
     }
 
     @Test
-    void shouldLeaveAFileAloneThatHasAnotherName() throws IOException
+    void shouldNotReuseHardLinkedFile() throws IOException
     {
         open();
         fixture.fill(5, 1, 260);
@@ -111,7 +111,7 @@ class SpareFileTest
     }
 
     @Test
-    void shouldMakeANewFileIfTheSpareOneIsGone() throws IOException
+    void shouldCreateFileWhenSpareWasDeleted() throws IOException
     {
         open();
         fixture.fill(5, 1, 520);
@@ -124,7 +124,7 @@ class SpareFileTest
     }
 
     @Test
-    void shouldSkipTheRestOfASegmentThatIsWrittenOverWhileItIsRead() throws IOException
+    void shouldSkipSegmentReusedDuringRead() throws IOException
     {
         open();
         fixture.fill(5, 1, 390);
@@ -149,7 +149,7 @@ class SpareFileTest
     }
 
     @Test
-    void shouldReadNothingTornWhileFilesAreWrittenOver() throws Exception
+    void shouldNotReadTornRecordsDuringFileReuse() throws Exception
     {
         fixture.journal = Journal.open(new JournalContext(fixture.directory)
             .segmentLength(JournalFixture.SEGMENT_LENGTH)
@@ -194,7 +194,7 @@ class SpareFileTest
     }
 
     @Test
-    void shouldTakeNothingOfAFormerLifeForARecord() throws IOException
+    void shouldRejectStaleRecordsInReusedFile() throws IOException
     {
         fixture.open();
         fixture.fill(5, 1, 100);
@@ -204,9 +204,9 @@ class SpareFileTest
         final Path file = fixture.segment(0);
         final UnsafeBuffer header = new UnsafeBuffer(new byte[SegmentDescriptor.HEADER_LENGTH]);
         SegmentDescriptor.putHeader(header, 7L * JournalFixture.SEGMENT_LENGTH, JournalFixture.SEGMENT_LENGTH, 9);
-        final Path newLife = fixture.segment(7L * JournalFixture.SEGMENT_LENGTH);
-        Files.move(file, newLife);
-        try (var channel = Files.newByteChannel(newLife, StandardOpenOption.WRITE))
+        final Path reused = fixture.segment(7L * JournalFixture.SEGMENT_LENGTH);
+        Files.move(file, reused);
+        try (var channel = Files.newByteChannel(reused, StandardOpenOption.WRITE))
         {
             channel.write(ByteBuffer.wrap(header.byteArray()));
         }
@@ -215,12 +215,12 @@ class SpareFileTest
         assertNotEquals(0, fixture.journal.damageCount());
         assertEquals(Long.MAX_VALUE, fixture.journal.storedFrom(5));
         fixture.append(5, 101, 1, 10);
-        fixture.keep();
+        fixture.runMaintenance();
         assertEquals("5:101-101", fixture.restored());
     }
 
     @Test
-    void shouldDeleteAFileThatCanNotBeRenamed() throws IOException
+    void shouldDeleteFileWhenRenameFails() throws IOException
     {
         open();
         final Path inTheWay = Files.createDirectory(fixture.directory.resolve("0000000000000000.journal.tmp"));
@@ -232,7 +232,7 @@ class SpareFileTest
     }
 
     @Test
-    void shouldRemoveTheIndexOfASegmentThatSomebodyRemoved() throws IOException
+    void shouldRemoveIndexOfExternallyDeletedSegment() throws IOException
     {
         open();
         fixture.fill(5, 1, 260);
@@ -243,7 +243,7 @@ class SpareFileTest
     }
 
     @Test
-    void shouldLeaveAFileAloneThatGotAnotherNameJustBeforeItWasRenamed() throws IOException
+    void shouldNotReuseFileLinkedJustBeforeRename() throws IOException
     {
         open();
         fixture.fill(5, 1, 520);
@@ -256,7 +256,7 @@ class SpareFileTest
     }
 
     @Test
-    void shouldNotWriteIntoAFileThatOthersMayRead() throws IOException
+    void shouldNotReuseWorldReadableFile() throws IOException
     {
         open();
         fixture.fill(5, 1, 260);
@@ -270,7 +270,7 @@ class SpareFileTest
     }
 
     @Test
-    void shouldKnowTheFirstSegmentIsRemovedWhileItsHeaderIsZero() throws IOException
+    void shouldDetectRemovalOfFirstSegmentFromZeroedHeader() throws IOException
     {
         open();
         fixture.fill(5, 1, 10);

@@ -42,64 +42,64 @@ class TruncatedSegmentTest
 
     @ParameterizedTest
     @CsvSource({"NONE,0", "NONE,4096", "NONE,500000", "INTERVAL,0", "INTERVAL,500000", "EACH_BATCH,4096"})
-    void shouldGoOnInTheNextSegment(final SyncPolicy policy, final long length) throws IOException
+    void shouldContinueInNextSegment(final SyncPolicy policy, final long length) throws IOException
     {
         fixture.open(context -> context.syncPolicy(policy));
         for (int sequence = 1; sequence <= 40; sequence++)
         {
             fixture.append(5, sequence, 1, 8_000);
         }
-        fixture.keep();
+        fixture.runMaintenance();
         fixture.append(5, 41, 1, 8_000);
-        JournalFixture.cut(fixture.segment(0), length);
-        fixture.keep();
+        JournalFixture.truncate(fixture.segment(0), length);
+        fixture.runMaintenance();
         fixture.append(5, 42, 1, 8_000);
         assertTrue(fixture.journal.position() > JournalFixture.SEGMENT_LENGTH);
         fixture.fill(5, 43, 300);
         assertEquals(1, fixture.journal.damageCount());
         assertEquals(1, fixture.errors.size(), fixture.errors.toString());
         assertTrue(fixture.errors.get(0).getMessage().contains("was truncated"), fixture.errors.toString());
-        assertEquals(100, fixture.ask(5, 201, 300).size());
+        assertEquals(100, fixture.readRange(5, 201, 300).size());
         assertEquals(length, Files.size(fixture.segment(0)));
 
         fixture.reopen();
         assertTrue(fixture.restored().endsWith("-300"), fixture.restored());
-        assertEquals(100, fixture.ask(5, 201, 300).size());
+        assertEquals(100, fixture.readRange(5, 201, 300).size());
     }
 
     @Test
-    void shouldGoOnBehindASegmentThatWasCutBeforeItWasWrittenTo()
+    void shouldSkipTruncatedPreallocatedSegment()
     {
         fixture.open();
         fixture.fill(5, 1, 10);
-        JournalFixture.cut(fixture.segment(JournalFixture.SEGMENT_LENGTH), 0);
-        fixture.keep();
+        JournalFixture.truncate(fixture.segment(JournalFixture.SEGMENT_LENGTH), 0);
+        fixture.runMaintenance();
         fixture.fill(5, 11, 600);
         assertEquals(1, fixture.journal.damageCount());
-        assertEquals(600, fixture.ask(5, 1, 600).size());
+        assertEquals(600, fixture.readRange(5, 1, 600).size());
         fixture.nowNs += 1_000_000_000L;
-        fixture.keep();
+        fixture.runMaintenance();
         assertEquals(fixture.journal.position(), fixture.journal.syncedPosition());
         fixture.reopen();
         assertEquals("5:1-600", fixture.restored());
     }
 
     @Test
-    void shouldCloseWhenAFileWasCutJustBefore()
+    void shouldCloseImmediatelyAfterTruncation()
     {
         fixture.open();
         for (int sequence = 1; sequence <= 40; sequence++)
         {
             fixture.append(5, sequence, 1, 8_000);
         }
-        JournalFixture.cut(fixture.segment(0), 4_096);
+        JournalFixture.truncate(fixture.segment(0), 4_096);
         fixture.journal.close();
         assertEquals(1, fixture.journal.damageCount());
         assertEquals(1, fixture.errors.size(), fixture.errors.toString());
     }
 
     @Test
-    void shouldGoOnWithoutTheIndexesThatWereCut()
+    void shouldTolerateTruncatedIndexes()
     {
         fixture.open(context -> context.retainedLength(6L * JournalFixture.SEGMENT_LENGTH));
         for (int origin = 1_000; origin < 3_000; origin++)
@@ -109,21 +109,21 @@ class TruncatedSegmentTest
         fixture.fill(5, 1, 600);
         for (final String index : fixture.names(".index"))
         {
-            JournalFixture.cut(fixture.directory.resolve(index), 0);
+            JournalFixture.truncate(fixture.directory.resolve(index), 0);
         }
-        assertEquals(0, fixture.ask(1_000, 1, 1).size() + fixture.ask(2_999, 1, 1).size());
+        assertEquals(0, fixture.readRange(1_000, 1, 1).size() + fixture.readRange(2_999, 1, 1).size());
         assertTrue(fixture.journal.damageCount() > 0);
-        assertTrue(fixture.ask(5, 1, 600).contains(600L));
+        assertTrue(fixture.readRange(5, 1, 600).contains(600L));
         fixture.fill(5, 601, 2_000);
         assertEquals(6, fixture.names(".journal").size());
         fixture.reopen();
         assertTrue(fixture.restored().startsWith("5:1-2000 1000:1-1 "), fixture.restored());
-        assertEquals(2_000, fixture.ask(5, fixture.journal.storedFrom(5), 2_000).last());
+        assertEquals(2_000, fixture.readRange(5, fixture.journal.storedFrom(5), 2_000).last());
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldNotWaitForASegmentThatSomethingElseTookThePlaceOf(final boolean isLink) throws IOException
+    void shouldKeepSyncingWhenSegmentFileIsReplaced(final boolean isLink) throws IOException
     {
         fixture.open();
         fixture.fill(5, 1, 1);
@@ -143,7 +143,7 @@ class TruncatedSegmentTest
         }
         fixture.fill(5, 132, 2_000);
         fixture.nowNs += 1_000_000_000L;
-        fixture.keep();
+        fixture.runMaintenance();
         assertEquals(fixture.journal.position(), fixture.journal.syncedPosition());
         assertEquals(0, fixture.journal.syncFailureCount());
     }

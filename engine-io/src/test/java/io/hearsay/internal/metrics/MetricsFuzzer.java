@@ -32,7 +32,7 @@ class MetricsFuzzer
     {
         try
         {
-            FuzzedStatus.FILE.spoil(new FuzzBytes(input));
+            FuzzedStatus.FILE.corrupt(new FuzzBytes(input));
             try (EngineStatus status = EngineStatus.open(FuzzedStatus.FILE.directory()))
             {
                 final MetricSnapshots snapshots = EngineMetrics.of(status, FuzzedStatus.NOW_MS);
@@ -65,7 +65,7 @@ class MetricsFuzzer
     {
         final List<byte[]> seeds = new ArrayList<>();
         seeds.add(new byte[0]);
-        for (int place = 0; place <= FuzzedStatus.PLACES; place++)
+        for (int place = 0; place <= FuzzedStatus.SECTION_COUNT; place++)
         {
             for (int behind = 0; behind < 128; behind += 16)
             {

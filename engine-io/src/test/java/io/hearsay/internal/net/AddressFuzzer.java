@@ -26,7 +26,7 @@ class AddressFuzzer
 
     @MethodSource("seeds")
     @FuzzTest(maxDuration = "5m")
-    void shouldReadAddressesOrRefuse(final byte[] input)
+    void shouldParseOrRejectAnyAddress(final byte[] input)
     {
         final String text = new String(input, StandardCharsets.UTF_8);
         final boolean isRaw = RawAddress.isValid(text);

@@ -36,7 +36,7 @@ class AddressLiteralTest
         "[2001:db8::10.1.2.3]:7400, [2001:db8::a01:203]:7400",
         "[::ffff:10.1.2.3]:7400, 10.1.2.3:7400",
         "[fe80::1%7]:7400, [fe80::1%7]:7400"})
-    void shouldReadAndWriteLiterals(final String text, final String written)
+    void shouldParseAndFormatLiterals(final String text, final String written)
     {
         final InetSocketAddress address = AddressLiteral.parse(text, 1);
         assertNotNull(address);
@@ -57,19 +57,19 @@ class AddressLiteralTest
         "[::1.2.3.256]:7400", "[1.2.3.4::]:7400", "[1.2.3.4]:7400", "[1:2:3:4:5:6:7:1.2.3.4]:7400", "[1::2:]:7400",
         "[::1%1]:7400", "[fe80::1%]:7400", "[fe80::1%0]:7400", "[fe80::1%no such interface]:7400", "[%1]:7400",
         "[[::1]]:7400", "[::1]]:7400", "127.0.0.1/8:7400", "http://127.0.0.1:7400"})
-    void shouldRefuseWhatIsNoLiteral(final String text)
+    void shouldRejectInvalidLiterals(final String text)
     {
         assertNull(AddressLiteral.parse(text, 1));
     }
 
     @Test
-    void shouldRefuseNull()
+    void shouldRejectNull()
     {
         assertNull(AddressLiteral.parse(null, 0));
     }
 
     @Test
-    void shouldAllowPortZeroWhereAsked()
+    void shouldAcceptPortZeroWhenAllowed()
     {
         final InetSocketAddress address = AddressLiteral.parse("127.0.0.1:0", 0);
         assertNotNull(address);
@@ -77,7 +77,7 @@ class AddressLiteralTest
     }
 
     @Test
-    void shouldReadWhatItWrites() throws UnknownHostException
+    void shouldRoundTripRandomAddresses() throws UnknownHostException
     {
         final SplittableRandom random = new SplittableRandom(7_400);
         for (int i = 0; i < 10_000; i++)
@@ -115,14 +115,14 @@ class AddressLiteralTest
 
     @ParameterizedTest
     @ValueSource(strings = {"localhost", "node-1.cluster.example", "node_1", "a.example.", "1a", "10.0.0.5x"})
-    void shouldTakeAsName(final String host)
+    void shouldAcceptValidHostNames(final String host)
     {
         assertTrue(AddressLiteral.isName(host, host.length()));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "10.0.0.256", "127.1", "12", "a.1", "a.1.", "a b", "a/b", "[::1]", "h\u00f6st", "."})
-    void shouldNotTakeAsName(final String host)
+    void shouldRejectInvalidHostNames(final String host)
     {
         assertFalse(AddressLiteral.isName(host, host.length()));
     }

@@ -51,7 +51,7 @@ class AddressTableTest
     }
 
     @Test
-    void shouldNotGrowByStrangers()
+    void shouldNotGrowForProvisionalHandles()
     {
         final int capacity = table.capacity();
         for (int i = 0; i < 100_000; i++)
@@ -69,7 +69,7 @@ class AddressTableTest
     }
 
     @Test
-    void shouldKeepAStrangerThatIsRetained()
+    void shouldRetainProvisionalEntryByHandle()
     {
         final int handle = table.beginProvisional(address(1));
         table.retain(handle);
@@ -81,7 +81,7 @@ class AddressTableTest
     }
 
     @Test
-    void shouldKeepAStrangerThatIsResolvedMeanwhile()
+    void shouldRetainProvisionalEntryByAddress()
     {
         final int handle = table.beginProvisional(address(1));
         final int other = table.retain(address(2));
@@ -111,7 +111,7 @@ class AddressTableTest
     }
 
     @Test
-    void shouldRefuseBeyondItsLimit()
+    void shouldRejectNewAddressesWhenFull()
     {
         for (int i = 0; i < 1_000; i++)
         {
@@ -126,7 +126,7 @@ class AddressTableTest
     }
 
     @Test
-    void shouldAgreeWithAMap()
+    void shouldMatchHashMapModel()
     {
         final SplittableRandom random = new SplittableRandom(7_402);
         final Map<InetSocketAddress, Integer> model = new HashMap<>();
@@ -152,7 +152,7 @@ class AddressTableTest
     }
 
     @Test
-    void shouldTellIpv6AddressesApartWhoseOwnHashesCollide()
+    void shouldDistinguishIpv6AddressesWithEqualHashCodes()
     {
         final int[] handles = new int[128];
         for (int i = 0; i < handles.length; i++)
@@ -169,7 +169,7 @@ class AddressTableTest
     }
 
     @Test
-    void shouldNotRememberWhatItFoundLastOnceThatChanged()
+    void shouldInvalidateCachedLookupOnChange()
     {
         final InetSocketAddress address = address(1);
         assertEquals(NULL_ADDRESS, table.find(address));

@@ -15,7 +15,7 @@ class ErrorReporterTest
         reported::add, new LocalAddress(AddressLiteral.parse("127.0.0.1:7400", 1)));
 
     @Test
-    void shouldReportARepeatedErrorSeldom()
+    void shouldRateLimitRepeatedError()
     {
         for (int i = 0; i < 1_000; i++)
         {
@@ -26,7 +26,7 @@ class ErrorReporterTest
     }
 
     @Test
-    void shouldReportEachDistinctErrorAtOnce()
+    void shouldReportEachDistinctErrorImmediately()
     {
         for (int i = 0; i < 7; i++)
         {
@@ -40,7 +40,7 @@ class ErrorReporterTest
     }
 
     @Test
-    void shouldNamePeerBoundAddressAndWhatToDo()
+    void shouldIncludeAddressesAndRemedy()
     {
         reporter.onSendFailed(new IOException("Invalid argument"), AddressLiteral.parse("10.0.0.5:7400", 1));
         reporter.onSendFailed(new IOException("Invalid argument"), AddressLiteral.parse("10.0.0.6:7400", 1));

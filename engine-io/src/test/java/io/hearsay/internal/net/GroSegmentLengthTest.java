@@ -22,37 +22,39 @@ class GroSegmentLengthTest
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[65_536]);
 
     @Test
-    void shouldBelieveNoDatagramAlone()
+    void shouldTolerateOneForgedLengthField()
     {
-        for (int liar = 0; liar < COUNT; liar++)
+        for (int forgedIndex = 0; forgedIndex < COUNT; forgedIndex++)
         {
-            for (final int lie : new int[] {Integer.MIN_VALUE, -1, 0, 38, 500, 999, 1_001, END - 1, END, 1 << 30})
+            for (final int forgedLength :
+                new int[] {Integer.MIN_VALUE, -1, 0, 38, 500, 999, 1_001, END - 1, END, 1 << 30})
             {
-                merge();
-                label(liar * LENGTH, lie);
+                coalesce();
+                label(forgedIndex * LENGTH, forgedLength);
                 assertEquals(
-                    LENGTH, UdpReceiver.lengthOfEach(buffer, END), "Datagram " + liar + " has forged length " + lie);
+                    LENGTH, UdpReceiver.inferSegmentLength(buffer, END),
+                    "Datagram " + forgedIndex + " has forged length " + forgedLength);
             }
         }
     }
 
     @Test
-    void shouldNotBelieveLabelsWithinAForgedDatagram()
+    void shouldIgnoreLengthFieldsEmbeddedInForgedDatagram()
     {
         for (int forged = 38; forged < LENGTH; forged++)
         {
-            merge();
+            coalesce();
             for (int at = 0; at + PacketFlyweight.LABEL_LENGTH <= LENGTH; at += forged)
             {
                 label(at, forged);
             }
             assertEquals(
-                LENGTH, UdpReceiver.lengthOfEach(buffer, END), "Forged length fields at intervals of " + forged);
+                LENGTH, UdpReceiver.inferSegmentLength(buffer, END), "Forged length fields at intervals of " + forged);
         }
     }
 
     @Test
-    void shouldGiveALengthWithinWhatWasReceivedForWhateverComes()
+    void shouldStayInBoundsForRandomInput()
     {
         final SplittableRandom random = new SplittableRandom(19);
         for (int i = 0; i < 2_000; i++)
@@ -65,12 +67,12 @@ class GroSegmentLengthTest
                 received.putInt(at + PacketFlyweight.SIZE_OFFSET, random.nextInt(-10, 9_000), ByteOrder.BIG_ENDIAN);
             }
 
-            final int length = UdpReceiver.lengthOfEach(received, end);
+            final int length = UdpReceiver.inferSegmentLength(received, end);
             assertTrue(length == end || length >= PacketFlyweight.BODY_OFFSET && length < end, length + " of " + end);
         }
     }
 
-    private void merge()
+    private void coalesce()
     {
         buffer.setMemory(0, buffer.capacity(), (byte)0x55);
         for (int at = 0; at < END; at += LENGTH)

@@ -37,7 +37,7 @@ class LocalAddressTest
         "[::1]:7400, [ff02::1]:7401, false",
         "[::]:7400, [fd00::1]:7400, true",
         "[::]:7400, 10.0.0.1:7400, true"})
-    void shouldTellWhatItCanReach(final String local, final String remote, final boolean canReach)
+    void shouldDetermineReachability(final String local, final String remote, final boolean canReach)
     {
         assertEquals(
             canReach,
@@ -45,13 +45,13 @@ class LocalAddressTest
     }
 
     @Test
-    void shouldSayWhyItCanNotReachTheOtherFamily()
+    void shouldExplainAddressFamilyMismatch()
     {
         assertEquals(
             "this node is bound to 0.0.0.0:7400, which reaches only IPv4 addresses. Bind to [::]:7400 to use both " +
             "IPv4 and IPv6",
             new LocalAddress(AddressLiteral.parse("0.0.0.0:7400", 1))
-                .objection(AddressLiteral.parse("[fd77::2]:7400", 1)));
+                .rejectionReason(AddressLiteral.parse("[fd77::2]:7400", 1)));
     }
 
     @Test
@@ -74,7 +74,7 @@ class LocalAddressTest
     @ParameterizedTest
     @ValueSource(strings = {
         "", "7400", "127.0.0.1", "127.0.0.1:65536", "127.0.0.256:7400", "::1:7400", "[::1]", "a b:7400", ":7400"})
-    void shouldSayWhatABindAddressLooksLike(final String text)
+    void shouldShowExpectedFormatForInvalidBindAddress(final String text)
     {
         final String message =
             assertThrows(IllegalArgumentException.class, () -> LocalAddress.parseBind(text)).getMessage();
@@ -82,7 +82,7 @@ class LocalAddressTest
     }
 
     @Test
-    void shouldRefuseToBindToMulticast()
+    void shouldRejectMulticastBindAddress()
     {
         final String message = assertThrows(
             IllegalArgumentException.class, () -> LocalAddress.parseBind("224.0.0.1:7400")).getMessage();
@@ -90,13 +90,13 @@ class LocalAddressTest
     }
 
     @Test
-    void shouldRefuseNull()
+    void shouldRejectNull()
     {
         assertThrows(IllegalArgumentException.class, () -> LocalAddress.parseBind(null));
     }
 
     @Test
-    void shouldLookUpAHostNameToBindTo()
+    void shouldResolveHostNameInBindAddress()
     {
         assertTrue(LocalAddress.parseBind("localhost:0").getAddress().isLoopbackAddress());
     }

@@ -20,10 +20,10 @@ class LossyTransportTest
 
     @ParameterizedTest
     @ValueSource(doubles = {0.05, 0.5})
-    void shouldDropTheGivenShare(final double share)
+    void shouldDropWithConfiguredProbability(final double probability)
     {
         final int count = 1_000_000;
-        final LossGenerator generator = LossGenerator.uniform(share, 7_405);
+        final LossGenerator generator = LossGenerator.uniform(probability, 7_405);
         int dropped = 0;
         for (int i = 0; i < count; i++)
         {
@@ -31,7 +31,7 @@ class LossyTransportTest
         }
 
         // Allow a tolerance of five standard deviations.
-        assertEquals(share * count, dropped, 5 * Math.sqrt(count * share * (1 - share)));
+        assertEquals(probability * count, dropped, 5 * Math.sqrt(count * probability * (1 - probability)));
     }
 
     @Test
@@ -47,9 +47,9 @@ class LossyTransportTest
 
     @ParameterizedTest
     @ValueSource(doubles = {-0.01, 1.01, Double.NaN})
-    void shouldRefuseAShareOutOfRange(final double share)
+    void shouldRejectProbabilityOutOfRange(final double probability)
     {
-        assertThrows(IllegalArgumentException.class, () -> LossGenerator.uniform(share, 1));
+        assertThrows(IllegalArgumentException.class, () -> LossGenerator.uniform(probability, 1));
     }
 
     @Test
@@ -61,30 +61,30 @@ class LossyTransportTest
         assertTrue(first.cardinality() > DATAGRAMS * 0.92 && first.cardinality() < DATAGRAMS * 0.98);
     }
 
-    private static BitSet receive(final double share, final long seed) throws Exception
+    private static BitSet receive(final double probability, final long seed) throws Exception
     {
         final NetFixture net = new NetFixture();
         final BitSet received = new BitSet();
         try (UdpTransport udp = net.bind(NetFixture.V4);
-            LossyTransport transport = new LossyTransport(udp, LossGenerator.uniform(share, seed), net.counters);
+            LossyTransport transport = new LossyTransport(udp, LossGenerator.uniform(probability, seed), net.counters);
             DatagramChannel sender = NetFixture.openSocket(NetFixture.V4))
         {
             final ByteBuffer datagram = ByteBuffer.allocateDirect(4);
-            final int[] handedOver = new int[1];
+            final int[] dispatched = new int[1];
             for (int i = 0; i < DATAGRAMS; i++)
             {
                 sender.send(datagram.putInt(0, i).clear(), NetFixture.target(udp));
                 final int sentCount = i + 1;
                 NetFixture.await(() ->
                 {
-                    handedOver[0] += transport.poll(
+                    dispatched[0] += transport.poll(
                         (address, buffer, offset, length) -> received.set(Integer.reverseBytes(buffer.getInt(offset))),
                         10);
-                    return handedOver[0] + net.count(TRANSPORT_LOSS_INJECTED) == sentCount;
+                    return dispatched[0] + net.count(TRANSPORT_LOSS_INJECTED) == sentCount;
                 });
             }
 
-            assertEquals(received.cardinality(), handedOver[0]);
+            assertEquals(received.cardinality(), dispatched[0]);
             assertEquals(DATAGRAMS - received.cardinality(), net.count(TRANSPORT_LOSS_INJECTED));
         }
 

@@ -35,7 +35,7 @@ class MaxDatagramLengthTest
     }
 
     @Test
-    void shouldTakeTheMtuOfTheBoundInterface() throws IOException
+    void shouldUseMtuOfBoundInterface() throws IOException
     {
         for (final NetworkInterface networkInterface : Collections.list(NetworkInterface.getNetworkInterfaces()))
         {
@@ -50,14 +50,14 @@ class MaxDatagramLengthTest
     }
 
     @Test
-    void shouldTakeAllOfLoopbackAsLoopback()
+    void shouldUseLoopbackMtuForEntireLoopbackRange()
     {
         assertEquals(
             MaxDatagramLength.of(NetFixture.host("127.0.0.1")), MaxDatagramLength.of(NetFixture.host("127.3.2.1")));
     }
 
     @Test
-    void shouldFitEveryInterfaceIfBoundToAll() throws IOException
+    void shouldFitEveryInterfaceForWildcardAddress() throws IOException
     {
         final int length = MaxDatagramLength.of(NetFixture.host("0.0.0.0"));
         for (final NetworkInterface networkInterface : Collections.list(NetworkInterface.getNetworkInterfaces()))

@@ -119,8 +119,8 @@ final class NetFixture
 
     static void awaitPackets(final PacketTransport transport, final PacketHandler handler, final int count)
     {
-        final int[] handedOver = new int[1];
-        await(() -> (handedOver[0] += transport.poll(handler, count - handedOver[0])) == count);
+        final int[] dispatched = new int[1];
+        await(() -> (dispatched[0] += transport.poll(handler, count - dispatched[0])) == count);
     }
 
     UdpTransport bind(final String address)

@@ -63,7 +63,7 @@ class PeerRankingTest
     }
 
     @Test
-    void shouldSweepMoreOftenWhileThereAreConnectionsToBeHad()
+    void shouldSweepMoreOftenBelowConnectionLimit()
     {
         receive(7, 255);
         assertFalse(ranking.sweep(addresses, connections, false));
@@ -73,7 +73,7 @@ class PeerRankingTest
     }
 
     @Test
-    void shouldGoInBoundedSteps()
+    void shouldSweepInBoundedSteps()
     {
         receive(1, INTERVAL);
         int steps = 1;
@@ -85,7 +85,7 @@ class PeerRankingTest
     }
 
     @Test
-    void shouldFindTheMostActiveWithoutAndTheLeastActiveWithAConnection()
+    void shouldFindBestUnconnectedAndWorstConnectedPeer()
     {
         connections[3] = connected;
         connections[4] = connected;
@@ -114,10 +114,10 @@ class PeerRankingTest
     }
 
     @Test
-    void shouldForgetReleasedPeers()
+    void shouldResetScoresOfReleasedPeers()
     {
         receive(7, INTERVAL);
-        ranking.forget(7);
+        ranking.reset(7);
         sweepToTheEnd();
         assertEquals(NULL_ADDRESS, ranking.best());
 
@@ -125,13 +125,13 @@ class PeerRankingTest
         sweepToTheEnd();
         assertEquals(7, ranking.best());
         addresses.release(7);
-        ranking.forget(7);
+        ranking.reset(7);
         assertEquals(NULL_ADDRESS, ranking.best());
         assertFalse(ranking.isBestClearlyBetter());
     }
 
     @Test
-    void shouldNotLetEquallyActivePeersChangePlaces()
+    void shouldNotSwapEquallyActivePeers()
     {
         final SplittableRandom random = new SplittableRandom(7_403);
         for (int i = 0; i < 64; i++)
@@ -153,7 +153,7 @@ class PeerRankingTest
     }
 
     @Test
-    void shouldReplaceASilentPeerByAnAverageOne()
+    void shouldReplaceIdlePeerWithAveragePeer()
     {
         final SplittableRandom random = new SplittableRandom(7_404);
         connections[0] = connected;

@@ -58,7 +58,7 @@ class UdpChannelsTest
     }
 
     @Test
-    void shouldTryTheChannelThatWasReadyAloneTwiceWithoutASelect() throws IOException
+    void shouldPollSoleActiveChannelWithoutSelector() throws IOException
     {
         expectNear();
         clock.advance(SELECT_INTERVAL_NS - 1);
@@ -77,7 +77,7 @@ class UdpChannelsTest
     }
 
     @Test
-    void shouldFindOthersAfterTheIntervalAtTheLatest() throws IOException
+    void shouldSelectOtherChannelsWithinInterval() throws IOException
     {
         expectNear();
         send(FAR);
@@ -94,7 +94,7 @@ class UdpChannelsTest
     }
 
     @Test
-    void shouldAskWhereMoreComesThanOneNowAndThen() throws IOException
+    void shouldUseSelectorForBusyChannel() throws IOException
     {
         for (int i = 0; i < 10; i++)
         {
@@ -108,7 +108,7 @@ class UdpChannelsTest
     }
 
     @Test
-    void shouldNotTryAChannelThatIsClosed() throws IOException
+    void shouldNotPollClosedChannel() throws IOException
     {
         expectNear();
         channels.disconnect(NEAR);

@@ -55,7 +55,7 @@ class UdpConnectedTest
 
     @ParameterizedTest
     @ValueSource(strings = {NetFixture.V4, NetFixture.V6, "0.0.0.0:0"})
-    void shouldKnowAPeerByOneHandleOnEitherChannel(final String bindAddress) throws IOException
+    void shouldKeepPeerHandleWhenChannelIsConnected(final String bindAddress) throws IOException
     {
         assumeTrue(!bindAddress.equals(NetFixture.V6) || NetFixture.hasV6());
         final String loopback = bindAddress.startsWith("[") ? "[::1]:" : "127.0.0.1:";
@@ -64,23 +64,23 @@ class UdpConnectedTest
             final InetSocketAddress to = AddressLiteral.parse(
                 loopback + NetFixture.target(transport).getPort(), 1);
             final DatagramChannel peer = openPeer(loopback + 0);
-            final DatagramChannel stranger = openPeer(loopback + 0);
+            final DatagramChannel unknownSender = openPeer(loopback + 0);
             final int handle = transport.resolve(NetFixture.addressOf(peer));
 
-            final String strangerName = NetFixture.addressOf(stranger);
-            final MutableInteger ofPeer = new MutableInteger();
-            final MutableInteger ofStranger = new MutableInteger();
+            final String unknownSenderName = NetFixture.addressOf(unknownSender);
+            final MutableInteger fromPeer = new MutableInteger();
+            final MutableInteger fromUnknownSender = new MutableInteger();
             final PacketHandler handler = (address, buffer, offset, length) ->
             {
                 if (length == 8)
                 {
                     assertEquals(handle, address);
-                    ofPeer.increment();
+                    fromPeer.increment();
                 }
                 else
                 {
-                    assertEquals(strangerName, transport.describe(address));
-                    ofStranger.increment();
+                    assertEquals(unknownSenderName, transport.describe(address));
+                    fromUnknownSender.increment();
                 }
             };
 
@@ -88,7 +88,7 @@ class UdpConnectedTest
             for (int i = 0; i < 2_000; i++)
             {
                 peer.send(datagram.clear(), to);
-                stranger.send(datagram.clear().limit(5), to);
+                unknownSender.send(datagram.clear().limit(5), to);
                 transport.poll(handler, 16);
             }
             while (transport.poll(handler, 16) > 0)
@@ -97,8 +97,8 @@ class UdpConnectedTest
             }
 
             assertEquals(1, net.count(TRANSPORT_CONNECTED));
-            assertEquals(2_000, ofPeer.get());
-            assertEquals(2_000, ofStranger.get());
+            assertEquals(2_000, fromPeer.get());
+            assertEquals(2_000, fromUnknownSender.get());
             assertEquals(8, transport.send(handle, packet, 0, 8));
             transport.flush();
             NetFixture.await(() -> hasReceived(peer));
@@ -106,7 +106,7 @@ class UdpConnectedTest
     }
 
     @Test
-    void shouldServeEverybodyWithoutConnectionsIfNoneAreAllowed() throws IOException
+    void shouldWorkWithConnectedChannelsDisabled() throws IOException
     {
         net.settings.set(EngineOption.CONNECTED_PEERS, 0);
         try (UdpTransport transport = net.bind(NetFixture.V4))
@@ -122,7 +122,7 @@ class UdpConnectedTest
     }
 
     @Test
-    void shouldGiveTheMostActiveOfManyPeersAChannel() throws IOException
+    void shouldConnectMostActivePeers() throws IOException
     {
         net.settings.set(EngineOption.CONNECTED_PEERS, 4);
         try (UdpTransport transport = net.bind(NetFixture.V4))
@@ -157,7 +157,7 @@ class UdpConnectedTest
     }
 
     @Test
-    void shouldServeAReleasedPeerAsAStranger() throws IOException
+    void shouldTreatReleasedPeerAsUnknownSender() throws IOException
     {
         try (UdpTransport transport = net.bind(NetFixture.V4))
         {
@@ -181,7 +181,7 @@ class UdpConnectedTest
     }
 
     @Test
-    void shouldGoOnWhenAPeerClosesItsPortAndComesBack() throws IOException
+    void shouldRecoverWhenPeerReopensPort() throws IOException
     {
         try (UdpTransport transport = net.bind(NetFixture.V4))
         {
@@ -228,31 +228,31 @@ class UdpConnectedTest
     }
 
     @Test
-    void shouldLetNobodyStarve() throws IOException
+    void shouldPollChannelsFairly() throws IOException
     {
         try (UdpTransport transport = net.bind(NetFixture.V4))
         {
             final DatagramChannel peer = openPeer(NetFixture.V4);
-            final DatagramChannel stranger = openPeer(NetFixture.V4);
+            final DatagramChannel unknownSender = openPeer(NetFixture.V4);
             final int handle = transport.resolve(NetFixture.addressOf(peer));
             net.connect(transport, peer);
 
             for (int i = 0; i < 300; i++)
             {
-                stranger.send(datagram.clear(), NetFixture.target(transport));
+                unknownSender.send(datagram.clear(), NetFixture.target(transport));
             }
             for (int i = 0; i < 10; i++)
             {
                 peer.send(datagram.clear(), NetFixture.target(transport));
             }
 
-            final MutableInteger ofPeer = new MutableInteger();
+            final MutableInteger fromPeer = new MutableInteger();
             for (int i = 0; i < 25; i++)
             {
                 assertEquals(1, transport.poll(
-                    (address, buffer, offset, length) -> ofPeer.addAndGet(address == handle ? 1 : 0), 1));
+                    (address, buffer, offset, length) -> fromPeer.addAndGet(address == handle ? 1 : 0), 1));
             }
-            assertEquals(10, ofPeer.get());
+            assertEquals(10, fromPeer.get());
         }
     }
 

@@ -60,7 +60,7 @@ class UdpGroTest
     }
 
     @Test
-    void shouldHandOverEachOfSeveral() throws IOException
+    void shouldSplitCoalescedDatagrams() throws IOException
     {
         open();
         send(200, 200, 200, 90);
@@ -72,7 +72,7 @@ class UdpGroTest
     }
 
     @Test
-    void shouldHandOverTheLongestThatShareACall() throws IOException
+    void shouldSplitLargeCoalescedDatagrams() throws IOException
     {
         open();
         send(8_000, 8_000, 8_000, 8_000, 8_000, 8_000, 8_000, 100);
@@ -82,7 +82,7 @@ class UdpGroTest
     }
 
     @Test
-    void shouldHandOverEachThoughTheFirstDoesNotSayHowLongItIs() throws IOException
+    void shouldSplitDespiteInvalidFirstLength() throws IOException
     {
         open();
         for (final int size : new int[] {0, -1, Integer.MIN_VALUE, Integer.MAX_VALUE, 595, 1_000_000})
@@ -100,7 +100,7 @@ class UdpGroTest
     }
 
     @Test
-    void shouldDropWhatDoesNotSayHowLongItIsAndIsTooLongForOne() throws IOException
+    void shouldDropOversizedBufferWithoutValidLengths() throws IOException
     {
         open();
         add(5_000, -1);
@@ -115,7 +115,7 @@ class UdpGroTest
     }
 
     @Test
-    void shouldHandOverAsOneWhatHasSomethingBehindItsEnd() throws IOException
+    void shouldNotSplitDatagramWithTrailingBytes() throws IOException
     {
         open();
         add(150, 94);
@@ -127,7 +127,7 @@ class UdpGroTest
     }
 
     @Test
-    void shouldHandOverEachThoughOneBetweenDoesNotSayHowLongItIs() throws IOException
+    void shouldSplitDespiteInvalidMiddleLength() throws IOException
     {
         open();
         add(100, 94);
@@ -141,7 +141,7 @@ class UdpGroTest
     }
 
     @Test
-    void shouldHandOverNothingMoreOnceItsHandlerClosedIt() throws IOException
+    void shouldStopDispatchWhenHandlerClosesTransport() throws IOException
     {
         open();
         send(100, 100, 100);
@@ -157,7 +157,7 @@ class UdpGroTest
     }
 
     @Test
-    void shouldHandOverNothingMoreOfAPeerThatItsHandlerReleased() throws IOException
+    void shouldStopDispatchWhenHandlerReleasesPeer() throws IOException
     {
         open();
         transport.resolve(NetFixture.addressOf(sender));
@@ -176,7 +176,7 @@ class UdpGroTest
     }
 
     @Test
-    void shouldReceiveEachWithACallOfItsOwnIfThatIsAskedFor() throws IOException
+    void shouldDisableGroWhenGsoIsDisabled() throws IOException
     {
         net.settings.set(EngineOption.MAX_GSO_SEGMENTS, 1);
         open();
@@ -211,7 +211,7 @@ class UdpGroTest
         }
         packet.putInt(PacketFlyweight.SIZE_OFFSET, size, ByteOrder.BIG_ENDIAN);
         nextMark++;
-        assertTrue(batch.hasRoom(length));
+        assertTrue(batch.canAdd(length));
         batch.add(packet, 0, length);
     }
 

@@ -35,7 +35,7 @@ class UdpSenderTest
     private static final int SO_NO_CHECK = 11;
 
     private static final int MAX_GSO_SEGMENTS = 4;
-    private static final int BATCH_LENGTH = 1_408;
+    private static final int MAX_DATAGRAM_LENGTH = 1_408;
 
     private final EngineCounters counters = NetFixture.newCounters();
     private final List<IOException> errors = new ArrayList<>();
@@ -66,7 +66,7 @@ class UdpSenderTest
         final InetSocketAddress address = AddressLiteral.parse(NetFixture.addressOf(peer), 1);
         channel = UdpChannel.connect(unconnected.localAddress(), address, 0, 1 << 20, selector);
         open.add(channel.channel);
-        sender = new UdpSender(unconnected, new Recorder(), counters, BATCH_LENGTH, MAX_GSO_SEGMENTS);
+        sender = new UdpSender(unconnected, new Recorder(), counters, MAX_DATAGRAM_LENGTH, MAX_GSO_SEGMENTS);
     }
 
     @AfterEach
@@ -76,7 +76,7 @@ class UdpSenderTest
     }
 
     @Test
-    void shouldSendWhatItKeptInOneCall() throws IOException
+    void shouldSendQueuedDatagramsWithGso() throws IOException
     {
         send(100, 100, 100);
         assertNull(receiveNow());
@@ -87,18 +87,18 @@ class UdpSenderTest
     }
 
     @Test
-    void shouldSendOneThatIsAloneAsItIs()
+    void shouldSendSingleDatagramWithoutGso()
     {
-        send(BATCH_LENGTH);
+        send(MAX_DATAGRAM_LENGTH);
         sender.flush();
         sender.flush();
 
-        awaitLengths(BATCH_LENGTH);
+        awaitLengths(MAX_DATAGRAM_LENGTH);
         assertEquals(0, count(GSO_DATAGRAMS));
     }
 
     @Test
-    void shouldLetTheLastBeShorterAndNoOther()
+    void shouldAllowOnlyLastSegmentToBeShorter()
     {
         send(100, 100, 60, 60, 100);
         sender.flush();
@@ -109,7 +109,7 @@ class UdpSenderTest
     }
 
     @Test
-    void shouldNotCutADatagramThatIsLongerThanThoseBefore()
+    void shouldNotSplitDatagramByPreviousSegmentLength()
     {
         send(64, 64);
         sender.flush();
@@ -125,7 +125,7 @@ class UdpSenderTest
     }
 
     @Test
-    void shouldKeepNoMoreThanItsLimit() throws IOException
+    void shouldFlushWhenSegmentLimitIsExceeded() throws IOException
     {
         send(100, 100, 100, 100);
         assertNull(receiveNow());
@@ -138,7 +138,7 @@ class UdpSenderTest
     }
 
     @Test
-    void shouldSendSinglyWhatTheKernelRefusesToCut() throws IOException
+    void shouldFallBackWhenKernelRejectsGso() throws IOException
     {
         // The kernel rejects GSO on a socket that has UDP checksums disabled.
         UdpSegmentation.option(UdpSegmentation.descriptor(channel.channel), SOL_SOCKET, SO_NO_CHECK, 1);
@@ -154,7 +154,7 @@ class UdpSenderTest
     }
 
     @Test
-    void shouldSendOnceMoreWhatMetTheNewsOfAClosedPort() throws IOException
+    void shouldResendBatchAfterPortUnreachableError() throws IOException
     {
         final InetSocketAddress address = (InetSocketAddress)peer.getLocalAddress();
         peer.close();
@@ -172,7 +172,7 @@ class UdpSenderTest
     }
 
     @Test
-    void shouldSendWhatIsKeptForAChannelBeforeItCloses()
+    void shouldFlushChannelBeforeClose()
     {
         send(100, 100);
         sender.onClosing(channel);
@@ -183,7 +183,7 @@ class UdpSenderTest
     }
 
     @Test
-    void shouldRefuseAChannelThatWasGivenUpWhileItMadeRoom() throws IOException
+    void shouldFailSendWhenChannelClosesDuringFlush() throws IOException
     {
         peer.close();
         send(100);

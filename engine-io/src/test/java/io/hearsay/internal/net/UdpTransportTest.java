@@ -93,14 +93,14 @@ class UdpTransportTest
 
     @ParameterizedTest
     @ValueSource(strings = {NetFixture.V4, NetFixture.V6, "0.0.0.0:0"})
-    void shouldRefuseASecondEngineOnThePort(final String bindAddress) throws IOException
+    void shouldRejectSecondEngineOnSamePort(final String bindAddress) throws IOException
     {
         assumeTrue(!bindAddress.equals(NetFixture.V6) || NetFixture.hasV6());
         final String taken;
         try (UdpTransport transport = net.bind(bindAddress))
         {
             taken = transport.localAddress();
-            assertRefused(taken);
+            assertBindFails(taken);
 
             if (!bindAddress.startsWith("0"))
             {
@@ -108,7 +108,7 @@ class UdpTransportTest
                 {
                     transport.resolve(NetFixture.addressOf(peer));
                     net.connect(transport, peer);
-                    assertRefused(taken);
+                    assertBindFails(taken);
                 }
             }
         }
@@ -117,7 +117,7 @@ class UdpTransportTest
     }
 
     @Test
-    void shouldSayWhatIsWrongWithABindAddress()
+    void shouldExplainInvalidBindAddress()
     {
         assertThrows(IllegalArgumentException.class, () -> net.bind("malformed"));
         final String message =
@@ -126,7 +126,7 @@ class UdpTransportTest
     }
 
     @Test
-    void shouldSayWhatTheInterfaceCarriesWhateverTheOptionIs()
+    void shouldDeriveMaxDatagramLengthFromMtuRegardlessOfOption()
     {
         net.settings.set(EngineOption.MAX_DATAGRAM_LENGTH, 1_200);
         try (UdpTransport transport = net.bind(NetFixture.V4))
@@ -136,7 +136,7 @@ class UdpTransportTest
     }
 
     @Test
-    void shouldResolveOnlyWhatItCanUse()
+    void shouldResolveOnlyReachableUnicastLiterals()
     {
         try (UdpTransport transport = net.bind(NetFixture.V4))
         {
@@ -157,7 +157,7 @@ class UdpTransportTest
     }
 
     @Test
-    void shouldFailToSendToNoAddress()
+    void shouldFailToSendToInvalidHandle()
     {
         try (UdpTransport transport = net.bind(NetFixture.V4))
         {
@@ -174,31 +174,31 @@ class UdpTransportTest
     }
 
     @Test
-    void shouldForgetStrangersWhenTheirDatagramIsHandled() throws IOException
+    void shouldReleaseProvisionalHandleAfterDispatch() throws IOException
     {
         try (UdpTransport transport = net.bind(NetFixture.V4))
         {
             for (int i = 0; i < 200; i++)
             {
-                try (DatagramChannel stranger = NetFixture.openSocket(NetFixture.V4))
+                try (DatagramChannel unknownSender = NetFixture.openSocket(NetFixture.V4))
                 {
-                    stranger.send(ByteBuffer.allocate(5), NetFixture.target(transport));
-                    final int[] lent = new int[1];
+                    unknownSender.send(ByteBuffer.allocate(5), NetFixture.target(transport));
+                    final int[] provisional = new int[1];
                     NetFixture.awaitPackets(transport, (address, buffer, offset, length) ->
                     {
                         assertEquals(5, transport.send(address, buffer, offset, length));
-                        lent[0] = address;
+                        provisional[0] = address;
                     }, 1);
-                    assertEquals(0, lent[0]);
-                    assertEquals(FAILED, transport.send(lent[0], NetFixture.packet(8), 0, 8));
-                    awaitDatagram(stranger, 5);
+                    assertEquals(0, provisional[0]);
+                    assertEquals(FAILED, transport.send(provisional[0], NetFixture.packet(8), 0, 8));
+                    awaitDatagram(unknownSender, 5);
                 }
             }
         }
     }
 
     @Test
-    void shouldLendTheSameHandleToOneStrangerAfterTheOther() throws IOException
+    void shouldReuseProvisionalHandleForUnknownSenders() throws IOException
     {
         try (UdpTransport transport = net.bind(NetFixture.V4);
             DatagramChannel first = NetFixture.openSocket(NetFixture.V4);
@@ -208,9 +208,9 @@ class UdpTransportTest
             final List<String> expected = new ArrayList<>();
             for (int i = 0; i < 10; i++)
             {
-                final DatagramChannel stranger = i % 2 == 0 ? first : second;
-                stranger.send(ByteBuffer.allocate(5), NetFixture.target(transport));
-                expected.add("0 " + NetFixture.addressOf(stranger));
+                final DatagramChannel unknownSender = i % 2 == 0 ? first : second;
+                unknownSender.send(ByteBuffer.allocate(5), NetFixture.target(transport));
+                expected.add("0 " + NetFixture.addressOf(unknownSender));
             }
 
             NetFixture.awaitPackets(
@@ -222,12 +222,12 @@ class UdpTransportTest
     }
 
     @Test
-    void shouldForgetAStrangerWhoseDatagramMadeTheHandlerThrow() throws IOException
+    void shouldReleaseProvisionalHandleWhenHandlerThrows() throws IOException
     {
         try (UdpTransport transport = net.bind(NetFixture.V4);
-            DatagramChannel stranger = NetFixture.openSocket(NetFixture.V4))
+            DatagramChannel unknownSender = NetFixture.openSocket(NetFixture.V4))
         {
-            stranger.send(ByteBuffer.allocate(5), NetFixture.target(transport));
+            unknownSender.send(ByteBuffer.allocate(5), NetFixture.target(transport));
             final PacketHandler thrower = (address, buffer, offset, length) ->
             {
                 throw new IllegalStateException("Injected handler failure.");
@@ -236,7 +236,7 @@ class UdpTransportTest
                 IllegalStateException.class, () -> NetFixture.await(() -> transport.poll(thrower, 1) > 0));
             assertEquals(FAILED, transport.send(0, NetFixture.packet(8), 0, 8));
 
-            stranger.send(ByteBuffer.allocate(5), NetFixture.target(transport));
+            unknownSender.send(ByteBuffer.allocate(5), NetFixture.target(transport));
             NetFixture.awaitPackets(transport, NetFixture.IGNORE, 1);
         }
     }
@@ -272,11 +272,11 @@ class UdpTransportTest
     }
 
     @Test
-    void shouldDropStrangersBeyondItsBound() throws IOException
+    void shouldDropUnknownSendersWhenAddressTableIsFull() throws IOException
     {
         net.settings.set(EngineOption.MAX_PEERS, 2);
         try (UdpTransport transport = net.bind(NetFixture.V4);
-            DatagramChannel stranger = NetFixture.openSocket(NetFixture.V4))
+            DatagramChannel unknownSender = NetFixture.openSocket(NetFixture.V4))
         {
             for (int port = 1; port <= 4; port++)
             {
@@ -285,7 +285,7 @@ class UdpTransportTest
             assertEquals(NULL_ADDRESS, transport.resolve("127.0.0.1:5"));
             assertEquals(1, net.count(TRANSPORT_ADDRESSES_FULL));
 
-            stranger.send(ByteBuffer.allocate(5), NetFixture.target(transport));
+            unknownSender.send(ByteBuffer.allocate(5), NetFixture.target(transport));
             NetFixture.await(() ->
             {
                 assertEquals(0, transport.poll(NetFixture.IGNORE, 1));
@@ -295,7 +295,7 @@ class UdpTransportTest
     }
 
     @Test
-    void shouldHandOverEmptyAndLongestDatagramsAndDropLongerOnes() throws IOException
+    void shouldDropOnlyOversizedDatagrams() throws IOException
     {
         try (UdpTransport transport = net.bind(NetFixture.V4);
             DatagramChannel peer = NetFixture.openSocket(NetFixture.V4))
@@ -322,7 +322,7 @@ class UdpTransportTest
     }
 
     @Test
-    void shouldSendPacketsFromWhereverTheyLie() throws IOException
+    void shouldSendFromHeapAndDirectBuffers() throws IOException
     {
         try (UdpTransport transport = net.bind(NetFixture.V4);
             DatagramChannel peer = NetFixture.openSocket(NetFixture.V4))
@@ -405,7 +405,7 @@ class UdpTransportTest
     }
 
     @Test
-    void shouldGoOnWhenItsThreadIsInterrupted() throws IOException
+    void shouldKeepWorkingWhenThreadIsInterrupted() throws IOException
     {
         try (UdpTransport transport = net.bind(NetFixture.V4);
             DatagramChannel peer = NetFixture.openSocket(NetFixture.V4))
@@ -424,7 +424,7 @@ class UdpTransportTest
     }
 
     @Test
-    void shouldNameAFullSendBufferBackPressure()
+    void shouldReportFullSendBufferAsBackPressure()
     {
         assertEquals(BACK_PRESSURED, UdpSender.resultOf(0, 100));
         assertEquals(100, UdpSender.resultOf(100, 100));
@@ -434,7 +434,7 @@ class UdpTransportTest
     }
 
     @Test
-    void shouldCountEveryErrorButReportFew()
+    void shouldCountEveryErrorButRateLimitReports()
     {
         final UnsafeBuffer tooLong = NetFixture.packet(65_530);
         try (UdpTransport transport = net.bind(NetFixture.V4))
@@ -452,7 +452,7 @@ class UdpTransportTest
         net.errors.clear();
     }
 
-    private void assertRefused(final String taken)
+    private void assertBindFails(final String taken)
     {
         final String message = assertThrows(UncheckedIOException.class, () -> net.bind(taken)).getMessage();
         assertTrue(message.contains(taken) && message.contains("the port is already in use"), message);

@@ -16,21 +16,21 @@ import org.junit.jupiter.api.io.TempDir;
 
 class EngineDirectoryTest
 {
-    private static final EngineInfo FACTS = new EngineInfo(4_711, 1, 42, 1_000_000, 64 * 1024, 64 * 1024, 4, 2);
+    private static final EngineInfo INFO = new EngineInfo(4_711, 1, 42, 1_000_000, 64 * 1024, 64 * 1024, 4, 2);
 
     @TempDir
     Path parent;
 
     @Test
-    void shouldBelongToItsOwnerAloneAndVanish() throws IOException
+    void shouldCreateOwnerOnlyFilesAndDeleteThemOnClose() throws IOException
     {
         final Path path = parent.resolve("a").resolve("b");
         try (EngineDirectory directory = EngineDirectory.claim(path);
-            EngineFile file = EngineFile.create(path, FACTS);
+            EngineFile file = EngineFile.create(path, INFO);
             ClientFile client = ClientFile.create(path, new ClientInfo(1, 1, 64 * 1024, 64 * 1024, 0, null)))
         {
             assertEquals(path, directory.path());
-            assertEquals(FACTS, file.info());
+            assertEquals(INFO, file.info());
             assertEquals(1, client.id());
             assertEquals("rwx------", permissions(path));
             assertEquals("rw-------", permissions(path.resolve("engine.dat")));
@@ -42,16 +42,16 @@ class EngineDirectoryTest
     }
 
     @Test
-    void shouldNameTheProcessThatHoldsIt() throws IOException
+    void shouldReportProcessIdOfLockHolder() throws IOException
     {
         final Path path = parent.resolve("engine");
-        try (EngineDirectory first = EngineDirectory.claim(path); EngineFile file = EngineFile.create(path, FACTS))
+        try (EngineDirectory first = EngineDirectory.claim(path); EngineFile file = EngineFile.create(path, INFO))
         {
             assertEquals(path, first.path());
             assertEquals(4_711, file.info().pid());
-            final IllegalStateException refusal =
+            final IllegalStateException error =
                 assertThrows(IllegalStateException.class, () -> EngineDirectory.claim(path));
-            assertTrue(refusal.getMessage().contains("process ID 4711"), refusal.getMessage());
+            assertTrue(error.getMessage().contains("process ID 4711"), error.getMessage());
             assertTrue(Files.exists(path.resolve("engine.dat")));
         }
 
@@ -59,7 +59,7 @@ class EngineDirectoryTest
     }
 
     @Test
-    void shouldNotBeHeldAfterAnInterruptedClaim() throws IOException
+    void shouldReleaseLockWhenInterrupted() throws IOException
     {
         final Path path = parent.resolve("engine");
         Thread.currentThread().interrupt();
@@ -70,10 +70,10 @@ class EngineDirectoryTest
     }
 
     @Test
-    void shouldTakeOverWhatADeadEngineLeft() throws IOException
+    void shouldTakeOverDirectoryOfCrashedEngine() throws IOException
     {
         final Path path = Files.createDirectory(parent.resolve("engine"), MappedFiles.ownerOnly(parent, "rwx------"));
-        try (EngineFile old = EngineFile.create(path, FACTS))
+        try (EngineFile old = EngineFile.create(path, INFO))
         {
             Files.createFile(path.resolve("engine.lock"));
             Files.createFile(path.resolve("client-3.dat"));
@@ -88,7 +88,7 @@ class EngineDirectoryTest
     }
 
     @Test
-    void shouldKeepWhatIsNotItsOwn() throws IOException
+    void shouldKeepUnrelatedFiles() throws IOException
     {
         final Path path = Files.createDirectory(parent.resolve("engine"), MappedFiles.ownerOnly(parent, "rwx------"));
         final Path note = Files.createFile(path.resolve("note.txt"));
@@ -101,21 +101,21 @@ class EngineDirectoryTest
     }
 
     @Test
-    void shouldRefuseADirectoryThatOthersCanChange() throws IOException
+    void shouldRejectWorldWritableDirectory() throws IOException
     {
         final Path open = Files.createDirectory(parent.resolve("open"));
         Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rwxrwxrwx"));
 
         for (final Path path : new Path[]{open, open.resolve("a"), open.resolve("a").resolve("b")})
         {
-            final IOException refusal = assertThrows(IOException.class, () -> EngineDirectory.claim(path));
+            final IOException error = assertThrows(IOException.class, () -> EngineDirectory.claim(path));
             final String remedy = (path.equals(open) ? "chmod go-w " : "chmod +t ") + open;
-            assertTrue(refusal.getMessage().contains(remedy), refusal.getMessage());
+            assertTrue(error.getMessage().contains(remedy), error.getMessage());
         }
     }
 
     @Test
-    void shouldRefuseAFileInItsPlace() throws IOException
+    void shouldRejectRegularFileAsDirectory() throws IOException
     {
         final Path path = Files.createFile(parent.resolve("file"));
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class FileFailureTest
 {
     @Test
-    void shouldSayMoreThanTheName()
+    void shouldDescribeCauseWithFileName()
     {
         assertEquals("a does not exist", FileFailure.describe(new NoSuchFileException("a")));
         assertEquals("a is not a directory", FileFailure.describe(new NotDirectoryException("a")));

@@ -26,27 +26,27 @@ public final class FuzzedFile
 
     private final Path directory;
     private final FileChannel channel;
-    private final byte[] good;
-    private final int[] places;
+    private final byte[] original;
+    private final int[] sections;
     private final List<int[]> changes = new ArrayList<>();
 
     /** Creates the valid file that the fuzzer starts from. */
     @FunctionalInterface
-    public interface Maker
+    public interface Factory
     {
         /** Creates a valid file in the given directory and returns its path. */
-        Path make(Path directory) throws IOException;
+        Path create(Path directory) throws IOException;
     }
 
     /** Creates the file. Each mutation is positioned relative to one of the given section offsets. */
-    public FuzzedFile(final Maker maker, final int... places)
+    public FuzzedFile(final Factory factory, final int... sections)
     {
-        this.places = places;
+        this.sections = sections;
         try
         {
             directory = newDirectory();
-            final Path file = maker.make(directory);
-            good = Files.readAllBytes(file);
+            final Path file = factory.create(directory);
+            original = Files.readAllBytes(file);
             channel = FileChannel.open(file, READ, WRITE);
         }
         catch (final IOException ex)
@@ -72,32 +72,32 @@ public final class FuzzedFile
      * Applies the mutations encoded in the fuzz input. Each mutation consists of a section index (1 byte), an offset (2
      * bytes), a length (1 byte) and the data. An index one past the last section changes the file length instead.
      */
-    public void spoil(final FuzzBytes bytes)
+    public void corrupt(final FuzzBytes bytes)
     {
         try
         {
-            long length = good.length;
+            long length = original.length;
             for (int i = 0; i < MAX_CHANGES && !bytes.isEmpty(); i++)
             {
-                final int place = bytes.below(places.length + 1);
-                final int behind = bytes.nextShort();
+                final int section = bytes.below(sections.length + 1);
+                final int delta = bytes.nextShort();
                 final byte[] change = bytes.next(1 + bytes.below(32));
-                if (place == places.length)
+                if (section == sections.length)
                 {
-                    length = behind < 256 ? good.length - 128 + behind : (long)good.length * behind >> 15;
+                    length = delta < 256 ? original.length - 128 + delta : (long)original.length * delta >> 15;
                     continue;
                 }
 
-                final int offset = Math.min(places[place] + behind, good.length - change.length);
+                final int offset = Math.min(sections[section] + delta, original.length - change.length);
                 channel.write(ByteBuffer.wrap(change), offset);
                 changes.add(new int[]{offset, change.length});
             }
-            if (length < good.length)
+            if (length < original.length)
             {
                 channel.truncate(length);
-                changes.add(new int[]{(int)length, good.length - (int)length});
+                changes.add(new int[]{(int)length, original.length - (int)length});
             }
-            else if (length > good.length)
+            else if (length > original.length)
             {
                 channel.write(ByteBuffer.allocate(1), length - 1);
             }
@@ -113,10 +113,10 @@ public final class FuzzedFile
     {
         try
         {
-            channel.truncate(good.length);
+            channel.truncate(original.length);
             for (final int[] change : changes)
             {
-                channel.write(ByteBuffer.wrap(good, change[0], change[1]), change[0]);
+                channel.write(ByteBuffer.wrap(original, change[0], change[1]), change[0]);
             }
             changes.clear();
         }

@@ -23,11 +23,11 @@ public final class FuzzedStatus
     private static final int ROWS = 4;
     private static final int CLIENT_ROWS = 2;
     private static final int METADATA = (int)EngineFileDescriptor.metadataOffset(
-        EngineFileDescriptor.COMMAND_RING_LENGTH, EngineFileDescriptor.ANSWERS_LENGTH);
+        EngineFileDescriptor.COMMAND_RING_LENGTH, EngineFileDescriptor.RESPONSES_LENGTH);
     private static final int VALUES = METADATA + EngineFileDescriptor.METADATA_LENGTH;
     private static final int ERRORS = VALUES + EngineFileDescriptor.VALUES_LENGTH;
     private static final int STATUS = ERRORS + EngineFileDescriptor.ERROR_LOG_LENGTH;
-    private static final int[] PARTS = {
+    private static final int[] SECTIONS = {
         0,
         METADATA,
         VALUES,
@@ -39,9 +39,9 @@ public final class FuzzedStatus
         STATUS + StatusDescriptor.histogramOffset(1, ROWS, CLIENT_ROWS)};
 
     /** Number of file sections that a mutation can select. Using this value as the index changes the file length. */
-    public static final int PLACES = PARTS.length;
+    public static final int SECTION_COUNT = SECTIONS.length;
 
-    public static final FuzzedFile FILE = new FuzzedFile(FuzzedStatus::make, PARTS);
+    public static final FuzzedFile FILE = new FuzzedFile(FuzzedStatus::make, SECTIONS);
 
     private FuzzedStatus()
     {

@@ -37,7 +37,7 @@ class MappedFilesTest
     }
 
     @Test
-    void shouldShareAClientsFile() throws IOException
+    void shouldRoundTripClientInfo() throws IOException
     {
         try (ClientFile file = ClientFile.open(directory, 7))
         {
@@ -46,12 +46,12 @@ class MappedFilesTest
             assertEquals(128 * 1024, file.delivery().capacity());
             assertTrue(file.has(ClientFileDescriptor.FLAG_ORDERED));
             assertTrue(file.has(ClientFileDescriptor.FLAG_RETAINED));
-            assertEquals(false, file.has(ClientFileDescriptor.FLAG_OWN));
+            assertEquals(false, file.has(ClientFileDescriptor.FLAG_LOCAL));
         }
     }
 
     @Test
-    void shouldShareAClientsTopics() throws IOException
+    void shouldRoundTripClientTopics() throws IOException
     {
         final int[][] choices = {null, {}, {Integer.MIN_VALUE, 0, 7}, new int[ClientFileDescriptor.MAX_TOPICS]};
         for (int i = 0; i < choices.length; i++)
@@ -65,7 +65,7 @@ class MappedFilesTest
     }
 
     @Test
-    void shouldRemoveItsOwnFileAlone() throws IOException
+    void shouldNotDeleteReplacedClientFile() throws IOException
     {
         try (ClientFile old = ClientFile.create(directory, new ClientInfo(20, 1, 64 * 1024, 64 * 1024, 0, null)))
         {
@@ -78,7 +78,7 @@ class MappedFilesTest
     }
 
     @Test
-    void shouldShareAnEnginesFacts() throws IOException
+    void shouldRoundTripEngineInfo() throws IOException
     {
         try (EngineFile file = EngineFile.open(directory))
         {
@@ -88,50 +88,51 @@ class MappedFilesTest
     }
 
     @Test
-    void shouldTouchNoFileThatExists()
+    void shouldNotOverwriteExistingFile()
     {
         assertThrows(IOException.class, () -> ClientFile.create(directory, CLIENT));
         assertTrue(Files.exists(clientPath));
     }
 
     @Test
-    void shouldRefuseATruncatedClientFile() throws IOException
+    void shouldRejectTruncatedClientFile() throws IOException
     {
         for (final long length : new long[]{Files.size(clientPath) - 1, 70_000, 4_096, 100, 0})
         {
             truncate(clientPath, length);
-            final IOException refusal = assertThrows(IOException.class, () -> ClientFile.open(directory, 7));
-            assertTrue(refusal.getMessage().contains("truncated"), refusal.getMessage());
+            final IOException error = assertThrows(IOException.class, () -> ClientFile.open(directory, 7));
+            assertTrue(error.getMessage().contains("truncated"), error.getMessage());
         }
     }
 
     @Test
-    void shouldRefuseAClientFileOfNonsense() throws IOException
+    void shouldRejectCorruptClientFile() throws IOException
     {
-        refuseClient(ClientFileDescriptor.MAGIC_OFFSET, 8, 1, "not a valid client file");
-        refuseClient(ClientFileDescriptor.VERSION_OFFSET, 4, 99, "layout version 99");
-        refuseClient(ClientFileDescriptor.CLIENT_ID_OFFSET, 8, 8, "corrupt");
-        refuseClient(ClientFileDescriptor.PUBLICATION_RING_LENGTH_OFFSET, 4, 1 << 30, "corrupt");
-        refuseClient(ClientFileDescriptor.PUBLICATION_RING_LENGTH_OFFSET, 4, -1, "corrupt");
-        refuseClient(ClientFileDescriptor.DELIVERY_RING_LENGTH_OFFSET, 4, 100_000, "corrupt");
-        refuseClient(ClientFileDescriptor.TOPIC_COUNT_OFFSET, 4, ClientFileDescriptor.MAX_TOPICS + 1, "257 topics");
-        refuseClient(ClientFileDescriptor.TOPIC_COUNT_OFFSET, 4, -2, "-2 topics");
-        refuseClient(ClientFileDescriptor.TOPIC_COUNT_OFFSET, 4, Integer.MIN_VALUE, "corrupt");
+        assertClientFileRejected(ClientFileDescriptor.MAGIC_OFFSET, 8, 1, "not a valid client file");
+        assertClientFileRejected(ClientFileDescriptor.VERSION_OFFSET, 4, 99, "layout version 99");
+        assertClientFileRejected(ClientFileDescriptor.CLIENT_ID_OFFSET, 8, 8, "corrupt");
+        assertClientFileRejected(ClientFileDescriptor.PUBLICATION_RING_LENGTH_OFFSET, 4, 1 << 30, "corrupt");
+        assertClientFileRejected(ClientFileDescriptor.PUBLICATION_RING_LENGTH_OFFSET, 4, -1, "corrupt");
+        assertClientFileRejected(ClientFileDescriptor.DELIVERY_RING_LENGTH_OFFSET, 4, 100_000, "corrupt");
+        assertClientFileRejected(
+            ClientFileDescriptor.TOPIC_COUNT_OFFSET, 4, ClientFileDescriptor.MAX_TOPICS + 1, "257 topics");
+        assertClientFileRejected(ClientFileDescriptor.TOPIC_COUNT_OFFSET, 4, -2, "-2 topics");
+        assertClientFileRejected(ClientFileDescriptor.TOPIC_COUNT_OFFSET, 4, Integer.MIN_VALUE, "corrupt");
         final int trailer = ClientFileDescriptor.PUBLICATION_RING_OFFSET + 64 * 1024;
-        refuseClient(trailer + 128, 8, 24, "not a new client file");
+        assertClientFileRejected(trailer + 128, 8, 24, "not a new client file");
         assertEquals(CLIENT.id(), reopen());
     }
 
     @Test
-    void shouldRefuseAnEngineFileOfNonsense() throws IOException
+    void shouldRejectCorruptEngineFile() throws IOException
     {
-        refuseEngine(EngineFileDescriptor.MAGIC_OFFSET, 8, 1, "not a valid engine file");
-        refuseEngine(EngineFileDescriptor.VERSION_OFFSET, 4, 99, "layout version 99");
-        refuseEngine(EngineFileDescriptor.COMMAND_RING_LENGTH_OFFSET, 4, 100_000, "corrupt");
-        refuseEngine(EngineFileDescriptor.METADATA_LENGTH_OFFSET, 4, Integer.MAX_VALUE, "corrupt");
-        refuseEngine(EngineFileDescriptor.VALUES_LENGTH_OFFSET, 4, -1, "corrupt");
-        refuseEngine(EngineFileDescriptor.ERROR_LOG_LENGTH_OFFSET, 4, 0, "corrupt");
-        refuseEngine(EngineFileDescriptor.PUBLICATION_RING_LENGTH_OFFSET, 4, 0, "corrupt");
+        assertEngineFileRejected(EngineFileDescriptor.MAGIC_OFFSET, 8, 1, "not a valid engine file");
+        assertEngineFileRejected(EngineFileDescriptor.VERSION_OFFSET, 4, 99, "layout version 99");
+        assertEngineFileRejected(EngineFileDescriptor.COMMAND_RING_LENGTH_OFFSET, 4, 100_000, "corrupt");
+        assertEngineFileRejected(EngineFileDescriptor.METADATA_LENGTH_OFFSET, 4, Integer.MAX_VALUE, "corrupt");
+        assertEngineFileRejected(EngineFileDescriptor.VALUES_LENGTH_OFFSET, 4, -1, "corrupt");
+        assertEngineFileRejected(EngineFileDescriptor.ERROR_LOG_LENGTH_OFFSET, 4, 0, "corrupt");
+        assertEngineFileRejected(EngineFileDescriptor.PUBLICATION_RING_LENGTH_OFFSET, 4, 0, "corrupt");
         truncate(enginePath, 100);
         assertThrows(InvalidFileException.class, () -> EngineFile.open(directory));
     }
@@ -146,7 +147,7 @@ class MappedFilesTest
     }
 
     @Test
-    void shouldRefuseToAttachThroughAFileThatOthersCanChange() throws IOException
+    void shouldRejectWorldWritableFiles() throws IOException
     {
         Files.setPosixFilePermissions(enginePath, PosixFilePermissions.fromString("rw-rw-rw-"));
         Files.setPosixFilePermissions(clientPath, PosixFilePermissions.fromString("rw-rw-rw-"));
@@ -164,21 +165,21 @@ class MappedFilesTest
         return file.id();
     }
 
-    private void refuseClient(final int offset, final int size, final long value, final String cause)
+    private void assertClientFileRejected(final int offset, final int size, final long value, final String cause)
         throws IOException
     {
         final long before = put(clientPath, offset, size, value);
-        final IOException refusal = assertThrows(IOException.class, () -> ClientFile.open(directory, 7));
-        assertTrue(refusal.getMessage().contains(cause), refusal.getMessage());
+        final IOException error = assertThrows(IOException.class, () -> ClientFile.open(directory, 7));
+        assertTrue(error.getMessage().contains(cause), error.getMessage());
         put(clientPath, offset, size, before);
     }
 
-    private void refuseEngine(final int offset, final int size, final long value, final String cause)
+    private void assertEngineFileRejected(final int offset, final int size, final long value, final String cause)
         throws IOException
     {
         final long before = put(enginePath, offset, size, value);
-        final IOException refusal = assertThrows(IOException.class, () -> EngineFile.open(directory));
-        assertTrue(refusal.getMessage().contains(cause), refusal.getMessage());
+        final IOException error = assertThrows(IOException.class, () -> EngineFile.open(directory));
+        assertTrue(error.getMessage().contains(cause), error.getMessage());
         put(enginePath, offset, size, before);
     }
 

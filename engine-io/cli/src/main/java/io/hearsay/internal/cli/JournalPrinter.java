@@ -31,7 +31,7 @@ final class JournalPrinter implements JournalHandler
     }
 
     @Override
-    public void onRun(
+    public void onBatch(
         final long position,
         final boolean isOwn,
         final long timeMs,

@@ -24,7 +24,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /**
  * An <code>engine.dat</code> in which anything may stand is refused, or shown by all that shows it: in lines that a
  * terminal can print, and in objects that a program can read. An input: the time (1 byte), then changes to the file,
- * see {@link FuzzedFile#spoil}, and what is left after a 0x80 comes while it is shown.
+ * see {@link FuzzedFile#corrupt}, and what is left after a 0x80 comes while it is shown.
  */
 class StatusFuzzer
 {
@@ -45,7 +45,7 @@ class StatusFuzzer
         final long nowMs = TIMES_MS[bytes.below(TIMES_MS.length)];
         try
         {
-            FuzzedStatus.FILE.spoil(bytes);
+            FuzzedStatus.FILE.corrupt(bytes);
             try (EngineStatus status = EngineStatus.open(FuzzedStatus.FILE.directory()))
             {
                 show(status, nowMs);
@@ -106,7 +106,7 @@ class StatusFuzzer
     {
         final List<byte[]> seeds = new ArrayList<>();
         seeds.add(new byte[0]);
-        for (int place = 0; place <= FuzzedStatus.PLACES; place++)
+        for (int place = 0; place <= FuzzedStatus.SECTION_COUNT; place++)
         {
             for (int behind = 0; behind < 160; behind += place == 0 ? 4 : 32)
             {

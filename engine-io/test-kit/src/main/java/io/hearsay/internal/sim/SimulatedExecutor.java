@@ -31,7 +31,7 @@ final class SimulatedExecutor extends AbstractExecutorService implements Schedul
     SimulatedExecutor(final SimulatedHost host)
     {
         this.host = host;
-        host.runs(this::cycle, tasks::clear);
+        host.tryRun(this::cycle, tasks::clear);
     }
 
     private final class Task<V> extends FutureTask<V> implements ScheduledFuture<V>
@@ -96,7 +96,7 @@ final class SimulatedExecutor extends AbstractExecutorService implements Schedul
         final Task<?> next = tasks.peek();
         if (next == null || next.dueNs - host.nanoTime() > 0)
         {
-            return isTerminated() ? Host.ENDED : 0;
+            return isTerminated() ? Host.TERMINATED : 0;
         }
 
         tasks.remove().run();

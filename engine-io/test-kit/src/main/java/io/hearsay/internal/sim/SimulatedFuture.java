@@ -30,10 +30,10 @@ final class SimulatedFuture<T> extends CompletableFuture<T>
     @Override
     public Executor defaultExecutor()
     {
-        return (command) -> host.runs(() ->
+        return (command) -> host.tryRun(() ->
         {
             command.run();
-            return Host.ENDED;
+            return Host.TERMINATED;
         }, () -> {});
     }
 

@@ -231,7 +231,7 @@ public final class SimulatedHost implements Host
     }
 
     @Override
-    public boolean runs(final IntSupplier cycle, final Runnable abort)
+    public boolean tryRun(final IntSupplier cycle, final Runnable abort)
     {
         final DutyCycle thread = new DutyCycle(cycle, abort);
         threads.add(thread);
@@ -258,7 +258,7 @@ public final class SimulatedHost implements Host
     }
 
     @Override
-    public Port open(final String bind)
+    public Endpoint open(final String bind)
     {
         transport = network.open(address).receiveCapacity(SOCKET_DATAGRAMS);
         transport.onArrival(this::wake);
@@ -266,7 +266,7 @@ public final class SimulatedHost implements Host
         {
             transport.group(SimulatedNetwork.MAX_DATAGRAM_LENGTH);
         }
-        return new Port(transport, address, other -> address);
+        return new Endpoint(transport, address, other -> address);
     }
 
     private void onFailure(final Throwable ex)
@@ -314,7 +314,7 @@ public final class SimulatedHost implements Host
 
             dueNs = NOT_SCHEDULED;
             final int work = isSuspended() ? 0 : doWork();
-            if (work == ENDED)
+            if (work == TERMINATED)
             {
                 threads.remove(this);
             }

@@ -67,7 +67,7 @@ final class Application
         node.addNodeId(hearsay.engine().nodeId());
         registerListeners(node.subscribe("the listener", true, nowNs()));
         registerResponders();
-        host.runs(this::doWork, tasks::clear);
+        host.tryRun(this::doWork, tasks::clear);
     }
 
     private void registerListeners(final Subscriber subscriber)
@@ -315,7 +315,7 @@ final class Application
             tasks.remove().run();
             work++;
         }
-        return isClosed ? Host.ENDED : work;
+        return isClosed ? Host.TERMINATED : work;
     }
 
     private void onError(final Throwable error)

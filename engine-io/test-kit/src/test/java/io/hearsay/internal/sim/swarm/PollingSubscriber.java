@@ -44,7 +44,7 @@ final class PollingSubscriber
             .memberHandler(this::onMember);
         client = application.hearsay().engine().newClient(mode == Mode.UNORDERED ? context.unordered() : context);
         subscriber = node.subscribe("the " + mode + " client", mode != Mode.UNORDERED, cluster.nowNs());
-        application.host().runs(this::doWork, client::close);
+        application.host().tryRun(this::doWork, client::close);
     }
 
     /** Stops polling for a time. */
@@ -58,7 +58,7 @@ final class PollingSubscriber
         if (!node.isRunning())
         {
             client.close();
-            return Host.ENDED;
+            return Host.TERMINATED;
         }
 
         return cluster.nowNs() < resumeNs ? 0 : client.poll(this::onMessage, POLL_LIMIT);
