@@ -15,13 +15,13 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A transport without a kernel, with peers at the other end that push messages and acknowledge every push they receive.
- * Their work is measured with the rest, so it is little: a few words are written into datagrams that exist already. The
- * cost of a call does not depend on the number of peers. Peer 2 has the address <code>x:3</code>.
+ * Emulates the peers of a benchmarked agent on an {@link InMemoryTransport}. The peers push messages and acknowledge
+ * every push in the next duty cycle. Their work is included in the measurement, so they only update a few fields in
+ * preallocated datagrams, at a cost that does not depend on the number of peers.
  */
 final class BenchmarkPeers implements InMemoryTransport.Link
 {
-    /** Most pushes that may be queued at a time. */
+    /** The maximum number of pushes that may be queued between two duty cycles. */
     static final int MAX_QUEUED = 1_024;
 
     private static final int MAX_ACKS_LENGTH = 4_096;
@@ -52,7 +52,7 @@ final class BenchmarkPeers implements InMemoryTransport.Link
         }
     }
 
-    /** A datagram of a peer, to be sent again and again with new numbers. */
+    /** A preallocated push datagram that is reused with new packet and sequence numbers. */
     static final class Push
     {
         private final int peer;
@@ -69,7 +69,7 @@ final class BenchmarkPeers implements InMemoryTransport.Link
     }
 
     /**
-     * The state of a peer. Two datagrams for acknowledgements: the agent may still read one while the other one fills.
+     * The state of one peer. ACKs are double-buffered, because the agent may send pushes while it reads earlier ACKs.
      */
     private final class Peer
     {
@@ -90,7 +90,7 @@ final class BenchmarkPeers implements InMemoryTransport.Link
             return new UnsafeBuffer(BufferUtil.allocateDirectAligned(MAX_ACKS_LENGTH, BitUtil.CACHE_LINE_LENGTH));
         }
 
-        /** Acknowledge a push as new; true if it is the first one in this datagram. */
+        /** Appends an ACK record, and returns true if it is the first record in the pending datagram. */
         boolean acknowledge(final long pushNumber, final int count)
         {
             final UnsafeBuffer buffer = acks[openAcks];
@@ -117,7 +117,7 @@ final class BenchmarkPeers implements InMemoryTransport.Link
         }
     }
 
-    /** A push with messages of one origin; without any it is a sign of life. */
+    /** Creates a reusable push with the given number of messages. A push without messages is a probe. */
     Push newPush(final int peer, final int count)
     {
         final PacketBuilder datagram = PacketBuilder.of(PacketFlyweight.PUSH_MESSAGE, peers[peer].id, 0, 0);
@@ -128,7 +128,7 @@ final class BenchmarkPeers implements InMemoryTransport.Link
         return new Push(peer, count, datagram.bytes());
     }
 
-    /** Let a push with the next messages of its peer arrive in the next cycle. */
+    /** Queues a push with the sending peer's next messages for the next duty cycle. */
     void queue(final Push push)
     {
         final Peer peer = peers[push.peer];
@@ -136,7 +136,7 @@ final class BenchmarkPeers implements InMemoryTransport.Link
         peer.publishedCount += push.count;
     }
 
-    /** Let a push with messages of another node arrive in the next cycle. */
+    /** Queues a push with messages of the given origin for the next duty cycle. */
     void queue(final Push push, final long origin, final long firstSequence)
     {
         final Peer peer = peers[push.peer];
@@ -159,7 +159,7 @@ final class BenchmarkPeers implements InMemoryTransport.Link
         return peers.length;
     }
 
-    /** Messages that the peers have published. */
+    /** Returns the total number of messages that the peers have published. */
     long publishedCount()
     {
         long sum = 0;
@@ -171,25 +171,25 @@ final class BenchmarkPeers implements InMemoryTransport.Link
         return sum;
     }
 
-    /** Messages that the agent has sent, once per receiver. */
+    /** Returns the number of messages that the agent has sent, counted once per receiver. */
     long sentCopies()
     {
         return sentCopies;
     }
 
-    /** Datagrams with messages that the agent has sent. */
+    /** Returns the number of push datagrams with messages that the agent has sent. */
     long sentPushes()
     {
         return sentPushes;
     }
 
-    /** Runs in these datagrams. */
+    /** Returns the number of message batches that the agent has sent. */
     long sentRuns()
     {
         return sentRuns;
     }
 
-    /** Pushes that the peers have acknowledged, signs of life among them. */
+    /** Returns the number of pushes, including probes, that the peers have acknowledged. */
     long acknowledgedCount()
     {
         return acknowledgedCount;
@@ -227,7 +227,8 @@ final class BenchmarkPeers implements InMemoryTransport.Link
             }
             if (at != end)
             {
-                throw new IllegalStateException("a push holds something other than messages");
+                throw new IllegalStateException(
+                    "The agent sent a push that contains data other than benchmark messages.");
             }
 
             sentCopies += count;

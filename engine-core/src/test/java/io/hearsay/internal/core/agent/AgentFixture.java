@@ -11,7 +11,7 @@ import io.hearsay.internal.core.testing.TestMembers;
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 
 /**
- * A whole agent, stepped by a test that speaks for all of its peers.
+ * Runs a complete agent in virtual time. The test steps the agent and supplies the packets of all its peers.
  */
 public final class AgentFixture
 {
@@ -44,10 +44,10 @@ public final class AgentFixture
     {
         node.transport.receive(address, datagram.bytes());
         run(MS_NS);
-        agent.doWork(); // answers what the cycle before took
+        agent.doWork(); // The agent responds to a packet in the following duty cycle.
     }
 
-    /** Let time pass, a millisecond a cycle. */
+    /** Advances the virtual time, running one duty cycle per millisecond. */
     public void run(final long ns)
     {
         for (long passedNs = 0; passedNs < ns; passedNs += MS_NS)
@@ -62,7 +62,7 @@ public final class AgentFixture
         return node.count(counter);
     }
 
-    /** Take what was sent, and keep what is of a type. */
+    /** Drains all sent packets and returns the packets of the given type. */
     public List<FakeTransport.Packet> takeSent(final byte type)
     {
         return node.transport.takeSent().stream().filter((packet) -> packet.bytes()[0] == type).toList();

@@ -14,10 +14,10 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A live agent that is sent one datagram after the other by those who have the key and mean harm, while time passes,
- * clients come and go, offer and poll, sending fails, and datagrams to and from an honest peer get lost. Nothing
- * throws, nothing is delivered twice, all that is sent is valid, all bounds hold, and in the end the honest peer's
- * messages come through, both ways. An input is a sequence of steps, see {@link #step}.
+ * Fuzzes a running agent with authenticated but malicious datagrams, interleaved with client activity, send failures
+ * and packet loss. The agent must not throw, deliver a message twice, send an invalid packet or exceed a capacity
+ * limit. Afterward it must still exchange messages with an honest peer in both directions. Each input encodes a
+ * sequence of steps; see {@link #step}.
  */
 class AgentFuzzer
 {
@@ -151,11 +151,11 @@ class AgentFuzzer
     {
         for (int i = 0; i < CLIENTS; i++)
         {
-            assertTrue(!isAttached[i] || OTHERS[i].port().closedCount() <= 1, "closed twice");
+            assertTrue(!isAttached[i] || OTHERS[i].port().closedCount() <= 1, "The client was closed twice");
         }
     }
 
-    /** One sequence for each kind of step, and one with all of them. */
+    /** Returns one seed input for each kind of step, and one input that combines all kinds. */
     static List<byte[]> seeds()
     {
         final List<byte[]> seeds = new ArrayList<>();

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What a peer, an origin and a retained message cost at the most, tables that just doubled included: limits that hold
- * whatever is added to their classes.
+ * Enforces upper bounds on the memory used per peer, per origin and per retained message. The bounds include the worst
+ * case, immediately after a table has doubled in size.
  */
 class AgentMemoryTest
 {
@@ -23,25 +23,27 @@ class AgentMemoryTest
     private static final double MAX_IDLE_ORIGIN_LENGTH = 400;
     private static final double MAX_LENGTH_BEYOND_PAYLOAD = 16;
 
-    /** Headers of a record and of its run are shared by the messages of it: this is what one message alone pays. */
+    /**
+     * The overhead limit for an unbatched message, which cannot share its record and batch headers with other messages.
+     */
     private static final double MAX_LENGTH_BEYOND_PAYLOAD_ALONE = 64;
 
     private static final int GAP_MS = (int)(EngineOption.GAP_TIMEOUT.defaultValue() / 1_000_000) + 1_000;
 
     @Test
-    void shouldTakeAtMost272BytesForAPeer()
+    void shouldUseAtMost272BytesPerPeer()
     {
         final MemoryGrowth growth = AgentMemory.ofPeers();
-        assertTrue(growth.typical() >= 100, "too good to be true: " + growth.typical());
+        assertTrue(growth.typical() >= 100, "The measured size is implausibly small: " + growth.typical());
         assertTrue(growth.most() <= MAX_PEER_LENGTH, growth.most() + " bytes for each peer");
     }
 
     @Test
-    void shouldTakeAtMost400BytesForAnIdleOriginAndItsRoom()
+    void shouldUseAtMost400BytesPerIdleOriginIncludingTableSlot()
     {
         final MemoryGrowth origin = AgentMemory.ofIdleOrigins();
         final MemoryGrowth room = AgentMemory.ofRoomForOrigins();
-        assertTrue(origin.typical() >= 100 && room.typical() >= 8, "too good to be true");
+        assertTrue(origin.typical() >= 100 && room.typical() >= 8, "The measured size is implausibly small");
         assertTrue(
             origin.most() + room.most() <= MAX_IDLE_ORIGIN_LENGTH,
             origin.most() + " and " + room.most() + " bytes for each idle origin");
@@ -49,22 +51,23 @@ class AgentMemoryTest
 
     @ParameterizedTest
     @ValueSource(ints = {8, 20, 113})
-    void shouldTakeAtMost16BytesForARetainedMessageOfARun(final int runCount)
+    void shouldAddAtMost16BytesPerBatchedMessage(final int runCount)
     {
         final double most = AgentMemory.ofRetainedMessages(runCount).most();
-        assertTrue(most >= 4, "too good to be true: " + most);
-        assertTrue(most <= MAX_LENGTH_BEYOND_PAYLOAD, most + " bytes beyond the payload in runs of " + runCount);
+        assertTrue(most >= 4, "The measured size is implausibly small: " + most);
+        assertTrue(
+            most <= MAX_LENGTH_BEYOND_PAYLOAD, most + " bytes of overhead per message in batches of " + runCount);
     }
 
     @Test
-    void shouldTakeLittleMoreThanItsHeadersForARetainedMessageThatCameAlone()
+    void shouldAddLittleMoreThanHeadersPerUnbatchedMessage()
     {
         final double most = AgentMemory.ofRetainedMessages(1).most();
         assertTrue(most <= MAX_LENGTH_BEYOND_PAYLOAD_ALONE, most + " bytes beyond the payload");
     }
 
     @Test
-    void shouldMeasureWhatItSays()
+    void shouldCreateThePeersOriginsAndMessagesBeingMeasured()
     {
         final MeasuredNode node = new MeasuredNode(new Settings().set(EngineOption.LOG_LENGTH, 1 << 20));
         node.meet(100);
@@ -83,6 +86,7 @@ class AgentMemoryTest
         assertEquals(node.retainedLength(), node.count(CounterDescriptor.LOG_USED));
         assertEquals(0, node.count(CounterDescriptor.GAPS_DECLARED));
         node.run(GAP_MS);
-        assertEquals(100, node.count(CounterDescriptor.GAPS_DECLARED), "one was missing of each origin");
+        assertEquals(
+            100, node.count(CounterDescriptor.GAPS_DECLARED), "Each origin should have exactly one missing message");
     }
 }

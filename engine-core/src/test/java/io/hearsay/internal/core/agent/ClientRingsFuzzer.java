@@ -16,8 +16,9 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A live agent with a client that writes what it likes into both of its rings. It may cost that client its connection,
- * with one error and one close, and nobody else anything. An input is a sequence of steps, see {@link #step}.
+ * Fuzzes a running agent with a client that writes arbitrary data to both of its ring buffers. The agent may log an
+ * error and disconnect that client once, but other clients must be unaffected. Each input encodes a sequence of steps;
+ * see {@link #step}.
  */
 class ClientRingsFuzzer
 {
@@ -33,7 +34,7 @@ class ClientRingsFuzzer
 
     @MethodSource("seeds")
     @FuzzTest(maxDuration = "5m")
-    void shouldBelieveNothingInTheRingsOfAClient(final byte[] input)
+    void shouldSurviveCorruptClientRings(final byte[] input)
     {
         bytes = new FuzzBytes(input);
         world = new FuzzedWorld();
@@ -42,15 +43,15 @@ class ClientRingsFuzzer
         for (int i = 0; i < MAX_STEPS && !bytes.isEmpty(); i++)
         {
             step(bytes.nextByte());
-            assertTrue(port == null || port.closedCount() <= 1, "closed twice");
+            assertTrue(port == null || port.closedCount() <= 1, "The client was closed twice");
         }
         world.finish();
-        assertTrue(port == null || port.closedCount() <= 1, "closed twice");
+        assertTrue(port == null || port.closedCount() <= 1, "The client was closed twice");
         PUBLICATION.assertIntact();
         DELIVERY.assertIntact();
         world.victim.agent.onClose();
         world.honest.agent.onClose();
-        assertTrue(port == null || port.closedCount() == 1, "not told of the end");
+        assertTrue(port == null || port.closedCount() == 1, "The client was not notified that the engine closed");
     }
 
     private void step(final int choice)
@@ -124,7 +125,7 @@ class ClientRingsFuzzer
         }
         catch (final IndexOutOfBoundsException | IllegalArgumentException | IllegalStateException ignore)
         {
-            // it ruined its own ring
+            // Writing can fail because the client has corrupted its ring buffer.
         }
     }
 
@@ -136,7 +137,7 @@ class ClientRingsFuzzer
         }
         catch (final IndexOutOfBoundsException ignore)
         {
-            // it ruined its own ring
+            // Claiming space can fail because the client has corrupted its ring buffer.
         }
     }
 
@@ -148,7 +149,7 @@ class ClientRingsFuzzer
         }
         catch (final IndexOutOfBoundsException | IllegalArgumentException ignore)
         {
-            // it ruined its own ring
+            // Reading can fail because the client has corrupted its ring buffer.
         }
     }
 

@@ -9,8 +9,8 @@ import io.hearsay.internal.core.wire.AckFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 
 /**
- * Makes datagrams of what a fuzzer made up: of any bytes, or well formed with hostile content, in the name of a few
- * peers that hold the key.
+ * Decodes fuzzer input into datagrams from several scripted peers. The datagrams range from arbitrary bytes to
+ * well-formed packets with malicious content. Changing how the input is consumed invalidates the stored corpus.
  */
 final class FuzzPacketDecoder
 {
@@ -26,13 +26,13 @@ final class FuzzPacketDecoder
         Arrays.setAll(peers, (i) -> new ScriptedPeer(1 + i, () -> world.nowUs));
     }
 
-    /** Bytes as they are. */
+    /** Returns a datagram that consists of raw fuzzer input. */
     byte[] noise(final FuzzBytes bytes)
     {
         return bytes.next(bytes.nextShort() % 1_500);
     }
 
-    /** Any bytes behind a label and a header that are true. */
+    /** Returns a datagram with a well-formed header and an arbitrary body. */
     byte[] body(final FuzzBytes bytes)
     {
         return datagram(bytes, (byte)(bytes.below(7))).raw(bytes.next(bytes.nextShort() % 1_500)).bytes();

@@ -21,8 +21,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * A client that checks what it is delivered: each message once and well formed, and in order if it asked for that. Its
- * memory can serve one fuzzed input after the other.
+ * A client that asserts that delivered messages are well-formed, unique and, if it requested ordering, in order. Its
+ * buffers are reused across fuzz inputs.
  */
 final class FuzzedClient
 {
@@ -36,7 +36,7 @@ final class FuzzedClient
     private final Map<Long, Integer> marks = new HashMap<>();
     private TestPort port;
 
-    /** Begin a new life, with empty rings. */
+    /** Resets this instance to a new client with empty ring buffers. */
     FuzzedClient renew(final long id, final boolean isOrdered, final boolean isRetained, final boolean isOwn)
     {
         publicationMemory.setMemory(0, publicationMemory.capacity(), (byte)0);
@@ -54,7 +54,7 @@ final class FuzzedClient
         return port;
     }
 
-    /** Offer a message whose first bytes are a mark; false if there is no room for it in the ring. */
+    /** Offers a message whose payload starts with the given marker. Returns false if the publication ring is full. */
     boolean offer(final int length, final int flags, final int mark)
     {
         payload.putInt(PublicationDescriptor.TOPIC_OFFSET, 0);
@@ -75,7 +75,7 @@ final class FuzzedClient
         return port.delivery().read(this::onRecord, limit);
     }
 
-    /** Number of messages of an origin whose mark is at least {@link FuzzedWorld#LAST_MARK}. */
+    /** Returns the number of messages received from an origin during the final connectivity check. */
     int count(final long origin)
     {
         return marks.getOrDefault(origin, 0);
@@ -92,12 +92,14 @@ final class FuzzedClient
             assertEquals(DeliveryDescriptor.GAP_LENGTH, length);
             final long first = buffer.getLong(index + DeliveryDescriptor.GAP_FIRST_OFFSET);
             final long end = buffer.getLong(index + DeliveryDescriptor.GAP_LAST_OFFSET);
-            assertTrue(first >= 1 && first <= end, "a gap from " + first + " to " + end);
+            assertTrue(first >= 1 && first <= end, "Invalid gap from " + first + " to " + end);
             return;
         }
 
         assertTrue(DeliveryDescriptor.isBatch(typeId));
-        assertEquals(index + length, PacketValidator.endOfBatch(buffer, index, index + length), "delivered no run");
+        assertEquals(
+            index + length, PacketValidator.endOfBatch(buffer, index, index + length),
+            "The delivered record is not a valid message batch");
         final long origin = BatchFlyweight.origin(buffer, index);
         final long first = BatchFlyweight.firstSequence(buffer, index);
         final int count = BatchFlyweight.count(buffer, index);
@@ -117,7 +119,9 @@ final class FuzzedClient
             received.computeIfAbsent(origin, key -> new HashSet<>()).add(sequence),
             () -> "delivered twice: " + sequence + " of " + origin);
         final Long before = last.put(origin, sequence);
-        assertTrue(!port.isOrdered() || before == null || before < sequence, "not in order");
+        assertTrue(
+            !port.isOrdered() || before == null || before < sequence,
+            "An ordered client received a message out of order");
         if (mark >= FuzzedWorld.LAST_MARK)
         {
             marks.merge(origin, 1, Integer::sum);

@@ -23,8 +23,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * One node of a {@link FuzzedWorld}: a real agent with everything small and every timeout short, so that few bytes of
- * input fill it and little virtual time heals it.
+ * A real agent in a {@link FuzzedWorld}. Its capacities are small so that short inputs can exhaust them, and its
+ * timeouts are short so that it recovers quickly.
  */
 final class FuzzedNode
 {
@@ -32,7 +32,7 @@ final class FuzzedNode
     static final int MAX_ORIGINS = 8;
     static final int MAX_PEERS = 10;
 
-    /** What an agent may tell a person while somebody means harm. */
+    /** Prefixes of the errors that an agent may legitimately log while it is under attack. */
     private static final List<String> EXPECTED =
         List.of("No other node ", "Rejected packet from ", "Node ID changed to");
 
@@ -44,7 +44,7 @@ final class FuzzedNode
 
     final FakeTransport transport = new FakeTransport();
     final GossipAgent agent;
-    /** Whether a client may ruin its rings. */
+    /** True if errors about corrupt client ring buffers are expected. */
     boolean expectsCorruptRings;
 
     private final List<Throwable> errors = new ArrayList<>();
@@ -71,7 +71,7 @@ final class FuzzedNode
             .set(EngineOption.LOG_LENGTH, LOG_LENGTH)
             .set(EngineOption.MAX_ORIGINS, MAX_ORIGINS)
             .set(EngineOption.MAX_PEERS, MAX_PEERS)
-            // exactly once holds while no tombstone is evicted
+            // Exactly-once delivery is guaranteed only while no origin tombstone is evicted.
             .set(EngineOption.ORIGIN_TOMBSTONES, 1_024)
             .set(EngineOption.RECEIVE_WINDOW, 1_024)
             .set(EngineOption.ACK_WINDOWS, 16)
@@ -79,7 +79,7 @@ final class FuzzedNode
             .set(EngineOption.SYNC_INTERVAL, 10 * MS_NS)
             .set(EngineOption.PEER_TIMEOUT, 100 * MS_NS)
             .set(EngineOption.PROBE_INTERVAL, 20 * MS_NS)
-            // longer than a client can fill the log that does not poll: what is refused meanwhile is not lost
+            // These timeouts exceed the client timeout, so messages rejected because of a stalled client are not lost.
             .set(EngineOption.GAP_TIMEOUT, 2_000 * MS_NS)
             .set(EngineOption.DELIVERY_TIMEOUT, 2_000 * MS_NS)
             .set(EngineOption.CLIENT_LIVENESS_TIMEOUT, 200 * MS_NS)
@@ -92,7 +92,7 @@ final class FuzzedNode
         return counters.get(counter);
     }
 
-    /** What must be so at any time. */
+    /** Asserts the invariants that must hold after every duty cycle. */
     void check()
     {
         for (final Throwable error : errors)
@@ -101,7 +101,7 @@ final class FuzzedNode
                 expectsCorruptRings && error.getMessage().contains("corrupt ring buffer");
             if (!isExpected)
             {
-                throw new AssertionError("told the error handler", error);
+                throw new AssertionError("The agent logged an unexpected error", error);
             }
         }
         errors.clear();
@@ -115,12 +115,14 @@ final class FuzzedNode
         {
             copies += counters.get(counter);
         }
-        assertEquals(counters.get(CounterDescriptor.PAYLOAD_COPIES), copies, "copies do not add up");
+        assertEquals(
+            counters.get(CounterDescriptor.PAYLOAD_COPIES), copies,
+            "Every received message copy should be counted as either accepted or dropped");
         final NodeComponents state = agent.state();
         final long used = state.store.log().head() - state.store.log().tail();
-        assertTrue(used >= 0 && used <= LOG_LENGTH, () -> "the log holds " + used);
-        assertTrue(state.store.origins().count() <= MAX_ORIGINS, "too many origins");
-        assertTrue(state.peers.provenCount() <= MAX_PEERS, "too many peers");
-        assertTrue(state.peers.candidateCount() <= MAX_PEERS, "too many candidates");
+        assertTrue(used >= 0 && used <= LOG_LENGTH, () -> "The number of bytes in the log is out of range: " + used);
+        assertTrue(state.store.origins().count() <= MAX_ORIGINS, "Too many origins");
+        assertTrue(state.peers.provenCount() <= MAX_PEERS, "Too many peers");
+        assertTrue(state.peers.candidateCount() <= MAX_PEERS, "Too many candidates");
     }
 }

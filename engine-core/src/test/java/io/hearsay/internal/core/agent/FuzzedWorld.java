@@ -13,12 +13,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Two nodes that know each other, in virtual time: a victim, which a fuzzer torments, and an honest one. Whatever
- * happened, in the end they exchange messages both ways. One thread, one input at a time: memory is used again.
+ * Two connected nodes in virtual time: a victim that the fuzzer attacks, and an honest peer. After any attack the nodes
+ * must still exchange messages in both directions. Instances share static buffers, so only one may be in use at a time.
  */
 final class FuzzedWorld
 {
-    /** First bytes of a message that is to arrive in the end. */
+    /** The lowest payload marker of the messages sent in the final connectivity check. */
     static final int LAST_MARK = 0x7FFF_0000;
 
     static final long VICTIM = 1_000;
@@ -35,12 +35,12 @@ final class FuzzedWorld
 
     final FuzzedNode victim;
     final FuzzedNode honest;
-    /** Of the victim; polls all that it gets. */
+    /** A well-behaved client of the victim node that polls every delivered message. */
     final FuzzedClient client;
     final FuzzedClient honestClient;
     long nowNs = 7 * MS_NS;
     long nowUs = 1_700_000_000_000_000L;
-    /** So many datagrams between the two get lost from now on. */
+    /** The number of upcoming datagrams to drop between the two nodes. */
     int lossCount;
     long lastPacketNumber;
 
@@ -61,7 +61,10 @@ final class FuzzedWorld
         assertEquals(1, victim.agent.state().peers.provenCount());
     }
 
-    /** A datagram of the hostile ones, unless it speaks of the honest node: whoever has the key may do that. */
+    /**
+     * Delivers an attacker's datagram to the victim. Datagrams that contain the honest node's ID are discarded, because
+     * a shared cluster key does not protect against impersonation.
+     */
     void receive(final int address, final byte[] datagram)
     {
         for (int at = 0; at + Long.BYTES <= datagram.length; at++)
@@ -87,10 +90,11 @@ final class FuzzedWorld
         victim.check();
         honest.check();
         assertEquals(
-            0, client.port().closedCount() + honestClient.port().closedCount(), "a client that polls was closed");
+            0, client.port().closedCount() + honestClient.port().closedCount(),
+            "A well-behaved client was disconnected");
     }
 
-    /** The hostile ones are silent and the network is good: what is offered now arrives. */
+    /** Ends all network faults and asserts that new messages are delivered in both directions. */
     void finish()
     {
         lossCount = 0;
@@ -99,7 +103,7 @@ final class FuzzedWorld
         {
             step(MS_NS);
         }
-        assertTrue(isMet(), "the two did not find each other again");
+        assertTrue(isMet(), "The two nodes did not reconnect");
 
         int offered = 0;
         int honestOffered = 0;
@@ -114,11 +118,15 @@ final class FuzzedWorld
             }
         }
 
-        throw new AssertionError(offered + " and " + honestOffered + " were taken, the victim got " +
-            client.count(HONEST) + " and the honest one " + honestClient.count(VICTIM) + " of " + LAST_MESSAGES);
+        throw new AssertionError(
+            offered + " and " + honestOffered + " messages were offered, but the victim received " +
+            client.count(HONEST) + " and the honest node received " + honestClient.count(VICTIM) + " of " +
+            LAST_MESSAGES);
     }
 
-    /** Without live peers nothing is held: what is offered then may leave the log before anybody has it. */
+    /**
+     * Returns true if each node can send to the other. Until then, published messages are not kept for retransmission.
+     */
     private boolean isMet()
     {
         return victim.agent.state().peers.isCandidate(HONEST_ADDRESS) &&
@@ -150,7 +158,7 @@ final class FuzzedWorld
         }
     }
 
-    /** Virtual nanoseconds, from a byte: 0 … 1 s, finer below. */
+    /** Maps an input byte to a duration in nanoseconds on a roughly logarithmic scale. */
     static long duration(final int value)
     {
         return (1L << BitUtil.align(value & 7, 1) * 3) * 500 * (1 + (value >> 3));

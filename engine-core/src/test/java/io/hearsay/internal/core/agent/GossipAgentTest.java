@@ -42,7 +42,7 @@ class GossipAgentTest
     private GossipAgent agent = new GossipAgent(node.context(new Settings()), TestMembers.LOCAL);
 
     @Test
-    void shouldAnswerAProbe()
+    void shouldAcknowledgeProbe()
     {
         meet();
         receive(node.from(PEER, PUSH));
@@ -54,7 +54,7 @@ class GossipAgentTest
     }
 
     @Test
-    void shouldAnswerAPushWithTheNumberOfNewMessages()
+    void shouldAcknowledgePushWithNewMessageCount()
     {
         meet();
         receive(node.from(PEER, PUSH).run(9, 2, 1, payload(1), payload(2)));
@@ -72,11 +72,13 @@ class GossipAgentTest
         node.transport.takeSent();
         receive(node.from(PEER, PUSH).run(8, 4, 1, payload(0), payload(1), payload(2)));
         assertNew(1, only(ACK));
-        assertEquals(1, node.count(CounterDescriptor.BELOW_BASE), "nobody had it: history was dropped");
+        assertEquals(
+            1, node.count(CounterDescriptor.BELOW_BASE),
+            "The message below the start of the receive window should be dropped");
     }
 
     @Test
-    void shouldSayNoRoomIfAnythingIsRefused()
+    void shouldSignalBackPressureWhenAnyMessageIsRejected()
     {
         meet();
         receive(node.from(PEER, PUSH).run(9, 1, 1, payload(1)).run(8, Long.MAX_VALUE, 1, payload(1)));
@@ -85,7 +87,7 @@ class GossipAgentTest
     }
 
     @Test
-    void shouldNotTakeMessagesInItsOwnName()
+    void shouldRejectMessagesWithLocalNodeAsOrigin()
     {
         meet();
         receive(node.from(PEER, PUSH).run(NodeFixture.NODE_ID, 1, 1, payload(1)));
@@ -95,7 +97,7 @@ class GossipAgentTest
     }
 
     @Test
-    void shouldSaturateHops()
+    void shouldSaturateHopCount()
     {
         agent = new GossipAgent(node.context(new Settings().set(EngineOption.EAGER_HOPS, 255)), TestMembers.LOCAL);
         discover(ADDRESS, 4);
@@ -110,7 +112,7 @@ class GossipAgentTest
     }
 
     @Test
-    void shouldDropWhatIsMalformedWithoutAnyEffect()
+    void shouldDropMalformedPacketsWithoutSideEffects()
     {
         final byte[] good = node.from(PEER, PUSH).run(9, 1, 1, payload(1)).bytes();
         for (int length = 0; length < good.length; length++)
@@ -144,20 +146,22 @@ class GossipAgentTest
             node.from(PEER, RESPONSE).run(9, 1, 1, payload(1)).raw((byte)0).bytes());
 
         receive(ADDRESS, good);
-        assertEquals(1, node.count(CounterDescriptor.MESSAGES_BY_PUSH), "the good one goes through");
+        assertEquals(1, node.count(CounterDescriptor.MESSAGES_BY_PUSH), "The valid packet should be accepted");
     }
 
     @Test
-    void shouldIgnoreUnknownFlagsOfTheLowerHalfAndDropWhatHasOthers()
+    void shouldIgnoreUnknownLowFlagsAndRejectUnknownHighFlags()
     {
         final byte[] good = node.from(PEER, PUSH).run(9, 1, 1, payload(1)).bytes();
         for (int bit = 4; bit < 8; bit++)
         {
             assertRejected(
-                bit == 4 ? CounterDescriptor.MALFORMED_BODY : CounterDescriptor.REJECTED_FLAGS, // codes should follow
+                // Flag bit 4 announces trailing MACs, which this packet does not have.
+                bit == 4 ? CounterDescriptor.MALFORMED_BODY : CounterDescriptor.REJECTED_FLAGS,
                 flip(good, PacketFlyweight.FLAGS_OFFSET * 8 + bit));
             assertRejected(
-                bit == 4 ? CounterDescriptor.MALFORMED_BODY : CounterDescriptor.REJECTED_FLAGS, // a proof should follow
+                // Flag bit 4 announces an origin authenticator, which this batch does not have.
+                bit == 4 ? CounterDescriptor.MALFORMED_BODY : CounterDescriptor.REJECTED_FLAGS,
                 flip(good, (BODY + BatchFlyweight.FLAGS_OFFSET) * 8 + bit));
         }
         assertEquals(1, node.errors.stream().map(Throwable::getMessage)
@@ -167,11 +171,13 @@ class GossipAgentTest
             flip(good, PacketFlyweight.FLAGS_OFFSET * 8 + 3), (BODY + BatchFlyweight.FLAGS_OFFSET) * 8 + 3));
         assertEquals(1, node.count(CounterDescriptor.MESSAGES_BY_PUSH));
         receive(node.from(PEER, REQUEST).to(NodeFixture.NODE_ID).range(9, 1, 1));
-        assertEquals(8, BatchFlyweight.flags(sent(RESPONSE, ADDRESS), BODY), "passed on");
+        assertEquals(
+            8, BatchFlyweight.flags(sent(RESPONSE, ADDRESS), BODY),
+            "The unknown flag should be preserved when the batch is forwarded");
     }
 
     @Test
-    void shouldCountWhyProtectionRejectsAndDoNothingElse()
+    void shouldCountProtectionFailuresByCauseWithoutSideEffects()
     {
         final byte[] good = node.from(PEER, PUSH).run(9, 1, 1, payload(1)).bytes();
         final int[] codes = {
@@ -191,7 +197,7 @@ class GossipAgentTest
     }
 
     @Test
-    void shouldTellAReflectionFromASecondHolderOfItsId()
+    void shouldDistinguishReflectedPacketFromIdConflict()
     {
         discover(ADDRESS);
         final List<FakeTransport.Packet> probes = node.transport.takeSent();
@@ -215,7 +221,7 @@ class GossipAgentTest
     }
 
     @Test
-    void shouldIgnoreWhatIsMeantForAnotherNode()
+    void shouldIgnoreAcksAndRequestsAddressedToAnotherNode()
     {
         meet();
         receive(node.from(PEER, PUSH).run(9, 1, 1, payload(1)));
@@ -230,7 +236,7 @@ class GossipAgentTest
     }
 
     @Test
-    void shouldAnswerARequestForAllThatThereEverWas()
+    void shouldRespondToRequestForEntireSequenceRange()
     {
         meet();
         final long first = 1L << 61;
@@ -243,7 +249,7 @@ class GossipAgentTest
     }
 
     @Test
-    void shouldFinishARunThatItBeganToRelay()
+    void shouldFinishRelayingBatchWhenHopLimitDrops()
     {
         node.transport.maxDatagramLength(128);
         agent =
@@ -261,7 +267,7 @@ class GossipAgentTest
         }
         node.transport.receive(10, node.from(PEER, PUSH).run(9, 1, 2, payloads).bytes());
         agent.doWork();
-        discover(10, 11); // with two peers, messages make fewer hops by push
+        discover(10, 11); // Shrinking the cluster to two peers lowers the hop limit for pushes.
         receive(11, node.from(OTHER, PUSH).run(8, 1, 0, payload(7)).bytes());
         final List<Long> relayed = new ArrayList<>();
         boolean isOtherRelayed = false;
@@ -287,7 +293,7 @@ class GossipAgentTest
     }
 
     @Test
-    void shouldWorkWhateverItsClockShows()
+    void shouldWorkWithAnyInitialClockValue()
     {
         for (final long startNs : new long[] {
             Long.MIN_VALUE, Long.MIN_VALUE / 2, -5, 0, Long.MAX_VALUE / 2 + 5, Long.MAX_VALUE - MS_NS})
@@ -303,10 +309,10 @@ class GossipAgentTest
                 other.advance(MS_NS);
                 tested.doWork();
             }
-            assertTrue(other.count(CounterDescriptor.PROBES_SENT) >= 2, "probes at " + startNs);
-            assertEquals(1, other.count(CounterDescriptor.ACKS_SENT), "acks at " + startNs);
-            assertTrue(other.count(CounterDescriptor.HOT_SYNCS_SENT) > 2, "hot syncs at " + startNs);
-            assertTrue(other.count(CounterDescriptor.PERIODIC_SYNCS_SENT) >= 1, "idle syncs at " + startNs);
+            assertTrue(other.count(CounterDescriptor.PROBES_SENT) >= 2, "Probes at " + startNs);
+            assertEquals(1, other.count(CounterDescriptor.ACKS_SENT), "Acks at " + startNs);
+            assertTrue(other.count(CounterDescriptor.HOT_SYNCS_SENT) > 2, "Hot syncs at " + startNs);
+            assertTrue(other.count(CounterDescriptor.PERIODIC_SYNCS_SENT) >= 1, "Periodic syncs at " + startNs);
         }
     }
 
@@ -340,7 +346,7 @@ class GossipAgentTest
         node.transport.receive(address, bytes);
         node.advance(MS_NS);
         agent.doWork();
-        agent.doWork(); // answers what the cycle before took
+        agent.doWork(); // The agent responds to a packet in the following duty cycle.
     }
 
     private void assertRejected(final CounterDescriptor cause, final byte[] bytes)
@@ -354,12 +360,12 @@ class GossipAgentTest
         assertEquals(0, node.count(CounterDescriptor.PEERS_LIVE));
         assertEquals(1, node.count(CounterDescriptor.ORIGINS));
         assertFalse(node.transport.isRetained(ADDRESS));
-        assertTrue(node.transport.takeSent().isEmpty(), "nothing invalid is ever answered");
+        assertTrue(node.transport.takeSent().isEmpty(), "The agent responded to an invalid packet");
         assertTrue(node.errors.stream().map(Throwable::getMessage).allMatch(
             (message) -> message.startsWith("Rejected packet from ") || message.startsWith("No other node ")));
     }
 
-    /** The only packet sent of a type. */
+    /** Asserts that exactly one packet of the given type was sent, and returns that packet. */
     private UnsafeBuffer only(final byte type)
     {
         final List<FakeTransport.Packet> packets =
@@ -369,7 +375,7 @@ class GossipAgentTest
         return new UnsafeBuffer(packets.get(0).bytes());
     }
 
-    /** The first packet with a body sent of a type to an address. */
+    /** Returns the first non-empty packet of the given type that was sent to the address. */
     private UnsafeBuffer sent(final byte type, final int address)
     {
         for (final FakeTransport.Packet packet : node.transport.takeSent())

@@ -26,7 +26,7 @@ class JournalRestoreTest
     private final List<long[]> ranges = new ArrayList<>();
 
     @Test
-    void shouldKnowWhatWasAcceptedAndMissWhatLiesBetween()
+    void shouldRestoreReceivedRangesAndHolesBetweenThem()
     {
         add(7, 11, 20);
         add(7, 31, 40);
@@ -34,13 +34,14 @@ class JournalRestoreTest
         final NodeComponents node = restore();
 
         final Origin origin = node.store.origins().find(7);
-        assertTrue(origin.window.isHistoryOpen(), "what comes before may have been on its way");
+        assertTrue(
+            origin.window.isHistoryOpen(), "Earlier messages may have been in flight and should still be accepted");
         assertEquals(11, origin.window.begin());
         assertEquals(21, origin.window.nextMissing(11));
         assertEquals(40, origin.window.highest());
         assertEquals(10 + 10, origin.window.missingCount());
         assertEquals(-10, origin.window.classify(11, 99));
-        assertTrue(origin.sync.isChanged(), "others are to hear of it");
+        assertTrue(origin.sync.isChanged(), "The restored origin should be advertised to peers");
         assertEquals(20, fixture.count(CounterDescriptor.JOURNAL_RESTORED));
         assertEquals(11, node.store.ranges().lowest(origin));
         assertEquals(20, node.store.ranges().endOfRange(origin, 11));
@@ -48,7 +49,7 @@ class JournalRestoreTest
     }
 
     @Test
-    void shouldJumpOnceOverWhatWasPublishedMeanwhile()
+    void shouldAllowOneWindowJumpAfterRestore()
     {
         add(7, 1, 100);
         final int width = 1 << 20;
@@ -62,11 +63,11 @@ class JournalRestoreTest
         assertEquals(100, origin.window.contiguous());
         assertEquals(live - 101, origin.window.missingCount());
         assertFalse(origin.window.isTooFar(live + width - 1, width));
-        assertTrue(origin.window.isTooFar(live + width, width), "once");
+        assertTrue(origin.window.isTooFar(live + width, width), "The receive window should jump only once");
     }
 
     @Test
-    void shouldLeaveHalfOfTheTableToThoseThatLive()
+    void shouldReserveHalfOfOriginTableForLiveOrigins()
     {
         for (int id = 1; id <= 20; id++)
         {
@@ -77,21 +78,27 @@ class JournalRestoreTest
 
         final NodeComponents node = restore();
 
-        assertEquals(MAX_ORIGINS / 2 + 1, node.store.origins().count(), "and this node's own");
-        assertNull(node.store.origins().find(12), "those that were heard from longest ago go first");
+        assertEquals(
+            MAX_ORIGINS / 2 + 1, node.store.origins().count(),
+            "The table should hold the restored origins and the local origin");
+        assertNull(node.store.origins().find(12), "The least recently seen origins should be evicted first");
         assertEquals(10, node.store.origins().tombstone(12));
         for (int id = 13; id <= 20; id++)
         {
-            assertNotNull(node.store.origins().find(id), "one of the latest, such as this node's life before");
+            assertNotNull(node.store.origins().find(id), "The most recently seen origins should be restored");
         }
         assertNull(node.store.origins().find(NOTHING_STORED));
         assertEquals(77, node.store.origins().tombstone(NOTHING_STORED));
-        assertEquals(12, fixture.count(CounterDescriptor.ORIGINS_EVICTED), "nothing is lost with what is not stored");
-        assertEquals(4, fixture.count(CounterDescriptor.HISTORY_SKIPPED), "but what lies between");
+        assertEquals(
+            12, fixture.count(CounterDescriptor.ORIGINS_EVICTED),
+            "An origin without stored messages should not count as evicted");
+        assertEquals(
+            4, fixture.count(CounterDescriptor.HISTORY_SKIPPED),
+            "The messages between its ranges should count as skipped");
     }
 
     @Test
-    void shouldGiveUpTheOldestHolesWhereThereAreTooMany()
+    void shouldSkipOldestHolesWhenThereAreTooMany()
     {
         for (int i = 0; i < 1_000; i++)
         {
@@ -115,7 +122,7 @@ class JournalRestoreTest
     }
 
     @Test
-    void shouldIgnoreNonsense()
+    void shouldIgnoreInvalidRanges()
     {
         add(7, 0, 5);
         add(7, 5, 4);
@@ -149,7 +156,7 @@ class JournalRestoreTest
         return node;
     }
 
-    /** Stores all of it, but of one origin. */
+    /** A journal that restores the test's ranges and still stores the messages of every origin except one. */
     private final class Ranges extends AcceptingJournal
     {
         @Override

@@ -20,7 +20,7 @@ import io.hearsay.internal.core.testing.TestCounters;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 
 /**
- * All that a node works with, in the hands of a test.
+ * Provides test-controlled dependencies for one node: transport, packet protection, clocks, counters and error log.
  */
 public final class NodeFixture
 {
@@ -58,7 +58,7 @@ public final class NodeFixture
             null);
     }
 
-    /** A datagram of a peer, with its next packet number. */
+    /** Starts a packet from the given peer, using that peer's next packet number. */
     public PacketBuilder from(final long peer, final byte type)
     {
         return peers.computeIfAbsent(peer, (id) -> new ScriptedPeer(id, () -> ++nowUs)).packet(type);

@@ -14,7 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 /**
- * Numbers that must never come again: what a node does when it has used them all.
+ * Tests a node that runs out of packet numbers or sequence numbers, neither of which may be reused under the same ID.
  */
 class NumberExhaustionTest
 {
@@ -25,7 +25,7 @@ class NumberExhaustionTest
     private final AgentFixture fixture = new AgentFixture(new Settings());
 
     @Test
-    void shouldGoOnCountingWhereThePacketKeyIsRenewed()
+    void shouldContinuePacketNumbersAcrossKeyEpochs()
     {
         meet();
         fixture.agent.state().sender.nextPacketNumber(EPOCH - 1);
@@ -37,14 +37,14 @@ class NumberExhaustionTest
     }
 
     @Test
-    void shouldTakeANewIdRatherThanUseAPacketNumberAgain()
+    void shouldRenewIdBeforePacketNumbersWrap()
     {
         meet();
         fixture.agent.state().sender.nextPacketNumber(-3);
 
         probe();
         probe();
-        // the very last number stays unused, so that it is known that there is none left
+        // The highest packet number is never sent, because it marks the number space as exhausted.
         assertEquals(List.of(-3L, -2L), sentNumbers());
         assertEquals(NodeFixture.NODE_ID, fixture.agent.nodeId());
 
@@ -54,7 +54,7 @@ class NumberExhaustionTest
     }
 
     @Test
-    void shouldTakeANewIdRatherThanRunOutOfSequences()
+    void shouldRenewIdBeforeSequencesAreExhausted()
     {
         meet();
         final Origin own = fixture.agent.state().localNode.origin();
@@ -65,7 +65,9 @@ class NumberExhaustionTest
         fixture.run(MS_NS);
 
         assertNotEquals(NodeFixture.NODE_ID, fixture.agent.nodeId());
-        assertEquals(1, fixture.agent.state().localNode.origin().window.highest(), "only the member entry");
+        assertEquals(
+            1, fixture.agent.state().localNode.origin().window.highest(),
+            "Only the member entry should have been published under the new ID");
     }
 
     private void meet()

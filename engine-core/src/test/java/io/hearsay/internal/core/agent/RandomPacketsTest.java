@@ -21,7 +21,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Says what is valid by the format and makes no sense: in the name of several peers, from changing addresses.
+ * Sends an agent random packets that are well-formed but violate the protocol, from several peers with changing
+ * addresses.
  */
 class RandomPacketsTest
 {
@@ -34,7 +35,7 @@ class RandomPacketsTest
     private long lastPacketNumber;
 
     @Test
-    void shouldSurviveAnythingThatAuthenticPeersSay()
+    void shouldSurviveRandomPacketsFromAuthenticatedPeers()
     {
         final long[] totals = new long[4];
         Seeded.run(8, (seededRandom) ->
@@ -70,7 +71,8 @@ class RandomPacketsTest
         });
         for (final long total : totals)
         {
-            assertTrue(total > 100, "the talk is to reach deep: " + Arrays.toString(totals));
+            assertTrue(
+                total > 100, "Too few pushes, responses, requests or gaps were exercised: " + Arrays.toString(totals));
         }
     }
 
@@ -109,7 +111,7 @@ class RandomPacketsTest
         node.transport.receive(random.nextInt(20) == 0 ? random.nextInt(PEERS) : peer, datagram.bytes());
     }
 
-    /** Whatever it hears, a node sends only what is valid. */
+    /** Asserts that the agent sent only valid packets to known addresses, and records the latest packet number. */
     private void assertValid(final List<FakeTransport.Packet> packets)
     {
         for (final FakeTransport.Packet packet : packets)

@@ -24,7 +24,7 @@ class AddressMemoryTest
     private static final int CYCLES = 40_000; // These cycles cover 400 s. Probing each address three times takes 300 s.
 
     @Test
-    void shouldUseAtMostSixteenBytesPerUnresponsiveAddress()
+    void shouldAllocateAtMost16BytesPerUnresponsiveAddress()
     {
         final String[] addresses = MeasuredNode.addresses(COUNT);
         MeasuredNode node = null;
@@ -37,14 +37,14 @@ class AddressMemoryTest
             node = measured;
         }
 
-        assertEquals(0, node.agent().state().peers.candidateCount(), "all addresses must have timed out");
+        assertEquals(0, node.agent().state().peers.candidateCount(), "All addresses must have timed out");
         assertTrue(
             allocated <= (long)MAX_BYTES_PER_ADDRESS * COUNT, (double)allocated / COUNT + " bytes for each address");
         assertTrue(node.agent().state().peers.addressBytes() <= allocated);
     }
 
     @Test
-    void shouldNotAllocateForUnchangedDiscoveryResult()
+    void shouldNotAllocateWhenDiscoveryResultIsUnchanged()
     {
         final String[] addresses = MeasuredNode.addresses(COUNT);
         final MeasuredNode node = newNode();
@@ -62,7 +62,7 @@ class AddressMemoryTest
     }
 
     @Test
-    void shouldApplyDiscoveryResultInAnyOrder()
+    void shouldTrackDiscoveredAddressesInAnyOrder()
     {
         final MeasuredNode node = newNode();
         run(node, MeasuredNode.addresses(100), 1);
@@ -74,7 +74,7 @@ class AddressMemoryTest
         assertEquals(51, node.releasedCount());
         for (int i = 0; i < 1_000; i++)
         {
-            assertEquals(i >= 50 && i != 60, node.agent().state().peers.isDiscovered(i), "address " + i);
+            assertEquals(i >= 50 && i != 60, node.agent().state().peers.isDiscovered(i), "Address " + i);
         }
         run(node, new String[0], 1);
         assertEquals(0, node.agent().state().peers.candidateCount());

@@ -43,7 +43,7 @@ class ContestedAddressTest
         addPeer(true);
         fixture.receive(ADDRESS, fixture.node.from(NEXT, PUSH));
         final List<FakeTransport.Packet> sent = fixture.node.transport.takeSent();
-        assertEquals(2, sent.size(), "expected an ACK and a verification probe");
+        assertEquals(2, sent.size(), "Expected an ACK and a verification probe");
         final UnsafeBuffer ack = new UnsafeBuffer(sent.get(0).bytes());
         assertEquals(ADDRESS, sent.get(0).address());
         assertEquals(ACK, sent.get(0).bytes()[0]);
@@ -58,12 +58,12 @@ class ContestedAddressTest
         fixture.receive(ADDRESS, fixture.node.from(NEXT, SYNC).range(NEXT, 1, 1));
         fixture.receive(ADDRESS, fixture.node.from(NEXT, REQUEST).to(NodeFixture.NODE_ID).range(NEXT, 1, 1));
         assertEquals(List.of(), fixture.node.transport.takeSent());
-        assertEquals(1, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH), "the message is still accepted");
+        assertEquals(1, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH), "The message is still accepted");
         assertEquals(4, fixture.count(CounterDescriptor.PEERS_CONTESTED));
     }
 
     @Test
-    void shouldNotReplacePeerOnIncomingProbe()
+    void shouldNotReassignAddressOnIncomingProbe()
     {
         addPeer(true);
         for (int i = 0; i < 100; i++)
@@ -80,7 +80,7 @@ class ContestedAddressTest
     }
 
     @Test
-    void shouldAcceptNewIncarnationAfterProbeAck()
+    void shouldAcceptNewIncarnationAfterItAcknowledgesProbe()
     {
         addPeer(true);
         fixture.receive(ADDRESS, fixture.node.from(NEXT, PUSH));
@@ -94,12 +94,12 @@ class ContestedAddressTest
         assertEquals(1, acks.size());
         assertEquals(OLD, new UnsafeBuffer(acks.get(0).bytes()).getLong(BODY, ByteOrder.BIG_ENDIAN));
         fixture.receive(ADDRESS, fixture.node.from(NEXT, PUSH).run(NEXT, 2, 1, new byte[8]));
-        assertEquals(1, fixture.takeSent(ACK).size(), "the late probe changed nothing");
+        assertEquals(1, fixture.takeSent(ACK).size(), "A delayed probe from the old incarnation should have no effect");
         assertEquals(NEXT, fixture.agent.state().peers.at(ADDRESS).id());
     }
 
     @Test
-    void shouldNotRespondToUnverifiedAddress()
+    void shouldNotRespondAtUnverifiedAddress()
     {
         addPeer(false);
         fixture.receive(ADDRESS, fixture.node.from(NEXT, PUSH).run(NEXT, 1, 1, new byte[500]));
@@ -107,12 +107,12 @@ class ContestedAddressTest
         assertEquals(List.of(), fixture.takeSent(ACK));
 
         fixture.receive(11, fixture.node.from(NEXT, PUSH));
-        assertEquals(List.of(), fixture.node.transport.takeSent(), "the peer table is full");
+        assertEquals(List.of(), fixture.node.transport.takeSent(), "The peer table is full");
         assertEquals(1, fixture.count(CounterDescriptor.REJECTED_PEERS_FULL));
     }
 
     @Test
-    void shouldCountAckDroppedUnderBackPressure()
+    void shouldCountAckDroppedByBackPressure()
     {
         addPeer(true);
         fixture.node.transport.sendResult(PacketTransport.BACK_PRESSURED);

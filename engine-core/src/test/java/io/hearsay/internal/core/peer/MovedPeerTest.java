@@ -38,33 +38,34 @@ class MovedPeerTest
         .set(EngineOption.PROBE_INTERVAL, PROBE_INTERVAL_NS));
 
     @Test
-    void shouldAckToKnownAddressWhilePeerMayBeReachable()
+    void shouldAcknowledgeAtKnownAddressUntilPeerIsSuspected()
     {
         fixture.discover(KNOWN, DISCOVERED);
         fixture.receive(KNOWN, fixture.node.from(PEER, PUSH));
         fixture.run(QUIET_NS + SUSPECT_NS - 30 * MS_NS);
-        assertEquals(List.of(KNOWN), ackDestinations(DISCOVERED), "probe ACKs may still be in flight");
+        assertEquals(List.of(KNOWN), ackDestinations(DISCOVERED), "Probe ACKs may still be in flight");
         assertEquals(List.of(KNOWN), ackDestinations(UNLISTED));
     }
 
     @Test
-    void shouldAckToNewAddressWhenKnownAddressIsUnresponsive()
+    void shouldAcknowledgeSuspectedPeerAtNewDiscoveredAddress()
     {
         fixture.discover(KNOWN, DISCOVERED);
         fixture.receive(KNOWN, fixture.node.from(PEER, PUSH));
         fixture.run(QUIET_NS + SUSPECT_NS + 30 * MS_NS);
         assertEquals(List.of(DISCOVERED), ackDestinations(DISCOVERED));
-        assertEquals(List.of(KNOWN), ackDestinations(UNLISTED), "an unverified address must not receive the ACK");
+        assertEquals(List.of(KNOWN), ackDestinations(UNLISTED), "An unverified address must not receive the ACK");
         fixture.run(10 * PROBE_INTERVAL_NS);
-        assertEquals(List.of(DISCOVERED), ackDestinations(DISCOVERED), "no longer live");
+        assertEquals(
+            List.of(DISCOVERED), ackDestinations(DISCOVERED), "A failed peer should get the ACK at its new address");
 
         fixture.receive(KNOWN, fixture.node.from(PEER, PUSH));
-        assertEquals(List.of(KNOWN), ackDestinations(DISCOVERED), "the known address responds again");
+        assertEquals(List.of(KNOWN), ackDestinations(DISCOVERED), "The known address responds again");
     }
 
     /** The peer has two addresses, and discovery returns both. */
     @Test
-    void shouldAcceptAckFromSecondAddressOfDepartedPeer()
+    void shouldAcceptAckOfDepartedPeerFromSecondAddress()
     {
         fixture.discover(KNOWN, DISCOVERED);
         final long probe = fixture.takeSent(PUSH).stream().filter((packet) -> packet.address() == DISCOVERED)

@@ -37,7 +37,7 @@ class UnavailableVotesTest
         new AgentFixture(new Settings().set(EngineOption.GAP_TIMEOUT, 3_600 * SECOND_NS));
 
     @Test
-    void shouldDiscardVoteOfPreviousIncarnation()
+    void shouldNotCarryVoteOverToNewIncarnation()
     {
         addPeers(2);
         reportUnavailable(FIRST + 1);
@@ -75,7 +75,7 @@ class UnavailableVotesTest
     }
 
     @Test
-    void shouldCountMovedPeerOnce()
+    void shouldCountPeerOnceAfterAddressChange()
     {
         addPeers(2);
         reportUnavailable(FIRST + 1);
@@ -83,7 +83,7 @@ class UnavailableVotesTest
         fixture.receive(moved, fixture.node.from(idOf(FIRST + 1), PUSH));
         acknowledgeProbe(moved, idOf(FIRST + 1));
         assertEquals(1, fixture.count(CounterDescriptor.PEERS_MOVED));
-        assertEquals(3, fixture.agent.state().peers.candidateCount(), "discovery still returns the old address");
+        assertEquals(3, fixture.agent.state().peers.candidateCount(), "Discovery still returns the old address");
         reportUnavailable(moved, idOf(FIRST + 1));
         reportUnavailable(FIRST);
         fixture.run(SECOND_NS);
@@ -95,7 +95,7 @@ class UnavailableVotesTest
     }
 
     @Test
-    void shouldCountOneVotePerSharedBit()
+    void shouldCountPeersSharingBitAsOneVote()
     {
         addPeers(MANY);
         final List<Peer> pair = pair();
@@ -105,15 +105,15 @@ class UnavailableVotesTest
         final List<Integer> others = others(pair, needed - 1);
         others.subList(1, others.size()).forEach(this::reportUnavailable);
         fixture.run(SECOND_NS);
-        assertGaps(0, "eight peers, seven bits");
+        assertGaps(0, "Eight peers have voted, but only seven distinct bits are set");
 
         reportUnavailable(others.get(0));
         fixture.run(SECOND_NS);
-        assertGaps(1, "eight bits");
+        assertGaps(1, "Eight distinct bits are set");
     }
 
     @Test
-    void shouldNotTransferVoteToPeerSharingABit()
+    void shouldNotCarryVoteOverToPeerSharingBit()
     {
         addPeers(MANY);
         final List<Peer> pair = pair();
@@ -132,7 +132,7 @@ class UnavailableVotesTest
     }
 
     @Test
-    void shouldNotTransferVoteToPeerReusingAnAddressHandle()
+    void shouldNotCarryVoteOverToPeerReusingAddressHandle()
     {
         addPeers(1);
         fixture.receive(50, fixture.node.from(150, SYNC).range(ORIGIN, 3, 3));

@@ -20,8 +20,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Keeps what is sent and hands over what a test queued. An address is its port: <code>x:7</code> has handle 7. One
- * thread.
+ * A mock transport for unit tests that records sent datagrams and address usage, and delivers datagrams that the test
+ * queues. The address <code>x:7</code> has handle 7. Use {@link InMemoryTransport} where allocation matters. Not
+ * thread-safe.
  */
 public final class FakeTransport implements PacketTransport
 {
@@ -34,12 +35,7 @@ public final class FakeTransport implements PacketTransport
     private boolean isClosed;
     private RuntimeException closeFailure;
 
-    /**
-     * One datagram.
-     *
-     * @param address handle that it came from or goes to.
-     * @param bytes   of the datagram.
-     */
+    /** A datagram and the address handle of its remote source or destination. */
     public record Packet(int address, byte[] bytes)
     {
         /** Asserts that this datagram is a well-formed, unencrypted packet from the given node. */
@@ -56,44 +52,26 @@ public final class FakeTransport implements PacketTransport
         }
     }
 
-    /**
-     * Set the length of a batch.
-     *
-     * @param length in bytes.
-     * @return this.
-     */
+    /** Sets the maximum datagram length, in bytes, that this transport reports. */
     public FakeTransport maxDatagramLength(final int length)
     {
         maxDatagramLength = length;
         return this;
     }
 
-    /**
-     * What {@link #send} says from now on.
-     *
-     * @param result 0 = sent, else the code.
-     */
+    /** Makes {@link #send} fail with the given negative result, or succeed again if the result is 0. */
     public void sendResult(final int result)
     {
         sendResult = result;
     }
 
-    /**
-     * Queue a datagram to be received.
-     *
-     * @param address that it comes from.
-     * @param bytes   of the datagram.
-     */
+    /** Queues an inbound datagram from the given address handle. */
     public void receive(final int address, final byte[] bytes)
     {
         inbound.add(new Packet(address, bytes));
     }
 
-    /**
-     * Take what was sent.
-     *
-     * @return the datagrams since the last call.
-     */
+    /** Returns the datagrams sent since the previous call. */
     public List<Packet> takeSent()
     {
         final List<Packet> result = new ArrayList<>(sent);
@@ -101,33 +79,18 @@ public final class FakeTransport implements PacketTransport
         return result;
     }
 
-    /**
-     * Whether a handle is retained.
-     *
-     * @param address handle.
-     * @return true if it is.
-     */
+    /** Returns true if the address handle is currently retained. */
     public boolean isRetained(final int address)
     {
         return retained.containsKey(address);
     }
 
-    /**
-     * Whether a handle was released ever.
-     *
-     * @param address handle.
-     * @return true if it was.
-     */
+    /** Returns true if the address handle has ever been released. */
     public boolean wasReleased(final int address)
     {
         return released.contains(address);
     }
 
-    /**
-     * Whether it was closed.
-     *
-     * @return true if it was.
-     */
     public boolean isClosed()
     {
         return isClosed;
@@ -176,7 +139,7 @@ public final class FakeTransport implements PacketTransport
         while (count < limit && !inbound.isEmpty())
         {
             final Packet packet = inbound.poll();
-            // of its exact length, so that reading beyond it fails
+            // The buffer has the exact length of the datagram, so that out-of-bounds reads fail.
             final UnsafeBuffer buffer =
                 new UnsafeBuffer(BufferUtil.allocateDirectAligned(packet.bytes.length + 1, 8), 0, packet.bytes.length);
             buffer.putBytes(0, packet.bytes);
@@ -201,11 +164,7 @@ public final class FakeTransport implements PacketTransport
         return length;
     }
 
-    /**
-     * Let the close fail.
-     *
-     * @param failure to throw.
-     */
+    /** Makes {@link #close} throw the given exception. */
     public void closeFailure(final RuntimeException failure)
     {
         closeFailure = failure;

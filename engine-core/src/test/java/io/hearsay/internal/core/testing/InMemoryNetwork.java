@@ -9,9 +9,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Connects several agents on one thread, without any allocation after its start: some datagrams are lost, some come
- * twice, some come spoilt. The end with index 2 has the address <code>x:3</code> and handle 2 at all others. What finds
- * an end's ring full is lost, too.
+ * Connects agents on one thread through {@link InMemoryTransport} instances, and randomly drops, duplicates and
+ * corrupts datagrams. A datagram is also dropped if the receiver's queue is full. The network allocates no memory after
+ * construction, which makes it suitable for allocation tests.
  */
 public final class InMemoryNetwork
 {
@@ -26,10 +26,12 @@ public final class InMemoryNetwork
     private final End[] ends;
 
     /**
-     * @param count           of ends.
-     * @param random          decides what becomes of a datagram.
-     * @param lostPerMille    of the datagrams are lost.
-     * @param strangePerMille of them come twice, and as many spoilt.
+     * Creates a network with the given fault rates.
+     *
+     * @param count the number of endpoints.
+     * @param random the source of randomness for the faults.
+     * @param lostPerMille the number of datagrams per thousand to drop.
+     * @param strangePerMille the number of datagrams per thousand to duplicate. The same number is corrupted.
      */
     public InMemoryNetwork(
         final int count, final SplittableRandom random, final int lostPerMille, final int strangePerMille)

@@ -12,7 +12,8 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Writes a datagram for {@link PassThroughProtection}, as a peer would. One thread.
+ * Builds a packet field by field for tests. The builder performs no validation, so it can also produce malformed
+ * packets. Not thread-safe.
  */
 public final class PacketBuilder
 {
@@ -24,37 +25,20 @@ public final class PacketBuilder
         PacketFlyweight.putHeader(buffer, 0, type, sender, packetNumber, sentAtUs);
     }
 
-    /**
-     * Begin a datagram.
-     *
-     * @param type         of the packet.
-     * @param sender       node id.
-     * @param packetNumber of the packet.
-     * @param sentAtUs     the sender's time.
-     * @return the datagram.
-     */
+    /** Starts a packet with the given header fields and an empty body. */
     public static PacketBuilder of(final byte type, final long sender, final long packetNumber, final long sentAtUs)
     {
         return new PacketBuilder(type, sender, packetNumber, sentAtUs);
     }
 
-    /**
-     * Say that the sender leaves.
-     *
-     * @return this.
-     */
+    /** Sets the header flag that announces that the sender is leaving the cluster. */
     public PacketBuilder leaving()
     {
         PacketFlyweight.flags(buffer, 0, PacketFlyweight.LEAVING);
         return this;
     }
 
-    /**
-     * Add a node id (to whom an acknowledgement or a request goes).
-     *
-     * @param id node id.
-     * @return this.
-     */
+    /** Appends the destination node ID, with which the body of an ACK or a pull request starts. */
     public PacketBuilder to(final long id)
     {
         buffer.putLong(length, id, ByteOrder.BIG_ENDIAN);
@@ -62,15 +46,7 @@ public final class PacketBuilder
         return this;
     }
 
-    /**
-     * Add a run.
-     *
-     * @param origin   node id.
-     * @param first    sequence.
-     * @param hops     made.
-     * @param payloads of the messages.
-     * @return this.
-     */
+    /** Appends a batch of messages with consecutive sequence numbers, starting at <code>first</code>. */
     public PacketBuilder run(final long origin, final long first, final int hops, final byte[]... payloads)
     {
         BatchFlyweight.putHeader(buffer, length, origin, first, 0, hops, payloads.length);
@@ -86,21 +62,13 @@ public final class PacketBuilder
         return this;
     }
 
-    /**
-     * Acknowledge a probe.
-     *
-     * @return this.
-     */
+    /** Appends an ACK record for a probe. */
     public PacketBuilder ack(final long packetNumber)
     {
         return ack(packetNumber, AckFlyweight.PROBE);
     }
 
-    /**
-     * Add a record of an acknowledgement.
-     *
-     * @return this.
-     */
+    /** Appends an ACK record for a push, with the number of messages that were new to the receiver. */
     public PacketBuilder ack(final long packetNumber, final int newCount)
     {
         buffer.checkLimit(length + AckFlyweight.LENGTH);
@@ -109,14 +77,7 @@ public final class PacketBuilder
         return this;
     }
 
-    /**
-     * Add a range.
-     *
-     * @param origin node id.
-     * @param first  sequence.
-     * @param last   sequence.
-     * @return this.
-     */
+    /** Appends an inclusive range of an origin's sequence numbers. */
     public PacketBuilder range(final long origin, final long first, final long last)
     {
         RangeFlyweight.put(buffer, length, origin, first, last);
@@ -124,12 +85,7 @@ public final class PacketBuilder
         return this;
     }
 
-    /**
-     * Add any bytes.
-     *
-     * @param bytes to add.
-     * @return this.
-     */
+    /** Appends arbitrary bytes to the body. */
     public PacketBuilder raw(final byte... bytes)
     {
         buffer.putBytes(length, bytes);
@@ -137,11 +93,7 @@ public final class PacketBuilder
         return this;
     }
 
-    /**
-     * Finish it.
-     *
-     * @return the datagram with its tag.
-     */
+    /** Returns the datagram in the unencrypted format of {@link PassThroughProtection}. */
     public byte[] bytes()
     {
         final int total = length + PassThroughProtection.TAG_LENGTH;

@@ -24,8 +24,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Agents on a {@link InMemoryNetwork}, each with a client, in virtual time. Once they are started, only the agents can
- * allocate anything.
+ * Runs agents with one client each on an {@link InMemoryNetwork} in virtual time. This harness allocates nothing after
+ * startup, so any measured allocation comes from the agents.
  */
 final class AllocationFreeCluster
 {
@@ -52,7 +52,7 @@ final class AllocationFreeCluster
         counters = new EngineCounters[count];
     }
 
-    /** Accept only messages that prove where they come from. */
+    /** Enables origin authentication for the nodes that are started afterward. */
     void proofs()
     {
         members = new SimulatedAuthenticator.Members(agents.length);
@@ -86,14 +86,14 @@ final class AllocationFreeCluster
         assertTrue(agents[i].attach(port));
     }
 
-    /** Offer a message at a node; false if its client has no room for it. */
+    /** Offers a broadcast message on a node. Returns false if the client's publication ring is full. */
     boolean offer(final int i, final int length)
     {
         return ports[i].publication().write(
             PublicationDescriptor.MESSAGE_TYPE_ID, message, 0, PublicationDescriptor.PAYLOAD_OFFSET + length);
     }
 
-    /** Offer a message for another node alone; false if the client has no room for it. */
+    /** Offers a point-to-point message on a node. Returns false if the client's publication ring is full. */
     boolean offerTo(final int i, final int to, final int length)
     {
         directed.putInt(PublicationDescriptor.FLAGS_OFFSET, PublicationDescriptor.POINT_TO_POINT);
@@ -105,7 +105,7 @@ final class AllocationFreeCluster
             PublicationDescriptor.PAYLOAD_OFFSET + PublicationDescriptor.TO_LENGTH + length);
     }
 
-    /** One duty cycle of each node and, but for a stalled one, of its client. */
+    /** Runs one duty cycle on every node and polls every client except the client of the stalled node. */
     void cycle(final long ns, final int stalled)
     {
         for (int i = 0; i < agents.length; i++)
@@ -119,7 +119,7 @@ final class AllocationFreeCluster
         nowNs += ns;
     }
 
-    /** Messages that clients got or were told to be lost, all in all. */
+    /** Returns the total number of messages that were delivered to clients or reported to them as lost. */
     long receivedCount()
     {
         return receivedCount;

@@ -15,9 +15,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * The ways that {@link SteadyStateAllocationTest} does not take: a cluster in which messages are relayed, and get lost,
- * come twice or spoilt, so that there are syncs, requests, responses, windows that expire, holes and duplicates; with
- * one client that is too slow at times, so that logs refuse; with status rows, and pauses in which nothing is to do.
+ * Verifies that the code paths not covered by {@link SteadyStateAllocationTest} are also allocation-free: relaying,
+ * recovery from lost, duplicated and corrupt datagrams, back pressure from a slow client, status updates and idle
+ * periods.
  */
 class LossRecoveryAllocationTest
 {
@@ -51,7 +51,7 @@ class LossRecoveryAllocationTest
     private long cycles;
 
     @Test
-    void shouldAllocateNothingOnceItIsWarm()
+    void shouldNotAllocateAfterWarmUp()
     {
         for (int i = 0; i < NODES; i++)
         {
@@ -72,7 +72,7 @@ class LossRecoveryAllocationTest
 
         for (final CounterDescriptor way : WAYS)
         {
-            assertTrue(nodes.sum(way) > 0, "not measured: " + way);
+            assertTrue(nodes.sum(way) > 0, "The test never exercised the code path counted by " + way);
         }
         assertEquals(0, nodes.sum(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
     }
@@ -84,7 +84,7 @@ class LossRecoveryAllocationTest
         int offered = 0;
         while (nodes.receivedCount() < end)
         {
-            assertTrue(cycles - startCycle < 100L * MESSAGES, "stands still");
+            assertTrue(cycles - startCycle < 100L * MESSAGES, "Message delivery has stalled");
             for (int i = 0; i < BURST && offered < MESSAGES; i++)
             {
                 if (!nodes.offer(offered % PUBLISHERS, offered & 511))

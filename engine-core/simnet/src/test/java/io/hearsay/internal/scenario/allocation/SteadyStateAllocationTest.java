@@ -17,7 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Two agents, their rings, log, windows and acknowledgements: not a byte is allocated once they are warm.
+ * Verifies that two agents exchanging messages over a lossless network allocate no memory after warm-up.
  */
 class SteadyStateAllocationTest
 {
@@ -31,7 +31,8 @@ class SteadyStateAllocationTest
 
     @ParameterizedTest
     @CsvSource({"false, false, false", "true, false, false", "false, true, false", "false, false, true"})
-    void shouldAllocateNothingOnceItIsWarm(final boolean isOrdered, final boolean isJournaled, final boolean isProven)
+    void shouldNotAllocateForBroadcastMessagesAfterWarmUp(
+        final boolean isOrdered, final boolean isJournaled, final boolean isProven)
     {
         if (isProven)
         {
@@ -60,7 +61,7 @@ class SteadyStateAllocationTest
     }
 
     @Test
-    void shouldAllocateNothingForMessagesToOneNode()
+    void shouldNotAllocateForPointToPointMessagesAfterWarmUp()
     {
         for (int i = 0; i < 2; i++)
         {
@@ -81,7 +82,9 @@ class SteadyStateAllocationTest
         exchangeDirected();
         Allocation.assertEndsAtZero(MAX_BATCHES - 1, this::exchangeDirected);
 
-        assertEquals(2, nodes.sum(CounterDescriptor.MESSAGES_PUBLISHED), "only the member entries");
+        assertEquals(
+            2, nodes.sum(CounterDescriptor.MESSAGES_PUBLISHED),
+            "Only the two member entries should have been broadcast");
         assertEquals(0, nodes.sum(CounterDescriptor.MESSAGES_UNDELIVERABLE));
     }
 
@@ -91,7 +94,7 @@ class SteadyStateAllocationTest
         int offered = 0;
         for (int cycles = 0; nodes.receivedCount() < end; cycles++)
         {
-            assertTrue(cycles < 10 * MESSAGE_COUNT, "stands still");
+            assertTrue(cycles < 10 * MESSAGE_COUNT, "Message delivery has stalled");
             for (int i = 0; i < 16 && offered < MESSAGE_COUNT; i++)
             {
                 final int from = offered & 1;
@@ -103,12 +106,13 @@ class SteadyStateAllocationTest
 
     private void exchange()
     {
-        // each message comes out at the other node, and at its own, which asked for that
+        // Each message is delivered twice: to the remote client, and to the publisher, which subscribes to local
+        // messages.
         final long end = nodes.receivedCount() + 2L * MESSAGE_COUNT;
         int offered = 0;
         for (int cycles = 0; nodes.receivedCount() < end; cycles++)
         {
-            assertTrue(cycles < 10 * MESSAGE_COUNT, "stands still");
+            assertTrue(cycles < 10 * MESSAGE_COUNT, "Message delivery has stalled");
             for (int i = 0; i < 16 && offered < MESSAGE_COUNT && nodes.offer(offered & 1, offered & 63); i++)
             {
                 offered++;

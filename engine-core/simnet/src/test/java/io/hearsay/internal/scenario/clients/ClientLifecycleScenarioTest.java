@@ -24,14 +24,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Clients come and go while messages flow; own messages travel in runs.
+ * Tests attaching and detaching clients under load, and the batching and local delivery of published messages.
  */
 class ClientLifecycleScenarioTest
 {
     private static final int SMALLEST = 64 * 1024;
 
     @Test
-    void shouldPublishWhatWasOfferedBeforeTheDetach()
+    void shouldPublishMessagesOfferedBeforeDetach()
     {
         final SimulatedCluster cluster = cluster(1);
         final SimulatedNode node = cluster.node(0);
@@ -42,7 +42,7 @@ class ClientLifecycleScenarioTest
             offered++;
         }
         assertTrue(node.agent().detach(leaving.id()));
-        assertTrue(node.agent().detach(leaving.id()), "twice is once");
+        assertTrue(node.agent().detach(leaving.id()), "Repeating the call should succeed");
 
         cluster.runUntil(cluster::isComplete, 5 * SECOND_NS);
 
@@ -55,7 +55,7 @@ class ClientLifecycleScenarioTest
     }
 
     @Test
-    void shouldDeliverNothingAfterTheDetach()
+    void shouldDeliverNothingAfterDetach()
     {
         final SimulatedCluster cluster = cluster(2);
         final SimulatedNode node = cluster.node(0);
@@ -72,7 +72,7 @@ class ClientLifecycleScenarioTest
     }
 
     @Test
-    void shouldComeAndGoWhileMessagesFlow()
+    void shouldAttachAndDetachClientsUnderLoad()
     {
         final SimulatedCluster cluster = cluster(3);
         final SimulatedNode node = cluster.node(1);
@@ -103,7 +103,7 @@ class ClientLifecycleScenarioTest
     }
 
     @Test
-    void shouldRefuseTooManyClients()
+    void shouldRejectClientsAboveLimit()
     {
         final SimulatedCluster cluster = new SimulatedCluster(4).set(EngineOption.MAX_CLIENTS, 2);
         final SimulatedNode node = cluster.add();
@@ -118,7 +118,7 @@ class ClientLifecycleScenarioTest
     }
 
     @Test
-    void shouldTellItsClientsThatItCloses()
+    void shouldNotifyClientsWhenEngineCloses()
     {
         final SimulatedCluster cluster = cluster(5);
         final SimulatedNode node = cluster.node(0);
@@ -140,13 +140,13 @@ class ClientLifecycleScenarioTest
                 client == leaving ? ClientPort.CLOSED_BY_CLIENT : ClientPort.CLOSED_BY_ENGINE, client.closedReason());
         }
         assertTrue(second.isClosed());
-        assertFalse(node.agent().attach(new SimulatedClient()), "nobody would ever serve it");
+        assertFalse(node.agent().attach(new SimulatedClient()), "A closed agent should reject new clients");
         cluster.run(100 * MS_NS);
         assertEquals(List.of(), node.errors());
     }
 
     @Test
-    void shouldLetOwnMessagesOfATopicGrowIntoRunsOfADatagram()
+    void shouldBatchLocalMessagesByTopicUpToDatagramLength()
     {
         final SimulatedCluster cluster = cluster(6);
         final SimulatedClient publisher = cluster.node(0).client();
@@ -157,19 +157,20 @@ class ClientLifecycleScenarioTest
 
         cluster.runUntil(cluster::isComplete, SECOND_NS);
 
-        // a batch of 1 408 bytes holds 66 messages of 20 bytes; four topics of 100
+        // A 1,408-byte datagram holds 66 messages of 20 bytes, so each of the four topics needs about two datagrams.
         final long pushes = cluster.node(0).counter(CounterDescriptor.PUSHES_SENT);
         assertTrue(pushes <= 9, pushes + " datagrams");
         final List<ReceivedMessage> messages = cluster.node(1).client().messages();
         for (int i = 0; i < 400; i++)
         {
-            assertEquals(i + 2, messages.get(i).sequence()); // the member entry is sequence 1
+            // Sequence 1 is the publisher's member entry, so application messages start at 2.
+            assertEquals(i + 2, messages.get(i).sequence());
             assertEquals(i / 100, messages.get(i).topic());
         }
     }
 
     @Test
-    void shouldSplitARunThatIsLongerThanARecordOfTheRing()
+    void shouldSplitBatchThatExceedsMaximumRingRecord()
     {
         final SimulatedCluster cluster = new SimulatedCluster(7)
             .transports((transport) -> transport.maxDatagramLength(8_192));
@@ -178,7 +179,7 @@ class ClientLifecycleScenarioTest
         {
             final SimulatedNode node = cluster.add();
             node.attach(new SimulatedClient().rings(SMALLEST, lengths[i]).own(true));
-            // its largest record is 4 KiB
+            // This client's delivery ring limits a record to 4 KiB, which is smaller than a datagram.
             node.attach(new SimulatedClient().rings(SMALLEST, SMALLEST / 2).own(true).ordered(true));
         }
         cluster.discoverAll();
@@ -196,7 +197,7 @@ class ClientLifecycleScenarioTest
     }
 
     @Test
-    void shouldDeliverOwnMessagesToThoseWhoAskedAndToNobodyElse()
+    void shouldDeliverLocalMessagesOnlyToClientsThatOptIn()
     {
         final SimulatedCluster cluster = cluster(8);
         final SimulatedNode node = cluster.node(0);
@@ -218,9 +219,7 @@ class ClientLifecycleScenarioTest
         }
     }
 
-    /**
-     * What one client offers keeps its order at a client that has no loss or reordering between them.
-     */
+    /** Asserts that the list contains all messages of the publisher in the order in which they were offered. */
     private static void assertOrderOf(final SimulatedClient publisher, final List<ReceivedMessage> messages)
     {
         int expected = 0;

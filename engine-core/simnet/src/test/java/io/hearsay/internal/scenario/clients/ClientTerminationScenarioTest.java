@@ -27,8 +27,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * How clients end: they go, they die at any moment, or they corrupt their rings. What they offered is published as far
- * as it can be, and what can not is counted.
+ * Tests clients that detach, crash or corrupt their ring buffers. The engine must publish the messages that such a
+ * client committed, and count the bytes that it has to abandon.
  */
 class ClientTerminationScenarioTest
 {
@@ -36,19 +36,19 @@ class ClientTerminationScenarioTest
     private static final long TIMEOUT_NS = 500 * MS_NS;
 
     @Test
-    void shouldPublishWhatALeavingClientOfferedHoweverLongThePeersHaveNoRoom()
+    void shouldDrainDetachedClientDespiteProlongedBackPressure()
     {
         publishInSpiteOfNoRoom(false);
     }
 
     @Test
-    void shouldPublishWhatADeadClientOfferedHoweverLongThePeersHaveNoRoom()
+    void shouldDrainCrashedClientDespiteProlongedBackPressure()
     {
         publishInSpiteOfNoRoom(true);
     }
 
     @Test
-    void shouldCountWhatAClientOffersUntilItIsToldThatItIsClosed()
+    void shouldCountMessagesOfferedUntilCloseNotificationAsAbandoned()
     {
         final AgentFixture fixture = new AgentFixture(new Settings());
         final TestPort port = new TestPort();
@@ -77,7 +77,7 @@ class ClientTerminationScenarioTest
         while (node.counter(CounterDescriptor.BACK_PRESSURE_RECEIVED) < 5 ||
             leaving.publication().size() < SMALLEST - 512)
         {
-            assertTrue(offered < 5_000, "never full");
+            assertTrue(offered < 5_000, "The publication ring never filled up");
             offered += offer(leaving, offered) ? 1 : 0;
             cluster.run(MS_NS);
         }
@@ -85,7 +85,7 @@ class ClientTerminationScenarioTest
         assertTrue(isDead ? node.agent().abandon(leaving.id()) : node.agent().detach(leaving.id()));
         cluster.run(6 * TIMEOUT_NS);
 
-        assertFalse(leaving.isClosed(), "what it offered is thrown away");
+        assertFalse(leaving.isClosed(), "The client was closed before its messages were published");
         assertTrue(stuck.messages().isEmpty() && !stuck.isClosed());
         stuck.rate(SimulatedClient.UNLIMITED);
         final int all = offered;
@@ -101,7 +101,7 @@ class ClientTerminationScenarioTest
     }
 
     @Test
-    void shouldPublishWhatStandsBehindTheClaimsOfADeadClient()
+    void shouldPublishMessagesAfterUncommittedClaimsOfCrashedClient()
     {
         final SimulatedCluster cluster = cluster(2);
         final SimulatedNode node = cluster.node(0);
@@ -109,13 +109,13 @@ class ClientTerminationScenarioTest
         final int open = openClaims(dead);
         cluster.run(4 * TIMEOUT_NS);
         assertEquals(List.of("before"), texts(cluster));
-        assertFalse(dead.isClosed(), "only who knows that it is dead may say so");
+        assertFalse(dead.isClosed(), "The client should stay open until it is reported as crashed");
 
         assertTrue(node.agent().abandon(dead.id()));
-        assertTrue(node.agent().abandon(dead.id()), "twice is once");
+        assertTrue(node.agent().abandon(dead.id()), "Repeating the call should succeed");
         cluster.run(10 * MS_NS);
 
-        assertEquals(List.of("before", "behind a claim", "behind a hole"), texts(cluster));
+        assertEquals(List.of("before", "after a claim", "after a hole"), texts(cluster));
         assertClosed(node, dead, ClientPort.CLOSED_TIMED_OUT);
         assertEquals(1, node.counter(CounterDescriptor.CLIENT_TIMEOUTS));
         assertEquals(open, node.counter(CounterDescriptor.PUBLICATIONS_ABANDONED));
@@ -124,7 +124,7 @@ class ClientTerminationScenarioTest
     }
 
     @Test
-    void shouldPublishAllThatWasCommittedAtWhateverMomentItsClientDies()
+    void shouldPublishAllCommittedMessagesWheneverClientCrashes()
     {
         Seeded.run(60, (random) ->
         {
@@ -134,7 +134,8 @@ class ClientTerminationScenarioTest
             final List<String> expected = new ArrayList<>();
             for (int i = random.nextInt(40); i > 0; i--)
             {
-                assertTrue(dead.offer("alive " + i)); // so that it dies at any place of its ring
+                // The random message count makes the client crash at a different ring position in each run.
+                assertTrue(dead.offer("alive " + i));
                 expected.add("alive " + i);
                 cluster.run(MS_NS / 10);
             }
@@ -168,7 +169,7 @@ class ClientTerminationScenarioTest
     }
 
     @Test
-    void shouldGiveAClaimOfALeavingClientATimeToBeCommitted()
+    void shouldWaitUntilTimeoutForUncommittedClaimsOfDetachedClient()
     {
         final SimulatedCluster cluster = cluster(3);
         final SimulatedNode node = cluster.node(0);
@@ -181,14 +182,14 @@ class ClientTerminationScenarioTest
         assertFalse(leaving.isClosed());
         cluster.run(20 * MS_NS);
 
-        assertEquals(List.of("before", "behind a claim", "behind a hole"), texts(cluster));
+        assertEquals(List.of("before", "after a claim", "after a hole"), texts(cluster));
         assertClosed(node, leaving, ClientPort.CLOSED_BY_CLIENT);
         assertEquals(0, node.counter(CounterDescriptor.CLIENT_TIMEOUTS));
         assertEquals(open, node.counter(CounterDescriptor.PUBLICATIONS_ABANDONED));
     }
 
     @Test
-    void shouldNotWaitForTheClaimsOfAClientThatLeavesAndDies()
+    void shouldNotWaitForClaimsOfClientThatCrashesAfterDetaching()
     {
         final SimulatedCluster cluster = cluster(4);
         final SimulatedNode node = cluster.node(0);
@@ -201,18 +202,20 @@ class ClientTerminationScenarioTest
 
         assertEquals(3, texts(cluster).size());
         assertClosed(node, leaving, ClientPort.CLOSED_BY_CLIENT);
-        assertEquals(0, node.counter(CounterDescriptor.CLIENT_TIMEOUTS), "it had gone in good order");
+        assertEquals(
+            0, node.counter(CounterDescriptor.CLIENT_TIMEOUTS),
+            "A client that detached gracefully should not count as timed out");
     }
 
     @Test
-    void shouldPublishWhatALeavingClientCommitsInTime()
+    void shouldPublishClaimThatDetachedClientCommitsBeforeTimeout()
     {
         final SimulatedCluster cluster = cluster(5);
         final SimulatedNode node = cluster.node(0);
         final SimulatedClient leaving = node.attach(new SimulatedClient());
         final int claim = leaving.publication().tryClaim(
             PublicationDescriptor.MESSAGE_TYPE_ID, PublicationDescriptor.PAYLOAD_OFFSET);
-        assertTrue(leaving.offer("behind"));
+        assertTrue(leaving.offer("after"));
         assertTrue(node.agent().detach(leaving.id()));
         cluster.run(TIMEOUT_NS / 2);
         cluster.ledger().onOffered(node.nodeId(), 0, new byte[0]);
@@ -220,13 +223,13 @@ class ClientTerminationScenarioTest
 
         cluster.run(10 * MS_NS);
 
-        assertEquals(List.of("", "behind"), texts(cluster));
+        assertEquals(List.of("", "after"), texts(cluster));
         assertClosed(node, leaving, ClientPort.CLOSED_BY_CLIENT);
         assertEquals(0, node.counter(CounterDescriptor.PUBLICATIONS_ABANDONED));
     }
 
     @Test
-    void shouldComeToAnEndWithAnAbandonedClientThatGoesOnAllTheSame()
+    void shouldCloseAbandonedClientThatKeepsWriting()
     {
         final SimulatedCluster cluster = cluster(6);
         final SimulatedNode node = cluster.node(0);
@@ -236,7 +239,7 @@ class ClientTerminationScenarioTest
         for (int i = 0; i < 10; i++)
         {
             node.agent().doWork();
-            leaveHole(undead, 64); // each time before the engine sees that the ring is empty
+            leaveHole(undead, 64); // The client reserves more space before the engine can observe an empty ring.
         }
 
         assertClosed(node, undead, ClientPort.CLOSED_TIMED_OUT);
@@ -244,7 +247,7 @@ class ClientTerminationScenarioTest
     }
 
     @Test
-    void shouldCloseADeadClientWhoseTailMakesNoSense()
+    void shouldCloseCrashedClientWithInvalidTailPosition()
     {
         for (final long tail : new long[]{3, 1 << 30, Long.MAX_VALUE, -64})
         {
@@ -258,12 +261,12 @@ class ClientTerminationScenarioTest
             cluster.run(10 * MS_NS);
 
             assertClosed(node, dead, tail < 0 ? ClientPort.CLOSED_TIMED_OUT : ClientPort.CLOSED_CORRUPT);
-            assertEquals(tail < 0 ? 0 : 1, node.counter(CounterDescriptor.CLIENTS_CORRUPT), "tail " + tail);
+            assertEquals(tail < 0 ? 0 : 1, node.counter(CounterDescriptor.CLIENTS_CORRUPT), "Tail " + tail);
         }
     }
 
     @Test
-    void shouldCountWhatIsUnreadWhenTheEngineEndsAtOnce()
+    void shouldCountUnreadMessagesOnAbruptEngineClose()
     {
         final SimulatedCluster cluster = cluster(8);
         final SimulatedNode node = cluster.node(0);
@@ -306,7 +309,7 @@ class ClientTerminationScenarioTest
     }
 
     @Test
-    void shouldCloseAClientThatMovesTheHeadOfItsDeliveryBack()
+    void shouldCloseClientThatRewindsDeliveryRingHead()
     {
         final SimulatedCluster cluster = cluster(10);
         final SimulatedNode node = cluster.node(0);
@@ -333,17 +336,18 @@ class ClientTerminationScenarioTest
     }
 
     /**
-     * A message, a claim, a message, a place whose length was never written, a message, and both again.
+     * Writes three messages, interleaved with two uncommitted claims and two reserved regions that have no length
+     * header.
      *
-     * @return the number of bytes claimed and never committed.
+     * @return the number of bytes that were claimed but not committed.
      */
     private static int openClaims(final SimulatedClient client)
     {
         assertTrue(client.offer("before"));
         assertTrue(client.publication().tryClaim(PublicationDescriptor.MESSAGE_TYPE_ID, 100) > 0);
-        assertTrue(client.offer("behind a claim"));
+        assertTrue(client.offer("after a claim"));
         leaveHole(client, 64);
-        assertTrue(client.offer("behind a hole"));
+        assertTrue(client.offer("after a hole"));
         assertTrue(client.publication().tryClaim(PublicationDescriptor.MESSAGE_TYPE_ID, 8) > 0);
         leaveHole(client, 24);
         return 112 + 64 + 16 + 24;

@@ -17,9 +17,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Fabric's components had two ways to stop, of which the second call closed a closed channel and brought the process
- * down. The lesson: there is one close, and after the first call the others find nothing to do. Here it is the agent's,
- * in the middle of a conversation; what is called from many threads at once is CloseTest in engine-io.
+ * Verifies that closing an agent under load is idempotent. <code>CloseTest</code> in engine-io covers concurrent calls.
+ * <p>
+ * Motivated by Hyperledger Fabric, where stopping a gossip component twice closed a channel twice and crashed the
+ * process.
  */
 class EngineCloseScenarioTest
 {
@@ -27,7 +28,7 @@ class EngineCloseScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void shouldCloseInMidConversationOnceHoweverOftenItIsAsked(final long seed)
+    void shouldCloseIdempotentlyUnderLoad(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).start(3);
         final SimulatedNode node = cluster.node(0);
@@ -35,7 +36,8 @@ class EngineCloseScenarioTest
         cluster.run(300 * MS_NS);
         final Traffic traffic = new Traffic(cluster).fromAll(MESSAGES);
         cluster.runUntil(() -> node.client().messages().size() > 50 * seed, SECOND_NS);
-        assertFalse(traffic.isOffered() && cluster.isComplete(), "it is over");
+        assertFalse(
+            traffic.isOffered() && cluster.isComplete(), "The traffic finished too early to exercise this case");
         final WireTap tap = WireTap.on(cluster);
 
         for (int i = 0; i < 3; i++)
@@ -45,7 +47,7 @@ class EngineCloseScenarioTest
             assertEquals(0, node.agent().doWork());
         }
         assertFalse(node.agent().attach(new SimulatedClient()));
-        assertFalse(node.agent().detach(node.client().id()), "the client is gone");
+        assertFalse(node.agent().detach(node.client().id()), "The client should already be detached");
         cluster.run(MS_NS);
         node.agent().onClose();
 
@@ -64,13 +66,13 @@ class EngineCloseScenarioTest
         assertEquals(0, cluster.node(1).counter(CounterDescriptor.DELIVERY_TIMEOUTS));
         cluster.assertNoErrors();
 
-        assertTrue(cluster.restart(0).isRunning(), "its address is free");
+        assertTrue(cluster.restart(0).isRunning(), "The closed node should have released its address");
         cluster.runUntil(cluster::isComplete, 5 * SECOND_NS);
     }
 
     @ParameterizedTest
     @ValueSource(longs = {11, 12, 13})
-    void shouldTellAClientOnceThatLeavesWhileTheEngineCloses(final long seed)
+    void shouldNotifyClientOnceWhenItDetachesDuringEngineClose(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).start(2);
         final SimulatedNode node = cluster.node(0);

@@ -21,7 +21,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * A client that only observes holds up nobody, however slowly it reads: it is told how much it missed.
+ * Tests observer clients, which never cause back pressure. A slow observer skips messages and is notified of how many
+ * it missed.
  */
 class ObserverScenarioTest
 {
@@ -31,7 +32,7 @@ class ObserverScenarioTest
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldHoldUpNoPublisherAnywhereWhileItDoesNotPoll(final boolean isOrdered)
+    void shouldNotDelayPublishersWhenObserverStopsPolling(final boolean isOrdered)
     {
         final long undisturbedNs = publish(cluster(isOrdered, SimulatedClient.UNLIMITED));
         final SimulatedCluster cluster = cluster(isOrdered, 0);
@@ -43,7 +44,7 @@ class ObserverScenarioTest
         assertEquals(undisturbedNs, tookNs);
         assertEquals(0, cluster.sum(CounterDescriptor.REJECTED_LOG_FULL));
         final long missed = node.counter(CounterDescriptor.OBSERVERS_MISSED);
-        assertTrue(missed > MESSAGES / 2, "missed only " + missed);
+        assertTrue(missed > MESSAGES / 2, "Too few messages were missed: " + missed);
 
         observer.rate(SimulatedClient.UNLIMITED);
         cluster.run(10 * MS_NS);
@@ -64,7 +65,7 @@ class ObserverScenarioTest
     }
 
     @Test
-    void shouldGetStretchesOfMessagesBetweenGapsWhileItPollsSlowly()
+    void shouldDeliverContiguousMessagesBetweenGapsToSlowObserver()
     {
         final SimulatedCluster cluster = cluster(false, 0);
         final SimulatedClient observer = cluster.node(2).clients().get(1).rate(300_000);
@@ -72,13 +73,13 @@ class ObserverScenarioTest
         publish(cluster);
         cluster.settle(10 * SECOND_NS);
 
-        assertTrue(observer.gaps().size() > 1, "read everything");
+        assertTrue(observer.gaps().size() > 1, "The observer was not slow enough to miss messages repeatedly");
         assertTrue(observer.receivedCount() > 50 * observer.gaps().size(),
             observer.gaps().size() + " gaps in " + observer.receivedCount() + " messages");
     }
 
     @Test
-    void shouldMissNothingOfOtherTopics()
+    void shouldNotReportGapsForUnsubscribedTopics()
     {
         final SimulatedCluster cluster = cluster(false, SimulatedClient.UNLIMITED);
         final SimulatedClient observer = cluster.node(2)
@@ -98,7 +99,7 @@ class ObserverScenarioTest
             () -> traffic.isOffered() && cluster.node(2).client().receivedCount() == 2 + 2 * MESSAGES, 60 * SECOND_NS);
     }
 
-    /** Three nodes with a client each, and the last one with an observer too. */
+    /** Starts three nodes with one client each, and attaches an additional observer to the last node. */
     private static SimulatedCluster cluster(final boolean isOrdered, final double rate)
     {
         final SimulatedCluster cluster = new SimulatedCluster(1).set(EngineOption.LOG_LENGTH, SMALLEST);

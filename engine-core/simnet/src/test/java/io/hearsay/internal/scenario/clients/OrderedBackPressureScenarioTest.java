@@ -25,10 +25,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Fabric orders what it gossips by a number of its own, in a payload buffer that waits for what is missing; when it was
- * full of later blocks, the missing one no longer got in. The lesson: what waits for its predecessor must not keep it
- * out. An ordered client of a full log gets all in order; if the network loses messages as well, it may be told what
- * was skipped for it. Its neighbour who wants no order loses nothing by it.
+ * Tests ordered delivery when the log is full. Messages that wait for a predecessor must leave space for that
+ * predecessor. An ordered client may see gaps only under packet loss, and unordered clients must lose no reliable
+ * message.
+ * <p>
+ * Motivated by Hyperledger Fabric, whose reordering buffer could fill with later blocks and then reject the missing
+ * block.
  */
 class OrderedBackPressureScenarioTest
 {
@@ -38,7 +40,7 @@ class OrderedBackPressureScenarioTest
 
     @ParameterizedTest
     @CsvSource({"1, 0", "2, 0", "3, 0", "4, 0", "5, 0", "6, 0", "11, 0.05", "12, 0.05", "13, 0.05", "14, 0.05"})
-    void shouldGetAllInOrderOrBeToldWhatWasSkippedWhileTheLogsAreFull(final long seed, final double loss)
+    void shouldDeliverInOrderOrReportGapsWhileLogsAreFull(final long seed, final double loss)
     {
         final SimulatedCluster cluster = started(seed);
         cluster.link(SimulatedLink.LAN.withLoss(loss).withReordering(4 * loss, 2 * MS_NS));
@@ -49,7 +51,7 @@ class OrderedBackPressureScenarioTest
             20 * SECOND_NS);
         cluster.rest(2 * SECOND_NS);
 
-        assertTrue(cluster.sum(CounterDescriptor.REJECTED_LOG_FULL) > 0, "no log was ever full");
+        assertTrue(cluster.sum(CounterDescriptor.REJECTED_LOG_FULL) > 0, "No log was ever full");
         long skipped = 0;
         for (final SimulatedNode node : cluster.nodes())
         {
@@ -64,7 +66,7 @@ class OrderedBackPressureScenarioTest
                 skipped += gap.last() - gap.first() + 1;
             }
             assertEquals(LongStream.rangeClosed(2, MESSAGES + 1).boxed().toList(), List.copyOf(told));
-            assertEquals(List.of(), node.clients().get(1).gaps(), "whoever wants no order loses nothing");
+            assertEquals(List.of(), node.clients().get(1).gaps(), "The unordered client should see no gaps");
         }
         assertTrue(loss > 0 || skipped == 0, skipped + " skipped though the network lost nothing");
         assertEquals(skipped, cluster.sum(CounterDescriptor.GAPS_ORDER));
@@ -76,7 +78,7 @@ class OrderedBackPressureScenarioTest
 
     @ParameterizedTest
     @CsvSource({"21, 0", "22, 0", "23, 0.05", "24, 0.05"})
-    void shouldNotWaitForBestEffortMessagesThatNobodyHasAnyMore(final long seed, final double loss)
+    void shouldNotWaitForEvictedBestEffortMessages(final long seed, final double loss)
     {
         final SimulatedCluster cluster = started(seed);
         cluster.link(SimulatedLink.LAN.withLoss(loss));
@@ -91,9 +93,9 @@ class OrderedBackPressureScenarioTest
             final SimulatedNode other = cluster.node(1 - node.index());
             for (final SimulatedClient client : node.clients())
             {
-                final long told = client.gaps().stream().mapToLong((gap) -> gap.last() - gap.first() + 1).sum();
+                final long lostCount = client.gaps().stream().mapToLong((gap) -> gap.last() - gap.first() + 1).sum();
                 assertEquals(
-                    other.messages(CounterDescriptor.MESSAGES_PUBLISHED), client.messages().size() + told);
+                    other.messages(CounterDescriptor.MESSAGES_PUBLISHED), client.messages().size() + lostCount);
             }
         }
         assertEquals(0, cluster.sum(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
@@ -103,7 +105,7 @@ class OrderedBackPressureScenarioTest
 
     @ParameterizedTest
     @CsvSource({"31, 0", "32, 0", "33, 0.05"})
-    void shouldGoOnWhenNoMoreThanAMessageFitsBesideWhatIsHeld(final long seed, final double loss)
+    void shouldMakeProgressWhenUnackedDataLeavesSpaceForOneMessage(final long seed, final double loss)
     {
         final int length = 8_000;
         final int count = 200;
@@ -120,7 +122,10 @@ class OrderedBackPressureScenarioTest
         assertEquals(0, cluster.sum(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
     }
 
-    /** Two nodes with an ordered client and another one, and a first message of each, whose base is fixed. */
+    /**
+     * Starts two nodes, each with an ordered and an unordered client, and publishes one message per node to start its
+     * stream.
+     */
     private static SimulatedCluster started(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).set(EngineOption.LOG_LENGTH, SMALLEST);

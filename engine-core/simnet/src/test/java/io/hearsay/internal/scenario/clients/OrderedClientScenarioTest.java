@@ -23,8 +23,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Clients that asked for the order of each origin. The ledger of the simulation fails on the first message that is out
- * of order; what is checked here is that all that can come does come, and that the gaps say what does not.
+ * Tests clients that request per-origin ordering. The simulator already fails on any out-of-order delivery, so these
+ * tests check that every available message is delivered and that all other messages are reported as gaps.
  */
 class OrderedClientScenarioTest
 {
@@ -32,7 +32,7 @@ class OrderedClientScenarioTest
     private static final int LONG_MESSAGE = 1_000;
 
     @Test
-    void shouldKeepTheOrderOfEachOriginInSpiteOfLossAndReordering()
+    void shouldPreserveOriginOrderUnderLossAndReordering()
     {
         final SimulatedCluster cluster = new SimulatedCluster(1)
             .link(SimulatedLink.LAN.withLoss(0.05).withDuplication(0.05).withReordering(0.2, 2 * MS_NS));
@@ -57,7 +57,7 @@ class OrderedClientScenarioTest
     }
 
     @Test
-    void shouldBeginWhereTheOriginSaysThatItBegins()
+    void shouldStartAtFirstSequenceAdvertisedByOrigin()
     {
         final SimulatedCluster cluster = single(2);
         final SimulatedNode node = cluster.node(0);
@@ -80,7 +80,7 @@ class OrderedClientScenarioTest
     }
 
     @Test
-    void shouldPassDeclaredGapsInOrder()
+    void shouldDeliverDeclaredGapsInOrder()
     {
         final SimulatedCluster cluster = single(3).set(EngineOption.GAP_TIMEOUT, 2 * SECOND_NS);
         final SimulatedNode node = cluster.add();
@@ -104,7 +104,7 @@ class OrderedClientScenarioTest
     }
 
     @Test
-    void shouldTellOfALossBeforeTheFirstThatCame()
+    void shouldReportLossBeforeFirstReceivedMessage()
     {
         final SimulatedCluster cluster = single(9).set(EngineOption.GAP_TIMEOUT, SECOND_NS / 2);
         final SimulatedNode node = cluster.add();
@@ -121,7 +121,7 @@ class OrderedClientScenarioTest
     }
 
     @Test
-    void shouldTellWhatComesBelowWhereTheFullLogMadeOrderBegin()
+    void shouldReportGapForMessagesBelowStartForcedByFullLog()
     {
         final SimulatedCluster cluster = single(10);
         final SimulatedNode node = cluster.node(0);
@@ -129,7 +129,7 @@ class OrderedClientScenarioTest
         final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
         for (long next = 3; ordered.messages().isEmpty(); next++)
         {
-            assertTrue(next < 200, "order never began");
+            assertTrue(next < 200, "Ordered delivery never started");
             ScriptedPeers.publish(cluster, peer, node, next, 1, LONG_MESSAGE);
         }
         assertEquals(List.of(), ordered.gaps());
@@ -143,7 +143,7 @@ class OrderedClientScenarioTest
     }
 
     @Test
-    void shouldKeepRoomForWhatIsMissingWhenTheLogIsFullOfItsSuccessors()
+    void shouldReserveLogSpaceForMissingMessages()
     {
         final SimulatedCluster cluster = single(7);
         final SimulatedNode node = cluster.node(0);
@@ -154,10 +154,10 @@ class OrderedClientScenarioTest
         long next = 4;
         for (; node.counter(CounterDescriptor.REJECTED_LOG_FULL) == 0; next++)
         {
-            assertTrue(next < 100, "never refused");
+            assertTrue(next < 100, "The log never filled up");
             ScriptedPeers.publish(cluster, peer, node, next, 1, LONG_MESSAGE);
         }
-        assertTrue(next > 20, "refused from " + next + " on");
+        assertTrue(next > 20, "The log filled up after only " + next + " messages");
 
         ScriptedPeers.publish(cluster, peer, node, 2, 2, LONG_MESSAGE);
 
@@ -167,7 +167,7 @@ class OrderedClientScenarioTest
     }
 
     @Test
-    void shouldTakeWhatItRefusedBeforeWhatFollowsIt()
+    void shouldAcceptRejectedMessageBeforeItsSuccessors()
     {
         final SimulatedCluster cluster = single(8);
         final SimulatedNode node = cluster.node(0);
@@ -179,7 +179,7 @@ class OrderedClientScenarioTest
         long refused = 1;
         while (node.counter(CounterDescriptor.REJECTED_LOG_FULL) == 0)
         {
-            assertTrue(refused < 200, "never refused");
+            assertTrue(refused < 200, "The log never filled up");
             ScriptedPeers.publish(cluster, peer, node, ++refused, 1, LONG_MESSAGE);
         }
         ordered.rate(SimulatedClient.UNLIMITED);
@@ -195,7 +195,7 @@ class OrderedClientScenarioTest
     }
 
     @Test
-    void shouldSkipWhatNobodyHasWhenTheLogIsFullOfItsSuccessors()
+    void shouldSkipUnavailableMessagesWhenSuccessorsFillLog()
     {
         final SimulatedCluster cluster = single(4);
         final SimulatedNode node = cluster.node(0);
@@ -207,7 +207,7 @@ class OrderedClientScenarioTest
         long next = 5;
         while (node.counter(CounterDescriptor.REJECTED_LOG_FULL) == 0)
         {
-            assertTrue(next < 100, "never refused");
+            assertTrue(next < 100, "The log never filled up");
             ScriptedPeers.publish(cluster, peer, node, next++, 1, LONG_MESSAGE);
         }
         cluster.run(200 * MS_NS);
@@ -217,7 +217,7 @@ class OrderedClientScenarioTest
         final long refused = --next;
         for (; ordered.gaps().isEmpty(); next++)
         {
-            assertTrue(next < 100, "never skipped");
+            assertTrue(next < 100, "The missing messages were never skipped");
             ScriptedPeers.publish(cluster, peer, node, next, 1, LONG_MESSAGE);
         }
 
@@ -225,9 +225,9 @@ class OrderedClientScenarioTest
         assertEquals(2, node.counter(CounterDescriptor.GAPS_ORDER));
         assertEquals(0, node.counter(CounterDescriptor.GAPS_DECLARED));
 
-        // the late one is still new to the node, but no longer to this client
+        // The node still accepts the late message, but the ordered client has already skipped it.
         ScriptedPeers.publish(cluster, peer, node, 2, 1, LONG_MESSAGE);
-        cluster.run(600 * MS_NS); // it gives hope that the other one comes, too
+        cluster.run(600 * MS_NS); // The late arrival restarts the wait for the other missing message.
         for (long again = refused; again <= next; again++)
         {
             ScriptedPeers.publish(cluster, peer, node, again, 1, LONG_MESSAGE);
@@ -239,7 +239,7 @@ class OrderedClientScenarioTest
     }
 
     @Test
-    void shouldNotSkipWhatIsHereAlready()
+    void shouldNotSkipMessagesAlreadyReceived()
     {
         final SimulatedCluster cluster = single(5);
         final SimulatedNode node = cluster.node(0);
@@ -251,8 +251,8 @@ class OrderedClientScenarioTest
         ScriptedPeers.publish(cluster, peer, node, 4, 2, LONG_MESSAGE);
         for (long next = 10; ordered.gaps().size() < 2; next++)
         {
-            assertTrue(next < 100, "never skipped");
-            cluster.run(20 * MS_NS); // what nobody has is given up some time
+            assertTrue(next < 100, "The missing messages were never skipped");
+            cluster.run(20 * MS_NS); // Advance the time so that the node eventually skips the missing messages.
             ScriptedPeers.publish(cluster, peer, node, next, 1, LONG_MESSAGE);
         }
 
@@ -263,16 +263,17 @@ class OrderedClientScenarioTest
     }
 
     @Test
-    void shouldNotTakeFromOthersWhatItSkips()
+    void shouldDeliverSkippedMessagesToUnorderedClients()
     {
-        // an ordered client that waits for the base of an origin must give way, but the base stays open for the others
+        // A full log forces the ordered client to start at sequence 5, but unordered clients still receive earlier
+        // messages.
         final SimulatedCluster cluster = single(6);
         final SimulatedNode node = cluster.node(0);
         final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
         final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
         for (long next = 5; ordered.messages().isEmpty(); next++)
         {
-            assertTrue(next < 100, "never gave way");
+            assertTrue(next < 100, "Ordered delivery never started");
             ScriptedPeers.publish(cluster, peer, node, next, 1, LONG_MESSAGE);
         }
         assertTrue(cluster.network().nowNs() < SECOND_NS);
@@ -284,7 +285,7 @@ class OrderedClientScenarioTest
     }
 
     @Test
-    void shouldBeginWhereItAttachesUnlessItAsksForWhatIsRetained()
+    void shouldStartAtAttachUnlessRetainedMessagesAreRequested()
     {
         final SimulatedCluster cluster = new SimulatedCluster(7).start(2);
         cluster.run(50 * MS_NS);

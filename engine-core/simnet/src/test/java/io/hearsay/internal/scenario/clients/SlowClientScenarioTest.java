@@ -16,7 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * A client that does not poll, or too slowly, stops its node and its peers for no longer than the timeout.
+ * Verifies that a stalled or very slow client blocks its node and the node's peers for at most the client timeout.
  */
 class SlowClientScenarioTest
 {
@@ -24,7 +24,7 @@ class SlowClientScenarioTest
     private static final long TIMEOUT_NS = 500 * MS_NS;
 
     @Test
-    void shouldCutOffAClientThatStopsPolling()
+    void shouldDisconnectClientThatStopsPolling()
     {
         final SimulatedCluster cluster = cluster(1);
         final SimulatedNode node = cluster.node(1);
@@ -47,7 +47,7 @@ class SlowClientScenarioTest
     }
 
     @Test
-    void shouldCutOffAClientThatPollsTooSlowly()
+    void shouldDisconnectClientThatPollsTooSlowly()
     {
         final SimulatedCluster cluster = cluster(2);
         final SimulatedClient slow = cluster.node(1).client().rate(20);
@@ -58,14 +58,14 @@ class SlowClientScenarioTest
         cluster.runUntil(traffic::isComplete, 10 * SECOND_NS);
 
         assertEquals(ClientPort.CLOSED_TOO_SLOW, slow.closedReason());
-        assertTrue(slow.messages().size() > 0, "not even slow");
+        assertTrue(slow.messages().size() > 0, "The slow client received no messages at all");
         assertEquals(1_500, lively.messages().size());
     }
 
     @Test
-    void shouldOnlySlowDownForAClientThatIsMerelySlow()
+    void shouldApplyBackPressureForModeratelySlowClient()
     {
-        // a quarter of the log per timeout is 64 messages of 256 bytes in 500 ms; this one takes 100
+        // A client must consume a quarter of the log per timeout, here 64 messages in 500 ms. This client consumes 100.
         final SimulatedCluster cluster = cluster(3);
         final SimulatedClient slow = cluster.node(1).client().rate(200);
         final Traffic traffic = new Traffic(cluster).lengths(250, 250).from(cluster.node(0).client(), 1_500);
@@ -74,12 +74,14 @@ class SlowClientScenarioTest
 
         assertFalse(slow.isClosed());
         assertEquals(1_500, slow.messages().size());
-        assertTrue(cluster.node(1).counter(CounterDescriptor.REJECTED_LOG_FULL) > 0, "it never mattered");
+        assertTrue(
+            cluster.node(1).counter(CounterDescriptor.REJECTED_LOG_FULL) > 0,
+            "The slow client never caused back pressure");
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
     }
 
     @Test
-    void shouldLeaveAClientAloneThatDoesNotPollWhileNothingWaitsForIt()
+    void shouldKeepIdleClientThatCausesNoBackPressure()
     {
         final SimulatedCluster cluster = cluster(4);
         final SimulatedClient idle = cluster.node(1).client().rate(0);
@@ -95,7 +97,7 @@ class SlowClientScenarioTest
     }
 
     @Test
-    void shouldCutOffAStuckOrderedClientToo()
+    void shouldDisconnectStalledOrderedClient()
     {
         final SimulatedCluster cluster = cluster(5);
         final SimulatedNode node = cluster.node(1);
@@ -110,7 +112,7 @@ class SlowClientScenarioTest
     }
 
     @Test
-    void shouldCutOffAStuckClientThatGetsOwnMessagesOnly()
+    void shouldDisconnectStalledClientThatReceivesOnlyLocalMessages()
     {
         final SimulatedCluster cluster = new SimulatedCluster(6)
             .set(EngineOption.LOG_LENGTH, SMALLEST)
@@ -119,7 +121,7 @@ class SlowClientScenarioTest
         final SimulatedClient publisher = alone.attach(new SimulatedClient().rings(SMALLEST, SMALLEST));
         final SimulatedClient stuck =
             alone.attach(new SimulatedClient().rings(SMALLEST, SMALLEST).own(true).rate(0));
-        cluster.discoverAll(); // nobody else, for whom messages would be held
+        cluster.discoverAll(); // Discovery lists no other node, so messages are not retained for future peers.
         cluster.run(MS_NS);
         final Traffic traffic = new Traffic(cluster).lengths(200, 200).from(publisher, 2_000);
 

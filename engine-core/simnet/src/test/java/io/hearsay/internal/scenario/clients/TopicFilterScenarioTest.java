@@ -23,8 +23,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Clients that want some topics, or none at all. The simulation's ledger fails on the first message of a topic that
- * its client does not want, and on one that is missing in between.
+ * Tests clients that subscribe to selected topics or to no topic. The simulator fails a test if a client receives an
+ * unsubscribed topic or misses a message on a subscribed topic.
  */
 class TopicFilterScenarioTest
 {
@@ -32,7 +32,7 @@ class TopicFilterScenarioTest
     private static final long TIMEOUT_NS = 500 * MS_NS;
 
     @Test
-    void shouldDeliverTheTopicsThatAreWantedInSpiteOfLoss()
+    void shouldDeliverSubscribedTopicsUnderLoss()
     {
         final SimulatedCluster cluster = new SimulatedCluster(1)
             .link(SimulatedLink.LAN.withLoss(0.05).withDuplication(0.05).withReordering(0.2, 2 * MS_NS));
@@ -70,7 +70,7 @@ class TopicFilterScenarioTest
     }
 
     @Test
-    void shouldTellOfGapsWhateverTheTopics()
+    void shouldReportGapsRegardlessOfSubscribedTopics()
     {
         final SimulatedCluster cluster = new SimulatedCluster(2)
             .set(EngineOption.LOG_LENGTH, SMALLEST)
@@ -100,7 +100,7 @@ class TopicFilterScenarioTest
     }
 
     @Test
-    void shouldNotHoldTheLogForWhatItsClientDoesNotWant()
+    void shouldNotBlockLogForUnsubscribedTopics()
     {
         final SimulatedCluster cluster = new SimulatedCluster(3)
             .set(EngineOption.LOG_LENGTH, SMALLEST)
@@ -123,7 +123,7 @@ class TopicFilterScenarioTest
     }
 
     @Test
-    void shouldNeverBeSlowedDownByAClientThatOnlyPublishes()
+    void shouldNotApplyBackPressureForPublishOnlyClient()
     {
         final SimulatedCluster cluster = new SimulatedCluster(4)
             .set(EngineOption.LOG_LENGTH, SMALLEST)
@@ -159,7 +159,7 @@ class TopicFilterScenarioTest
     }
 
     @Test
-    void shouldLetAPublisherGo()
+    void shouldDetachPublishOnlyClient()
     {
         final SimulatedCluster cluster = new SimulatedCluster(5).start(2);
         cluster.run(50 * MS_NS);

@@ -21,13 +21,16 @@ import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** A living node is not taken for dead, whatever it loses and however often it pauses; a dead one is, within 5 s. */
+/**
+ * Tests the accuracy of the failure detector. Packet loss and process pauses must not cause false positives, and a
+ * crash must be detected within 5 s.
+ */
 class FailureDetectorAccuracyScenarioTest
 {
     private static final long MAX_PAUSE_NS = 2 * SECOND_NS;
     private static final int NODES = 4;
 
-    /** Ten hours each. */
+    /** Returns the seeds for the long test, which simulates ten hours per seed. */
     static LongStream longSeeds()
     {
         final Long seed = Long.getLong("hearsay.sim.seed");
@@ -36,7 +39,7 @@ class FailureDetectorAccuracyScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void shouldNotTakeAPeerForDeadThatLosesPacketsAndPauses(final long seed)
+    void shouldNotFailPeerUnderPacketLossAndPauses(final long seed)
     {
         final SimulatedCluster cluster = cluster(seed);
         final String weak = cluster.node(0).address();
@@ -52,12 +55,12 @@ class FailureDetectorAccuracyScenarioTest
     @Tag("long")
     @ParameterizedTest
     @MethodSource("longSeeds")
-    void shouldNotTakeAPeerForDeadInHours(final long seed)
+    void shouldNotFailPeerDuringTenHoursOfLossAndPauses(final long seed)
     {
         runWithPauses(cluster(seed), MINUTE_NS, 10 * 60 * MINUTE_NS);
     }
 
-    /** Nodes with nothing to say, which know each other. */
+    /** Starts an idle cluster with 10% packet loss and waits until all nodes are connected. */
     private static SimulatedCluster cluster(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).dutyCycle(10 * MS_NS)
@@ -67,13 +70,14 @@ class FailureDetectorAccuracyScenarioTest
         return cluster;
     }
 
-    /** Let each node pause now and then, and fail if any takes another one for dead. */
+    /** Pauses each node at random intervals, and fails if any node marks a peer as down. */
     private static void runWithPauses(
         final SimulatedCluster cluster, final long meanIntervalNs, final long durationNs)
     {
-        // whoever takes a peer for dead probes it in the same cycle, so it is enough to look at each datagram
+        // A node probes a peer in the cycle in which it marks the peer as down, so checking on every datagram is
+        // sufficient.
         cluster.network().observer((nowNs, event, from, to, packet) ->
-            assertEquals(NODES * (NODES - 1), liveCount(cluster), "live peers of all nodes"));
+            assertEquals(NODES * (NODES - 1), liveCount(cluster), "A running peer was marked as down"));
         final SplittableRandom random = new SplittableRandom(cluster.network().seed());
         cluster.nodes().forEach((node) -> pauseLater(cluster, node, random, meanIntervalNs));
         cluster.run(durationNs);
@@ -102,9 +106,12 @@ class FailureDetectorAccuracyScenarioTest
             });
     }
 
-    /** Nothing of what the others sent meanwhile is left in its socket, so it has to ask them. */
+    /**
+     * All packets sent to the node during its pause are dropped, so the node must probe its peers before it judges
+     * them.
+     */
     @Test
-    void shouldNotTakeOthersForDeadAfterItsOwnPause()
+    void shouldNotFailPeersAfterLocalPause()
     {
         final SimulatedCluster cluster = cluster(1);
         final SimulatedNode node = cluster.node(0);
@@ -123,7 +130,7 @@ class FailureDetectorAccuracyScenarioTest
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldNoticeADeadPeerWithinFiveSeconds(final boolean isBusy)
+    void shouldDetectCrashWithinFiveSeconds(final boolean isBusy)
     {
         final int seeds = 200;
         int late = 0;
@@ -143,6 +150,6 @@ class FailureDetectorAccuracyScenarioTest
                 () -> cluster.node(0).counter(CounterDescriptor.PEERS_LIVE) == 0, 10 * SECOND_NS) > 5 * SECOND_NS ?
                 1 : 0;
         }
-        assertTrue(late <= seeds / 100, late + " of " + seeds + " later than after 5 s");
+        assertTrue(late <= seeds / 100, late + " of " + seeds + " crashes took more than 5 s to detect");
     }
 }

@@ -18,11 +18,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * "Am I connected?": <code>peers-live</code> counts who is heard from, and nobody else.
+ * Verifies that the <code>peers-live</code> gauge counts only peers from which packets were recently received.
  */
 class LivePeerCountScenarioTest
 {
-    /** A probe every 50 ms after 2.5 s of silence stays unanswered; the one after 4.95 s ends it. */
+    /** The time until a silent peer is marked as down. Probing starts after 2.5 s and repeats every 50 ms. */
     private static final long SILENCE_MS = 4_950;
 
     private final SimulatedCluster cluster = new SimulatedCluster(1);
@@ -33,19 +33,19 @@ class LivePeerCountScenarioTest
     }
 
     @Test
-    void shouldCountNobodyWhereNobodyIs()
+    void shouldNotCountUnresponsiveAddresses()
     {
         final SimulatedNode node = cluster.add();
         node.agent().discovered(new String[]{"10.9.9.1:7400", "10.9.9.2:7400", "10.9.9.3:7400"});
         for (int ms = 0; ms < 10_000; ms++)
         {
             cluster.run(MS_NS);
-            assertEquals(0, live(node), "after " + ms + " ms");
+            assertEquals(0, live(node), "Elapsed time: " + ms + " ms");
         }
     }
 
     @Test
-    void shouldCountWhoIsHeardFromAtOnce()
+    void shouldCountPeersAsSoonAsTheyRespond()
     {
         cluster.start(4).run(5 * MS_NS);
         for (final SimulatedNode node : cluster.nodes())
@@ -55,7 +55,7 @@ class LivePeerCountScenarioTest
     }
 
     @Test
-    void shouldCountNobodyOnceAllFellSilent()
+    void shouldCountNoPeersAfterAllHaveCrashed()
     {
         cluster.start(4).run(SECOND_NS);
         final SimulatedNode node = cluster.node(0);
@@ -63,23 +63,26 @@ class LivePeerCountScenarioTest
         cluster.crash(2);
         cluster.crash(3);
         cluster.run(2 * SECOND_NS);
-        assertEquals(3, live(node), "not given up yet");
+        assertEquals(3, live(node), "The peers should remain live until the peer timeout");
 
         cluster.run((SILENCE_MS - 2_000 + 10) * MS_NS);
         for (int ms = 0; ms < 10_000; ms++)
         {
-            assertEquals(0, live(node), "after " + ms + " ms");
+            assertEquals(0, live(node), "Elapsed time: " + ms + " ms");
             cluster.run(MS_NS);
         }
 
         cluster.restart(2);
         cluster.run(100 * MS_NS);
-        assertEquals(1, live(node), "one is back");
+        assertEquals(1, live(node), "The restarted peer should be live");
     }
 
-    /** Whoever changes a name server's answer could else have a busy node send its stream to any address. */
+    /**
+     * An attacker who controls DNS responses must not be able to direct a node's message stream to an arbitrary
+     * address.
+     */
     @Test
-    void shouldSendNothingButProbesToWhoWasOnlyNamed()
+    void shouldSendOnlyProbesToUnverifiedDiscoveredAddress()
     {
         final String named = "10.9.9.9:7400";
         cluster.start(3).run(SECOND_NS);
@@ -99,10 +102,10 @@ class LivePeerCountScenarioTest
         assertTrue(tap.probes().containsAll(sent));
     }
 
-    /** Nobody was heard from when the first message is offered, so it can not be pushed to anybody. */
+    /** The first message is offered before any peer is live, so it cannot be pushed immediately. */
     @ParameterizedTest
     @ValueSource(ints = {2, 5, 20, 60})
-    void shouldBringTheFirstMessageOfAClusterThatStartsEverywhereAtOnce(final int nodeCount)
+    void shouldDeliverFirstMessageWhenAllNodesStartConcurrently(final int nodeCount)
     {
         cluster.set(EngineOption.LOG_LENGTH, 1 << 20).start(nodeCount);
         assertTrue(cluster.node(0).client().offer("first"));

@@ -16,7 +16,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Most of a cluster dies: the probes of more dead peers than a node may probe in a second leave enough for the others.
+ * Tests the failure detector after most of the cluster has crashed. Probes to the failed peers must not use up the
+ * probe rate limit that is needed to monitor the remaining peers.
  */
 class MassFailureScenarioTest
 {
@@ -24,7 +25,7 @@ class MassFailureScenarioTest
     private static final int SURVIVORS = 4;
 
     @Test
-    void shouldNoticeWhoComesAndGoesThoughManyAreDead()
+    void shouldDetectJoinsAndFailuresWhileMostPeersAreDown()
     {
         final SimulatedCluster cluster = new SimulatedCluster(1)
             .dutyCycle(5 * MS_NS).busyCycle(500_000)
@@ -45,20 +46,22 @@ class MassFailureScenarioTest
         final List<String> addresses = new ArrayList<>(cluster.nodes().stream().map(SimulatedNode::address).toList());
         node.agent().discovered(addresses.toArray(String[]::new));
         cluster.run(1_500 * MS_NS);
-        assertEquals(SURVIVORS, node.counter(CounterDescriptor.PEERS_LIVE), "the late one is met");
+        assertEquals(SURVIVORS, node.counter(CounterDescriptor.PEERS_LIVE), "The new node should be live");
 
         cluster.crash(1);
         cluster.network().block(node.address(), late.address());
         cluster.network().block(late.address(), node.address());
         cluster.rest(7 * SECOND_NS);
-        assertEquals(SURVIVORS - 2, node.counter(CounterDescriptor.PEERS_LIVE), "both are missed");
+        assertEquals(
+            SURVIVORS - 2, node.counter(CounterDescriptor.PEERS_LIVE),
+            "The crashed node and the partitioned node should both be detected");
 
         cluster.restart(SURVIVORS);
         cluster.run(4 * SECOND_NS);
-        assertEquals(SURVIVORS - 1, node.counter(CounterDescriptor.PEERS_LIVE), "one of the dead is back");
+        assertEquals(SURVIVORS - 1, node.counter(CounterDescriptor.PEERS_LIVE), "The restarted node should be live");
 
         final long probes = tap.probes().stream().filter((probe) -> probe.from().equals(node.address())).count();
-        assertTrue(probes <= 1_400, "at most a hundred a second: " + probes);
+        assertTrue(probes <= 1_400, "The probe count exceeds the limit of 100 per second: " + probes);
         cluster.assertNoErrors();
     }
 }

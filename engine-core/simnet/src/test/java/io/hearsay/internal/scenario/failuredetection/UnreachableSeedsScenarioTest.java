@@ -18,9 +18,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * In Fabric one unreachable bootstrap address held up the loop that all others shared. The lesson: an address that
- * nobody answers from costs itself a probe now and then, and the others nothing: neither time, nor copies, nor answers
- * to wait for.
+ * Verifies that an unreachable seed address costs only occasional probes and does not delay traffic between live nodes.
+ * <p>
+ * Motivated by Hyperledger Fabric, where one unreachable bootstrap address blocked a loop that all peers shared.
  */
 class UnreachableSeedsScenarioTest
 {
@@ -30,7 +30,7 @@ class UnreachableSeedsScenarioTest
 
     @ParameterizedTest
     @CsvSource({"1, 1", "2, 10", "3, 10", "4, 40"})
-    void shouldCostTheOthersNothing(final long seed, final int ghostCount)
+    void shouldNotDelayLiveNodes(final long seed, final int ghostCount)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed);
         final List<String> ghosts = discoverWithGhosts(cluster, ghostCount);
@@ -42,7 +42,7 @@ class UnreachableSeedsScenarioTest
         {
             assertTrue(cluster.node(i % NODES).client().offer("message " + i));
             final long tookNs = cluster.runUntil(cluster::isComplete, MS_NS);
-            assertTrue(tookNs < ROUND_TRIP_NS, "took " + tookNs);
+            assertTrue(tookNs < ROUND_TRIP_NS, "Elapsed time: " + tookNs);
             cluster.run(2 * MS_NS);
         }
 
@@ -63,9 +63,10 @@ class UnreachableSeedsScenarioTest
 
     @ParameterizedTest
     @CsvSource({"11, 1", "12, 10", "13, 40"})
-    void shouldCostTheOthersNothingBeforeTheyAreGivenUp(final long seed, final int ghostCount)
+    void shouldNotDelayLiveNodesBeforeSeedsTimeOut(final long seed, final int ghostCount)
     {
-        // they are given up after two probes; but whoever is there has answered the first one
+        // Publish before the unreachable addresses time out. The live nodes have already acknowledged their first
+        // probe.
         final SimulatedCluster cluster = new SimulatedCluster(seed);
         discoverWithGhosts(cluster, ghostCount);
         cluster.run(MS_NS);
@@ -76,7 +77,7 @@ class UnreachableSeedsScenarioTest
 
         final long tookNs = cluster.runUntil(cluster::isComplete, 4 * SECOND_NS);
 
-        assertTrue(tookNs < ROUND_TRIP_NS, "took " + tookNs);
+        assertTrue(tookNs < ROUND_TRIP_NS, "Elapsed time: " + tookNs);
         cluster.rest(5 * SECOND_NS);
 
         assertEquals(0, cluster.sum(CounterDescriptor.DELIVERY_TIMEOUTS));

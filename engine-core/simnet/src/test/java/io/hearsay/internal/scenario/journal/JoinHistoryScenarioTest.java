@@ -20,8 +20,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * How much of what the others' journals hold a node gets that joins: as much as <code>joinHistory</code> says of each
- * origin, dead or alive. Who was there before gets all.
+ * Tests how much journaled history a new node receives. The <code>joinHistory</code> option limits the number of
+ * earlier messages per origin, whereas a returning node receives every message that it missed.
  */
 class JoinHistoryScenarioTest
 {
@@ -31,7 +31,7 @@ class JoinHistoryScenarioTest
 
     @ParameterizedTest
     @CsvSource({"1, 3, 0", "2, 3, 0.05", "3, 12, 0.05"})
-    void shouldGetOnlyWhatIsPublishedFromThenOn(final long seed, final int nodeCount, final double loss)
+    void shouldReceiveOnlyNewMessagesWhenHistoryIsDisabled(final long seed, final int nodeCount, final double loss)
     {
         final SimulatedCluster cluster = clusterWithDeadOrigin(seed, nodeCount, loss);
         final SimulatedNode late = join(cluster, 0);
@@ -46,10 +46,10 @@ class JoinHistoryScenarioTest
         assertEquals(2 * COUNT, late.messages(CounterDescriptor.HISTORY_SKIPPED));
     }
 
-    /** The first message that it hears of is that of a stream; what may have been on its way with it is wanted. */
+    /** The node joins during a stream, and may also receive a few messages that were in flight when it joined. */
     @ParameterizedTest
     @ValueSource(longs = {11, 12, 13, 14, 15})
-    void shouldGetAllThatFollowsTheFirstOfAStream(final long seed)
+    void shouldReceiveRemainderOfStreamInProgress(final long seed)
     {
         final SimulatedCluster cluster = clusterWithDeadOrigin(seed, 3, 0.1);
         final SimulatedNode late = join(cluster, 0);
@@ -58,14 +58,16 @@ class JoinHistoryScenarioTest
 
         cluster.rest(20 * SECOND_NS);
         assertEquals(3 * COUNT, late.client().receivedCount() + late.messages(CounterDescriptor.HISTORY_SKIPPED));
-        assertTrue(late.client().receivedCount() > COUNT - 100, "got only " + late.client().receivedCount());
-        assertTrue(late.client().receivedCount() <= COUNT + 64, "got " + late.client().receivedCount());
+        assertTrue(
+            late.client().receivedCount() > COUNT - 100,
+            "Too few messages were received: " + late.client().receivedCount());
+        assertTrue(late.client().receivedCount() <= COUNT + 64, "Messages received: " + late.client().receivedCount());
         assertToldNoGap(cluster, late);
     }
 
     @ParameterizedTest
     @CsvSource({"21, 3, 0", "22, 3, 0.05", "23, 12, 0.05"})
-    void shouldGetAsMuchOfEachOriginAsItAsksFor(final long seed, final int nodeCount, final double loss)
+    void shouldReceiveConfiguredHistoryPerOrigin(final long seed, final int nodeCount, final double loss)
     {
         final SimulatedCluster cluster = clusterWithDeadOrigin(seed, nodeCount, loss);
 
@@ -79,7 +81,7 @@ class JoinHistoryScenarioTest
     }
 
     @Test
-    void shouldGetAllOfItByDefault()
+    void shouldReceiveFullHistoryByDefault()
     {
         final SimulatedCluster cluster = clusterWithDeadOrigin(31, 3, 0);
 
@@ -90,9 +92,9 @@ class JoinHistoryScenarioTest
         assertEquals(0, late.messages(CounterDescriptor.HISTORY_SKIPPED));
     }
 
-    /** What it asks back for does not make it refuse what comes now, however narrow its window is. */
+    /** Fetching history must not cause new messages to be rejected, even if the receive window is small. */
     @Test
-    void shouldTakeWhatComesWhileItAsksBackForMoreThanAWindow()
+    void shouldAcceptNewMessagesWhileFetchingHistoryLargerThanWindow()
     {
         final SimulatedCluster cluster = clusterWithDeadOrigin(32, 3, 0);
         publish(cluster, 0, 2 * COUNT);
@@ -104,15 +106,16 @@ class JoinHistoryScenarioTest
         cluster.runUntil(() -> late.client().receivedCount() > COUNT, 10 * SECOND_NS);
         publish(cluster, 0, 100);
 
-        assertTrue(late.client().receivedCount() < 3 * COUNT, "too fast to show anything");
+        assertTrue(
+            late.client().receivedCount() < 3 * COUNT, "The catch-up finished too quickly to exercise this case");
         cluster.runUntil(() -> late.client().receivedCount() == 4 * COUNT + 100, 20 * SECOND_NS);
         assertEquals(0, late.counter(CounterDescriptor.REJECTED_BEYOND_WINDOW));
         assertToldNoGap(cluster, late);
     }
 
-    /** What it did not want when it joined it does not want later, however often it is restarted. */
+    /** History that a node skipped when it first joined must remain skipped after restarts. */
     @Test
-    void shouldNotGoFurtherBackWithEachRestart()
+    void shouldNotFetchMoreHistoryAfterRestart()
     {
         final SimulatedCluster cluster = clusterWithDeadOrigin(33, 3, 0);
         final SimulatedNode late = join(cluster, 300);
@@ -130,9 +133,9 @@ class JoinHistoryScenarioTest
         }
     }
 
-    /** It was down: what began meanwhile is as new to it as what went on. */
+    /** A restarted node catches up on all origins, including origins that first published while the node was down. */
     @Test
-    void shouldCatchUpWithAllThatItMissedWhileItWasDown()
+    void shouldCatchUpFullyAfterDowntime()
     {
         final SimulatedCluster cluster = start(new SimulatedCluster(41).set(EngineOption.JOIN_HISTORY, 0), 3, 0.01);
         publish(cluster, 0, 10);
@@ -152,9 +155,9 @@ class JoinHistoryScenarioTest
         assertToldNoGap(cluster, back);
     }
 
-    /** It joined long ago, and was cut off from who began: what it did not hear of is no history. */
+    /** The history limit does not apply to messages that an established member missed during a partition. */
     @Test
-    void shouldGetAllOfAnOriginThatBeganAfterItJoined()
+    void shouldReceiveAllMessagesOfOriginThatStartedAfterJoin()
     {
         final SimulatedCluster cluster = start(new SimulatedCluster(42).set(EngineOption.JOIN_HISTORY, 0), 3, 0);
         cluster.rest(61 * SECOND_NS);
@@ -172,7 +175,7 @@ class JoinHistoryScenarioTest
         assertToldNoGap(cluster, cutOff);
     }
 
-    /** Node 1 published in a life that is over; what it published, and what node 0 did, is in all journals. */
+    /** Starts a cluster whose journals contain messages from node 0 and node 1, and then crashes node 1. */
     private static SimulatedCluster clusterWithDeadOrigin(final long seed, final int nodeCount, final double loss)
     {
         final SimulatedCluster cluster = start(new SimulatedCluster(seed), nodeCount, loss);
@@ -201,7 +204,7 @@ class JoinHistoryScenarioTest
         return cluster;
     }
 
-    /** Offer messages, as fast as the node takes them. */
+    /** Publishes messages at intervals of 100 microseconds, waiting whenever the node applies back pressure. */
     private static void publish(final SimulatedCluster cluster, final int node, final int count)
     {
         final byte[] payload = new byte[LENGTH];

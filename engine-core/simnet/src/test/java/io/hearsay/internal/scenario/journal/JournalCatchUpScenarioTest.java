@@ -24,9 +24,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * What journals give a cluster: who was down catches up though all logs have turned over, gets nothing twice, and a
- * journal that is full or slow stops nobody. That nothing comes twice, or again after a restart, each test has from the
- * ledger.
+ * Tests recovery from journals. A restarted node must catch up even after all in-memory logs have wrapped, and a full
+ * or slow journal must not block the cluster. The simulator also checks every test for duplicate deliveries, including
+ * across restarts.
  */
 class JournalCatchUpScenarioTest
 {
@@ -36,7 +36,7 @@ class JournalCatchUpScenarioTest
 
     @ParameterizedTest
     @CsvSource({"1, 3, 0", "2, 3, 0.05", "3, 3, 0.2", "4, 20, 0.05", "5, 20, 0"})
-    void shouldCatchUpFromTheJournalsOfOthers(final long seed, final int nodeCount, final double loss)
+    void shouldCatchUpFromPeerJournals(final long seed, final int nodeCount, final double loss)
     {
         final SimulatedCluster cluster = cluster(seed, nodeCount, loss);
         publish(cluster, 0, 100);
@@ -52,15 +52,17 @@ class JournalCatchUpScenarioTest
         assertEquals(20 * LAP, back.client().receivedCount());
         assertEquals(List.of(), back.client().gaps());
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
-        assertTrue(cluster.sum(CounterDescriptor.JOURNAL_MESSAGES_SENT) >= 18 * LAP, "the logs had it all");
-        assertTrue(tookNs < 30 * SECOND_NS, "took " + tookNs / MS_NS + " ms");
+        assertTrue(
+            cluster.sum(CounterDescriptor.JOURNAL_MESSAGES_SENT) >= 18 * LAP,
+            "Too few messages were served from journals");
+        assertTrue(tookNs < 30 * SECOND_NS, "Elapsed time: " + tookNs / MS_NS + " ms");
         cluster.settle(20 * SECOND_NS);
         cluster.assertNoErrors();
     }
 
     @ParameterizedTest
     @ValueSource(longs = {2, 6, 7, 12})
-    void shouldCatchUpInOrderAndWhileOthersGoOn(final long seed)
+    void shouldCatchUpInOrderWhilePeersPublish(final long seed)
     {
         final SimulatedCluster cluster = cluster(seed, 3, 0.01);
         publish(cluster, 0, 100);
@@ -81,9 +83,9 @@ class JournalCatchUpScenarioTest
         cluster.settle(20 * SECOND_NS);
     }
 
-    /** The window is far narrower than what is missing, and what is published meanwhile is not refused. */
+    /** The backlog is much larger than the receive window, but newly published messages must still be accepted. */
     @Test
-    void shouldCatchUpWithMoreThanAWindow()
+    void shouldCatchUpOnBacklogLargerThanReceiveWindow()
     {
         final SimulatedCluster cluster = new SimulatedCluster(7).set(EngineOption.RECEIVE_WINDOW, 1_024)
             .set(EngineOption.GAP_TIMEOUT, SECOND_NS / 2);
@@ -98,17 +100,19 @@ class JournalCatchUpScenarioTest
 
         publish(cluster, 0, 2 * LAP);
 
-        assertFalse(cluster.isComplete(), "too fast to show anything");
-        assertEquals(0, back.counter(CounterDescriptor.REJECTED_BEYOND_WINDOW), "who catches up slows nobody down");
+        assertFalse(cluster.isComplete(), "The catch-up finished too quickly to exercise this case");
+        assertEquals(
+            0, back.counter(CounterDescriptor.REJECTED_BEYOND_WINDOW),
+            "A node that is catching up should not reject new messages");
         cluster.runUntil(cluster::isComplete, 60 * SECOND_NS);
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         assertEquals(List.of(), back.client().gaps());
         cluster.settle(20 * SECOND_NS);
     }
 
-    /** What is missing of what comes now is asked for after what is missing of an hour, which takes its time. */
+    /** Requests for recent losses queue up after a large backlog, and must not time out while they wait. */
     @Test
-    void shouldNotGiveUpWhatWaitsForItsTurn()
+    void shouldNotDeclareGapForQueuedRequests()
     {
         final SimulatedCluster cluster = new SimulatedCluster(8).set(EngineOption.GAP_TIMEOUT, SECOND_NS / 2)
             .set(EngineOption.FANOUT, 1).set(EngineOption.FULL_MESH_MAX_PEERS, 0);
@@ -124,15 +128,15 @@ class JournalCatchUpScenarioTest
         publish(cluster, 0, 4 * LAP);
 
         final long tookNs = cluster.runUntil(cluster::isComplete, 60 * SECOND_NS);
-        assertTrue(tookNs > SECOND_NS, "too fast to show anything: " + tookNs);
+        assertTrue(tookNs > SECOND_NS, "The catch-up finished too quickly to exercise this case (ns): " + tookNs);
         assertEquals(List.of(), back.client().gaps());
         cluster.settle(20 * SECOND_NS);
     }
 
-    /** What was accepted but not journaled is asked for again, what was journaled is not. */
+    /** After a restart, the node requests the messages that it had received but not yet journaled, and no others. */
     @ParameterizedTest
     @ValueSource(longs = {11, 12, 13})
-    void shouldGetAgainOnlyWhatWasNotJournaled(final long seed)
+    void shouldRefetchOnlyUnjournaledMessages(final long seed)
     {
         final SimulatedCluster cluster = cluster(seed, 3, 0.02);
         publish(cluster, 0, 50);
@@ -154,9 +158,9 @@ class JournalCatchUpScenarioTest
         assertEquals(110, cluster.journal(2).appendedCount());
     }
 
-    /** It lacks some between what it has, and for a long time there is nobody whom it could ask. */
+    /** The restored journal has a hole, and no peer is reachable for longer than the gap timeout. */
     @Test
-    void shouldNotGiveUpWhatItLacksBeforeItMeetsAnybody()
+    void shouldNotDeclareGapBeforeAnyPeerIsReachable()
     {
         final SimulatedCluster cluster = cluster(9, 3, 0);
         publish(cluster, 0, 50);
@@ -176,21 +180,24 @@ class JournalCatchUpScenarioTest
         cluster.settle(20 * SECOND_NS);
     }
 
-    /** It died when the first messages of an origin that reached it were not the first that were published. */
+    /** The node crashed after journaling later messages of an origin but before receiving the earlier messages. */
     @ParameterizedTest
     @CsvSource({"262144, 40, 0", "15, 25, 15", "5, 20, 20", "0, 20, 20"})
-    void shouldAskForWhatComesBeforeTheFirstThatItHas(final int joinHistory, final int received, final int skipped)
+    void shouldRequestMessagesPrecedingFirstJournaledMessage(
+        final int joinHistory, final int received, final int skipped)
     {
         final SimulatedCluster cluster = new SimulatedCluster(10).set(EngineOption.JOIN_HISTORY, joinHistory);
         start(cluster, 2, 0).start(1);
-        cluster.crash(2); // before it journals the publisher's member entry
+        cluster.crash(2); // Crash the node before it journals the publisher's member entry.
         cluster.run(SECOND_NS);
         publish(cluster, 0, 50);
         appendRun(cluster.journal(2), cluster.node(0).nodeId(), 22, 10);
         cluster.nodes().forEach((node) -> cluster.network().block(node.address(), cluster.node(2).address()));
         final SimulatedNode back = cluster.restart(2);
         cluster.rest(30 * SECOND_NS);
-        assertEquals(skipped, back.messages(CounterDescriptor.HISTORY_SKIPPED), "nobody could be asked for more");
+        assertEquals(
+            skipped, back.messages(CounterDescriptor.HISTORY_SKIPPED),
+            "Only messages beyond the history limit should be skipped");
         cluster.network().heal();
 
         cluster.runUntil(() -> back.client().receivedCount() == received, 20 * SECOND_NS);
@@ -201,9 +208,9 @@ class JournalCatchUpScenarioTest
         assertEquals(skipped, back.messages(CounterDescriptor.HISTORY_SKIPPED));
     }
 
-    /** They were published into a network that took nothing, and their publisher crashed: only its journal has them. */
+    /** The publisher crashes while it is partitioned, so its journal holds the only copy of its last messages. */
     @Test
-    void shouldSpreadItsOwnMessagesOfAnEarlierLife()
+    void shouldDisseminateMessagesOfPreviousIncarnation()
     {
         final SimulatedCluster cluster = cluster(21, 3, 0);
         publish(cluster, 0, 10);
@@ -218,20 +225,21 @@ class JournalCatchUpScenarioTest
         cluster.rest(20 * SECOND_NS);
 
         final SimulatedNode back = cluster.restart(0);
-        assertEquals(1 + 30, cluster.journal(0).ownCount(), "including the member entry");
+        assertEquals(
+            1 + 30, cluster.journal(0).ownCount(), "The journal should hold 30 local messages and the member entry");
 
         cluster.runUntil(() -> received(cluster, 1, earlier) == 30 && received(cluster, 2, earlier) == 30,
             10 * SECOND_NS);
-        assertEquals(0, back.client().receivedCount(), "they are not new to itself");
+        assertEquals(0, back.client().receivedCount(), "Journaled messages should not be delivered again");
         publish(cluster, 0, 10);
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
     }
 
-    /** All nodes at once, so that nothing is left but the journals, and each has another part. */
+    /** All nodes crash, so the only remaining copies are in journals that end at different positions. */
     @ParameterizedTest
     @ValueSource(longs = {31, 32})
-    void shouldAgreeAfterAllWereDown(final long seed)
+    void shouldConvergeAfterFullClusterOutage(final long seed)
     {
         final SimulatedCluster cluster = cluster(seed, 3, 0.05);
         publish(cluster, 0, 4 * LAP);
@@ -252,10 +260,13 @@ class JournalCatchUpScenarioTest
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
     }
 
-    /** It is cut off as a slow client would be, holds nothing up after that, and says what it lacks. */
+    /**
+     * A full journal times out like a slow client. It then stops blocking the log and records how many messages it
+     * skipped.
+     */
     @ParameterizedTest
     @CsvSource({"41, 3", "42, 20"})
-    void shouldGoOnWhileTheDiskIsFull(final long seed, final int nodeCount)
+    void shouldContinueWhileDiskIsFull(final long seed, final int nodeCount)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed)
             .set(EngineOption.FULL_MESH_MAX_PEERS, 8).set(EngineOption.CLIENT_LIVENESS_TIMEOUT, SECOND_NS);
@@ -269,9 +280,11 @@ class JournalCatchUpScenarioTest
         cluster.runUntil(() -> full.counter(CounterDescriptor.JOURNAL_TIMEOUTS) == 1, 5 * SECOND_NS);
         final long startNs = cluster.network().nowNs();
         publish(cluster, 0, 6 * LAP);
-        assertTrue(cluster.network().nowNs() - startNs < 5 * SECOND_NS, "it goes on holding up the others");
+        assertTrue(
+            cluster.network().nowNs() - startNs < 5 * SECOND_NS,
+            "The full journal still delays the other nodes after its timeout");
         cluster.runUntil(cluster::isComplete, 20 * SECOND_NS);
-        cluster.run(2 * MS_NS); // gauges are shown once a millisecond
+        cluster.run(2 * MS_NS); // Gauges are updated once per millisecond.
         assertEquals(1, full.counter(CounterDescriptor.JOURNAL_TIMEOUTS));
         assertEquals(0, full.counter(CounterDescriptor.JOURNAL_LAG));
 
@@ -282,14 +295,17 @@ class JournalCatchUpScenarioTest
         final long skipped = full.counter(CounterDescriptor.JOURNAL_SKIPPED);
         assertEquals(List.of(skipped), journal.gaps());
         assertEquals(100 + 12 * LAP, journal.appendedCount() + skipped);
-        assertTrue(skipped > 10 * LAP, "skipped only " + skipped);
+        assertTrue(skipped > 10 * LAP, "Too few messages were skipped: " + skipped);
         cluster.settle(20 * SECOND_NS);
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
     }
 
-    /** There is room again right after it was cut off: of a long log it lacks what was passed until then. */
+    /**
+     * Disk space becomes available just after the journal times out, so only a small part of a large log should be
+     * skipped.
+     */
     @Test
-    void shouldLackNoMoreThanWhatWasPassedBeforeThereWasRoom()
+    void shouldStopSkippingAsSoonAsDiskSpaceIsAvailable()
     {
         final SimulatedCluster cluster = new SimulatedCluster(45)
             .set(EngineOption.CLIENT_LIVENESS_TIMEOUT, SECOND_NS).set(EngineOption.LOG_LENGTH, 64 * LOG_LENGTH)
@@ -299,7 +315,7 @@ class JournalCatchUpScenarioTest
         journal.full(true);
         final byte[] payload = new byte[16];
         int topic = 0;
-        // another topic each time, so that each message is a record of its own
+        // Changing the topic prevents batching, so that each message becomes a separate log record.
         while (node.counter(CounterDescriptor.JOURNAL_TIMEOUTS) == 0)
         {
             while (node.client().offer(topic, PublicationDescriptor.RELIABLE, payload))
@@ -312,10 +328,10 @@ class JournalCatchUpScenarioTest
         journal.full(false);
         cluster.run(SECOND_NS);
 
-        assertTrue(topic > 40_000, "only " + topic + " records");
+        assertTrue(topic > 40_000, "Only " + topic + " records");
         assertTrue(
             node.counter(CounterDescriptor.JOURNAL_SKIPPED) < 10_000,
-            () -> "skipped " + node.counter(CounterDescriptor.JOURNAL_SKIPPED) + ", cut off " +
+            () -> "skipped " + node.counter(CounterDescriptor.JOURNAL_SKIPPED) + ", timed out " +
             node.counter(CounterDescriptor.JOURNAL_TIMEOUTS) + " times");
         assertEquals(1, node.counter(CounterDescriptor.JOURNAL_TIMEOUTS));
         assertEquals(List.of(node.counter(CounterDescriptor.JOURNAL_SKIPPED)), journal.gaps());
@@ -325,9 +341,11 @@ class JournalCatchUpScenarioTest
             journal.appendedCount() + journal.tableCount() + node.counter(CounterDescriptor.JOURNAL_SKIPPED));
     }
 
-    /** What a journal lacks its node does not say to hold, so who was down gets it from another, or is told. */
+    /**
+     * A node must not advertise messages that its journal skipped. A recovering peer reports those messages as a gap.
+     */
     @Test
-    void shouldNotNameWhatTheJournalLacks()
+    void shouldNotAdvertiseMessagesSkippedByJournal()
     {
         final SimulatedCluster cluster = new SimulatedCluster(51)
             .set(EngineOption.CLIENT_LIVENESS_TIMEOUT, SECOND_NS);
@@ -347,16 +365,18 @@ class JournalCatchUpScenarioTest
         cluster.settle(60 * SECOND_NS);
 
         final long lost = lostCount(back);
-        assertTrue(lost > 2 * LAP, "lost only " + lost);
+        assertTrue(lost > 2 * LAP, "Too few messages were lost: " + lost);
         assertEquals(12 * LAP, back.client().receivedCount() + lost);
-        assertEquals(0, cluster.sum(CounterDescriptor.JOURNAL_READ_MISSES), "named what is not stored");
+        assertEquals(
+            0, cluster.sum(CounterDescriptor.JOURNAL_READ_MISSES),
+            "A node advertised messages that are not in its journal");
         assertEquals(0, cluster.sum(CounterDescriptor.REQUESTS_EXPIRED));
     }
 
-    /** Later than any request waits, and with room for one question. */
+    /** The journals respond more slowly than the request timeout and accept only one read at a time. */
     @ParameterizedTest
     @CsvSource({"61, 3, 50", "62, 3, 250", "63, 3, 700", "65, 20, 50"})
-    void shouldCatchUpFromASlowJournal(final long seed, final int nodeCount, final long answerMs)
+    void shouldCatchUpFromSlowJournal(final long seed, final int nodeCount, final long answerMs)
     {
         final SimulatedCluster cluster = cluster(seed, nodeCount, 0.01);
         publish(cluster, 0, 10);
@@ -375,13 +395,12 @@ class JournalCatchUpScenarioTest
 
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         final long copied = back.counter(CounterDescriptor.PAYLOAD_COPIES) - copies;
-        assertTrue(copied < 25 * LAP, "copies of " + 10 * LAP + " messages: " + copied);
+        assertTrue(copied < 25 * LAP, "Copies of " + 10 * LAP + " messages: " + copied);
         cluster.settle(20 * SECOND_NS);
     }
 
-    /** A question that is refused is asked again. */
     @Test
-    void shouldAskAgainWhatTheJournalRefuses()
+    void shouldRetryRejectedJournalReads()
     {
         final SimulatedCluster cluster = cluster(71, 3, 0);
         publish(cluster, 0, 10);
@@ -401,10 +420,10 @@ class JournalCatchUpScenarioTest
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
     }
 
-    /** Nobody waits for ever for an answer that does not end, and nothing is given up for it. */
+    /** A journal read that never completes must time out and be retried without causing a gap. */
     @ParameterizedTest
     @ValueSource(longs = {73, 74, 75})
-    void shouldAskAnewWhatTheJournalDoesNotAnswer(final long seed)
+    void shouldRetryJournalReadsThatNeverComplete(final long seed)
     {
         final SimulatedCluster cluster = cluster(seed, 3, 0.01);
         publish(cluster, 0, 10);
@@ -429,10 +448,12 @@ class JournalCatchUpScenarioTest
         cluster.settle(20 * SECOND_NS);
     }
 
-    /** What leaves the journals while it is asked for is denied, and told to be lost, and nobody waits for it. */
+    /**
+     * Messages that journal retention deletes during a catch-up must be reported as a gap instead of stalling the node.
+     */
     @ParameterizedTest
     @ValueSource(longs = {81, 82})
-    void shouldTellWhatRetentionTookBeforeItWasPulled(final long seed)
+    void shouldReportGapForMessagesDeletedByRetention(final long seed)
     {
         final SimulatedCluster cluster = cluster(seed, 3, 0.01);
         publish(cluster, 0, 10);
@@ -452,12 +473,12 @@ class JournalCatchUpScenarioTest
 
         cluster.settle(20 * SECOND_NS);
         assertEquals(10 * LAP + 1, back.client().receivedCount() + lostCount(back));
-        assertTrue(lostCount(back) > LAP, "lost only " + lostCount(back));
+        assertTrue(lostCount(back) > LAP, "Too few messages were lost: " + lostCount(back));
         assertTrue(back.client().receivedCount() > 2 * LAP);
         assertEquals(0, cluster.node(0).counter(CounterDescriptor.GAPS_DECLARED));
     }
 
-    /** A node without a journal is as it was, whatever the others have. */
+    /** A node without a journal can fetch history from the journals of its peers. */
     @Test
     void shouldServeNodesWithoutAJournal()
     {
@@ -477,9 +498,9 @@ class JournalCatchUpScenarioTest
         cluster.settle(20 * SECOND_NS);
     }
 
-    /** Origins that are long gone must not keep out those that live. */
+    /** Origins restored from the journal must not fill the origin table and lock out live nodes. */
     @Test
-    void shouldLeaveRoomForThoseThatLive()
+    void shouldReserveOriginTableCapacityForLiveNodes()
     {
         final SimulatedCluster cluster = new SimulatedCluster(92).set(EngineOption.MAX_ORIGINS, 8);
         start(cluster, 3, 0);
@@ -533,7 +554,7 @@ class JournalCatchUpScenarioTest
         assertTrue(journal.append(run, 0, run.capacity(), false, 0) > 0);
     }
 
-    /** Offer messages, as fast as the node takes them. */
+    /** Publishes messages at intervals of 100 microseconds, waiting whenever the node applies back pressure. */
     private static void publish(final SimulatedCluster cluster, final int node, final int count)
     {
         final byte[] payload = new byte[LENGTH];

@@ -12,8 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * A journal that failed for good: its node goes on without it and holds up nobody, and after a restart it gets from
- * others what the journal lacks.
+ * Tests a permanent journal failure. The node must continue without delaying its peers, and must fetch the messages
+ * that are missing from its journal after a restart.
  */
 class JournalFailureScenarioTest
 {
@@ -21,7 +21,7 @@ class JournalFailureScenarioTest
     private static final int MESSAGES = 5_000;
 
     @Test
-    void shouldGoOnWithoutItAtOnce()
+    void shouldContinueWithoutFailedJournalAndCatchUpAfterRestart()
     {
         final SimulatedCluster cluster = new SimulatedCluster(1)
             .set(EngineOption.LOG_LENGTH, LOG_LENGTH).rings(1 << 16, 1 << 18).forgetful().journals().start(3);
@@ -32,7 +32,7 @@ class JournalFailureScenarioTest
         final long startNs = cluster.network().nowNs();
         publish(cluster, MESSAGES);
 
-        assertTrue(cluster.network().nowNs() - startNs < SECOND_NS, "it held up the others");
+        assertTrue(cluster.network().nowNs() - startNs < SECOND_NS, "The failed journal delayed the other nodes");
         assertEquals(100, node.messages(CounterDescriptor.JOURNAL_APPENDED));
         assertEquals(100, cluster.journal(2).appendedCount());
         assertEquals(MESSAGES, node.counter(CounterDescriptor.JOURNAL_SKIPPED));

@@ -28,9 +28,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * In Fabric two peers that dialled each other at the same instant had two connections, closed one each, and could be
- * left with none; and who came late was a case of its own. The lesson: there is no dialling. A peer is whoever stands
- * behind an address, there is one state for it whoever spoke first, and joining late is the same as having missed much.
+ * Tests the first packets between two nodes. Each node keeps one state per peer regardless of which side sends first,
+ * and a late joiner catches up through ordinary loss recovery.
+ * <p>
+ * Motivated by Hyperledger Fabric, where two peers that dialed each other simultaneously could close both connections.
  */
 class FirstContactScenarioTest
 {
@@ -38,9 +39,10 @@ class FirstContactScenarioTest
 
     @ParameterizedTest
     @CsvSource({"1, 2", "2, 2", "3, 2", "4, 2", "5, 5", "6, 7"})
-    void shouldMeetOnceWhereBothSpeakAtTheSameInstant(final long seed, final int n)
+    void shouldCreateOnePeerOnSimultaneousFirstContact(final long seed, final int n)
     {
-        // all look at discovery in the same cycle, and every packet takes the same time: the first ones of all cross
+        // All nodes read discovery in the same cycle and the link delay is constant, so their first packets cross in
+        // flight.
         final SimulatedCluster cluster = new SimulatedCluster(seed).link(SimulatedLink.LAN.withDelay(50_000, 50_000));
         for (int i = 0; i < n; i++)
         {
@@ -49,19 +51,22 @@ class FirstContactScenarioTest
         cluster.run(MS_NS);
         final WireTap tap = WireTap.on(cluster);
         cluster.discoverAll();
-        cluster.run(1); // they know of each other and have not heard of each other
+        cluster.run(1); // The nodes have now discovered each other but have not received any packets.
         new Traffic(cluster).fromAll(MESSAGES);
 
         cluster.runUntil(() -> receivedCount(cluster) == n * (n - 1) * MESSAGES, 2 * SECOND_NS);
 
         final long firstNs = tap.packets().get(0).atNs();
         assertEquals(n, tap.select((packet) -> packet.atNs() - firstNs < 100).stream()
-            .map(WireTap.Packet::from).distinct().count(), "who spoke at the same instant");
+            .map(WireTap.Packet::from).distinct().count(),
+                "All nodes should have sent their first packet simultaneously");
         cluster.run(SECOND_NS);
         for (final SimulatedNode node : cluster.nodes())
         {
             assertEquals(n - 1, node.counter(CounterDescriptor.PEERS_LIVE));
-            assertEquals(n, node.transport().retainedCount(), "one address each, and its own");
+            assertEquals(
+                n, node.transport().retainedCount(),
+                "The transport should retain one address per peer and the local address");
             assertEquals(List.of(), node.client().gaps());
         }
         assertEquals(0, cluster.sum(CounterDescriptor.PEERS_CONTESTED));
@@ -72,7 +77,7 @@ class FirstContactScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {11, 12, 13})
-    void shouldGiveLatePeersAllThatIsRetained(final long seed)
+    void shouldDeliverAllRetainedMessagesToLateJoiners(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).link(SimulatedLink.LAN.withLoss(0.05)).start(3);
         cluster.run(300 * MS_NS);
@@ -101,9 +106,9 @@ class FirstContactScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {21, 22, 23})
-    void shouldComeInMidStreamWithoutAFalseGap(final long seed)
+    void shouldJoinMidStreamWithoutFalseGap(final long seed)
     {
-        // the stream is far longer than the logs: what came long before has left them all
+        // The stream is much larger than the message logs, so every node has evicted its beginning.
         final SimulatedCluster cluster = new SimulatedCluster(seed).set(EngineOption.LOG_LENGTH, 65_536)
             .link(SimulatedLink.LAN.withLoss(0.02)).start(3);
         cluster.run(300 * MS_NS);
@@ -123,10 +128,13 @@ class FirstContactScenarioTest
             final TreeSet<Long> told = new TreeSet<>();
             client.messages().forEach((message) -> assertTrue(told.add(message.sequence())));
             final long first = told.first();
-            assertTrue(first > 1 && first <= joinedAt, "the first of " + joinedAt + " is " + first);
+            assertTrue(
+                first > 1 && first <= joinedAt,
+                "The node joined at sequence " + joinedAt + ", but its first message is " + first);
             for (final ReceivedGap gap : client.gaps())
             {
-                // what the logs dropped between the word of it and the request for it
+                // A gap is valid only for earlier messages that were evicted between their advertisement and the pull
+                // request.
                 assertTrue(gap.last() <= joinedAt, "a false gap: " + gap);
                 LongStream.rangeClosed(gap.first(), gap.last()).forEach((lost) -> assertTrue(told.add(lost)));
             }
@@ -138,12 +146,12 @@ class FirstContactScenarioTest
     }
 
     /**
-     * The very first datagram of a publisher is lost, and then it pauses: nobody may take its second message for the
-     * beginning.
+     * The publisher's first message is lost and the publisher then pauses. Receivers must not treat the second message
+     * as the start of the stream.
      */
     @ParameterizedTest
     @CsvSource({"31, 1500, 262144", "32, 1500, 0", "33, 8000, 262144", "34, 8000, 0"})
-    void shouldNotLoseTheFirstMessageOfAPublisherThatPauses(final long seed, final long pauseMs, final long history)
+    void shouldRecoverFirstMessageOfPausedPublisher(final long seed, final long pauseMs, final long history)
     {
         final SimulatedCluster cluster =
             new SimulatedCluster(seed).set(EngineOption.JOIN_HISTORY, history).start(2);
@@ -167,10 +175,10 @@ class FirstContactScenarioTest
         assertEquals(List.of(2L, 3L), ordered.messages().stream().map(ReceivedMessage::sequence).toList());
     }
 
-    /** It asks back for nothing, but what is published from then on is not history, however it arrives. */
+    /** History is disabled, but messages published after a node has joined must still be repaired if they are lost. */
     @ParameterizedTest
     @ValueSource(longs = {51, 52, 53})
-    void shouldGetAllOfTheFirstBurstOfAPublisherWhoseFirstDatagramsAreLost(final long seed)
+    void shouldRecoverFirstBurstWhenInitialDatagramsAreLost(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).set(EngineOption.JOIN_HISTORY, 0).start(3);
         final SimulatedNode receiver = cluster.node(1);
@@ -191,12 +199,13 @@ class FirstContactScenarioTest
         assertEquals(0, cluster.messages(CounterDescriptor.HISTORY_SKIPPED));
         assertEquals(List.of(), receiver.client().gaps());
         final long skipped = ordered.gaps().stream().mapToLong((gap) -> gap.last() - gap.first() + 1).sum();
-        assertEquals(count, ordered.receivedCount() + skipped, "in order, or told");
+        assertEquals(
+            count, ordered.receivedCount() + skipped, "Every message should be delivered in order or covered by a gap");
     }
 
-    /** Longer than anybody waits: then it is said. */
+    /** The first message remains unavailable beyond the gap timeout, so the client must be notified of a gap. */
     @Test
-    void shouldTellOfTheFirstMessageOfAPublisherThatIsCutOff()
+    void shouldReportGapForFirstMessageOfUnreachablePublisher()
     {
         final SimulatedCluster cluster = new SimulatedCluster(35).start(2);
         cluster.run(3 * SECOND_NS);
@@ -205,7 +214,8 @@ class FirstContactScenarioTest
         assertTrue(cluster.node(0).client().offer("first"));
         cluster.run(MS_NS / 5);
         cluster.network().filter(null);
-        cluster.network().block(cluster.node(1).address(), cluster.node(0).address()); // it can not be asked
+        // Block the receiver's pull requests to the publisher.
+        cluster.network().block(cluster.node(1).address(), cluster.node(0).address());
         assertTrue(cluster.node(0).client().offer("second"));
         cluster.run(MS_NS / 5);
         cluster.crash(0);
@@ -218,14 +228,14 @@ class FirstContactScenarioTest
 
     @ParameterizedTest
     @CsvSource({"41, 2", "42, 5"})
-    void shouldGiveOrderedClientsTheFirstMessageOfANewNodeAtOnce(final long seed, final int n)
+    void shouldDeliverFirstMessageOfNewNodeToOrderedClientImmediately(final long seed, final int n)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).start(n);
         final SimulatedClient ordered = cluster.node(1).attach(new SimulatedClient().ordered(true));
         for (int life = 0; life < 3; life++)
         {
             cluster.run(2 * SECOND_NS);
-            assertTrue(cluster.node(0).client().offer("first of life " + life));
+            assertTrue(cluster.node(0).client().offer("first of boot " + life));
             cluster.run(MS_NS);
             assertEquals(life + 1, ordered.messages().size());
             cluster.crash(0);

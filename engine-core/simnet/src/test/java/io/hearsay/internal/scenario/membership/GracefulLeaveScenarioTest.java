@@ -18,7 +18,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * A node leaves: what its clients offered arrives, whenever it leaves, and the others know at once that it left.
+ * Tests graceful shutdown. Messages offered before the shutdown must be delivered or counted as abandoned, and the
+ * other nodes must learn of the departure immediately.
  */
 class GracefulLeaveScenarioTest
 {
@@ -26,7 +27,7 @@ class GracefulLeaveScenarioTest
     private static final int MAX_MESSAGES = 10_000;
 
     @Test
-    void shouldDeliverWhatWasOfferedRightBeforeEachOfAThousandCloses()
+    void shouldDeliverMessagesOfferedImmediatelyBeforeClose()
     {
         final SplittableRandom random = new SplittableRandom(1);
         final SimulatedCluster cluster = new SimulatedCluster(1)
@@ -53,7 +54,7 @@ class GracefulLeaveScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void shouldTellTheOthersAtOnce(final long seed)
+    void shouldNotifyPeersImmediately(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed)
             .link(SimulatedLink.LAN.withLoss(0.05).withReordering(0.2, 50 * MS_NS)).start(5);
@@ -62,10 +63,10 @@ class GracefulLeaveScenarioTest
         cluster.run(MS_NS);
 
         cluster.stop(0);
-        cluster.run(MS_NS + MS_NS / 10); // gauges are updated in the first cycle after each millisecond
+        cluster.run(MS_NS + MS_NS / 10); // Gauges are updated in the first duty cycle after each millisecond.
         assertLive(3, cluster);
 
-        cluster.run(100 * MS_NS); // late datagrams of it come
+        cluster.run(100 * MS_NS); // Reordered datagrams from the departed node arrive during this interval.
         assertLive(3, cluster);
         cluster.rest(10 * SECOND_NS);
         assertLive(3, cluster);
@@ -78,7 +79,7 @@ class GracefulLeaveScenarioTest
     }
 
     @Test
-    void shouldNotLetAPublisherWaitForWhoLeft()
+    void shouldNotBlockPublisherOnDepartedPeer()
     {
         final SimulatedCluster cluster = new SimulatedCluster(1).set(EngineOption.LOG_LENGTH, 1 << 16).start(4);
         cluster.run(300 * MS_NS);
@@ -88,12 +89,16 @@ class GracefulLeaveScenarioTest
         }
         cluster.run(100 * MS_NS);
 
-        assertTrue(longestPauseNs(cluster, () -> cluster.leave(0)) < 10 * MS_NS, "it waits for who left");
-        assertTrue(longestPauseNs(cluster, () -> cluster.crash(2)) > 100 * MS_NS, "it need not wait at all");
+        assertTrue(
+            longestPauseNs(cluster, () -> cluster.leave(0)) < 10 * MS_NS,
+            "The publisher waited for a node that left gracefully");
+        assertTrue(
+            longestPauseNs(cluster, () -> cluster.crash(2)) > 100 * MS_NS,
+            "A crash should stall the publisher, or the comparison proves nothing");
     }
 
     @Test
-    void shouldCloseAtOnceIfNobodyIsThere()
+    void shouldCloseImmediatelyWithoutLivePeers()
     {
         final SimulatedCluster cluster = new SimulatedCluster(1).start(1);
         cluster.discoverOthers("10.9.9.9:1");
@@ -106,12 +111,14 @@ class GracefulLeaveScenarioTest
 
         assertTrue(cluster.network().nowNs() - startNs < MS_NS);
         assertEquals(10, node.messages(CounterDescriptor.MESSAGES_PUBLISHED));
-        assertEquals(10, node.counter(CounterDescriptor.CLOSE_ABANDONED), "held for the first to come");
+        assertEquals(
+            10, node.counter(CounterDescriptor.CLOSE_ABANDONED),
+            "Messages retained for the first peer should count as abandoned");
         assertEquals(1, node.errors().size());
     }
 
     @Test
-    void shouldCountAndTellWhatWasOfferedAfterAllOthersDied()
+    void shouldReportMessagesOfferedAfterAllPeersCrashedAsAbandoned()
     {
         final SimulatedCluster cluster = new SimulatedCluster(1).start(2);
         final SimulatedNode node = cluster.node(0);
@@ -127,7 +134,7 @@ class GracefulLeaveScenarioTest
     }
 
     @Test
-    void shouldCountNothingOfWhatWasOfferedAloneAndPulledLater()
+    void shouldNotCountMessagesPulledByRestartedPeerAsAbandoned()
     {
         final SimulatedCluster cluster = new SimulatedCluster(1).start(2);
         final SimulatedNode node = cluster.node(0);
@@ -145,9 +152,12 @@ class GracefulLeaveScenarioTest
         cluster.assertNoErrors();
     }
 
-    /** Half of the log is held for the first to come, so most is still in the ring. */
+    /**
+     * Unacknowledged messages may fill only half of the log, so most messages are still in the client's ring at
+     * shutdown.
+     */
     @Test
-    void shouldCountAllThatWasOfferedIfNobodyEverCame()
+    void shouldCountAllMessagesAsAbandonedWhenNoPeerEverJoined()
     {
         final SimulatedCluster cluster = new SimulatedCluster(1).set(EngineOption.LOG_LENGTH, 1 << 16).start(1);
         cluster.discoverOthers("10.9.9.9:1");
@@ -169,7 +179,7 @@ class GracefulLeaveScenarioTest
     }
 
     @Test
-    void shouldCountAndTellWhatNobodyConfirmedInTime()
+    void shouldReportMessagesUnconfirmedAtCloseTimeoutAsAbandoned()
     {
         final SimulatedCluster cluster = new SimulatedCluster(1).set(EngineOption.CLOSE_TIMEOUT, SECOND_NS).start(2);
         final SimulatedNode node = cluster.node(0);
@@ -205,7 +215,7 @@ class GracefulLeaveScenarioTest
             .forEach((node) -> assertEquals(count, node.counter(CounterDescriptor.PEERS_LIVE), node.address()));
     }
 
-    /** Between two messages that node 3 gets in the second after an event. */
+    /** Returns the longest interval between two deliveries on node 3 during the second after the event. */
     private static long longestPauseNs(final SimulatedCluster cluster, final Runnable event)
     {
         event.run();

@@ -20,7 +20,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * A node takes a new id while it publishes: nothing is lost, nothing comes twice, and no packet number is used again.
+ * Tests a node that changes its ID while publishing. No message may be lost or duplicated, and no packet number may be
+ * reused under the same ID.
  */
 class IdRenewalScenarioTest
 {
@@ -29,12 +30,12 @@ class IdRenewalScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
-    void shouldGoOnUnderANewIdWhenAnotherNodeUsesIts(final long seed)
+    void shouldRenewIdOnConflict(final long seed)
     {
         final SimulatedCluster cluster = start(seed);
         final SimulatedNode victim = cluster.node(0);
 
-        for (int i = 0; i < 5; i++) // one may get lost
+        for (int i = 0; i < 5; i++) // Send several forged packets because the link is lossy.
         {
             forge(cluster, victim, (1 << 30) + i);
         }
@@ -47,7 +48,7 @@ class IdRenewalScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {-20_000_000, -1_100_000, 1_100_000, 20_000_000})
-    void shouldGoOnUnderANewIdWhenTheClockWasSet(final long stepUs)
+    void shouldRenewIdAfterClockStep(final long stepUs)
     {
         final SimulatedCluster cluster = start(stepUs);
         final SimulatedNode victim = cluster.node(0);
@@ -58,7 +59,7 @@ class IdRenewalScenarioTest
     }
 
     @Test
-    void shouldGoOnWhileItLacksMessagesOfAllTheOriginsThatItHasRoomFor()
+    void shouldRenewIdWhileOriginTableIsFullOfIncompleteOrigins()
     {
         final SimulatedCluster cluster = new SimulatedCluster(3).set(EngineOption.MAX_ORIGINS, NODES).start(1)
             .set(EngineOption.MAX_ORIGINS, 1_024).start(NODES - 1);
@@ -75,7 +76,7 @@ class IdRenewalScenarioTest
     }
 
     @Test
-    void shouldKeepItsIdWhenTheClockIsAdjusted()
+    void shouldKeepIdAfterSmallClockAdjustments()
     {
         final SimulatedCluster cluster = start(1);
         final SimulatedNode node = cluster.node(0);
@@ -88,7 +89,7 @@ class IdRenewalScenarioTest
     }
 
     @Test
-    void shouldStayKnownWhileSomebodyForgesItsPackets()
+    void shouldRateLimitRenewalsUnderContinuousForgery()
     {
         final SimulatedCluster cluster = start(2);
         final SimulatedNode victim = cluster.node(0);
@@ -99,7 +100,9 @@ class IdRenewalScenarioTest
             cluster.run(MS_NS);
         }
 
-        assertEquals(3, victim.counter(CounterDescriptor.IDS_RENEWED), "at once, then each 10 s");
+        assertEquals(
+            3, victim.counter(CounterDescriptor.IDS_RENEWED),
+            "The ID should be renewed immediately and then every 10 s");
         assertTrue(victim.counter(CounterDescriptor.ID_CONFLICTS) > seconds * 900);
         assertGoesOn(cluster, victim);
     }

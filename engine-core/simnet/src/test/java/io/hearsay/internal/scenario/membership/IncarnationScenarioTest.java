@@ -27,9 +27,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * In Fabric a peer that came back was mistaken for the one that had gone: its connections were closed as duplicates of
- * dead ones, and what had been on the way to its former life confused the new one. The lesson: a life of a node is an
- * id, never an address, and every answer names the life that it is for.
+ * Tests nodes that restart at the same address. Each incarnation has a new node ID, and ACKs and requests identify the
+ * incarnation that they address.
+ * <p>
+ * Motivated by Hyperledger Fabric, where a restarted peer was mistaken for its previous incarnation and its connections
+ * were closed as duplicates.
  */
 class IncarnationScenarioTest
 {
@@ -39,19 +41,20 @@ class IncarnationScenarioTest
     @CsvSource({
         "1, true, false", "2, false, true", "3, true, true", "4, true, false", "5, false, true", "6, true, true",
         "7, true, true"})
-    void shouldCarryOnWithANewLifeInMidConversation(final long seed, final boolean restartsA, final boolean restartsB)
+    void shouldResumeAfterRestartUnderLoad(final long seed, final boolean restartsA, final boolean restartsB)
     {
         final SimulatedCluster cluster = conversation(seed, SimulatedLink.LAN);
         final long[] before = {cluster.node(0).nodeId(), cluster.node(1).nodeId()};
         final SimulatedClient[] old = {cluster.node(0).client(), cluster.node(1).client()};
         crash(cluster, restartsA, restartsB);
-        restart(cluster, restartsA, restartsB); // what the old lives said is still on its way
+        restart(cluster, restartsA, restartsB); // Packets from the previous incarnations are still in flight.
         new Traffic(cluster).lengths(50, 300).fromAll(MESSAGES);
 
         cluster.runUntil(() -> isOfferedAndComplete(cluster), 3 * SECOND_NS);
         cluster.run(200 * MS_NS);
         assertEquals(
-            0, cluster.sum(CounterDescriptor.UNACKED_BYTES), "each life knows which one of the other it talks to");
+            0, cluster.sum(CounterDescriptor.UNACKED_BYTES),
+            "The current incarnations should have acknowledged all messages");
 
         for (int i = 0; i < 2; i++)
         {
@@ -64,7 +67,7 @@ class IncarnationScenarioTest
         cluster.rest(12 * SECOND_NS);
         assertEquals(0, cluster.sum(CounterDescriptor.DELIVERY_TIMEOUTS));
         final long repeated = cluster.sum(CounterDescriptor.RETRANSMITS);
-        assertTrue(repeated < MESSAGES / 4, "only what was answered to the old lives: " + repeated);
+        assertTrue(repeated < MESSAGES / 4, "Too many retransmissions after the restart: " + repeated);
         for (final SimulatedNode node : cluster.nodes())
         {
             assertPrefix(node.client(), cluster.node(1 - node.index()).nodeId());
@@ -76,9 +79,9 @@ class IncarnationScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {11, 12, 13, 14})
-    void shouldHearBothLivesWhilePacketsOfBothAreInFlight(final long seed)
+    void shouldAcceptInterleavedPacketsOfOldAndNewIncarnation(final long seed)
     {
-        // of all that the old life says to node 0, half is held up until its next life speaks
+        // Half of the old incarnation's packets to node 0 are delayed until the new incarnation is running.
         final SimulatedCluster cluster = new SimulatedCluster(seed).start(2);
         cluster.run(300 * MS_NS);
         final SimulatedNode listener = cluster.node(0);
@@ -89,7 +92,7 @@ class IncarnationScenarioTest
         cluster.runUntil(traffic::isOffered, SECOND_NS);
         cluster.run(2 * MS_NS);
         final long early = cluster.ledger().receivedCount(listener.client(), old.nodeId());
-        assertTrue(early > 0 && early < MESSAGES, early + " messages came before");
+        assertTrue(early > 0 && early < MESSAGES, early + " messages arrived before the restart");
         assertTrue(late.size() > 3, late.size() + " packets are late");
 
         cluster.crash(1);
@@ -124,15 +127,16 @@ class IncarnationScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {21, 22, 23, 24})
-    void shouldNotTakeAnswersThatAreMeantForTheDead(final long seed)
+    void shouldIgnoreAcksAndRequestsForPreviousIncarnation(final long seed)
     {
-        // a long way, so that many acknowledgements and requests are still on it when their addressee dies
+        // The high latency keeps many ACKs and requests in flight when their destination crashes.
         final SimulatedLink link = SimulatedLink.LAN.withDelay(20 * MS_NS, 25 * MS_NS).withLoss(0.05);
         final SimulatedCluster cluster = conversation(seed, link);
         final SimulatedNode dead = cluster.node(1);
         cluster.crash(1);
         final SimulatedNode reborn = cluster.restart(1);
-        cluster.run(MS_NS); // it knows of its peer, so what it publishes is held
+        // Let the node discover its peer, so that it retains new messages until they are acknowledged.
+        cluster.run(MS_NS);
         final long[] strayed = new long[PacketFlyweight.PULL_RESPONSE + 1];
         cluster.network().observer((nowNs, event, from, to, packet) ->
         {
@@ -147,7 +151,7 @@ class IncarnationScenarioTest
         cluster.runUntil(() -> isOfferedAndComplete(cluster), 5 * SECOND_NS);
         cluster.run(SECOND_NS);
 
-        assertTrue(strayed[PacketFlyweight.PUSH_ACK] > 0, "no acknowledgement of the old life's pushes came");
+        assertTrue(strayed[PacketFlyweight.PUSH_ACK] > 0, "No ACK for the previous incarnation arrived");
         assertEquals(strayed[PacketFlyweight.PUSH_ACK], reborn.counter(CounterDescriptor.ACKS_MISDIRECTED));
         assertEquals(strayed[PacketFlyweight.PULL_REQUEST], reborn.counter(CounterDescriptor.REQUESTS_MISDIRECTED));
         assertEquals(MESSAGES, cluster.ledger().receivedCount(cluster.node(0).client(), reborn.nodeId()));
@@ -177,7 +181,7 @@ class IncarnationScenarioTest
             new UnsafeBuffer(packet).getLong(PacketFlyweight.BODY_OFFSET, ByteOrder.BIG_ENDIAN) == nodeId;
     }
 
-    /** Two nodes in the midst of talking to each other. */
+    /** Starts two nodes and returns while they are still exchanging messages. */
     private static SimulatedCluster conversation(final long seed, final SimulatedLink link)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).link(link).start(2);
@@ -187,11 +191,12 @@ class IncarnationScenarioTest
             () -> cluster.node(0).client().messages().size() > 20 * seed &&
                 cluster.node(1).client().messages().size() > 0 && (link != SimulatedLink.LAN || hasNoHoles(cluster)),
             2 * SECOND_NS);
-        assertTrue(!traffic.isOffered() || !cluster.isComplete(), "it is over");
+        assertTrue(
+            !traffic.isOffered() || !cluster.isComplete(), "The traffic finished too early to exercise this case");
         return cluster;
     }
 
-    /** A node that crashes while datagrams are reordered would keep its holes. */
+    /** Returns true if no client is waiting for a reordered message, which a crash would leave permanently missing. */
     private static boolean hasNoHoles(final SimulatedCluster cluster)
     {
         return cluster.nodes().stream().allMatch((node) -> node.client().messages().size() ==
@@ -231,11 +236,12 @@ class IncarnationScenarioTest
     private static long last(final SimulatedClient client, final long origin, final long atLeast)
     {
         final long last = client.messages().stream().filter((message) -> message.origin() == origin)
-            .mapToLong(ReceivedMessage::sequence).max().orElse(1) - 1; // sequence 1 is the member entry
+            // Subtract one because sequence 1 is the publisher's member entry.
+            .mapToLong(ReceivedMessage::sequence).max().orElse(1) - 1;
         return Math.min(last, atLeast);
     }
 
-    /** Of an origin, a client has got 1 … some sequence, without a gap. */
+    /** Asserts that the client has received a contiguous prefix of the origin's messages. */
     private static void assertPrefix(final SimulatedClient client, final long origin)
     {
         final long last = last(client, origin, Long.MAX_VALUE);

@@ -24,12 +24,14 @@ import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Nodes know who else is there. */
+/**
+ * Tests that every node maintains an accurate member list through joins, departures, crashes and partitions.
+ */
 class MemberListScenarioTest
 {
     @ParameterizedTest
     @ValueSource(ints = {2, 5, 31})
-    void shouldMeetAllThroughOneSeed(final int count)
+    void shouldDiscoverAllMembersThroughOneSeed(final int count)
     {
         final SimulatedCluster cluster = newCluster(1);
         for (int i = 0; i < count; i++)
@@ -60,7 +62,7 @@ class MemberListScenarioTest
         assertTrue(seededNs <= fullNs * 11 / 10, seededNs + " ns instead of " + fullNs);
     }
 
-    /** Time until every node has a message, two seconds after the start. */
+    /** Runs the cluster for two seconds, and then returns the median time for a message to reach all nodes. */
     private static long medianLatencyNs(final SimulatedCluster cluster)
     {
         cluster.run(2 * SECOND_NS);
@@ -78,7 +80,7 @@ class MemberListScenarioTest
     }
 
     @Test
-    void shouldTellClientsInTheOrderOfTheMembersMessages()
+    void shouldOrderMemberEventsWithMessages()
     {
         final SimulatedCluster cluster = newCluster(2).start(3);
         cluster.runUntil(() -> hasMembers(cluster, 3), SECOND_NS);
@@ -105,7 +107,7 @@ class MemberListScenarioTest
     }
 
     @Test
-    void shouldTellOfTheDeathOfANodeWithinFiveSeconds()
+    void shouldReportFailedMemberWithinFiveSeconds()
     {
         final SimulatedCluster cluster = newCluster(3).link(SimulatedLink.LAN.withLoss(0.1)).start(5);
         cluster.runUntil(() -> hasMembers(cluster, 5), 2 * SECOND_NS);
@@ -140,13 +142,13 @@ class MemberListScenarioTest
 
         assertTrue(hasMembers(cluster, 4));
         assertEquals(formerId, cluster.node(0).client().memberEvents().get(4).nodeId());
-        // the former life is forgotten, though its address lives
+        // The entry of the previous incarnation is removed although its address is in use again.
         cluster.runUntil(
             () -> cluster.nodes().stream().allMatch((node) -> memberEntryCount(node) == 4), 10 * SECOND_NS);
     }
 
     @Test
-    void shouldMeetAgainAfterAPartitionWithoutDiscovery()
+    void shouldReconnectAfterPartitionWithoutDiscovery()
     {
         final SimulatedCluster cluster = newCluster(5);
         for (int i = 0; i < 6; i++)
@@ -166,7 +168,7 @@ class MemberListScenarioTest
     }
 
     @Test
-    void shouldShowWhereTheNetworkIsCut()
+    void shouldReportUnreachableMembersDuringPartialPartition()
     {
         final SimulatedCluster cluster = newCluster(9).start(3);
         cluster.runUntil(() -> hasMembers(cluster, 3), SECOND_NS);
@@ -182,7 +184,7 @@ class MemberListScenarioTest
         assertEquals(List.of("node-0: ", "node-1: ", "node-2: "), unheard(cluster.node(2)));
     }
 
-    /** Whom each node does not hear, as another one knows it. */
+    /** Returns the list of unreachable members that each member reports, as replicated to the given node. */
     private static List<String> unheard(final SimulatedNode node)
     {
         final List<String> all = new ArrayList<>();
@@ -197,7 +199,7 @@ class MemberListScenarioTest
     }
 
     @Test
-    void shouldForgetANodeAfterAnHour()
+    void shouldRemoveFailedMemberAfterOneHour()
     {
         final SimulatedCluster cluster = newCluster(6).dutyCycle(10 * MS_NS).start(3);
         cluster.runUntil(() -> hasMembers(cluster, 3), SECOND_NS);
@@ -212,7 +214,7 @@ class MemberListScenarioTest
     }
 
     @Test
-    void shouldSayWhichOptionsDiffer()
+    void shouldLogOptionsThatDifferBetweenMembers()
     {
         final SimulatedCluster cluster = newCluster(7).start(2);
         cluster.set(EngineOption.FANOUT, 5).start(1);

@@ -12,7 +12,9 @@ import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** A member with several addresses is one peer. */
+/**
+ * Verifies that a member that is reachable at several addresses counts as one peer.
+ */
 class MultihomedMemberScenarioTest
 {
     private final SimulatedCluster cluster = new SimulatedCluster(1).dutyCycle(MS_NS).start(2);
@@ -25,7 +27,7 @@ class MultihomedMemberScenarioTest
         SecondAddress.assign(seed);
         seed.discover();
         node.discover(SecondAddress.ADDRESS);
-        cluster.awaitMembers().run(SECOND_NS); // until the next probe
+        cluster.awaitMembers().run(SECOND_NS); // Wait for the next probe of the second address.
     }
 
     @Test
@@ -81,7 +83,7 @@ class MultihomedMemberScenarioTest
         cluster.restart(0).discover();
         node.discover(SecondAddress.ADDRESS);
 
-        cluster.awaitMembers().run(SECOND_NS); // until the next probe
+        cluster.awaitMembers().run(SECOND_NS); // Wait for the next probe of the second address.
         assertEquals(1, SecondAddress.listedPeers(node));
     }
 }

@@ -22,7 +22,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Peers that die, were never there, come back as another, move, or are known to one side alone.
+ * Tests peer tracking when peers crash, never start, restart with a new ID, change their address, or are listed by
+ * discovery in only one direction.
  */
 class PeerChurnScenarioTest
 {
@@ -30,14 +31,14 @@ class PeerChurnScenarioTest
     private static final long ROUND_TRIP_NS = 110_000;
 
     @Test
-    void shouldNotBeSlowedByAPeerThatIsDead()
+    void shouldNotBeSlowedByCrashedPeer()
     {
         final SimulatedCluster cluster = new SimulatedCluster(1).start(5);
         cluster.run(300 * MS_NS);
         cluster.crash(4);
         for (int i = 0; i < 3; i++)
         {
-            cluster.node(0).client().offer("not answered " + i);
+            cluster.node(0).client().offer("ACK expected " + i);
             cluster.run(20 * MS_NS);
         }
         cluster.run(100 * MS_NS);
@@ -47,9 +48,9 @@ class PeerChurnScenarioTest
 
         for (int i = 0; i < 50; i++)
         {
-            cluster.node(0).client().offer("not asked any more " + i);
+            cluster.node(0).client().offer("no ACK is expected " + i);
             final long tookNs = cluster.runUntil(cluster::isComplete, MS_NS);
-            assertTrue(tookNs < ROUND_TRIP_NS, "took " + tookNs);
+            assertTrue(tookNs < ROUND_TRIP_NS, "Elapsed time: " + tookNs);
             cluster.run(MS_NS);
         }
 
@@ -58,7 +59,7 @@ class PeerChurnScenarioTest
     }
 
     @Test
-    void shouldNotBotherAboutAPeerThatWasNeverStarted()
+    void shouldOnlyProbePeerThatNeverStarted()
     {
         final SimulatedCluster cluster = new SimulatedCluster(2).start(3);
         final String ghost = "10.9.9.9:7400";
@@ -71,19 +72,19 @@ class PeerChurnScenarioTest
         assertEquals(6, cluster.sum(CounterDescriptor.PEERS_LIVE));
 
         final WireTap tap = WireTap.on(cluster);
-        cluster.node(0).client().offer("as if it were not there");
+        cluster.node(0).client().offer("ignores the unused seed");
         final long tookNs = cluster.runUntil(cluster::isComplete, MS_NS);
         cluster.rest(10 * SECOND_NS);
 
-        assertTrue(tookNs < ROUND_TRIP_NS, "took " + tookNs);
+        assertTrue(tookNs < ROUND_TRIP_NS, "Elapsed time: " + tookNs);
         assertEquals(0, cluster.sum(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
         final int sent = tap.select((packet) -> packet.to().equals(ghost)).size();
         assertEquals(tap.probes().stream().filter((probe) -> probe.to().equals(ghost)).count(), sent);
-        assertTrue(sent >= 27 && sent <= 33, "one probe a second from each: " + sent);
+        assertTrue(sent >= 27 && sent <= 33, "Expected one probe per node and second, but the total was " + sent);
     }
 
     @Test
-    void shouldNoticeAPeerThatFallsSilentAndProbeItWithoutHurry()
+    void shouldDetectCrashAndThenProbeAtLowRate()
     {
         final SimulatedCluster cluster = new SimulatedCluster(3).start(3);
         cluster.run(SECOND_NS);
@@ -98,11 +99,11 @@ class PeerChurnScenarioTest
         cluster.rest(10 * SECOND_NS);
         final String dead = cluster.node(2).address();
         final int sent = tap.select((packet) -> packet.to().equals(dead)).size();
-        assertTrue(sent >= 18 && sent <= 22, "datagrams to the dead: " + sent);
+        assertTrue(sent >= 18 && sent <= 22, "Datagrams sent to the crashed node: " + sent);
     }
 
     @Test
-    void shouldKeepAPeerLiveThatHasNothingToSay()
+    void shouldKeepIdlePeersLive()
     {
         final SimulatedCluster cluster = new SimulatedCluster(4).start(4);
         cluster.rest(30 * SECOND_NS);
@@ -111,7 +112,7 @@ class PeerChurnScenarioTest
     }
 
     @Test
-    void shouldMeetBothWhenTwoRestartAtTheSameMoment()
+    void shouldReconnectWhenTwoNodesRestartConcurrently()
     {
         final SimulatedCluster cluster = new SimulatedCluster(5).start(4);
         cluster.run(SECOND_NS);
@@ -130,11 +131,12 @@ class PeerChurnScenarioTest
     }
 
     @Test
-    void shouldMeetBothWhenTwoMoveAtTheSameMoment()
+    void shouldReconnectWhenTwoNodesChangeAddressConcurrently()
     {
         final SimulatedCluster cluster = new SimulatedCluster(13).start(4);
         cluster.run(SECOND_NS);
-        cluster.discoverOthers(cluster.node(1).address(), cluster.node(2).address()); // for good
+        // Discovery keeps listing the old addresses after the nodes have moved.
+        cluster.discoverOthers(cluster.node(1).address(), cluster.node(2).address());
         cluster.node(1).transport().move("10.0.7.1:7400");
         cluster.node(2).transport().move("10.0.7.2:7400");
         cluster.discoverAll();
@@ -143,7 +145,7 @@ class PeerChurnScenarioTest
         assertEquals(12, cluster.sum(CounterDescriptor.PEERS_LIVE));
         assertEquals(6, cluster.sum(CounterDescriptor.PEERS_MOVED));
         cluster.run(4 * SECOND_NS);
-        assertEquals(12, cluster.sum(CounterDescriptor.PEERS_LIVE), "where they were three probes go, as to anybody");
+        assertEquals(12, cluster.sum(CounterDescriptor.PEERS_LIVE), "The old addresses should not count as live peers");
         offerAll(cluster);
         cluster.runUntil(cluster::isComplete, 20 * MS_NS);
         assertEquals(0, cluster.sum(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
@@ -151,12 +153,13 @@ class PeerChurnScenarioTest
     }
 
     @Test
-    void shouldTakeManyLateAnswersForOne()
+    void shouldLimitEffectOfDelayedAcksOnRtt()
     {
         final SimulatedCluster cluster = new SimulatedCluster(14).start(4);
         cluster.run(SECOND_NS);
         final long before = cluster.node(0).counter(CounterDescriptor.RTT);
-        for (int i = 0; i < 2; i++) // what a peer's round trip was before one pause counts on after it
+        // Pause twice to check that the limit on RTT samples still applies after the first pause.
+        for (int i = 0; i < 2; i++)
         {
             cluster.node(3).pause(30 * SECOND_NS);
             cluster.rest(31 * SECOND_NS);
@@ -164,12 +167,12 @@ class PeerChurnScenarioTest
 
         assertEquals(3, cluster.node(0).counter(CounterDescriptor.PEERS_LIVE));
         final long after = cluster.node(0).counter(CounterDescriptor.RTT);
-        // one sample moves it by an eighth, and counts as eight times of it at most
+        // An RTT sample has a weight of one eighth and is capped at eight times the current estimate.
         assertTrue(after < 2 * before, after + " ns, and " + before + " before");
     }
 
     @Test
-    void shouldMeetWhoSpeaksAtTheSameInstant()
+    void shouldConnectOnSimultaneousFirstContact()
     {
         final SimulatedCluster cluster = new SimulatedCluster(6).dutyCycle(1).start(2);
         cluster.run(MS_NS);
@@ -182,7 +185,7 @@ class PeerChurnScenarioTest
     }
 
     @Test
-    void shouldNotLetALatePacketOfAnOldLifeMoveTheAddressBack()
+    void shouldNotReassignAddressOnDelayedPacketOfOldIncarnation()
     {
         final SimulatedCluster cluster = new SimulatedCluster(7).start(3);
         cluster.run(SECOND_NS);
@@ -197,7 +200,7 @@ class PeerChurnScenarioTest
 
         cluster.network().inject(reborn.address(), cluster.node(0).address(), late);
         cluster.run(MS_NS);
-        cluster.node(0).client().offer("to the new life");
+        cluster.node(0).client().offer("after a restart");
         cluster.run(MS_NS);
 
         assertEquals(1, reborn.client().messages().stream()
@@ -209,7 +212,7 @@ class PeerChurnScenarioTest
     }
 
     @Test
-    void shouldMeetANodeAgainThatLeftDiscovery()
+    void shouldReconnectToNodeRemovedFromDiscovery()
     {
         final SimulatedCluster cluster = new SimulatedCluster(8).start(3);
         cluster.run(SECOND_NS);
@@ -231,7 +234,7 @@ class PeerChurnScenarioTest
     }
 
     @Test
-    void shouldWorkWhereOnlyOneSideListsTheOther()
+    void shouldConnectWhenDiscoveryIsAsymmetric()
     {
         final SimulatedCluster cluster = new SimulatedCluster(9);
         final SimulatedNode a = cluster.add();
@@ -261,7 +264,7 @@ class PeerChurnScenarioTest
     }
 
     @Test
-    void shouldFollowAPeerToItsNewAddressAfterAProbeAlone()
+    void shouldAcceptNewPeerAddressOnlyAfterProbe()
     {
         final SimulatedCluster cluster = new SimulatedCluster(10).start(3);
         cluster.run(SECOND_NS);
@@ -274,7 +277,7 @@ class PeerChurnScenarioTest
         cluster.run(200_000);
         final String other = cluster.node(0).address();
         assertTrue(tap.select((packet) -> packet.from().equals(other) && packet.to().equals(moved)).stream()
-            .allMatch((packet) -> packet.parts().isEmpty()), "nothing but a probe before the answer");
+            .allMatch((packet) -> packet.parts().isEmpty()), "Only probes should be sent to an unverified address");
         cluster.network().filter(null);
 
         offerAll(cluster);
@@ -288,14 +291,15 @@ class PeerChurnScenarioTest
     }
 
     @Test
-    void shouldNotFollowAForgedAddress()
+    void shouldNotAcceptSpoofedPeerAddress()
     {
         final SimulatedCluster cluster = new SimulatedCluster(11).start(3);
         cluster.run(SECOND_NS);
         final SimulatedNode victim = cluster.node(1);
         for (int i = 0; i < 20; i++)
         {
-            // captured on the way and sent from elsewhere before the true copy arrives
+            // Imitate an attacker who captures a packet and delivers it from another address before the original
+            // arrives.
             ScriptedPeers.spoof(cluster, "10.6.6.6:6", victim.nodeId(), 100_000 + i)
                 .push(cluster.node(0).address(), 0x6057L, i + 1, "x");
             cluster.ledger().onOfferedElsewhere(0x6057L, "x");
@@ -319,7 +323,7 @@ class PeerChurnScenarioTest
     }
 
     @Test
-    void shouldNotAllTurnToTheSameAddressesFirst()
+    void shouldSpreadInitialProbesAcrossAddresses()
     {
         final int count = 400;
         final int probesAtStart = 100;
@@ -333,13 +337,14 @@ class PeerChurnScenarioTest
                 contacts.merge(to, 1, Integer::sum);
             }
         });
-        cluster.network().filter((from, to, packet) -> false); // only the initial probes are of interest
+        // Drop all datagrams so that only the initial probes are counted.
+        cluster.network().filter((from, to, packet) -> false);
         cluster.start(count);
         cluster.run(100 * MS_NS);
 
         assertEquals(count * probesAtStart, contacts.values().stream().mapToInt(Integer::intValue).sum());
         assertEquals(count, contacts.size());
         final int most = contacts.values().stream().mapToInt(Integer::intValue).max().orElse(0);
-        assertTrue(most < 2 * probesAtStart, "probes of one address: " + most);
+        assertTrue(most < 2 * probesAtStart, "Probes of one address: " + most);
     }
 }

@@ -15,8 +15,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * One of four hosts gets no datagram above 972 bytes. The others publish as if it were not there; it is told what it
- * misses.
+ * Tests a cluster in which one of four hosts cannot receive datagrams above 972 bytes, which is below the protocol
+ * minimum. That host must report the messages that it misses and must not slow down the other hosts.
  */
 class BelowMinimumMtuScenarioTest
 {
@@ -33,26 +33,26 @@ class BelowMinimumMtuScenarioTest
     private long slowestNs;
 
     @Test
-    void shouldNotSlowDownTheOthers()
+    void shouldNotSlowDownHealthyNodes()
     {
         startNarrow();
 
         publish(EACH, LONG, LONG);
 
         assertEquals(HEALTHY * EACH, cluster.messages(CounterDescriptor.MESSAGES_PUBLISHED));
-        assertTrue(slowestNs < MS_NS, "the others had a message after " + slowestNs + " ns");
+        assertTrue(slowestNs < MS_NS, "The slowest delivery between healthy nodes took " + slowestNs + " ns");
         cluster.assertNoErrors();
     }
 
     @Test
-    void shouldNotSlowDownTheOthersIfOnlySomeMessagesAreTooLong()
+    void shouldNotSlowDownHealthyNodesWhenOnlySomeMessagesExceedMtu()
     {
         startNarrow();
 
         publish(EACH, LONG, SHORT);
 
         assertEquals(HEALTHY * EACH, cluster.messages(CounterDescriptor.MESSAGES_PUBLISHED));
-        assertTrue(slowestNs < MS_NS, "the others had a message after " + slowestNs + " ns");
+        assertTrue(slowestNs < MS_NS, "The slowest delivery between healthy nodes took " + slowestNs + " ns");
         assertEquals(HEALTHY * EACH / 2, narrow.client().receivedCount());
         cluster.rest(12 * SECOND_NS);
         assertEquals(HEALTHY * EACH / 2, lost(narrow.client()));
@@ -61,7 +61,7 @@ class BelowMinimumMtuScenarioTest
     }
 
     @Test
-    void shouldTellWhatNeverCame()
+    void shouldReportGapsForMessagesThatExceedMtu()
     {
         startNarrow();
         publish(EACH, LONG, LONG);
@@ -73,17 +73,19 @@ class BelowMinimumMtuScenarioTest
         assertEquals(HEALTHY * EACH, lost(ordered));
         assertEquals(0, narrow.client().receivedCount());
         final long firstNs = narrow.client().gaps().get(0).atNs();
-        assertTrue(firstNs < endNs + SECOND_NS, "told first at " + firstNs);
+        assertTrue(firstNs < endNs + SECOND_NS, "The first gap was reported too late, at time (ns) " + firstNs);
 
         linkToNarrow(LINK);
         publish(10, LONG, LONG);
         assertEquals(HEALTHY * 10, narrow.client().receivedCount());
         assertEquals(HEALTHY * 10, ordered.receivedCount());
-        assertTrue(slowestNs < MS_NS, "the others had a message after " + slowestNs + " ns");
+        assertTrue(slowestNs < MS_NS, "The slowest delivery between healthy nodes took " + slowestNs + " ns");
         cluster.assertNoErrors();
     }
 
-    /** Its first answers take long, as when a process starts; then it is as near as the others. */
+    /**
+     * Gives the low-MTU host a high initial RTT, as during process startup, and then a normal RTT with the size limit.
+     */
     private void startNarrow()
     {
         linkToNarrow(LINK.withDelay(100 * MS_NS, 102 * MS_NS));
@@ -99,7 +101,7 @@ class BelowMinimumMtuScenarioTest
         }
     }
 
-    /** Each of the others offers messages, of two lengths in turn. */
+    /** Publishes messages from every healthy node, alternating between two message lengths. */
     private void publish(final int count, final int evenLength, final int oddLength)
     {
         for (int i = 0; i < count; i++)

@@ -11,8 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Four hosts publish 20 messages a second each, and one of them gets no IP packet above 1 000 bytes, while messages
- * have 1 200: it hears of them and asks, and every answer vanishes.
+ * Verifies that repair traffic stays bounded when a path silently drops large packets. Four hosts each publish twenty
+ * 1,200-byte messages per second, and one host cannot receive IP packets above 1,000 bytes.
  */
 class BlackHoleBackoffScenarioTest
 {
@@ -21,7 +21,7 @@ class BlackHoleBackoffScenarioTest
     private static final int MESSAGE_LENGTH = 1_200;
 
     @Test
-    void shouldNotAskAndAnswerForEverWhatDoesNotArrive()
+    void shouldBoundRepairTrafficWhenLargePacketsAreDropped()
     {
         final SimulatedCluster cluster = new SimulatedCluster(9).start(4);
         cluster.run(500 * MS_NS);
@@ -45,10 +45,14 @@ class BlackHoleBackoffScenarioTest
         for (final SimulatedNode node : cluster.nodes())
         {
             final long sent = bytesSent(node) - before[node.index()];
-            assertTrue(sent < 30L * MESSAGE_COUNT * MESSAGE_LENGTH, "bytes sent for 720 000 of messages: " + sent);
+            assertTrue(
+                sent < 30L * MESSAGE_COUNT * MESSAGE_LENGTH,
+                "Too many bytes were sent for 720,000 bytes of payload: " + sent);
             if (node.index() < 3)
             {
-                assertEquals(3 * MESSAGE_COUNT, node.client().messages().size(), "the others have everything");
+                assertEquals(
+                    3 * MESSAGE_COUNT, node.client().messages().size(),
+                    "The healthy nodes should receive every message");
             }
         }
     }

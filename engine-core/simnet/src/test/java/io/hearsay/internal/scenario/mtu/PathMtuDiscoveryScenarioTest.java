@@ -17,7 +17,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Paths that carry shorter datagrams than the interface says, and do not tell: overlays, tunnels, filtered ICMP.
+ * Tests path MTU discovery on paths that silently drop datagrams smaller than the interface MTU, as overlays and
+ * tunnels do when ICMP is filtered.
  */
 class PathMtuDiscoveryScenarioTest
 {
@@ -27,7 +28,7 @@ class PathMtuDiscoveryScenarioTest
 
     @ParameterizedTest
     @CsvSource({"2, 1003", "4, 1003", "40, 200"})
-    void shouldReachEverybodyWhereAllPathsCarryLessThanTheInterface(final int nodes, final int messageCount)
+    void shouldDeliverWhenAllPathMtusAreBelowInterfaceMtu(final int nodes, final int messageCount)
     {
         final SimulatedCluster cluster = start(nodes).link(THIN);
 
@@ -40,7 +41,7 @@ class PathMtuDiscoveryScenarioTest
     }
 
     @Test
-    void shouldShortenBatchesToTheThinnestPathAndGrowBackWhenItHeals()
+    void shouldShrinkDatagramsToLowestPathMtuAndRecover()
     {
         final SimulatedCluster cluster = start(4);
         link(cluster, 3, THIN);
@@ -55,7 +56,8 @@ class PathMtuDiscoveryScenarioTest
         offer(cluster, 1_003, 100);
         cluster.runUntil(cluster::isComplete, SECOND_NS);
         assertEquals(
-            unanswered, cluster.node(0).counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY), "all fits from now on");
+            unanswered, cluster.node(0).counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY),
+            "No push should be lost once the path MTU is known");
 
         link(cluster, 3, SimulatedLink.LAN);
         cluster.rest(11 * SECOND_NS);
@@ -65,7 +67,7 @@ class PathMtuDiscoveryScenarioTest
     }
 
     @Test
-    void shouldNotLetAPathThatCarriesNearlyNothingGovernTheOthers()
+    void shouldNotShrinkSharedDatagramsForPathBelowMinimumMtu()
     {
         final SimulatedCluster cluster = start(4);
         link(cluster, 3, SimulatedLink.LAN.withMaxLength(972));
@@ -81,7 +83,7 @@ class PathMtuDiscoveryScenarioTest
 
     @ParameterizedTest
     @ValueSource(ints = {1_000, 1_050, 1_051, 1_300, 1_390, 1_420, 5_000})
-    void shouldBringMessagesOfAnyLengthWithoutIpFragments(final int messageLength)
+    void shouldDeliverAnyMessageLengthWithoutIpFragmentation(final int messageLength)
     {
         final SimulatedCluster cluster = start(4);
         link(cluster, 3, SimulatedLink.LAN.withMaxLength(PacketFlyweight.BASE_PACKET_LENGTH));
@@ -94,7 +96,7 @@ class PathMtuDiscoveryScenarioTest
     }
 
     @Test
-    void shouldTellWhichPathIsTooThin()
+    void shouldLogPathWithInsufficientMtu()
     {
         final SimulatedCluster cluster = start(4);
         link(cluster, 3, SimulatedLink.LAN.withMaxLength(PacketFlyweight.BASE_PACKET_LENGTH - 100));
@@ -119,7 +121,7 @@ class PathMtuDiscoveryScenarioTest
         return cluster;
     }
 
-    /** All ways from and to a node. */
+    /** Applies the link settings to all paths to and from a node. */
     private static void link(final SimulatedCluster cluster, final int index, final SimulatedLink link)
     {
         final String address = cluster.node(index).address();

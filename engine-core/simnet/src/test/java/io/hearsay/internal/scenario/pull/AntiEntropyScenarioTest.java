@@ -22,22 +22,25 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * What the idle sync alone repairs, how quiet a cluster at rest is, and how windows and logs move on.
+ * Tests anti-entropy: repair through periodic syncs, the traffic of an idle cluster, and progress after the receive
+ * window or the message log has been exceeded.
  */
 class AntiEntropyScenarioTest
 {
     @Test
-    void shouldRepairByTheIdleSyncAlone()
+    void shouldRepairUsingOnlyPeriodicSyncs()
     {
         final SimulatedCluster cluster = new SimulatedCluster(1).set(EngineOption.FULL_MESH_MAX_PEERS, 8).start(12);
         cluster.run(300 * MS_NS);
         cluster.network().filter((from, to, packet) -> WireTap.isProbe(packet));
-        cluster.node(3).client().offer("heard by nobody");
+        cluster.node(3).client().offer("push is dropped");
         cluster.run(SECOND_NS);
         final long hot = cluster.sum(CounterDescriptor.HOT_SYNCS_SENT);
         assertEquals(0, cluster.sum(CounterDescriptor.MESSAGES_DELIVERED));
         cluster.run(100 * MS_NS);
-        assertEquals(hot, cluster.sum(CounterDescriptor.HOT_SYNCS_SENT), "still hot");
+        assertEquals(
+            hot, cluster.sum(CounterDescriptor.HOT_SYNCS_SENT),
+            "Syncs triggered by the new message should have stopped");
 
         cluster.network().filter(null);
         cluster.runUntil(() -> cluster.sum(CounterDescriptor.MESSAGES_DELIVERED) > 0, SECOND_NS);
@@ -45,7 +48,7 @@ class AntiEntropyScenarioTest
     }
 
     @Test
-    void shouldBeSilentAtRestThoughPeersRetainDifferentAmounts()
+    void shouldSendNoRepairTrafficWhenIdlePeersHaveDifferentLogSizes()
     {
         final SimulatedCluster cluster = new SimulatedCluster(2).start(2);
         cluster.set(EngineOption.LOG_LENGTH, 65_536);
@@ -73,11 +76,11 @@ class AntiEntropyScenarioTest
             packet.type() != PacketFlyweight.PUSH_ACK && !packet.parts().isEmpty()));
         assertEquals(0, tap.ofType(PacketFlyweight.PULL_REQUEST).size());
         final int syncs = tap.ofType(PacketFlyweight.PULL_SYNC).size();
-        assertTrue(syncs <= 310, "idle syncs, and their answers: " + syncs);
+        assertTrue(syncs <= 310, "Too many periodic syncs and replies: " + syncs);
     }
 
     @Test
-    void shouldMoveOnAfterALongPartitionAndSaySo()
+    void shouldReportGapsAndResumeAfterLongPartition()
     {
         final SimulatedCluster cluster = new SimulatedCluster(3).set(EngineOption.RECEIVE_WINDOW, 1_024)
             .set(EngineOption.GAP_TIMEOUT, 2 * SECOND_NS)
@@ -100,22 +103,24 @@ class AntiEntropyScenarioTest
 
         final SimulatedClient client = cluster.node(2).client();
         final long lost = client.gaps().stream().mapToLong((gap) -> gap.last() - gap.first() + 1).sum();
-        assertTrue(lost > 1_024, "lost " + lost);
-        assertEquals(5_002, client.messages().size() + lost, "each message or a gap: " + client.gaps());
+        assertTrue(lost > 1_024, "Messages lost: " + lost);
+        assertEquals(
+            5_002, client.messages().size() + lost,
+            "Every message should be delivered or covered by a gap: " + client.gaps());
         assertEquals(1 + 5_002, client.messages().get(client.messages().size() - 1).sequence());
         assertEquals(lost, cluster.node(2).counter(CounterDescriptor.GAPS_DECLARED));
         assertEquals(0, cluster.node(1).client().gaps().size());
         long before = 0;
         for (final ReceivedGap gap : client.gaps())
         {
-            assertTrue(gap.first() > before, "overlaps: " + client.gaps());
+            assertTrue(gap.first() > before, "The reported gaps overlap: " + client.gaps());
             before = gap.last();
         }
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void shouldDeliverMuchMoreThanTheLogHolds(final long seed)
+    void shouldDeliverMoreDataThanLogCapacity(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).set(EngineOption.LOG_LENGTH, 65_536)
             .link(SimulatedLink.LAN.withLoss(0.02)).start(4);

@@ -17,9 +17,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Fabric's organisations are islands that hear of each other over few nodes only, and what they knew of each other did
- * not come back with the node that connected them. The lesson: whoever reaches two sides carries everything from one to
- * the other, as a relay like all others; when it is gone each side goes on alone, and its next life makes up for it.
+ * Tests three network partitions (islands) that are connected only through one bridge node. Each island must keep
+ * working while the bridge is down, and all islands must catch up after it restarts.
+ * <p>
+ * Motivated by Hyperledger Fabric, where organizations did not resynchronize after the node that connected them
+ * returned.
  */
 class BridgedPartitionsScenarioTest
 {
@@ -30,7 +32,7 @@ class BridgedPartitionsScenarioTest
 
     @ParameterizedTest
     @CsvSource({"1, 2", "2, 2", "3, 15", "4, 15"})
-    void shouldBeOneClusterThroughAConnectorThatDiesAndReturns(final long seed, final int absenceSeconds)
+    void shouldConvergeAfterBridgeNodeRestarts(final long seed, final int absenceSeconds)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).start(CONNECTOR + 1);
         separate(cluster);
@@ -63,7 +65,9 @@ class BridgedPartitionsScenarioTest
         {
             assertEquals(List.of(), node.client().gaps());
             assertEquals(ROUNDS, cluster.ledger().receivedCount(node.client(), dead.nodeId()));
-            assertEquals(ISLANDERS, node.counter(CounterDescriptor.PEERS_LIVE), "its island and the connector");
+            assertEquals(
+                ISLANDERS, node.counter(CounterDescriptor.PEERS_LIVE),
+                "Only the peers on the same island and the bridge should be live");
         }
         assertEquals(CONNECTOR, connector.counter(CounterDescriptor.PEERS_LIVE));
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
@@ -71,7 +75,7 @@ class BridgedPartitionsScenarioTest
         QuiescenceCheck.assertAtRest(cluster, 3);
     }
 
-    /** Each island knows itself and the connector, and no datagram goes from one to another. */
+    /** Blocks all traffic between islands, and limits each node's discovery result to its island and the bridge. */
     private static void separate(final SimulatedCluster cluster)
     {
         for (final SimulatedNode node : cluster.nodes())

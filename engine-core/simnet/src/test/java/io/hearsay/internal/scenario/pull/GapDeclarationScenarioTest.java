@@ -24,14 +24,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * What nobody holds is declared lost, said once to each client, and never while somebody may still have it.
+ * Tests when missing messages are declared lost. Each client is notified of a gap once, and no gap is declared before
+ * the gap timeout while a peer may still have the messages.
  */
 class GapDeclarationScenarioTest
 {
     private static final long GHOST = 0x6057L;
 
     @Test
-    void shouldDeclareWhatDiedWithItsOrigin()
+    void shouldDeclareGapForMessagesLostWithCrashedOrigin()
     {
         final SimulatedCluster cluster = new SimulatedCluster(1).start(4);
         cluster.node(1).attach(new SimulatedClient().ordered(true));
@@ -55,7 +56,7 @@ class GapDeclarationScenarioTest
             for (final SimulatedClient client : node.clients())
             {
                 assertEquals(2, client.messages().size());
-                assertEquals(1, client.gaps().size(), "adjacent gaps are one: " + client.gaps());
+                assertEquals(1, client.gaps().size(), "Adjacent gaps should be merged: " + client.gaps());
                 assertGap(client.gaps().get(0), origin, 3, 4);
             }
             assertEquals(2, node.counter(CounterDescriptor.GAPS_DECLARED));
@@ -63,9 +64,12 @@ class GapDeclarationScenarioTest
         cluster.assertNoErrors();
     }
 
-    /** Where a push goes to a few, the origin lets go what these have while others still pull it from them. */
+    /**
+     * With a limited fanout, the origin evicts acknowledged messages while other nodes are still pulling them from
+     * relays.
+     */
     @Test
-    void shouldNotDeclareWhatOthersHoldOnceItsOriginLetItGo()
+    void shouldNotDeclareGapWhileRelaysRetainMessagesEvictedByOrigin()
     {
         final SimulatedCluster cluster = new SimulatedCluster(1)
             .link(SimulatedLink.LAN.withDelay(2 * MS_NS, 23 * MS_NS / 10))
@@ -84,9 +88,9 @@ class GapDeclarationScenarioTest
         assertEquals(0, cluster.messages(CounterDescriptor.HISTORY_SKIPPED));
     }
 
-    /** A publisher is slowed down to what its log holds until messages had time to spread. */
+    /** The origin retains messages until they have had time to spread, which throttles a publisher with a small log. */
     @Test
-    void shouldLoseNothingOfAFloodThatIsPushedToAFew()
+    void shouldLoseNothingAtMaximumRateWithLimitedFanout()
     {
         final SimulatedCluster cluster = new SimulatedCluster(1)
             .set(EngineOption.LOG_LENGTH, 64 * 1024)
@@ -106,7 +110,7 @@ class GapDeclarationScenarioTest
     }
 
     @Test
-    void shouldNotWaitForTheTimeoutIfAllPeersDenyTheOnlyGap()
+    void shouldDeclareGapBeforeTimeoutWhenNoPeerHasMessage()
     {
         final SimulatedCluster cluster = new SimulatedCluster(9).start(4);
         cluster.run(300 * MS_NS);
@@ -121,14 +125,15 @@ class GapDeclarationScenarioTest
         cluster.crash(0);
         cluster.network().filter(null);
 
-        // once the dead origin is no longer live, three peers are left to ask, which say it in their idle syncs
+        // Once the origin is marked as down, the periodic syncs of the remaining peers show that no peer has the
+        // message.
         cluster.runUntil(
             () -> cluster.nodes().subList(1, 4).stream().anyMatch((node) -> node.client().gaps().size() == 1),
             8 * SECOND_NS);
     }
 
     @Test
-    void shouldDeclareAtOnceWhatTheOriginItselfDenies()
+    void shouldDeclareGapImmediatelyWhenOriginNoLongerHasMessages()
     {
         final SimulatedCluster cluster = new SimulatedCluster(2).set(EngineOption.LOG_LENGTH, 65_536)
             .set(EngineOption.DELIVERY_TIMEOUT, 100 * MS_NS).start(2);
@@ -153,11 +158,11 @@ class GapDeclarationScenarioTest
         final ReceivedGap gap = client.gaps().get(0);
         assertEquals(3, gap.first());
         assertEquals(101, client.messages().size() + gap.last() - gap.first() + 1);
-        assertTrue(gap.atNs() - healedNs < SECOND_NS, "after " + (gap.atNs() - healedNs) + " ns");
+        assertTrue(gap.atNs() - healedNs < SECOND_NS, "Elapsed time: " + (gap.atNs() - healedNs) + " ns");
     }
 
     @Test
-    void shouldTellOfTheEndOfASilentOriginThatLeftAllLogs()
+    void shouldReportTailLossOfIdleOriginEvictedFromAllLogs()
     {
         final SimulatedCluster cluster = new SimulatedCluster(7).set(EngineOption.LOG_LENGTH, 65_536)
             .set(EngineOption.DELIVERY_TIMEOUT, 100 * MS_NS).start(3);
@@ -171,7 +176,7 @@ class GapDeclarationScenarioTest
         for (final String text : List.of("missed", "missed too", "the last"))
         {
             assertTrue(publisher.offer(text));
-            cluster.run(5 * MS_NS); // each a run of its own
+            cluster.run(5 * MS_NS); // The delay puts each message in a separate batch.
         }
         final byte[] payload = new byte[1_000];
         for (int i = 0; i < 100; i++)
@@ -198,7 +203,7 @@ class GapDeclarationScenarioTest
     }
 
     @Test
-    void shouldDeclareAfterTheGapTimeoutWhateverWasHeard()
+    void shouldDeclareGapAfterTimeoutDespiteAdvertisements()
     {
         final SimulatedCluster cluster = new SimulatedCluster(3).set(EngineOption.GAP_TIMEOUT, 2 * SECOND_NS).start(3);
         cluster.run(300 * MS_NS);
@@ -207,7 +212,7 @@ class GapDeclarationScenarioTest
             cluster.ledger().onOfferedElsewhere(GHOST, "ghost");
         }
         ghostPush(cluster, 1, 5, 1);
-        // it is claimed again and again, so nobody's denial counts, and it never comes
+        // A peer keeps advertising the missing messages but never sends them, so only the timeout can declare the gap.
         cluster.network().filter((from, to, packet) -> WireTap.type(packet) != PacketFlyweight.PULL_RESPONSE &&
             (WireTap.type(packet) != PacketFlyweight.PULL_SYNC || from.startsWith("10.8")));
         ghostSync(cluster, 1, 2, 1, 5);
@@ -222,16 +227,18 @@ class GapDeclarationScenarioTest
         assertEquals(1, gaps.size());
         assertGap(gaps.get(0), GHOST, 1, 4);
         final long afterNs = gaps.get(0).atNs() - missingNs;
-        assertTrue(afterNs >= 2 * SECOND_NS - 200 * MS_NS && afterNs <= 2 * SECOND_NS + 50 * MS_NS, "after " + afterNs);
+        assertTrue(
+            afterNs >= 2 * SECOND_NS - 200 * MS_NS && afterNs <= 2 * SECOND_NS + 50 * MS_NS,
+            "Elapsed time: " + afterNs);
     }
 
     @Test
-    void shouldNotDeclareWhatALivePeerClaims()
+    void shouldNotDeclareGapWhileLivePeerAdvertisesMessages()
     {
         final SimulatedCluster cluster = new SimulatedCluster(4).start(5);
         cluster.run(300 * MS_NS);
         final String victim = cluster.node(4).address();
-        // two of five hold it, the others deny it, and no answer gets through for a long time
+        // The other nodes advertise the messages, but all pushes and pull responses to the victim are dropped.
         cluster.network().filter((from, to, packet) ->
             !to.equals(victim) || WireTap.type(packet) != PacketFlyweight.PULL_RESPONSE &&
             (WireTap.type(packet) != PacketFlyweight.PUSH_MESSAGE || WireTap.isProbe(packet)));
@@ -246,7 +253,7 @@ class GapDeclarationScenarioTest
     }
 
     @Test
-    void shouldNeverMissWhatIsOnlyClaimedAboveTheHighest()
+    void shouldNotDeclareGapForRangeAdvertisedAboveHighestReceived()
     {
         final SimulatedCluster cluster = new SimulatedCluster(5).set(EngineOption.GAP_TIMEOUT, SECOND_NS).start(3);
         cluster.run(300 * MS_NS);
@@ -268,7 +275,7 @@ class GapDeclarationScenarioTest
     }
 
     @Test
-    void shouldCountTheWordOfAPeerThatHasItNow()
+    void shouldUseLatestAdvertisementOfPeer()
     {
         final SimulatedCluster cluster = new SimulatedCluster(6).start(2);
         cluster.run(300 * MS_NS);
@@ -280,7 +287,7 @@ class GapDeclarationScenarioTest
         {
             cluster.ledger().onOfferedElsewhere(GHOST, text);
         }
-        // sequence 2 of the ghost is missing; the only peer denies it, then claims it, but its answers are lost
+        // Sequence 2 is missing. The only peer first omits it from a sync and then advertises it, but never sends it.
         sendUnfiltered(cluster, () -> peer.push(victim.address(), GHOST, 1, "a"));
         sendUnfiltered(cluster, () -> peer.push(victim.address(), GHOST, 3, "c"));
         sendUnfiltered(cluster, () -> peer.advertise(victim.address(), GHOST, 3, 3));
@@ -289,7 +296,9 @@ class GapDeclarationScenarioTest
         cluster.rest(5 * SECOND_NS);
 
         assertEquals(1, victim.counter(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
-        assertEquals(0, victim.counter(CounterDescriptor.GAPS_DECLARED), "it said last that it has it");
+        assertEquals(
+            0, victim.counter(CounterDescriptor.GAPS_DECLARED),
+            "No gap should be declared, because the peer's latest sync advertised the message");
     }
 
     private static void offerAlone(final SimulatedCluster cluster, final String text)

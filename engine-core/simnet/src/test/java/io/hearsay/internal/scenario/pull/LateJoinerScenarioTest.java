@@ -22,15 +22,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Who comes late gets what is retained and is told of no gap; who was forgotten is not believed again,
- * and owes nothing less.
+ * Tests nodes that join after messages were published, and origins that reappear after eviction. A late joiner receives
+ * the retained messages without a gap for older history. An origin that reappears causes neither duplicates nor
+ * unreported loss.
  */
 class LateJoinerScenarioTest
 {
     private long oldestAtJoin;
 
     @Test
-    void shouldGiveALateJoinerAllThatIsRetained()
+    void shouldDeliverAllRetainedMessagesToLateJoiner()
     {
         final SimulatedCluster cluster = new SimulatedCluster(1).start(5);
         cluster.run(300 * MS_NS);
@@ -47,7 +48,7 @@ class LateJoinerScenarioTest
     }
 
     @Test
-    void shouldLowerTheBaseForWhatIsNamedSoonAfterTheFirstMessage()
+    void shouldFetchEarlierMessagesAdvertisedSoonAfterFirstPush()
     {
         final SimulatedCluster cluster = new SimulatedCluster(2).start(4);
         cluster.run(300 * MS_NS);
@@ -57,7 +58,7 @@ class LateJoinerScenarioTest
         late.attach(new SimulatedClient().ordered(true));
         cluster.discoverAll();
         cluster.run(MS_NS);
-        cluster.node(0).client().offer("the first that it hears of");
+        cluster.node(0).client().offer("first push after the join.");
 
         cluster.runUntil(() -> late.client().messages().size() == 41, 3 * SECOND_NS);
 
@@ -65,14 +66,15 @@ class LateJoinerScenarioTest
     }
 
     @Test
-    void shouldTellNoGapOfWhatLeftTheLogsBefore()
+    void shouldNotReportGapForMessagesEvictedBeforeJoin()
     {
         final SimulatedCluster cluster = new SimulatedCluster(3);
         final SimulatedNode late = joinBehindFullLogs(cluster, SimulatedLink.LAN);
 
         final List<ReceivedGap> gaps = late.client().gaps();
         final long lost = gaps.stream().mapToLong((gap) -> gap.last() - gap.first() + 1).sum();
-        assertTrue(oldestAtJoin > 300, "the member entry must not stay behind: " + oldestAtJoin);
+        assertTrue(
+            oldestAtJoin > 300, "The logs should have evicted all early messages, but the oldest is " + oldestAtJoin);
         assertTrue(gaps.stream().allMatch((gap) -> gap.first() >= oldestAtJoin), gaps::toString);
         assertEquals(1 + 400, newest(late));
         assertEquals(lost, cluster.sum(CounterDescriptor.GAPS_DECLARED));
@@ -80,11 +82,11 @@ class LateJoinerScenarioTest
     }
 
     /**
-     * Nobody pushes, and the beginning of a burst left the publisher's log before it was asked for: every node knows
-     * the stream from the member entry on, so all of them report the loss.
+     * Push is disabled, and the publisher evicts the start of a burst before any peer pulls it. Every node has tracked
+     * the stream since its first message, so every node must report the loss.
      */
     @Test
-    void shouldReportWhatLeftTheLogBeforeAnybodyAskedForIt()
+    void shouldReportGapForMessagesEvictedBeforeBeingPulled()
     {
         final SimulatedCluster cluster = new SimulatedCluster(6).set(EngineOption.LOG_LENGTH, 65_536)
             .set(EngineOption.EAGER_HOPS, 0).rings(1 << 18, 1 << 18).start(9);
@@ -97,7 +99,7 @@ class LateJoinerScenarioTest
 
         cluster.settle(20 * SECOND_NS);
 
-        assertTrue(cluster.sum(CounterDescriptor.GAPS_DECLARED) > 0, "somebody was told in time");
+        assertTrue(cluster.sum(CounterDescriptor.GAPS_DECLARED) > 0, "At least one node should have declared a gap");
         assertEquals(0, cluster.messages(CounterDescriptor.HISTORY_SKIPPED));
         for (final SimulatedNode node : cluster.nodes().subList(1, 9))
         {
@@ -108,10 +110,12 @@ class LateJoinerScenarioTest
         }
     }
 
-    /** What came late to a node stays longer in its log than what follows it, which is missing then. */
+    /**
+     * A message that arrived late stays in the log longer than its successors, so the retained history contains holes.
+     */
     @ParameterizedTest
     @ValueSource(longs = {3, 5})
-    void shouldTellWhatLeftTheLogsBehindTheOldestThatIsRetained(final long seed)
+    void shouldReportGapsWithinRetainedHistory(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed);
         final SimulatedNode late = joinBehindFullLogs(cluster, SimulatedLink.LAN.withLoss(0.5));
@@ -119,15 +123,15 @@ class LateJoinerScenarioTest
         final SimulatedClient client = late.client();
         final long oldest = late.agent().state().store.origins().find(cluster.node(0).nodeId()).window.base() + 1;
         final long lost = client.gaps().stream().mapToLong((gap) -> gap.last() - gap.first() + 1).sum();
-        assertTrue(lost > 0, "a test of gaps");
+        assertTrue(lost > 0, "The scenario produced no gaps");
         assertTrue(client.gaps().stream().allMatch((gap) -> gap.first() >= oldestAtJoin), client.gaps()::toString);
         assertEquals(1 + 400, newest(late));
         assertEquals(401 - oldest + 1, client.messages().size() + lost);
-        assertEquals(lost, cluster.sum(CounterDescriptor.GAPS_DECLARED), "who was there before lost nothing");
+        assertEquals(lost, cluster.sum(CounterDescriptor.GAPS_DECLARED), "Only the late joiner should declare gaps");
     }
 
     @Test
-    void shouldLeaveATombstoneAndBelieveNothingOld()
+    void shouldRejectOldMessagesOfEvictedOrigin()
     {
         final SimulatedCluster cluster = new SimulatedCluster(4).set(EngineOption.LOG_LENGTH, 65_536)
             .set(EngineOption.ORIGIN_LINGER, SECOND_NS).start(2);
@@ -156,12 +160,12 @@ class LateJoinerScenarioTest
         ScriptedPeers.spoof(cluster, "10.8.0.1:1", ghost, 15)
             .advertise(victim.address(), ghost, 1, 4);
         cluster.run(SECOND_NS);
-        assertEquals(4, ghostMessages(victim, ghost), "what is new is taken, and the base stays");
+        assertEquals(4, ghostMessages(victim, ghost), "Only the new message should be delivered");
         assertEquals(0, victim.client().gaps().size());
     }
 
     @Test
-    void shouldTellWhatItMissedOfAnOriginWhileThatWasForgotten()
+    void shouldReportMessagesMissedWhileOriginWasEvicted()
     {
         final SimulatedCluster cluster = new SimulatedCluster(5).set(EngineOption.LOG_LENGTH, 65_536)
             .set(EngineOption.ORIGIN_LINGER, SECOND_NS).set(EngineOption.GAP_TIMEOUT, 2 * SECOND_NS).start(2);
@@ -225,7 +229,7 @@ class LateJoinerScenarioTest
         cluster.runUntil(cluster::isComplete, 5 * SECOND_NS);
 
         cluster.network().defaultLink(SimulatedLink.LAN.withLoss(0.05));
-        // The traffic of joining evicts a few more messages after they were advertised to the new node.
+        // Join traffic evicts a few more messages after they have been advertised to the new node.
         oldestAtJoin = cluster.nodes().stream()
             .mapToLong((node) -> node.agent().state().store.origins().find(cluster.node(0).nodeId()).lowestRetained())
             .min().orElseThrow();
@@ -233,7 +237,7 @@ class LateJoinerScenarioTest
         cluster.rest(15 * SECOND_NS);
 
         final int received = late.client().messages().size();
-        assertTrue(received > 50 && received < 400, "received " + received);
+        assertTrue(received > 50 && received < 400, "Received " + received);
         return late;
     }
 

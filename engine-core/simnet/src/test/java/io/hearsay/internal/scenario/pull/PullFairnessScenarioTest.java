@@ -25,8 +25,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Whoever asks gets answers in turn, however many ask, and for however much. The lesson: places that are given to who
- * comes first belong to who never leaves.
+ * Verifies that pull requests are served round-robin, so that greedy requesters cannot occupy all response slots and
+ * starve other peers.
  */
 class PullFairnessScenarioTest
 {
@@ -38,17 +38,22 @@ class PullFairnessScenarioTest
     private long askedForNs;
 
     @Test
-    void shouldGiveALateJoinerEverythingWhileStrangersAskForAllAgainAndAgain()
+    void shouldServeLateJoinerWhileUnlistedPeersRequestContinuously()
     {
         final long aloneNs = joinBeside(0);
         final long besideNs = joinBeside(GREEDY_COUNT);
 
-        assertTrue(besideNs < 2 * aloneNs, besideNs + " ns beside the greedy, " + aloneNs + " without them");
+        assertTrue(
+            besideNs < 2 * aloneNs,
+            besideNs + " ns to catch up with greedy peers present, " + aloneNs + " without them");
         assertTrue(bytesToStrangers < 20_000_000 * askedForNs / SECOND_NS + 1_000_000,
-            bytesToStrangers + " bytes went to strangers in " + askedForNs + " ns");
+            bytesToStrangers + " bytes were sent to unlisted peers in " + askedForNs + " ns");
     }
 
-    /** Afterwards one node has it, and knows that the other one had it, too: so it has to be asked for it. */
+    /**
+     * Publishes messages to a second node and then crashes that node. New nodes can get the acknowledged messages only
+     * by pull.
+     */
     private static void publish(final SimulatedCluster cluster, final int count, final int length)
     {
         cluster.start(2).run(50 * MS_NS);
@@ -84,7 +89,9 @@ class PullFairnessScenarioTest
         return tookNs;
     }
 
-    /** They answer the probes that are to verify where they stand, so nothing is withheld from them. */
+    /**
+     * Makes the scripted peers acknowledge the address verification probes, which lifts the anti-amplification limit.
+     */
     private static void meet(final SimulatedCluster cluster, final List<ScriptedPeer> peers)
     {
         final SimulatedNode node = cluster.node(0);
@@ -112,7 +119,7 @@ class PullFairnessScenarioTest
     }
 
     @Test
-    void shouldServeMoreNodesThanThereArePlaces()
+    void shouldServeMoreNodesThanResponseSlots()
     {
         final int joinerCount = 100;
         final int messageCount = 300;

@@ -19,13 +19,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * What was lost on the way is pulled: from those who named it, and not twice.
+ * Verifies that a node pulls lost messages from peers that advertise them, without requesting duplicates.
  */
 class PullRepairScenarioTest
 {
     @ParameterizedTest
     @ValueSource(doubles = {0.01, 0.05, 0.20})
-    void shouldRepairWhatIsLost(final double loss)
+    void shouldRepairLostMessages(final double loss)
     {
         final SimulatedCluster cluster =
             new SimulatedCluster(10).link(SimulatedLink.LAN.withLoss(loss)).start(7);
@@ -39,7 +39,7 @@ class PullRepairScenarioTest
     }
 
     @Test
-    void shouldRepairInSpiteOfDuplicatesAndDisorder()
+    void shouldRepairDespiteDuplicationAndReordering()
     {
         final SimulatedCluster cluster = new SimulatedCluster(11)
             .link(SimulatedLink.LAN.withLoss(0.1).withDuplication(0.2).withReordering(0.3, 2 * MS_NS))
@@ -53,7 +53,7 @@ class PullRepairScenarioTest
     }
 
     @Test
-    void shouldCostFewCopiesPerNode()
+    void shouldSendFewCopiesPerNode()
     {
         final int n = 200;
         final SimulatedCluster cluster = new SimulatedCluster(12).dutyCycle(MS_NS)
@@ -67,14 +67,14 @@ class PullRepairScenarioTest
         cluster.run(500 * MS_NS);
 
         final double copies = (double)cluster.since(CounterDescriptor.PAYLOAD_COPIES) / (n - 1);
-        assertTrue(copies <= 1.35, "copies per node: " + copies);
+        assertTrue(copies <= 1.35, "Copies per node: " + copies);
         final long sent =
             cluster.since(CounterDescriptor.PUSHES_SENT) + cluster.since(CounterDescriptor.RESPONSES_SENT);
-        assertTrue(sent <= 1.5 * (n - 1), "pushes and responses sent: " + sent);
+        assertTrue(sent <= 1.5 * (n - 1), "Pushes and responses sent: " + sent);
     }
 
     @Test
-    void shouldNotAskTwoPeersForTheSame()
+    void shouldNotRequestSameMessagesFromTwoPeers()
     {
         final SimulatedCluster cluster = new SimulatedCluster(13)
             .link(SimulatedLink.LAN.withDelay(50_000, 50_000)).start(6);
@@ -89,14 +89,15 @@ class PullRepairScenarioTest
 
         final SimulatedNode node = cluster.node(5);
         assertEquals(1_000, node.messages(CounterDescriptor.MESSAGES_BY_PULL));
-        assertEquals(1_000, node.since(CounterDescriptor.PAYLOAD_COPIES), "each message came once");
+        assertEquals(
+            1_000, node.since(CounterDescriptor.PAYLOAD_COPIES), "Each message should be received exactly once");
         final long asked = tap.ofType(PacketFlyweight.PULL_REQUEST).stream()
             .filter((request) -> request.from().equals(deaf)).mapToLong(WireTap.Packet::messageCount).sum();
-        assertTrue(asked >= 1_000 && asked <= 1_100, "messages asked for: " + asked);
+        assertTrue(asked >= 1_000 && asked <= 1_100, "Messages requested: " + asked);
     }
 
     @Test
-    void shouldDropAClaimThatIsNotHonouredThreeTimesUntilItIsMadeAgain()
+    void shouldDropAdvertisedRangeAfterThreeFailedRequestsUntilReadvertised()
     {
         final SimulatedCluster cluster = new SimulatedCluster(14).start(2);
         cluster.awaitMembers().mark();
@@ -112,11 +113,11 @@ class PullRepairScenarioTest
         liar.advertise(victim.address(), ghost, 1, 5);
         cluster.run(3 * SECOND_NS);
         assertEquals(6, victim.since(CounterDescriptor.REQUESTS_SENT));
-        assertEquals(0, victim.client().gaps().size(), "what nobody ever saw is not missing");
+        assertEquals(0, victim.client().gaps().size(), "A range that was only advertised should not cause a gap");
     }
 
     @Test
-    void shouldNotBeStalledByAPeerThatClaimsAllAndHonoursNothing()
+    void shouldNotBeStalledByFalseAdvertisements()
     {
         final SimulatedCluster cluster = new SimulatedCluster(15).link(SimulatedLink.LAN.withLoss(0.2)).start(5);
         cluster.run(500 * MS_NS);

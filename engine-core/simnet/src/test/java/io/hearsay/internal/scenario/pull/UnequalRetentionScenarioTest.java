@@ -24,9 +24,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Fabric's pull compared what two peers hold, not what they had: a peer that threw old messages away asked for them
- * again, and got them, for ever. The lesson: to lack something is never to have had it, so peers that keep different
- * amounts have nothing to say to each other once all is said, and what is forgotten stays forgotten.
+ * Tests peers with different log sizes. A node requests only messages that it has never received, so evicted messages
+ * are not fetched again.
+ * <p>
+ * Motivated by Hyperledger Fabric, where a peer kept pulling old messages that it had already received and discarded.
  */
 class UnequalRetentionScenarioTest
 {
@@ -35,7 +36,7 @@ class UnequalRetentionScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {2, 3, 4, 5})
-    void shouldBeAtRestWherePeersRetainDifferentAmounts(final long seed)
+    void shouldBecomeQuiescentWhenPeersRetainDifferentAmounts(final long seed)
     {
         final SimulatedCluster cluster = twoNodes(seed);
         cluster.run(300 * MS_NS);
@@ -49,7 +50,7 @@ class UnequalRetentionScenarioTest
         cluster.runUntil(cluster::isComplete, SECOND_NS);
         cluster.run(SECOND_NS);
         final long[] used = usedLengths(cluster);
-        assertTrue(used[0] <= SMALL && used[1] > 2 * SMALL, "they do not retain different amounts");
+        assertTrue(used[0] <= SMALL && used[1] > 2 * SMALL, "The two nodes should retain different amounts of data");
 
         QuiescenceCheck.assertAtRest(cluster, 20);
 
@@ -62,7 +63,7 @@ class UnequalRetentionScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {11, 12, 13})
-    void shouldNotTakeAgainFromAnotherWhatItHasForgotten(final long seed)
+    void shouldNotRefetchMessagesOfEvictedOrigin(final long seed)
     {
         final int count = 10;
         final SimulatedCluster cluster = twoNodes(seed);
@@ -84,7 +85,7 @@ class UnequalRetentionScenarioTest
             offer(holder, 1_000);
             cluster.run(2 * MS_NS);
         }
-        // the origin is named by the holder all the time, so it is not silent while it is being named
+        // Block the other node's syncs, because their advertisements would keep the origin from expiring.
         cluster.network().block(holder.address(), forgetful.address());
         cluster.rest(3 * SECOND_NS);
         assertNull(forgetful.agent().state().store.origins().find(origin.nodeId()));
@@ -98,7 +99,9 @@ class UnequalRetentionScenarioTest
         assertEquals(requests, forgetful.counter(CounterDescriptor.REQUESTS_SENT));
         origin.send(forgetful.address(), origin.messages(PacketFlyweight.PULL_RESPONSE, origin.nodeId(), 1, count));
         cluster.run(MS_NS);
-        assertEquals(count, forgetful.counter(CounterDescriptor.BELOW_BASE), "old news are known to be old");
+        assertEquals(
+            count, forgetful.counter(CounterDescriptor.BELOW_BASE),
+            "Previously received messages should be recognized and dropped");
         origin.send(holder.address(), origin.messages(PacketFlyweight.PUSH_MESSAGE, origin.nodeId(), count + 1, 1));
         cluster.runUntil(() -> ofOrigin(forgetful, origin) == count + 1, 2 * SECOND_NS);
         assertEquals(List.of(), forgetful.client().gaps());

@@ -15,12 +15,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * When a push ends, and what happens if it does not: majority reached and missed, and everybody asked.
+ * Tests when a push counts as acknowledged. A gossip push needs ACKs from a majority of its targets, and a full-mesh
+ * push needs ACKs from all peers. Otherwise the sender falls back to advertising the messages in syncs.
  */
 class AckMajorityScenarioTest
 {
     @Test
-    void shouldEndThePushByAMajorityThoughOneIsSilent()
+    void shouldCompletePushWithMajorityOfAcks()
     {
         final SimulatedCluster cluster = relayed(1, 12);
         final WireTap tap = WireTap.on(cluster);
@@ -39,7 +40,7 @@ class AckMajorityScenarioTest
     }
 
     @Test
-    void shouldMakeTheOriginHotIfTheMajorityIsMissed()
+    void shouldAdvertiseMessagesPromptlyWhenMajorityIsMissed()
     {
         final SimulatedCluster cluster = relayed(2, 12);
         final WireTap tap = WireTap.on(cluster);
@@ -54,11 +55,11 @@ class AckMajorityScenarioTest
         final long missedNs = tap.pushes().get(0).atNs();
         final long syncedNs = tap.ofType(PacketFlyweight.PULL_SYNC).stream()
             .filter((sync) -> sync.sender() == id && sync.names(id)).findFirst().orElseThrow().atNs();
-        assertTrue(syncedNs - missedNs <= 10 * MS_NS, "synced after " + (syncedNs - missedNs) + " ns");
+        assertTrue(syncedNs - missedNs <= 10 * MS_NS, "Synced after " + (syncedNs - missedNs) + " ns");
     }
 
     @Test
-    void shouldBeQuietAgainOnceTheNewsAreOld()
+    void shouldStopTriggeredSyncsAfterMessageHasSpread()
     {
         final SimulatedCluster cluster = relayed(3, 12);
         cluster.network().filter((from, to, packet) -> WireTap.type(packet) != PacketFlyweight.PUSH_MESSAGE);
@@ -70,12 +71,13 @@ class AckMajorityScenarioTest
         cluster.run(SECOND_NS);
 
         assertEquals(hot, cluster.since(CounterDescriptor.HOT_SYNCS_SENT));
-        // everybody: a fresh sync to fanout peers, a miss, and one peer for each round
-        assertTrue(hot <= 12 * (2 * 3 + 2 * Formulas.rounds(12)), "hot syncs: " + hot);
+        // Each node may sync with three peers for the new message and again for the failed push, plus its follow-up
+        // rounds.
+        assertTrue(hot <= 12 * (2 * 3 + 2 * Formulas.rounds(12)), "Hot syncs: " + hot);
     }
 
     @Test
-    void shouldWaitForAllAnswersWhereEverybodyIsAsked()
+    void shouldWaitForAllAcksInFullMesh()
     {
         final SimulatedCluster cluster = new SimulatedCluster(4).start(5);
         cluster.awaitMembers().mark();
@@ -95,7 +97,7 @@ class AckMajorityScenarioTest
     }
 
     @Test
-    void shouldEndWhenAllAnsweredWhereEverybodyIsAskedThoughAllKnewIt()
+    void shouldCompleteFullMeshPushThatContainsOnlyDuplicates()
     {
         final SimulatedCluster cluster = new SimulatedCluster(5).set(EngineOption.EAGER_HOPS, 255).start(4);
         cluster.awaitMembers().mark();
@@ -110,13 +112,13 @@ class AckMajorityScenarioTest
     }
 
     @Test
-    void shouldNeitherPushToNorWaitForThoseWhoWereNeverHeardOf()
+    void shouldNeitherPushToNorWaitForUnresponsiveAddresses()
     {
         final SimulatedCluster cluster = new SimulatedCluster(6);
         cluster.add().attach(new SimulatedClient());
         cluster.node(0).agent().discovered(new String[] {"10.9.9.1:1", "10.9.9.2:1", "10.9.9.3:1"});
         cluster.run(10 * MS_NS);
-        cluster.node(0).client().offer("to nobody");
+        cluster.node(0).client().offer("no peers");
 
         cluster.run(SECOND_NS);
 

@@ -21,9 +21,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Nodes of Fabric handed their own messages to their own applications when these came back from others. The lesson: a
- * node knows what is its own by its id, and neither takes nor asks for it, whoever sends it. What its former life said
- * is another's, and is heard like all that is.
+ * Verifies that a node neither accepts nor requests messages whose origin is its own ID. Messages from a previous
+ * incarnation have a different origin and are delivered normally.
+ * <p>
+ * Motivated by Hyperledger Fabric, where nodes delivered messages that they had published when peers echoed them back.
  */
 class EchoSuppressionScenarioTest
 {
@@ -31,7 +32,7 @@ class EchoSuppressionScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void shouldNeverReceiveItsOwnMessagesWhoeverSendsThem(final long seed)
+    void shouldRejectEchoedLocalMessages(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).start(3);
         final SimulatedNode node = cluster.node(0);
@@ -45,7 +46,8 @@ class EchoSuppressionScenarioTest
         {
             assertTrue(node.client().offer("own " + i));
             cluster.run(MS_NS / 4);
-            // what it said already, and what it has not said yet
+            // Echo sequence numbers that the node has already published, and sequence numbers that it has not reached
+            // yet.
             echo.send(node.address(), echo.messages(PacketFlyweight.PUSH_MESSAGE, node.nodeId(), i, 1));
             echo.send(node.address(), echo.messages(PacketFlyweight.PULL_RESPONSE, node.nodeId(), 100L * i + seed, 3));
             echo.advertise(node.address(), node.nodeId(), 1, 1_000_000);
@@ -58,7 +60,8 @@ class EchoSuppressionScenarioTest
         assertEquals(0, node.messages(CounterDescriptor.MESSAGES_BY_PUSH));
         assertEquals(0, node.messages(CounterDescriptor.MESSAGES_BY_PULL));
         assertEquals(List.of(), node.client().messages());
-        assertEquals(MESSAGES, curious.messages().size(), "its own, from here, once each");
+        assertEquals(
+            MESSAGES, curious.messages().size(), "Each local message should be delivered locally exactly once");
         assertEquals(List.of(), node.client().gaps());
         assertEquals(0, tap.select((packet) -> packet.type() == PacketFlyweight.PULL_REQUEST &&
             packet.from().equals(node.address())).size());
@@ -66,13 +69,14 @@ class EchoSuppressionScenarioTest
         {
             assertEquals(MESSAGES, other.client().messages().size());
         }
-        assertTrue(node.counter(CounterDescriptor.REFLECTED) > 0, "discovery names its own address to it");
+        assertTrue(
+            node.counter(CounterDescriptor.REFLECTED) > 0, "The node should have probed its own discovered address");
         cluster.assertNoErrors();
     }
 
     @ParameterizedTest
     @ValueSource(longs = {11, 12, 13})
-    void shouldHearWhatItsFormerLifeSaidAsAnothers(final long seed)
+    void shouldDeliverMessagesOfPreviousIncarnation(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).start(3);
         cluster.run(300 * MS_NS);

@@ -27,14 +27,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Long messages travel in parts, and arrive whole or not at all. */
+/**
+ * Tests messages that are split into fragments. Such a message is delivered either intact or not at all.
+ */
 class FragmentationScenarioTest
 {
     private static final int MIB = 1024 * 1024;
 
-    /** Pushes wait for acknowledgements, so short messages always queue. */
+    /** Few pushes may be in flight, so small messages are always queued and compete with the fragments. */
     @Test
-    void shouldNotWaitForTheEndOfAFloodOfShortMessages()
+    void shouldNotStarveFragmentsDuringStreamOfSmallMessages()
     {
         final SimulatedCluster cluster = new SimulatedCluster(3).set(EngineOption.ACK_WINDOWS, 16)
             .link(SimulatedLink.LAN.withDelay(MS_NS, MS_NS)).rings(2 * MIB, 4 * MIB).start(2);
@@ -46,7 +48,7 @@ class FragmentationScenarioTest
         {
             while (flooding.offer(0, 0, new byte[1_000]))
             {
-                // as much as there is room for
+                // Keep offering until the publication ring is full.
             }
             return cluster.node(1).client().messages().stream().anyMatch((m) -> m.payload().length == 100_000);
         }, SECOND_NS);
@@ -54,7 +56,7 @@ class FragmentationScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void shouldBringAMebibyteToEverybodyWhatEverIsLost(final long seed)
+    void shouldDeliverOneMebibyteToAllNodesUnderLoss(final long seed)
     {
         final SimulatedCluster cluster = start(seed, 5, SimulatedLink.LAN.withLoss(0.05));
         final byte[] message = message(seed, MIB);
@@ -72,7 +74,7 @@ class FragmentationScenarioTest
     }
 
     @Test
-    void shouldConfirmAMessageWhenAllOfItsPartsAre()
+    void shouldConfirmMessageOnlyAfterAllFragments()
     {
         final SimulatedCluster cluster = start(3, 4, SimulatedLink.LAN.withLoss(0.05));
         final SimulatedClient client = cluster.node(0).client();
@@ -86,9 +88,12 @@ class FragmentationScenarioTest
         }
     }
 
-    /** The log holds an eighth of the message at a time. */
+    /**
+     * Only one eighth of the message can be unacknowledged at a time, so its first fragments expire before the rest is
+     * sent.
+     */
     @Test
-    void shouldGiveUpAMessageOfWhichTheFirstPartsWereGivenUp()
+    void shouldReportUnconfirmedWhenFirstFragmentsExpire()
     {
         final SimulatedCluster cluster = new SimulatedCluster(4).link(SimulatedLink.LAN).rings(2 * MIB, 4 * MIB)
             .set(EngineOption.LOG_LENGTH, MIB / 4).set(EngineOption.DELIVERY_TIMEOUT, SECOND_NS)
@@ -110,9 +115,9 @@ class FragmentationScenarioTest
         assertEquals(end, client.unconfirmedPosition());
     }
 
-    /** The parts that are left cannot follow under another id. */
+    /** The remaining fragments of a message cannot be published under a different node ID. */
     @Test
-    void shouldGiveUpAMessageInWhichTheNodeTakesANewId()
+    void shouldReportUnconfirmedWhenNodeIdChangesBetweenFragments()
     {
         final SimulatedCluster cluster = new SimulatedCluster(5).link(SimulatedLink.LAN).rings(2 * MIB, 4 * MIB)
             .set(EngineOption.PUBLISH_LIMIT, 64).start(2);
@@ -132,7 +137,7 @@ class FragmentationScenarioTest
     }
 
     @Test
-    void shouldLetShortMessagesOfOthersInBetween()
+    void shouldInterleaveSmallMessagesOfOtherClients()
     {
         final SimulatedCluster cluster = start(1, 2, SimulatedLink.LAN);
         final SimulatedClient other = cluster.node(0).attach(new SimulatedClient());
@@ -146,14 +151,14 @@ class FragmentationScenarioTest
 
         final ReceivedMessage first = cluster.node(1).client().messages().get(0);
         assertEquals("short", first.text());
-        assertTrue(first.atNs() - offeredNs < MS_NS, "after " + (first.atNs() - offeredNs) + " ns");
+        assertTrue(first.atNs() - offeredNs < MS_NS, "Elapsed time: " + (first.atNs() - offeredNs) + " ns");
         assertTrue(cluster.node(0).counter(CounterDescriptor.BYTES_SENT) - sentBefore < MIB / 8);
         cluster.runUntil(cluster::isComplete, SECOND_NS);
         assertEquals(MIB, cluster.node(1).client().messages().get(1).payload().length);
     }
 
     @Test
-    void shouldKeepLongAndShortMessagesOfAClientInOrder()
+    void shouldPreserveClientOrderOfFragmentedAndSmallMessages()
     {
         final SimulatedCluster cluster = start(7, 3, SimulatedLink.LAN.withLoss(0.1));
         final SimulatedClient reader = cluster.node(1).attach(new SimulatedClient().ordered(true));
@@ -174,7 +179,7 @@ class FragmentationScenarioTest
     }
 
     @Test
-    void shouldPublishOneLongMessageAtATimeAndTakeTurns()
+    void shouldPublishFragmentedMessagesRoundRobin()
     {
         final SimulatedCluster cluster = start(3, 2, SimulatedLink.LAN);
         final SimulatedClient other = cluster.node(0).attach(new SimulatedClient().rings(2 * MIB, 2 * MIB));
@@ -195,9 +200,9 @@ class FragmentationScenarioTest
         }
     }
 
-    /** A log that is far shorter than the message. */
+    /** The message is 16 times as large as the message log. */
     @Test
-    void shouldStreamThroughTheSmallestLog()
+    void shouldDeliverMessageLargerThanLog()
     {
         final SimulatedCluster cluster = new SimulatedCluster(5).set(EngineOption.LOG_LENGTH, 64 * 1024)
             .rings(2 * MIB, 64 * 1024).link(SimulatedLink.LAN.withLoss(0.01)).start(3);
@@ -213,7 +218,7 @@ class FragmentationScenarioTest
     }
 
     @Test
-    void shouldGiveUpAMessageOfWhichAPartIsLost()
+    void shouldDiscardMessageWithLostFragment()
     {
         final SimulatedCluster cluster = start(2, 4, SimulatedLink.LAN);
         final long origin = cluster.node(0).nodeId();
@@ -237,13 +242,14 @@ class FragmentationScenarioTest
     }
 
     @Test
-    void shouldPublishNothingOfAClientThatDiesWhileItOffers()
+    void shouldPublishNoFragmentsOfClientThatCrashesDuringOffer()
     {
         final SimulatedCluster cluster = start(4, 2, SimulatedLink.LAN);
         final SimulatedClient dying = cluster.node(0).attach(new SimulatedClient());
         assertTrue(dying.offer(0, 0, message(1, 20_000)));
         final AtomicBuffer ring = dying.publication().buffer();
-        ring.putInt(0, -ring.getInt(0)); // the first part is committed last
+        // Mark the first fragment as uncommitted, because a client commits that fragment last.
+        ring.putInt(0, -ring.getInt(0));
         dying.die(100 * MS_NS);
 
         assertTrue(cluster.node(0).client().offer(0, 0, message(2, 30_000)));
@@ -256,18 +262,20 @@ class FragmentationScenarioTest
         assertEquals(20_000 / 640, cluster.node(0).counter(CounterDescriptor.PUBLICATIONS_REJECTED));
     }
 
-    /** A client that publishes beginnings and parts out of turn keeps nobody else from publishing. */
+    /** A client that writes invalid or out-of-order fragments must not block other publishers. */
     @Test
-    void shouldNotLetAHostileClientHoldUpTheOthers()
+    void shouldNotLetInvalidFragmentsBlockOtherClients()
     {
         final SimulatedCluster cluster = start(4, 2, SimulatedLink.LAN);
         cluster.ledger().expectForgeries(cluster.node(0).nodeId());
         final SimulatedClient hostile = cluster.node(0).attach(new SimulatedClient());
         final int[][] parts = {
-            {640, 2_000}, {0, 600}, {0, -1}, {-640, 2_000}, {0, Integer.MAX_VALUE}, // refused
-            {0, 2_000}, {0, 3_000}, // two beginnings
-            {1_280, 3_000}, {640, 2_000}, {640, 3_000}, // refused: the first one out of turn ended the message
-            {0, 4_000} // never ended
+            // These fragments have an invalid offset or total length and are rejected.
+            {640, 2_000}, {0, 600}, {0, -1}, {-640, 2_000}, {0, Integer.MAX_VALUE},
+            {0, 2_000}, {0, 3_000}, // Each of these fragments starts a new message.
+            // The first out-of-order fragment aborts the message, so all three fragments are rejected.
+            {1_280, 3_000}, {640, 2_000}, {640, 3_000},
+            {0, 4_000} // This fragment starts a message that is never completed.
         };
         for (final int[] part : parts)
         {

@@ -17,7 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * What goes to everybody leaves once for those who hear the multicast group.
+ * Verifies that a broadcast is sent once for all multicast-reachable peers, and by unicast to the remaining peers.
  */
 class MulticastScenarioTest
 {
@@ -27,7 +27,7 @@ class MulticastScenarioTest
     private final SimulatedCluster cluster = new SimulatedCluster(21);
 
     @Test
-    void shouldSendOneDatagramToAllThatHearTheGroup()
+    void shouldSendOneDatagramForAllMulticastReachablePeers()
     {
         start((transport) -> transport.group(Integer.MAX_VALUE));
 
@@ -36,7 +36,7 @@ class MulticastScenarioTest
     }
 
     @Test
-    void shouldSendCopiesToThoseThatDoNotHearIt()
+    void shouldUnicastToPeersWithoutMulticast()
     {
         start((transport) -> transport.group(transport.address().contains("0.2:") ? 0 : Integer.MAX_VALUE));
 
@@ -46,7 +46,7 @@ class MulticastScenarioTest
     }
 
     @Test
-    void shouldSendCopiesToAllIfTheGroupCarriesShortDatagramsOnly()
+    void shouldUnicastToAllPeersWhenMulticastMtuIsTooSmall()
     {
         start((transport) -> transport.group(500));
 
@@ -55,7 +55,7 @@ class MulticastScenarioTest
     }
 
     @Test
-    void shouldLoseNothingIfTheGroupFallsSilentInAFlood()
+    void shouldLoseNothingWhenMulticastFailsUnderLoad()
     {
         cluster.link(SimulatedLink.LAN.withLoss(0.01));
         start((transport) -> transport.group(Integer.MAX_VALUE));
@@ -88,7 +88,7 @@ class MulticastScenarioTest
         cluster.run(5 * SECOND_NS);
     }
 
-    /** Pushed datagrams, each as often as it left the publisher. */
+    /** Publishes the given number of messages and returns the number of push datagrams that the publisher sent. */
     private long datagramsFor(final int count)
     {
         final long before = cluster.node(0).counter(CounterDescriptor.PUSHES_SENT);

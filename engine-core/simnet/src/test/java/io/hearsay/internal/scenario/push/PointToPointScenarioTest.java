@@ -23,7 +23,9 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Messages to one node. The ledger of the simulation fails if any other node gets one. */
+/**
+ * Tests point-to-point messages. The simulator fails a test if such a message reaches any node but its destination.
+ */
 class PointToPointScenarioTest
 {
     private static final int SMALLEST = 64 * 1024;
@@ -31,7 +33,7 @@ class PointToPointScenarioTest
 
     @ParameterizedTest
     @ValueSource(ints = {3, 12, 40})
-    void shouldCostOneDatagramAndItsAcknowledgement(final int nodeCount)
+    void shouldSendOneDatagramAndOneAck(final int nodeCount)
     {
         final SimulatedCluster cluster = new SimulatedCluster(nodeCount).start(nodeCount).awaitMembers();
         final long pushes = cluster.sum(CounterDescriptor.PUSHES_SENT);
@@ -55,7 +57,7 @@ class PointToPointScenarioTest
         cluster.settle(SECOND_NS);
     }
 
-    /** Excludes the periodic syncs and the reply to each of them. */
+    /** Returns the number of syncs sent, excluding periodic syncs and their replies. */
     private static long triggeredSyncs(final SimulatedCluster cluster)
     {
         return cluster.sum(CounterDescriptor.SYNCS_SENT) - 2 * cluster.sum(CounterDescriptor.PERIODIC_SYNCS_SENT);
@@ -63,7 +65,7 @@ class PointToPointScenarioTest
 
     @ParameterizedTest
     @CsvSource({"1, 0.05, true", "2, 0.05, false", "3, 0.3, true", "4, 0.3, false"})
-    void shouldArriveOnceAndInOrderWhateverIsLost(final long seed, final double loss, final boolean isOrdered)
+    void shouldDeliverOnceAndInOrderUnderLoss(final long seed, final double loss, final boolean isOrdered)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).link(SimulatedLink.LAN.withLoss(loss)).start(4);
         final SimulatedClient receiver = cluster.node(3).attach(new SimulatedClient().ordered(isOrdered));
@@ -87,7 +89,7 @@ class PointToPointScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void shouldCompleteBothDirectionsBetweenTwoFullNodes(final long seed)
+    void shouldCompleteBothDirectionsWhenBothLogsAreFull(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed)
             .set(EngineOption.LOG_LENGTH, SMALLEST).rings(SMALLEST, SMALLEST).start(3);
@@ -100,7 +102,7 @@ class PointToPointScenarioTest
         cluster.runUntil(() -> IntStream.of(0, 1).allMatch(
             (i) -> cluster.node(i).client().receivedCount() == 1_000), 10 * SECOND_NS);
 
-        assertTrue(cluster.sum(CounterDescriptor.REJECTED_LOG_FULL) > 0, "no log was ever full");
+        assertTrue(cluster.sum(CounterDescriptor.REJECTED_LOG_FULL) > 0, "No log was ever full");
         assertEquals(0, cluster.messages(CounterDescriptor.MESSAGES_UNDELIVERABLE));
         assertEquals(0, cluster.node(2).client().receivedCount());
         cluster.settle(SECOND_NS);
@@ -121,7 +123,7 @@ class PointToPointScenarioTest
     }
 
     @Test
-    void shouldTellTheClientWhatARestartedNodeDidNotGet()
+    void shouldReportUndeliverableWhenDestinationRestarts()
     {
         final SimulatedCluster cluster = new SimulatedCluster(7).start(3);
         cluster.run(SECOND_NS);
@@ -137,10 +139,12 @@ class PointToPointScenarioTest
         cluster.restart(2);
         cluster.runUntil(() -> sender.undeliverableCount(before.nodeId()) == 10, SECOND_NS);
 
-        assertEquals(List.of(), other.gaps(), "another client was told");
-        assertEquals(0, cluster.node(2).client().receivedCount(), "the new life got what was for the old one");
+        assertEquals(List.of(), other.gaps(), "Only the sending client should be notified");
+        assertEquals(
+            0, cluster.node(2).client().receivedCount(),
+            "The restarted node received messages addressed to its previous incarnation");
         assertEquals(10, cluster.node(0).messages(CounterDescriptor.MESSAGES_UNDELIVERABLE));
-        sender.offerTo(before, "to nobody");
+        sender.offerTo(before, "to old ID");
         sender.offerTo(cluster.node(2), "hello");
         cluster.runUntil(() -> cluster.node(2).client().receivedCount() == 1, SECOND_NS);
         assertEquals(11, sender.undeliverableCount(before.nodeId()));
@@ -148,11 +152,11 @@ class PointToPointScenarioTest
     }
 
     @Test
-    void shouldArriveOnceTheNodeAnswersAgain()
+    void shouldDeliverAfterPartitionHeals()
     {
         final SimulatedCluster cluster = start(8, 3);
         separate(cluster, 2);
-        cluster.run(6 * SECOND_NS); // no longer live
+        cluster.run(6 * SECOND_NS); // The failure detector marks the partitioned node as down during this interval.
         sendMany(cluster.node(0), cluster.node(2), 100);
         cluster.run(SECOND_NS);
         assertEquals(0, cluster.node(2).client().receivedCount());
@@ -165,7 +169,7 @@ class PointToPointScenarioTest
     }
 
     @Test
-    void shouldTellTheClientWhatWasHeldForTooLong()
+    void shouldReportUndeliverableAfterDeliveryTimeout()
     {
         final SimulatedCluster cluster = start(9, 3);
         final SimulatedNode to = cluster.node(2);
@@ -181,7 +185,7 @@ class PointToPointScenarioTest
     }
 
     @Test
-    void shouldTellTheClientWhatANodeThatLeftDidNotGet()
+    void shouldReportUndeliverableWhenDestinationHasLeft()
     {
         final SimulatedCluster cluster = start(10, 3);
         final SimulatedNode to = cluster.node(2);
@@ -193,7 +197,7 @@ class PointToPointScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void shouldBringLongMessagesWholeAndInOrder(final long seed)
+    void shouldDeliverFragmentedMessagesIntactAndInOrder(final long seed)
     {
         final SimulatedCluster cluster =
             new SimulatedCluster(seed).link(SimulatedLink.LAN.withLoss(0.05)).rings(2 * MIB, 4 * MIB).start(3);
@@ -220,10 +224,13 @@ class PointToPointScenarioTest
         cluster.assertNoErrors();
     }
 
-    /** Whether it ended before, during or after the publication, and what it got by then. */
+    /**
+     * Stops the destination before, during or after the transfer. The sender must be notified once per message in each
+     * case.
+     */
     @ParameterizedTest
     @ValueSource(longs = {0, 150_000, 400_000, MS_NS})
-    void shouldTellTheClientOnceOfALongMessage(final long afterNs)
+    void shouldReportUndeliverableFragmentedMessageOnce(final long afterNs)
     {
         final SimulatedCluster cluster = new SimulatedCluster(13)
             .set(EngineOption.LOG_LENGTH, MIB / 2).rings(2 * MIB, 4 * MIB).start(2);
@@ -252,7 +259,7 @@ class PointToPointScenarioTest
     }
 
     @Test
-    void shouldTellTheClientOnceOfALongMessageInWhichTheNodeTakesANewId()
+    void shouldReportUndeliverableOnceWhenSenderIdChangesBetweenFragments()
     {
         final SimulatedCluster cluster = new SimulatedCluster(14)
             .set(EngineOption.PUBLISH_LIMIT, 64).rings(2 * MIB, 4 * MIB).start(2);
@@ -273,9 +280,12 @@ class PointToPointScenarioTest
         cluster.runUntil(() -> to.client().texts().equals(List.of("and then")), SECOND_NS);
     }
 
-    /** Long messages fill whatever room there is for a node that does not take them. */
+    /**
+     * Fragmented messages to paused nodes use up all the log space allowed for those nodes, but must not block other
+     * traffic.
+     */
     @Test
-    void shouldReachOtherNodesWhileOneStandsStill()
+    void shouldReachOtherNodesWhileDestinationsArePaused()
     {
         final SimulatedCluster cluster = new SimulatedCluster(15)
             .set(EngineOption.LOG_LENGTH, MIB).rings(2 * MIB, 4 * MIB).start(4);
@@ -297,7 +307,7 @@ class PointToPointScenarioTest
     }
 
     @Test
-    void shouldGoOnUnderANewId()
+    void shouldResumeAfterIdRenewal()
     {
         final SimulatedCluster cluster = start(11, 3);
         final SimulatedClient sender = cluster.node(0).client();
@@ -320,7 +330,7 @@ class PointToPointScenarioTest
     }
 
     @Test
-    void shouldReachTheClientsOfItsOwnNode()
+    void shouldDeliverToClientsOfLocalNode()
     {
         final SimulatedCluster cluster = start(12, 2);
         final SimulatedNode node = cluster.node(0);
@@ -338,7 +348,7 @@ class PointToPointScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void shouldBeOnTheWireBetweenTheTwoNodesAlone(final long seed)
+    void shouldSendPacketsOnlyBetweenSourceAndDestination(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed)
             .set(EngineOption.FULL_MESH_MAX_PEERS, 0).set(EngineOption.LOG_LENGTH, 2 * SMALLEST).journals()
@@ -354,7 +364,7 @@ class PointToPointScenarioTest
             }
             cluster.run(MS_NS);
         }
-        cluster.restart(0); // with a journal that knows nothing of them
+        cluster.restart(0); // The node restarts from a journal that contains no point-to-point messages.
         cluster.settle(30 * SECOND_NS);
 
         int count = 0;
@@ -367,12 +377,13 @@ class PointToPointScenarioTest
                     count++;
                     assertTrue(
                         part.origin() == packet.sender() || isAt(cluster, part.origin(), packet.to()) ||
-                            packet.to().equals(cluster.node(0).address()), // which has another id by now
-                        () -> packet + " is for neither end");
+                            // Node 0 has restarted with a new ID, so only its address can be compared.
+                            packet.to().equals(cluster.node(0).address()),
+                        () -> packet + " involves neither the source nor the destination");
                 }
             }
         }
-        assertTrue(count >= 1_200, "saw " + count);
+        assertTrue(count >= 1_200, "Too few point-to-point ranges were captured: " + count);
     }
 
     private static boolean isAt(final SimulatedCluster cluster, final long id, final String address)

@@ -17,8 +17,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Every node shows the time at which a message was published by the clock of its origin, however it came. That all
- * clients get the same time, each simulation has from the ledger.
+ * Verifies that every receiver reports a message's publication time according to the origin's clock, whether the
+ * message was pushed, relayed or pulled.
  */
 class PublicationTimeScenarioTest
 {
@@ -27,7 +27,7 @@ class PublicationTimeScenarioTest
     private final long[] offeredMs = new long[COUNT];
 
     @Test
-    void shouldKeepTheTimeOverRelaysRepeatsAndPulls()
+    void shouldPreserveTimestampAcrossRelaysRetransmitsAndPulls()
     {
         final SimulatedCluster cluster = new SimulatedCluster(31)
             .link(SimulatedLink.LAN.withLoss(0.1)).set(EngineOption.FULL_MESH_MAX_PEERS, 0).start(12);
@@ -48,7 +48,7 @@ class PublicationTimeScenarioTest
     }
 
     @Test
-    void shouldShowAnyTimeOfAWrongClock()
+    void shouldPreserveTimestampOfSkewedClock()
     {
         final SimulatedCluster cluster = new SimulatedCluster(32).start(3);
         cluster.run(500 * MS_NS);
@@ -75,7 +75,8 @@ class PublicationTimeScenarioTest
         assertEquals(COUNT, messages.size());
         for (final ReceivedMessage message : messages)
         {
-            final long afterMs = message.publishedMs() - offeredMs[(int)message.sequence() - 2]; // 1: member entry
+            // Sequence 1 is the publisher's member entry, so application messages start at 2.
+            final long afterMs = message.publishedMs() - offeredMs[(int)message.sequence() - 2];
             assertTrue(afterMs == 0 || afterMs == 1, message.sequence() + " was published " + afterMs + " ms later");
         }
     }

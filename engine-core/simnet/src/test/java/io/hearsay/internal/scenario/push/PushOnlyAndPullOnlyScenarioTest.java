@@ -19,8 +19,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Fabric tested push and pull only together, so that each hid what the other did not do. The lesson: each of the two
- * halves is taken away once, and the other one carries everything.
+ * Tests push and pull separately, so that neither mechanism can mask a defect in the other.
+ * <p>
+ * Motivated by Hyperledger Fabric, whose gossip tests exercised push and pull only in combination.
  */
 class PushOnlyAndPullOnlyScenarioTest
 {
@@ -28,7 +29,7 @@ class PushOnlyAndPullOnlyScenarioTest
 
     @ParameterizedTest
     @CsvSource({"1, 2, 0", "2, 5, 0.1", "3, 12, 0", "4, 12, 0.1", "5, 20, 0.05"})
-    void shouldCarryEverythingByPullAlone(final long seed, final int n, final double loss)
+    void shouldDeliverAllMessagesUsingOnlyPull(final long seed, final int n, final double loss)
     {
         final SimulatedCluster cluster = settled(seed, n, loss, 0);
         final WireTap tap = WireTap.on(cluster);
@@ -46,9 +47,9 @@ class PushOnlyAndPullOnlyScenarioTest
 
     @ParameterizedTest
     @CsvSource({"11, 2", "12, 5", "13, 9"})
-    void shouldCarryEverythingByPushAlone(final long seed, final int n)
+    void shouldDeliverAllMessagesUsingOnlyPush(final long seed, final int n)
     {
-        // no sync leaves any node, so whatever is not pushed never comes
+        // All syncs are dropped, so messages can arrive only by push.
         final SimulatedCluster cluster = settled(seed, n, 0, 255);
         cluster.network().filter((from, to, packet) -> WireTap.type(packet) != PacketFlyweight.PULL_SYNC);
         new Traffic(cluster).fromAll(MESSAGES);
@@ -65,9 +66,9 @@ class PushOnlyAndPullOnlyScenarioTest
 
     @ParameterizedTest
     @CsvSource({"21, 30, 0", "22, 30, 0.05", "23, 40, 0"})
-    void shouldRepairByPullWhatPurePushLeavesOut(final long seed, final int n, final double loss)
+    void shouldPullMessagesThatRandomPushesMiss(final long seed, final int n, final double loss)
     {
-        // push goes to three random peers however often: some are never chosen
+        // Each node pushes to three random peers, so some nodes are never selected even without a hop limit.
         final SimulatedCluster cluster = settled(seed, n, loss, 255);
         for (int i = 0; i < MESSAGES; i++)
         {

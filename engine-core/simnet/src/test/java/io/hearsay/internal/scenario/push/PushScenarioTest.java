@@ -23,7 +23,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * How a message travels while nothing is lost: whom it is pushed to, in which datagrams, over how many hops.
+ * Tests push dissemination on a lossless network: target selection, batching and hop counts.
  */
 class PushScenarioTest
 {
@@ -31,7 +31,7 @@ class PushScenarioTest
 
     @ParameterizedTest
     @ValueSource(ints = {2, 5, 9, 32})
-    void shouldReachAllPeersDirectlyWhileTheyAreFew(final int n)
+    void shouldPushDirectlyToAllPeersInFullMesh(final int n)
     {
         final SimulatedCluster cluster = settled(100 + n, n);
         final WireTap tap = WireTap.on(cluster);
@@ -39,17 +39,17 @@ class PushScenarioTest
 
         final long took = cluster.runUntil(cluster::isComplete, 10 * MS_NS);
 
-        assertTrue(took < ROUND_TRIP_NS, "one hop took " + took + " ns");
+        assertTrue(took < ROUND_TRIP_NS, "One hop took " + took + " ns");
         assertEquals(n - 1, tap.pushes().size());
         tap.pushes().forEach((push) -> assertEquals(1, push.parts().get(0).hops()));
         cluster.run(50 * MS_NS);
-        assertEquals(n - 1, cluster.since(CounterDescriptor.PAYLOAD_COPIES), "nobody passes on what all were sent");
+        assertEquals(n - 1, cluster.since(CounterDescriptor.PAYLOAD_COPIES), "No node should relay in a full mesh");
         assertEquals(0, cluster.since(CounterDescriptor.HOT_SYNCS_SENT));
         cluster.assertNoErrors();
     }
 
     @Test
-    void shouldPassNothingOnWhereAllAreSentToThoughTheFanOutIsSmall()
+    void shouldNotRelayInFullMeshDespiteSmallFanout()
     {
         final SimulatedCluster cluster = new SimulatedCluster(88).set(EngineOption.FANOUT, 2).start(8);
         cluster.awaitMembers().mark();
@@ -63,7 +63,7 @@ class PushScenarioTest
 
     @ParameterizedTest
     @ValueSource(ints = {10, 30, 100})
-    void shouldReachAllOverRelaysWhereTheyAreMany(final int n)
+    void shouldReachAllNodesThroughRelaysInLargeCluster(final int n)
     {
         final SimulatedCluster cluster =
             new SimulatedCluster(200 + n).set(EngineOption.FULL_MESH_MAX_PEERS, 8).start(n);
@@ -73,17 +73,17 @@ class PushScenarioTest
 
         final long took = cluster.runUntil(cluster::isComplete, 50 * MS_NS);
 
-        assertTrue(took < 14 * ROUND_TRIP_NS, "took " + took + " ns");
+        assertTrue(took < 14 * ROUND_TRIP_NS, "Elapsed time: " + took + " ns");
         assertEquals(Formulas.eagerHops(n, 3), tap.pushes().stream()
             .mapToInt((push) -> push.parts().get(0).hops()).max().orElse(0));
         cluster.run(100 * MS_NS);
         final double copies = (double)cluster.since(CounterDescriptor.PAYLOAD_COPIES) / (n - 1);
-        assertTrue(copies <= 1.5, "copies per node: " + copies);
+        assertTrue(copies <= 1.5, "Copies per node: " + copies);
         cluster.assertNoErrors();
     }
 
     @Test
-    void shouldSendAMessageThatIsAloneAtOnce()
+    void shouldSendSingleMessageImmediately()
     {
         final SimulatedCluster cluster = settled(1, 5);
         final WireTap tap = WireTap.on(cluster);
@@ -97,7 +97,7 @@ class PushScenarioTest
     }
 
     @Test
-    void shouldSealCopiesOnce()
+    void shouldSealPacketOnceForAllTargets()
     {
         final SimulatedCluster cluster = settled(2, 6);
         final WireTap tap = WireTap.on(cluster);
@@ -148,12 +148,12 @@ class PushScenarioTest
 
         final List<WireTap.Packet> shared = tap.select((packet) -> packet.type() == PacketFlyweight.PUSH_MESSAGE &&
             packet.parts().stream().map(WireTap.Part::origin).distinct().count() > 1);
-        assertFalse(shared.isEmpty(), "no datagram carried messages of two origins");
+        assertFalse(shared.isEmpty(), "No datagram carried messages of two origins");
         cluster.assertNoErrors();
     }
 
     @Test
-    void shouldNeverPushWhereNoHopIsEager()
+    void shouldNeverPushWhenEagerHopsIsZero()
     {
         final SimulatedCluster cluster = new SimulatedCluster(5)
             .set(EngineOption.FULL_MESH_MAX_PEERS, 8).set(EngineOption.EAGER_HOPS, 0).start(12);
@@ -169,7 +169,7 @@ class PushScenarioTest
     }
 
     @Test
-    void shouldNeverPullWhereAllHopsAreEagerAndNothingIsLost()
+    void shouldNeverPullWithUnlimitedEagerHopsAndNoLoss()
     {
         final SimulatedCluster cluster = new SimulatedCluster(6).set(EngineOption.EAGER_HOPS, 255).start(9);
         cluster.awaitMembers().mark();
@@ -186,7 +186,7 @@ class PushScenarioTest
     @Test
     void shouldCountHopsOnTheWire()
     {
-        // a chain: each node hears from the one before it alone, and knows the next one alone
+        // The nodes form a chain in which each node can reach only its immediate neighbors.
         final int n = 5;
         final SimulatedCluster cluster = new SimulatedCluster(7).set(EngineOption.EAGER_HOPS, 2)
             .set(EngineOption.FANOUT, 1).set(EngineOption.FULL_MESH_MAX_PEERS, 0)
@@ -212,7 +212,7 @@ class PushScenarioTest
     }
 
     @Test
-    void shouldPassOnInTheSameDutyCycle()
+    void shouldRelayInSameDutyCycle()
     {
         final SimulatedCluster cluster = new SimulatedCluster(8).link(SimulatedLink.LAN.withDelay(50_000, 50_000))
             .set(EngineOption.FULL_MESH_MAX_PEERS, 0).set(EngineOption.EAGER_HOPS, 3).start(20);
@@ -228,7 +228,7 @@ class PushScenarioTest
         {
             final int hops = push.parts().get(0).hops();
             final long lateNs = push.atNs() - offeredNs - (hops - 1) * 50_000L;
-            assertTrue(lateNs >= 0 && lateNs <= hops * 5_000L, "hop " + hops + " late by " + lateNs);
+            assertTrue(lateNs >= 0 && lateNs <= hops * 5_000L, "Hop " + hops + " late by " + lateNs);
         });
         assertEquals(0, cluster.network().count(NetworkEvent.LOST));
     }

@@ -17,28 +17,30 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Everybody floods everybody: nothing is lost, nothing stands still (FAB-10469), and those who offer feel it.
+ * Tests congestion control and flow control at maximum load. Publishers must see back pressure, no message may be lost,
+ * and the nodes must not deadlock (compare Hyperledger Fabric issue FAB-10469).
  */
 class CongestionControlScenarioTest
 {
     private static final int SMALLEST = 64 * 1024;
 
     @Test
-    void shouldKeepTwoFullNodesGoingWhoseApplicationsAreSlow()
+    void shouldMakeProgressWhenBothNodesHaveSlowConsumers()
     {
         final SimulatedCluster cluster = flooded(2, 2, SMALLEST, SimulatedLink.LAN, 4_000);
         final Traffic traffic = new Traffic(cluster).lengths(8, 200).fromAll(3_000);
 
         cluster.runUntil(traffic::isComplete, 30 * SECOND_NS);
 
-        assertTrue(traffic.backPressuredCount() > 0, "the rings were never full");
+        assertTrue(traffic.backPressuredCount() > 0, "The publication rings never filled up");
         assertTrue(cluster.sum(CounterDescriptor.PUBLISH_BACK_PRESSURED) > 0);
         assertLossless(cluster);
-        assertTrue(cluster.sum(CounterDescriptor.DELIVERY_BACK_PRESSURED) > 0, "the applications were not slow");
+        assertTrue(
+            cluster.sum(CounterDescriptor.DELIVERY_BACK_PRESSURED) > 0, "The consumers never caused back pressure");
     }
 
     @Test
-    void shouldRefuseWhatANodeHasNoRoomForAndDeliverItLater()
+    void shouldRejectMessagesWhileLogIsFullAndDeliverThemLater()
     {
         final SimulatedCluster cluster = flooded(1, 2, SMALLEST, SimulatedLink.LAN, 2_000);
         final SimulatedClient slow = cluster.node(1).client();
@@ -53,7 +55,7 @@ class CongestionControlScenarioTest
     }
 
     @Test
-    void shouldKeepTwoFullNodesGoingInSpiteOfLoss()
+    void shouldMakeProgressBetweenSaturatedNodesUnderLoss()
     {
         final SimulatedLink link = SimulatedLink.LAN.withLoss(0.02).withReordering(0.05, MS_NS);
         final SimulatedCluster cluster = flooded(3, 2, 4 * SMALLEST, link, 20_000);
@@ -89,7 +91,7 @@ class CongestionControlScenarioTest
     }
 
     @Test
-    void shouldBoundWhatIsInFlightAndAdaptIt()
+    void shouldGrowAndShrinkCongestionWindowWithinBounds()
     {
         final SimulatedCluster cluster = flooded(6, 2, 1 << 20, SimulatedLink.LAN, SimulatedClient.UNLIMITED);
         final SimulatedNode sender = cluster.node(0);
@@ -99,21 +101,24 @@ class CongestionControlScenarioTest
         final long[] most = new long[1];
         cluster.runUntil(() -> peak(sender, most) && traffic.isComplete(), 20 * SECOND_NS);
 
-        assertTrue(most[0] >= 2 * initial, "did not grow from " + initial + ": " + most[0]);
-        assertTrue(most[0] <= 1 << 19, "grew beyond half of the log: " + most[0]);
+        assertTrue(most[0] >= 2 * initial, "The congestion window did not double from " + initial + ": " + most[0]);
+        assertTrue(most[0] <= 1 << 19, "The congestion window exceeded half of the log: " + most[0]);
 
-        // nobody polls there: no room is heard, and the limit falls to its floor of eight datagrams
+        // The receiving client stops polling. Back pressure then shrinks the congestion window, but not below eight
+        // datagrams.
         cluster.node(1).client().rate(0);
         new Traffic(cluster).lengths(1_000, 1_200).from(sender.client(), 6_000);
         cluster.runUntil(() -> sender.counter(CounterDescriptor.BACK_PRESSURE_RECEIVED) > 20, 5 * SECOND_NS);
         cluster.run(5 * MS_NS);
 
-        assertTrue(sender.counter(CounterDescriptor.CONGESTION_WINDOW) < most[0], "did not shrink");
+        assertTrue(
+            sender.counter(CounterDescriptor.CONGESTION_WINDOW) < most[0],
+            "The congestion window did not shrink under back pressure");
         assertTrue(sender.counter(CounterDescriptor.CONGESTION_WINDOW) >= 8 * 1_408);
     }
 
     @Test
-    void shouldBeAsFastAsBeforeTwoSecondsAfterAnOutageOfALongLink()
+    void shouldRecoverThroughputTwoSecondsAfterOutageOnHighLatencyLink()
     {
         final SimulatedLink link = SimulatedLink.LAN.withDelay(25 * MS_NS, 25 * MS_NS + 100_000)
             .withBandwidth(100_000_000, 1 << 20);
@@ -129,8 +134,8 @@ class CongestionControlScenarioTest
         cluster.run(2 * SECOND_NS);
         final long after = deliveredIn(SECOND_NS / 2, cluster, receiver);
 
-        assertTrue(before > 1_000, "delivered before the outage: " + before);
-        assertTrue(after >= 0.9 * before, "delivered in half a second: " + before + ", after the outage " + after);
+        assertTrue(before > 1_000, "Delivered before the outage: " + before);
+        assertTrue(after >= 0.9 * before, "Delivered in half a second: " + before + ", after the outage " + after);
         assertLossless(cluster);
     }
 

@@ -24,11 +24,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * FAB-10469: two peers that had much to say to each other stopped for ever. Each waited for room in the other's full
- * buffer, and as it sent while it held what its receiving side needed, neither emptied its own. The lesson: what must
- * arrive may wait, what may be dropped is dropped and counted, and whoever waits goes on listening. Here everything is
- * as small as it may be, so that all buffers of all nodes are full of each other's messages, and the applications are
- * slower than the network.
+ * Verifies that nodes that saturate each other do not deadlock. Reliable messages wait, best-effort messages are
+ * dropped and counted, and a blocked sender keeps receiving. The tests use minimum buffer sizes and slow consumers.
+ * <p>
+ * Motivated by Hyperledger Fabric issue FAB-10469, in which two peers each waited forever for space in the other's
+ * buffer.
  */
 class MutualBackPressureScenarioTest
 {
@@ -38,7 +38,7 @@ class MutualBackPressureScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void shouldCompleteBothDirectionsOfAMutualFlood(final long seed)
+    void shouldCompleteWhenTwoNodesSaturateEachOther(final long seed)
     {
         final SimulatedCluster cluster = slow(seed, 2, SMALLEST, SLOW);
         final Traffic traffic = new Traffic(cluster).lengths(500, 1_000).fromAll(MESSAGES);
@@ -47,7 +47,7 @@ class MutualBackPressureScenarioTest
 
         for (final SimulatedNode node : cluster.nodes())
         {
-            assertTrue(node.counter(CounterDescriptor.REJECTED_LOG_FULL) > 0, "the log was never full");
+            assertTrue(node.counter(CounterDescriptor.REJECTED_LOG_FULL) > 0, "The log was never full");
         }
         assertNothingLost(cluster);
         QuiescenceCheck.assertAtRest(cluster, 3);
@@ -55,21 +55,21 @@ class MutualBackPressureScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {6, 7, 8})
-    void shouldCompleteAFloodOfThreeNodesWhoseLogsAreFullOfEachOther(final long seed)
+    void shouldCompleteWhenThreeNodesSaturateEachOther(final long seed)
     {
         final SimulatedCluster cluster = slow(seed, 3, SMALLEST, 2 * SLOW);
         new Traffic(cluster).lengths(300, 600).fromAll(MESSAGES);
 
         cluster.runUntil(() -> receivedCount(cluster) == 3 * 2 * MESSAGES, 10 * SECOND_NS);
 
-        assertTrue(cluster.sum(CounterDescriptor.REJECTED_LOG_FULL) > 0, "no log was ever full");
+        assertTrue(cluster.sum(CounterDescriptor.REJECTED_LOG_FULL) > 0, "No log was ever full");
         assertNothingLost(cluster);
         QuiescenceCheck.assertAtRest(cluster, 2);
     }
 
     @ParameterizedTest
     @CsvSource({"24, 4, 0", "25, 4, 0", "26, 5, 0", "27, 8, 0", "28, 8, 0", "29, 8, 0", "30, 4, 0.05", "31, 8, 0.05"})
-    void shouldCompleteAFloodAllToAllOfNodesWhoseLogsAreFull(final long seed, final int nodes, final double loss)
+    void shouldCompleteAllToAllTrafficWithFullLogs(final long seed, final int nodes, final double loss)
     {
         final SimulatedCluster cluster = slow(seed, nodes, SMALLEST, 2 * nodes * SLOW);
         cluster.link(SimulatedLink.LAN.withLoss(loss));
@@ -77,7 +77,7 @@ class MutualBackPressureScenarioTest
 
         cluster.runUntil(() -> receivedCount(cluster) == (long)nodes * (nodes - 1) * MESSAGES, 20 * SECOND_NS);
 
-        assertTrue(cluster.sum(CounterDescriptor.REJECTED_LOG_FULL) > 0, "no log was ever full");
+        assertTrue(cluster.sum(CounterDescriptor.REJECTED_LOG_FULL) > 0, "No log was ever full");
         assertNothingLost(cluster);
         cluster.link(SimulatedLink.LAN);
         QuiescenceCheck.assertAtRest(cluster, 2);
@@ -85,14 +85,14 @@ class MutualBackPressureScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {32, 33})
-    void shouldNotBeHeldUpByADeadPeer(final long seed)
+    void shouldNotBeBlockedByCrashedPeer(final long seed)
     {
         final SimulatedCluster cluster = slow(seed, 8, SMALLEST, 16 * SLOW);
         final Traffic traffic = new Traffic(cluster).lengths(100, 300).fromAll(MESSAGES);
         cluster.runUntil(() -> cluster.node(0).messages(CounterDescriptor.MESSAGES_PUBLISHED) > 300, 5 * SECOND_NS);
         cluster.crash(7);
 
-        // far sooner than the dead one is given up as a peer
+        // Publishing must finish well before the failure detector marks the crashed peer as down.
         cluster.runUntil(traffic::isOffered, 2 * SECOND_NS);
 
         for (int i = 0; i < 7; i++)
@@ -106,7 +106,7 @@ class MutualBackPressureScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {34, 35})
-    void shouldWaitForAStuckClientUntilItIsCutOff(final long seed)
+    void shouldWaitForStalledClientUntilItIsDisconnected(final long seed)
     {
         final SimulatedCluster cluster = slow(seed, 4, SMALLEST, 8 * SLOW);
         final SimulatedClient stuck = cluster.node(3).client();
@@ -114,7 +114,9 @@ class MutualBackPressureScenarioTest
         final Traffic traffic = new Traffic(cluster).lengths(300, 500).fromAll(MESSAGES);
 
         cluster.runUntil(stuck::isClosed, 12 * SECOND_NS);
-        assertTrue(cluster.node(0).messages(CounterDescriptor.MESSAGES_PUBLISHED) < MESSAGES, "nobody waited for it");
+        assertTrue(
+            cluster.node(0).messages(CounterDescriptor.MESSAGES_PUBLISHED) < MESSAGES,
+            "The stalled client never blocked the publisher");
 
         cluster.runUntil(traffic::isOffered, 5 * SECOND_NS);
         cluster.run(SECOND_NS);
@@ -130,19 +132,19 @@ class MutualBackPressureScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {9, 10, 11})
-    void shouldCountWhatBestEffortDropsAndNeverStallForIt(final long seed)
+    void shouldDropAndCountBestEffortMessagesWithoutStalling(final long seed)
     {
         final SimulatedCluster cluster = slow(seed, 2, SMALLEST, 0);
         final Traffic traffic =
             new Traffic(cluster).lengths(500, 1_000).flags(PublicationDescriptor.BEST_EFFORT).fromAll(MESSAGES);
 
-        // nobody reads anything, so nothing makes room: publishing goes on all the same
+        // No client polls, so the logs stay full. Best-effort publishing must continue anyway.
         cluster.runUntil(traffic::isOffered, SECOND_NS);
         cluster.run(SECOND_NS);
 
         for (final SimulatedNode node : cluster.nodes())
         {
-            assertEquals(0, node.client().publication().size(), "bytes not taken");
+            assertEquals(0, node.client().publication().size(), "The publication ring should be empty");
             assertTrue(node.counter(CounterDescriptor.BEST_EFFORT_DROPPED) > MESSAGES / 2);
             assertEquals(
                 MESSAGES,
@@ -160,7 +162,7 @@ class MutualBackPressureScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {12, 13, 14})
-    void shouldDeliverWhatMustArriveBesideAFloodOfBestEffort(final long seed)
+    void shouldDeliverReliableMessagesDuringBestEffortOverload(final long seed)
     {
         final SimulatedCluster cluster = slow(seed, 2, SMALLEST, SLOW);
         cluster.nodes().forEach((node) -> node.attach(new SimulatedClient().rings(SMALLEST, SMALLEST).onlyTopics()));
@@ -191,7 +193,7 @@ class MutualBackPressureScenarioTest
 
     @ParameterizedTest
     @CsvSource({"15, true", "16, true", "17, false", "18, false", "19, true", "20, false"})
-    void shouldGoOnWhenAPeerStopsInMidFlood(final long seed, final boolean isOrderly)
+    void shouldContinueWhenPeerStopsUnderLoad(final long seed, final boolean isOrderly)
     {
         final SimulatedCluster cluster = slow(seed, 3, SMALLEST, 3 * SLOW);
         final Traffic traffic = new Traffic(cluster).lengths(300, 600).fromAll(MESSAGES);
@@ -208,14 +210,15 @@ class MutualBackPressureScenarioTest
         }
 
         cluster.runUntil(traffic::isComplete, 10 * SECOND_NS);
-        cluster.rest(15 * SECOND_NS); // what the dead one alone had is declared lost
+        cluster.rest(15 * SECOND_NS); // Messages that only the stopped node had are declared lost during this interval.
 
         final SimulatedClient a = cluster.node(0).client();
         final SimulatedClient b = cluster.node(1).client();
         assertEquals(MESSAGES, cluster.ledger().receivedCount(a, cluster.node(1).nodeId()));
         assertEquals(MESSAGES, cluster.ledger().receivedCount(b, cluster.node(0).nodeId()));
-        assertEquals(highest(a, victim.nodeId()), 1 + accounted(a, victim.nodeId())); // and the member entry
-        assertEquals(highest(b, victim.nodeId()), 1 + accounted(b, victim.nodeId())); // and the member entry
+        // Add one for the member entry, which uses a sequence number but is not delivered as a message.
+        assertEquals(highest(a, victim.nodeId()), 1 + accounted(a, victim.nodeId()));
+        assertEquals(highest(b, victim.nodeId()), 1 + accounted(b, victim.nodeId()));
         assertEquals(0, cluster.node(0).counter(CounterDescriptor.DELIVERY_TIMEOUTS));
         assertEquals(0, cluster.node(1).counter(CounterDescriptor.DELIVERY_TIMEOUTS));
         QuiescenceCheck.assertAtRest(cluster, 3);
@@ -223,7 +226,7 @@ class MutualBackPressureScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {21, 22, 23})
-    void shouldPublishAllAloneWhenItsOnlyPeerStopsInMidFlood(final long seed)
+    void shouldContinuePublishingWhenOnlyPeerCrashesUnderLoad(final long seed)
     {
         final SimulatedCluster cluster = slow(seed, 2, SMALLEST, SLOW);
         final Traffic traffic = new Traffic(cluster).lengths(500, 1_000).fromAll(MESSAGES);
@@ -231,7 +234,7 @@ class MutualBackPressureScenarioTest
         cluster.runUntil(() -> left.client().messages().size() > 200 + 20 * seed, 5 * SECOND_NS);
         cluster.crash(1);
 
-        // who falls silent is given up after the peerTimeout, of which half passes before the first probe
+        // The crashed peer is marked as down after peerTimeout, which unblocks the publisher.
         cluster.runUntil(traffic::isOffered, 8 * SECOND_NS);
         cluster.run(SECOND_NS);
 
@@ -239,8 +242,8 @@ class MutualBackPressureScenarioTest
         assertEquals(0, left.counter(CounterDescriptor.PEERS_LIVE));
         assertEquals(0, left.counter(CounterDescriptor.UNACKED_BYTES));
         assertEquals(0, left.counter(CounterDescriptor.ACK_WINDOWS_OPEN));
-        assertEquals(0, left.client().publication().size(), "bytes not taken");
-        assertEquals(1, left.errors().size(), "it says that nobody has its last messages: " + left.errors());
+        assertEquals(0, left.client().publication().size(), "The publication ring should be empty");
+        assertEquals(1, left.errors().size(), "Expected one error about unconfirmed messages: " + left.errors());
     }
 
     private static SimulatedCluster slow(final long seed, final int nodes, final int logLength, final double rate)
@@ -272,13 +275,14 @@ class MutualBackPressureScenarioTest
             assertEquals(MESSAGES, node.messages(CounterDescriptor.MESSAGES_CONFIRMED));
             assertEquals(0, node.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
             assertEquals(0, node.counter(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
-            assertTrue(node.counter(CounterDescriptor.PUBLISH_BACK_PRESSURED) > 0, "nothing ever waited");
+            assertTrue(
+                node.counter(CounterDescriptor.PUBLISH_BACK_PRESSURED) > 0, "The publisher never saw back pressure");
         }
-        assertTrue(cluster.sum(CounterDescriptor.DELIVERY_BACK_PRESSURED) > 0, "no delivery ring was ever full");
+        assertTrue(cluster.sum(CounterDescriptor.DELIVERY_BACK_PRESSURED) > 0, "No delivery ring was ever full");
         cluster.assertNoErrors();
     }
 
-    /** All that one node published, the client of the other one got or was told to be lost. */
+    /** Asserts that every message of the publishing node was either delivered to the receiver or reported as lost. */
     private static void assertAccountedFor(final SimulatedNode from, final SimulatedNode to)
     {
         assertEquals(from.messages(CounterDescriptor.MESSAGES_PUBLISHED), accounted(to.client(), from.nodeId()));
@@ -291,7 +295,7 @@ class MutualBackPressureScenarioTest
                 .mapToLong((gap) -> gap.last() - gap.first() + 1).sum();
     }
 
-    /** The last message that a client got or was told to be lost. */
+    /** Returns the origin's highest sequence number that was delivered to the client or reported as lost. */
     private static long highest(final SimulatedClient client, final long origin)
     {
         return LongStream.concat(

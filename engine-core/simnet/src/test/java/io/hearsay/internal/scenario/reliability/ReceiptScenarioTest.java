@@ -22,13 +22,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Receipts: what a client is told that every live node has, and what it is told to be uncertain. In all simulations
- * each receipt is compared with what the other nodes have.
+ * Tests delivery receipts, which report a client's messages as either confirmed by the live nodes or unconfirmed. The
+ * simulator checks each confirmation against the messages that the other nodes have actually received.
  */
 class ReceiptScenarioTest
 {
     @Test
-    void shouldConfirmALoneMessageWithinARoundTrip()
+    void shouldConfirmSingleMessageWithinRoundTrip()
     {
         final SimulatedCluster cluster = start(1, 2);
         final SimulatedClient client = cluster.node(0).client();
@@ -40,7 +40,7 @@ class ReceiptScenarioTest
     }
 
     @Test
-    void shouldConfirmOnlyWhatTheSlowestNodeHas()
+    void shouldWaitForSlowestNodeBeforeConfirming()
     {
         final SimulatedCluster cluster = start(2, 5);
         final SimulatedClient client = cluster.node(0).client();
@@ -49,25 +49,27 @@ class ReceiptScenarioTest
 
         cluster.run(SECOND_NS);
         assertEquals(0, client.confirmedPosition());
-        assertEquals(0, cluster.node(0).counter(CounterDescriptor.UNACKED_BYTES), "the log waits no longer");
+        assertEquals(
+            0, cluster.node(0).counter(CounterDescriptor.UNACKED_BYTES),
+            "The paused node should no longer block the log");
 
         cluster.runUntil(client::isConfirmed, 3 * SECOND_NS);
         assertEquals("wait for it", cluster.node(3).client().texts().get(0));
     }
 
     @Test
-    void shouldNotWaitForADeadNode()
+    void shouldNotWaitForCrashedNode()
     {
         final SimulatedCluster cluster = start(3, 3);
         final SimulatedClient client = cluster.node(0).client();
         cluster.crash(2);
-        client.offer("for who lives");
+        client.offer("to live nodes");
 
         cluster.runUntil(client::isConfirmed, 6 * SECOND_NS);
     }
 
     @Test
-    void shouldGiveUpWhenTheOthersCannotBeReached()
+    void shouldReportUnconfirmedWhenNoPeerIsReachable()
     {
         final SimulatedCluster cluster = start(4, 2);
         final SimulatedClient client = cluster.node(0).client();
@@ -75,25 +77,25 @@ class ReceiptScenarioTest
         cluster.runUntil(client::isConfirmed, SECOND_NS);
         final long confirmed = client.confirmedPosition();
         cluster.crash(1);
-        client.offer("reaches nobody");
+        client.offer("after crash");
 
         cluster.runUntil(() -> client.unconfirmedPosition() == client.publication().producerPosition(), 11 * SECOND_NS);
         assertEquals(confirmed, client.confirmedPosition());
 
-        client.offer("nobody is there");
+        client.offer("no live peers");
         cluster.runUntil(() -> client.unconfirmedPosition() == client.publication().producerPosition(), MS_NS);
         assertEquals(confirmed, client.confirmedPosition());
 
         cluster.restart(1);
         cluster.run(SECOND_NS);
-        client.offer("somebody is back");
+        client.offer("after restart");
         cluster.runUntil(
             () -> client.confirmedPosition() == client.publication().producerPosition(), SECOND_NS);
         assertTrue(client.unconfirmedPosition() < client.confirmedPosition());
     }
 
     @Test
-    void shouldConfirmEachClientItsOwn()
+    void shouldTrackConfirmationsPerClient()
     {
         final SimulatedCluster cluster = start(5, 3);
         final SimulatedNode node = cluster.node(0);
@@ -113,7 +115,7 @@ class ReceiptScenarioTest
     }
 
     @Test
-    void shouldGiveUpWhatWasUnderWayWhenTheNodeTakesANewId()
+    void shouldReportInFlightMessagesAsUnconfirmedAfterIdRenewal()
     {
         final SimulatedCluster cluster = start(6, 3);
         final SimulatedNode node = cluster.node(0);
@@ -121,7 +123,7 @@ class ReceiptScenarioTest
         client.offer("under the old id");
         cluster.runUntil(client::isConfirmed, SECOND_NS);
         cluster.network().filter((from, to, packet) -> WireTap.type(packet) != PacketFlyweight.PUSH_ACK);
-        client.offer("under way");
+        client.offer("in flight");
         cluster.run(MS_NS);
         node.clock().jumpUs(2_000_000);
 
@@ -136,13 +138,13 @@ class ReceiptScenarioTest
     }
 
     @Test
-    void shouldConfirmWhatAMajorityOfTheAskedHasInALargeCluster()
+    void shouldConfirmOnMajorityOfPushTargetsInLargeCluster()
     {
         final SimulatedCluster cluster = new SimulatedCluster(7).set(EngineOption.FULL_MESH_MAX_PEERS, 8).start(12);
         cluster.run(300 * MS_NS);
         final WireTap tap = WireTap.on(cluster);
         final String origin = cluster.node(0).address();
-        // of the three that are asked, only the first gets its push; nobody pulls
+        // Only the first of the three push targets receives the message, and all pull traffic is dropped.
         cluster.network().filter((from, to, packet) -> WireTap.type(packet) == PacketFlyweight.PUSH_ACK ||
             WireTap.type(packet) == PacketFlyweight.PUSH_MESSAGE && from.equals(origin) &&
             tap.pushes().stream().filter((push) -> push.from().equals(origin)).findFirst().orElseThrow()
@@ -158,7 +160,7 @@ class ReceiptScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {11, 12, 13, 14})
-    void shouldNeverConfirmWhatALiveNodeLacks(final long seed)
+    void shouldNeverConfirmMessageMissingOnLiveNode(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed)
             .set(EngineOption.LOG_LENGTH, 256 * 1024)

@@ -20,12 +20,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * When a bounded structure is full: holes, origins, the send buffer, probes.
+ * Tests the behavior at capacity limits: the pool of missing ranges (holes), the origin table, the socket send buffer
+ * and the probe rate.
  */
 class ResourceExhaustionScenarioTest
 {
     @Test
-    void shouldFillHolesAgainThoughAllOfThemAreInUse()
+    void shouldRecoverAfterHolePoolIsExhausted()
     {
         final SimulatedCluster cluster = new SimulatedCluster(1).set(EngineOption.MAX_ORIGINS, 16).start(3);
         cluster.run(300 * MS_NS);
@@ -39,7 +40,9 @@ class ResourceExhaustionScenarioTest
             assertTrue(cluster.node(0).client().offer("message " + i));
             cluster.run(20_000);
         }
-        assertTrue(cluster.node(2).counter(CounterDescriptor.REJECTED_HOLES_FULL) > 0, "no hole too many");
+        assertTrue(
+            cluster.node(2).counter(CounterDescriptor.REJECTED_HOLES_FULL) > 0,
+            "The pool of missing ranges was never exhausted");
 
         cluster.network().filter(null);
 
@@ -49,14 +52,14 @@ class ResourceExhaustionScenarioTest
     }
 
     @Test
-    void shouldForgetAnOriginOfWhichNothingIsRetainedWhenTheTableIsFull()
+    void shouldEvictOriginWithoutRetainedMessagesWhenTableIsFull()
     {
         final SimulatedCluster cluster = new SimulatedCluster(2).set(EngineOption.MAX_ORIGINS, 4)
             .set(EngineOption.LOG_LENGTH, 65_536).start(2);
         cluster.run(300 * MS_NS);
         for (int life = 0; life < 3; life++)
         {
-            assertTrue(cluster.node(1).client().offer("life " + life));
+            assertTrue(cluster.node(1).client().offer("boot " + life));
             cluster.runUntil(() -> cluster.isComplete(), SECOND_NS);
             cluster.restart(1);
             cluster.run(2 * SECOND_NS);
@@ -74,17 +77,17 @@ class ResourceExhaustionScenarioTest
         assertEquals(4, node.client().messages().size());
         assertEquals(0, node.counter(CounterDescriptor.REJECTED_ORIGINS_FULL));
         assertEquals(forgotten + 1, node.counter(CounterDescriptor.ORIGINS_EVICTED));
-        assertTrue(node.counter(CounterDescriptor.LOG_USED) > 32_768, "the log was emptied for nothing");
+        assertTrue(node.counter(CounterDescriptor.LOG_USED) > 32_768, "Evicting an origin should not empty the log");
     }
 
     @Test
-    void shouldCutOffAClientForWhoseSakeThereIsNoRoomForAnotherOrigin()
+    void shouldDisconnectSlowClientThatBlocksOriginEviction()
     {
         final AgentFixture fixture = new AgentFixture(new Settings()
             .set(EngineOption.LOG_LENGTH, 256 * 1024)
             .set(EngineOption.MAX_ORIGINS, 4)
             .set(EngineOption.CLIENT_LIVENESS_TIMEOUT, SECOND_NS));
-        assertTrue(fixture.agent.attach(new TestPort()), "a client that never polls");
+        assertTrue(fixture.agent.attach(new TestPort()), "Failed to attach the client that never polls");
         fixture.discover(3);
         for (int i = 0; i < 84; i++)
         {
@@ -99,20 +102,20 @@ class ResourceExhaustionScenarioTest
             fixture.receive(3, fixture.node.from(77, PacketFlyweight.PUSH_MESSAGE).run(200, 1, 1, new byte[10]));
             fixture.run(100 * MS_NS);
         }
-        assertTrue(fixture.count(CounterDescriptor.REJECTED_ORIGINS_FULL) > 5, "it was not full");
+        assertTrue(fixture.count(CounterDescriptor.REJECTED_ORIGINS_FULL) > 5, "The origin table never filled up");
         assertEquals(1, fixture.count(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
         assertEquals(85, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH));
     }
 
     @Test
-    void shouldNotSendToAnAddressThatWasForgottenWhileTheSendBufferWasFull()
+    void shouldNotSendToAddressEvictedWhileSendBufferWasFull()
     {
         final SimulatedCluster cluster = new SimulatedCluster(3);
         final SimulatedNode node = cluster.add();
         node.agent().discovered(new String[] {"10.9.0.1:1", "10.9.0.2:1"});
         cluster.run(10 * MS_NS);
         node.transport().backPressured(true);
-        // the next probe
+        // Wait until the next probe is blocked by the full send buffer.
         cluster.runUntil(() -> node.counter(CounterDescriptor.SEND_BACK_PRESSURED) > 0, 2 * SECOND_NS);
 
         node.agent().discovered(new String[] {"10.9.0.2:1"});
@@ -126,13 +129,13 @@ class ResourceExhaustionScenarioTest
     }
 
     @Test
-    void shouldAnswerAStrangerWhileTheSendBufferIsFull()
+    void shouldHandleUnknownAddressWhileSendBufferIsFull()
     {
         final SimulatedCluster cluster = new SimulatedCluster(4).start(2);
         final SimulatedNode node = cluster.node(0);
         cluster.run(300 * MS_NS);
         node.transport().backPressured(true);
-        // the peer moves: it is probed where it is now, at an address that nobody retains
+        // The peer changes its address, so the node must probe an address that is not in its peer table.
         cluster.node(1).transport().move("10.0.7.7:7400");
         cluster.node(1).client().offer("from a new address");
         cluster.run(20 * MS_NS);
@@ -143,7 +146,7 @@ class ResourceExhaustionScenarioTest
     }
 
     @Test
-    void shouldProbeAnAddressOnceAnIntervalThoughDiscoveryFlaps()
+    void shouldProbeOncePerIntervalWhenDiscoveryFlaps()
     {
         final SimulatedCluster cluster = new SimulatedCluster(5);
         final SimulatedNode node = cluster.add();
@@ -161,7 +164,7 @@ class ResourceExhaustionScenarioTest
         cluster.rest(10 * SECOND_NS);
 
         final int probes = tap.probes().size();
-        assertTrue(probes >= 9 && probes <= 11, "probes in ten seconds: " + probes);
+        assertTrue(probes >= 9 && probes <= 11, "Probes in ten seconds: " + probes);
     }
 
     private static void fillLog(final SimulatedCluster cluster)

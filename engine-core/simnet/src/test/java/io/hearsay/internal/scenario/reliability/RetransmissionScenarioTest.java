@@ -21,14 +21,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Own reliable messages are held until enough peers have them; best-effort ones are dropped where there is no room.
+ * Tests that a node retains and retransmits its reliable messages until enough peers acknowledge them, and that it
+ * drops best-effort messages when its log is full.
  */
 class RetransmissionScenarioTest
 {
     private static final int SMALLEST = 64 * 1024;
 
     @Test
-    void shouldReleaseWhatAMajorityAcknowledged()
+    void shouldReleaseAcknowledgedMessages()
     {
         final SimulatedCluster cluster = cluster(1, 5, SMALLEST);
         final Traffic traffic = new Traffic(cluster).from(cluster.node(0).client(), 50);
@@ -41,13 +42,13 @@ class RetransmissionScenarioTest
     }
 
     @Test
-    void shouldReleaseWhatASyncNames()
+    void shouldReleaseMessagesAdvertisedInPeerSync()
     {
-        // the acknowledgement is lost, the message is not: the peer's next sync names it
+        // The message arrives but its ACK is lost. The peer's next sync advertises the message and so confirms it.
         final SimulatedCluster cluster = cluster(2, 2, SMALLEST);
         final SimulatedNode publisher = cluster.node(0);
         final SimulatedNode receiver = cluster.node(1);
-        assertTrue(publisher.client().offer("held"));
+        assertTrue(publisher.client().offer("data"));
         cluster.run(20_000);
         cluster.network().block(receiver.address(), publisher.address());
         cluster.run(100 * MS_NS);
@@ -61,13 +62,13 @@ class RetransmissionScenarioTest
     }
 
     @Test
-    void shouldPushAgainWhatNobodyConfirmedAndNoSyncNames()
+    void shouldRetransmitWhenNeitherAckNorSyncConfirms()
     {
-        // as when the receiver has delivered and evicted the message before its acknowledgement got lost
+        // Dropping ACKs and syncs imitates a receiver that evicted the message after its ACK was lost.
         final SimulatedCluster cluster = cluster(8, 2, SMALLEST);
         final SimulatedNode publisher = cluster.node(0);
         cluster.network().filter((from, to, packet) -> WireTap.type(packet) == PacketFlyweight.PUSH_MESSAGE);
-        assertTrue(publisher.client().offer("held"));
+        assertTrue(publisher.client().offer("data"));
         cluster.run(100 * MS_NS);
         assertEquals(1, cluster.node(1).client().messages().size());
         assertEquals(0, publisher.messages(CounterDescriptor.MESSAGES_CONFIRMED));
@@ -82,13 +83,13 @@ class RetransmissionScenarioTest
     }
 
     @Test
-    void shouldPushAgainOnlyToWhoIsNotKnownToHaveIt()
+    void shouldRetransmitOnlyToPeersThatHaveNotAcknowledged()
     {
         final SimulatedCluster cluster = cluster(9, 5, SMALLEST);
         final SimulatedNode publisher = cluster.node(0);
         final String silent = cluster.node(4).address();
         cluster.network().filter((from, to, packet) -> !from.equals(silent) || !to.equals(publisher.address()));
-        assertTrue(publisher.client().offer("held"));
+        assertTrue(publisher.client().offer("data"));
         cluster.run(100 * MS_NS);
         assertEquals(0, publisher.messages(CounterDescriptor.MESSAGES_CONFIRMED));
 
@@ -99,12 +100,12 @@ class RetransmissionScenarioTest
 
         for (int i = 1; i < 5; i++)
         {
-            assertEquals(i == 4 ? 1 : 0, cluster.node(i).counter(CounterDescriptor.DUPLICATES_DROPPED), "node " + i);
+            assertEquals(i == 4 ? 1 : 0, cluster.node(i).counter(CounterDescriptor.DUPLICATES_DROPPED), "Node " + i);
         }
     }
 
     @Test
-    void shouldHoldAtMostHalfOfTheLogAndAdmitOthersMeanwhile()
+    void shouldLimitUnackedMessagesToHalfOfLogAndKeepReceiving()
     {
         final SimulatedCluster cluster =
             new SimulatedCluster(3).set(EngineOption.LOG_LENGTH, SMALLEST).start(2);
@@ -130,7 +131,7 @@ class RetransmissionScenarioTest
     }
 
     @Test
-    void shouldGiveUpHoldingAfterTheTimeout()
+    void shouldExpireUnackedMessageAfterDeliveryTimeout()
     {
         final SimulatedCluster cluster = new SimulatedCluster(4)
             .set(EngineOption.DELIVERY_TIMEOUT, SECOND_NS)
@@ -139,7 +140,7 @@ class RetransmissionScenarioTest
         cluster.run(50 * MS_NS);
         final SimulatedNode publisher = cluster.node(0);
         cluster.network().block(cluster.node(1).address(), publisher.address());
-        assertTrue(publisher.client().offer("nobody will say that it came"));
+        assertTrue(publisher.client().offer("never acknowledged"));
 
         cluster.run(990 * MS_NS);
         assertEquals(0, publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
@@ -148,7 +149,7 @@ class RetransmissionScenarioTest
     }
 
     @Test
-    void shouldCountTheHoldTimeoutFromTheLastNoRoom()
+    void shouldRestartDeliveryTimeoutOnBackPressure()
     {
         final SimulatedCluster cluster = new SimulatedCluster(5)
             .set(EngineOption.DELIVERY_TIMEOUT, SECOND_NS)
@@ -172,7 +173,7 @@ class RetransmissionScenarioTest
     }
 
     @Test
-    void shouldHoldNothingWithoutLivePeers()
+    void shouldNotAwaitAcksWithoutLivePeers()
     {
         final SimulatedCluster cluster = cluster(6, 1, SMALLEST);
         final Traffic traffic = new Traffic(cluster).lengths(500, 500).from(cluster.node(0).client(), 1_000);
@@ -185,26 +186,26 @@ class RetransmissionScenarioTest
     }
 
     @Test
-    void shouldHoldWhatIsPublishedBeforeAnybodyIsUp()
+    void shouldRetainMessagesPublishedBeforeFirstPeerStarts()
     {
         final SimulatedCluster cluster = alone(10);
         final SimulatedNode publisher = cluster.node(0);
         final Traffic traffic = new Traffic(cluster).lengths(500, 500).from(publisher.client(), 300);
         cluster.rest(8 * SECOND_NS);
-        assertFalse(traffic.isOffered(), "half of the log is held, and the ring is full");
+        assertFalse(traffic.isOffered(), "Unacknowledged messages should have caused back pressure");
         final long published = publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED);
         assertTrue(published > 40 && published * 500 <= SMALLEST / 2, published + " messages");
 
         final SimulatedNode late = cluster.restart(1);
         final long tookNs = cluster.runUntil(() -> late.client().receivedCount() == 300, SECOND_NS);
 
-        assertTrue(tookNs < 100 * MS_NS, "all came " + tookNs + " ns after it was up");
+        assertTrue(tookNs < 100 * MS_NS, "The last message arrived " + tookNs + " ns after the peer started");
         assertEquals(0, publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
         cluster.assertNoErrors();
     }
 
     @Test
-    void shouldSayOnceThatNobodyIsThere()
+    void shouldLogOnceThatNoPeerIsReachable()
     {
         final SimulatedCluster cluster = alone(11);
         final SimulatedNode publisher = cluster.node(0);
@@ -215,7 +216,7 @@ class RetransmissionScenarioTest
 
         cluster.rest(12 * SECOND_NS);
 
-        assertTrue(traffic.isOffered(), "it is alone, and goes on");
+        assertTrue(traffic.isOffered(), "Publishing should resume after the delivery timeout");
         assertEquals(1_000, publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED));
         assertTrue(publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS) >= held);
         assertEquals(2, publisher.errors().size(), publisher.errors().toString());
@@ -224,7 +225,7 @@ class RetransmissionScenarioTest
     }
 
     @Test
-    void shouldDropBestEffortMessagesWithoutRoomAndKeepMustDeliverOnesInTheRing()
+    void shouldDropBestEffortAndQueueReliableMessagesWhenLogIsFull()
     {
         final SimulatedCluster cluster = cluster(7, 1, SMALLEST);
         final SimulatedNode node = cluster.node(0);
@@ -256,7 +257,7 @@ class RetransmissionScenarioTest
         }
     }
 
-    /** One node that is told of another one, which is not up. */
+    /** Starts a node whose discovery result lists a second node that is down. */
     private static SimulatedCluster alone(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).set(EngineOption.LOG_LENGTH, SMALLEST);

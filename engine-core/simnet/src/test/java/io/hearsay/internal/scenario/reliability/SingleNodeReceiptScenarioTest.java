@@ -17,7 +17,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Receipts on a node without peers depend on whether other nodes are expected. */
+/**
+ * Tests delivery confirmation on a node without peers, which depends on whether other nodes are expected to join.
+ */
 class SingleNodeReceiptScenarioTest
 {
     private final SimulatedCluster cluster = new SimulatedCluster(1).link(SimulatedLink.LAN).dutyCycle(MS_NS);
@@ -30,7 +32,7 @@ class SingleNodeReceiptScenarioTest
     {
         node.discover(listsItself ? new String[]{ node.address() } : new String[0]);
 
-        // long enough for the node to probe its own address again
+        // Run long enough for the node to probe its own address again.
         while (cluster.network().nowNs() < 11 * SECOND_NS)
         {
             assertConfirmed();

@@ -13,8 +13,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * A stream in a cluster that is too large to push to everybody, on a fast network: how late its messages are, and what
- * they cost beside the messages themselves. A latency is one way over the network.
+ * Measures the delivery latency and the protocol overhead in clusters that are too large for a full mesh. Latency
+ * limits are multiples of the one-way delay of a LAN link.
  */
 class GossipLatencyScenarioTest
 {
@@ -23,40 +23,41 @@ class GossipLatencyScenarioTest
 
     @ParameterizedTest
     @CsvSource({"1, 10", "2, 16", "3, 32", "4, 48", "5, 64"})
-    void shouldReachHalfInSixLatenciesAndHardlyAnybodyLaterThanInThirty(final long seed, final int n)
+    void shouldBoundMedianAndTailLatency(final long seed, final int n)
     {
         final SimulatedCluster cluster = settled(seed, n, 0);
         final long copies = cluster.sum(CounterDescriptor.PAYLOAD_COPIES);
 
         final long[] lateNs = stream(cluster, MESSAGES);
 
-        assertTrue(share(lateNs, 0.5) <= 6 * LATENCY_NS, "half after " + share(lateNs, 0.5) + " ns");
-        assertTrue(share(lateNs, 0.999) <= 30 * LATENCY_NS, "99.9 % after " + share(lateNs, 0.999) + " ns");
+        assertTrue(share(lateNs, 0.5) <= 6 * LATENCY_NS, "Median latency: " + share(lateNs, 0.5) + " ns");
+        assertTrue(
+            share(lateNs, 0.999) <= 30 * LATENCY_NS, "99.9th percentile latency: " + share(lateNs, 0.999) + " ns");
         final double copied = cluster.sum(CounterDescriptor.PAYLOAD_COPIES) - copies;
-        assertTrue(copied <= 1.5 * lateNs.length, "copies per node and message: " + copied / lateNs.length);
+        assertTrue(copied <= 1.5 * lateNs.length, "Copies per node and message: " + copied / lateNs.length);
         assertEquals(0, cluster.sum(CounterDescriptor.REQUESTS_EXPIRED));
         cluster.assertNoErrors();
     }
 
-    /** A request or an answer that is lost holds up what follows it. */
+    /** A lost pull request or response delays later messages, so loss recovery determines the tail latency. */
     @ParameterizedTest
     @CsvSource({"11, 16", "12, 32", "13, 48"})
-    void shouldNotWaitLongForWhatIsLost(final long seed, final int n)
+    void shouldBoundTailLatencyUnderLoss(final long seed, final int n)
     {
         final SimulatedCluster cluster = settled(seed, n, 0.05);
 
         final long[] lateNs = stream(cluster, MESSAGES);
 
-        assertTrue(share(lateNs, 0.9) <= 30 * LATENCY_NS, "90 % after " + share(lateNs, 0.9) + " ns");
-        assertTrue(share(lateNs, 0.99) <= 5 * MS_NS, "99 % after " + share(lateNs, 0.99) + " ns");
-        assertTrue(share(lateNs, 1) <= 50 * MS_NS, "all after " + share(lateNs, 1) + " ns");
+        assertTrue(share(lateNs, 0.9) <= 30 * LATENCY_NS, "90th percentile latency: " + share(lateNs, 0.9) + " ns");
+        assertTrue(share(lateNs, 0.99) <= 5 * MS_NS, "99th percentile latency: " + share(lateNs, 0.99) + " ns");
+        assertTrue(share(lateNs, 1) <= 50 * MS_NS, "Maximum latency: " + share(lateNs, 1) + " ns");
         cluster.assertNoErrors();
     }
 
-    /** Each sync costs whoever sends and whoever gets it about as much as a message does. */
+    /** Sending or receiving a sync costs about as much as a message, so the sync rate must be bounded. */
     @ParameterizedTest
     @CsvSource({"21, 16", "22, 32", "23, 64"})
-    void shouldTellOfAStreamInAFewSyncsForEachMillisecond(final long seed, final int n)
+    void shouldLimitSyncRateDuringStream(final long seed, final int n)
     {
         final SimulatedCluster cluster = settled(seed, n, 0);
         final long syncs = cluster.sum(CounterDescriptor.SYNCS_SENT);
@@ -64,13 +65,16 @@ class GossipLatencyScenarioTest
         stream(cluster, MESSAGES);
 
         final double sent = (double)(cluster.sum(CounterDescriptor.SYNCS_SENT) - syncs) / n / MESSAGES;
-        assertTrue(sent <= 3.5, "syncs per node and message: " + sent);
+        assertTrue(sent <= 3.5, "Syncs per node and message: " + sent);
     }
 
-    /** What the stream may not do, a message that is alone may; now and then all syncs of it miss a node. */
+    /**
+     * The sync rate limit must not delay a single message. A few outliers are allowed because random syncs can miss a
+     * node.
+     */
     @ParameterizedTest
     @CsvSource({"31, 32", "32, 64"})
-    void shouldSpreadWhatIsAloneAtFullSpeed(final long seed, final int n)
+    void shouldSpreadSingleMessageWithoutRateLimitDelay(final long seed, final int n)
     {
         final SimulatedCluster cluster = settled(seed, n, 0);
         int lateCount = 0;
@@ -85,7 +89,7 @@ class GossipLatencyScenarioTest
             cluster.run(20 * MS_NS);
         }
 
-        assertTrue(lateCount <= 8, "came late to somebody: " + lateCount);
+        assertTrue(lateCount <= 8, "Too many messages exceeded the latency limit: " + lateCount);
     }
 
     private static SimulatedCluster settled(final long seed, final int n, final double loss)
@@ -97,9 +101,9 @@ class GossipLatencyScenarioTest
     }
 
     /**
-     * The first node publishes a message each millisecond.
+     * Publishes one message per millisecond from the first node.
      *
-     * @return how late each came to each of the others, in order.
+     * @return the latency of every delivery on the other nodes in nanoseconds, in ascending order.
      */
     private static long[] stream(final SimulatedCluster cluster, final int count)
     {

@@ -12,7 +12,7 @@ import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * One message in a cluster of 300 members: bounds on its latency and on the number of copies.
+ * Checks the latency and the number of redundant copies when one message is broadcast to 300 members.
  */
 @Tag("long")
 class HundredsOfNodesScenarioTest
@@ -22,7 +22,7 @@ class HundredsOfNodesScenarioTest
 
     @ParameterizedTest
     @ValueSource(doubles = {0, 0.05})
-    void shouldReachEverybodyAtFewCopies(final double loss)
+    void shouldReachAllNodesWithFewRedundantCopies(final double loss)
     {
         final SimulatedCluster cluster = new SimulatedCluster(1_000)
             .link(SimulatedLink.LAN.withDelay(5 * MS_NS, 5 * MS_NS + 500_000).withLoss(loss))
@@ -37,12 +37,12 @@ class HundredsOfNodesScenarioTest
         {
             cluster.run(MS_NS);
             tookNs += MS_NS;
-            assertTrue(tookNs <= 30 * ROUND_TRIP_NS, "not everybody is reached after 30 round trips");
+            assertTrue(tookNs <= 30 * ROUND_TRIP_NS, "The message did not reach all nodes within 30 round trips");
         }
 
         cluster.run(200 * MS_NS);
         final double copies = (double)(cluster.sum(CounterDescriptor.PAYLOAD_COPIES) - copiesBefore) / (NODES - 1);
-        assertTrue(copies <= 1.35, "copies per node: " + copies + " in " + tookNs / MS_NS + " ms");
+        assertTrue(copies <= 1.35, "Copies per node: " + copies + " in " + tookNs / MS_NS + " ms");
         cluster.assertNoErrors();
     }
 }

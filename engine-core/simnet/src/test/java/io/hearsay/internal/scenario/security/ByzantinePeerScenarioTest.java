@@ -23,10 +23,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Fabric's reviewers asked what an answer does that nobody asked for; in the original it could block the push that it
- * named for ever, or bring it down. The lesson: an answer counts only if it answers something that is open, once, from
- * who was asked; what it claims is a rumour until it is honoured; and the messages that it brings are as good as any,
- * since it is the window that knows what is new. All that is said here is authentic: it comes from who holds the key.
+ * Tests authenticated peers that send unsolicited or false ACKs, syncs and pull responses. An ACK counts once, and only
+ * from a target of an outstanding push. An advertised range is not trusted until its messages arrive. Messages in
+ * unsolicited responses are deduplicated like all other messages.
+ * <p>
+ * Motivated by reviews of Hyperledger Fabric's gossip layer. In its predecessor, an unsolicited response could block or
+ * crash a push.
  */
 class ByzantinePeerScenarioTest
 {
@@ -34,7 +36,7 @@ class ByzantinePeerScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void shouldCountEachAcknowledgementOnceAndOnlyOfThoseWhoWereAsked(final long seed)
+    void shouldCountEachAckOnceAndOnlyFromPushTargets(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed);
         final SimulatedNode node = cluster.add().attach(new SimulatedClient()).node();
@@ -54,7 +56,7 @@ class ByzantinePeerScenarioTest
         final ScriptedPeer stranger = ScriptedPeers.add(cluster, "10.9.9.9:1", 0xB000);
         stranger.probe(node.address());
 
-        // one good answer, and around it, in any order, all that is none
+        // Shuffle one valid ACK with duplicate, unsolicited and misaddressed ACKs.
         final ScriptedPeer first = asked.get(0);
         final ScriptedPeer second = asked.get(1);
         final List<Runnable> answers = new ArrayList<>();
@@ -73,12 +75,16 @@ class ByzantinePeerScenarioTest
         assertEquals(1, node.counter(CounterDescriptor.ACKS_RECEIVED));
         assertEquals(6, node.counter(CounterDescriptor.ACKS_UNSOLICITED));
         assertEquals(1, node.counter(CounterDescriptor.ACKS_MISDIRECTED));
-        assertEquals(0, node.messages(CounterDescriptor.MESSAGES_CONFIRMED), "one of three is not all");
+        assertEquals(
+            0, node.messages(CounterDescriptor.MESSAGES_CONFIRMED),
+            "One ACK out of three should not confirm the message");
         assertEquals(0, node.counter(CounterDescriptor.PUSHES_ACKNOWLEDGED));
 
         ack(node, second, node.nodeId(), number, 1);
         cluster.run(MS_NS);
-        assertEquals(0, node.messages(CounterDescriptor.MESSAGES_CONFIRMED), "two of three are not all");
+        assertEquals(
+            0, node.messages(CounterDescriptor.MESSAGES_CONFIRMED),
+            "Two ACKs out of three should not confirm the message");
         ack(node, asked.get(2), node.nodeId(), number, 0);
         cluster.run(MS_NS);
         assertEquals(1, node.messages(CounterDescriptor.MESSAGES_CONFIRMED));
@@ -94,14 +100,15 @@ class ByzantinePeerScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {11, 12, 13, 14})
-    void shouldNotBeMovedBySyncsOfAbsurdRanges(final long seed)
+    void shouldIgnoreSyncsWithInvalidRanges(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).start(4);
         cluster.run(300 * MS_NS);
         final Random random = new Random(seed);
         final ScriptedPeer liar = ScriptedPeers.add(cluster, "10.9.9.9:9", 0x11A4L);
         ScriptedPeers.discover(cluster, List.of(liar));
-        long ignored = 0; // records that are beyond all sequences, or not in ascending order
+        // Count the sync records that must be ignored because they are out of range or not in ascending order.
+        long ignored = 0;
         for (int i = 0; i < 200; i++)
         {
             final SimulatedNode victim = cluster.node(random.nextInt(4));
@@ -115,7 +122,7 @@ class ByzantinePeerScenarioTest
                     break;
 
                 case 1:
-                    // of the victim's id: for it alone
+                    // With the victim's ID as the origin, this range would refer to point-to-point messages.
                     liar.advertise(victim.address(), origin, Long.MAX_VALUE, Long.MAX_VALUE);
                     ignored++;
                     break;
@@ -150,7 +157,7 @@ class ByzantinePeerScenarioTest
         }
 
         cluster.runUntil(cluster::isComplete, 100 * MS_NS);
-        cluster.rest(15 * SECOND_NS); // every gap would be declared by now
+        cluster.rest(15 * SECOND_NS); // Run past the gap timeout so that any false gap would be declared.
 
         for (final SimulatedNode node : cluster.nodes())
         {
@@ -165,7 +172,7 @@ class ByzantinePeerScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {21, 22, 23, 24})
-    void shouldGetFromTheHonestWhatALiarClaimsAndNeverSends(final long seed)
+    void shouldPullFromHonestPeersWhenAdvertiserNeverResponds(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).start(3);
         cluster.run(300 * MS_NS);
@@ -174,7 +181,7 @@ class ByzantinePeerScenarioTest
         ScriptedPeers.discover(cluster, List.of(liar));
         liar.probe(victim.address());
         cluster.run(MS_NS);
-        // it misses all pushes, and the liar is always the first to claim what it misses
+        // The victim misses all pushes, and the attacker is always the first peer to advertise the missing messages.
         cluster.network().filter((from, to, packet) -> !to.equals(victim.address()) ||
             WireTap.type(packet) != PacketFlyweight.PUSH_MESSAGE || WireTap.isProbe(packet));
         final WireTap tap = WireTap.on(cluster);
@@ -191,19 +198,22 @@ class ByzantinePeerScenarioTest
             cluster.run(MS_NS);
         }
 
-        // three times unanswered, 2, 10 and 10 ms on this network, and the others are asked
+        // After three requests to the attacker time out (2, 10 and 10 ms on this network), the victim tries other
+        // peers.
         cluster.runUntil(() -> victim.client().messages().size() == 60, 600 * MS_NS);
         cluster.network().filter(null);
         cluster.rest(12 * SECOND_NS);
 
         assertEquals(60, victim.messages(CounterDescriptor.MESSAGES_BY_PULL));
-        // not by the copies: what the victim had not confirmed by then is pushed to it once more
+        // Count pull responses rather than received copies, because the copies also include retransmitted pushes.
         final int answered = tap.select((packet) -> packet.type() == PacketFlyweight.PULL_RESPONSE &&
             packet.to().equals(victim.address())).stream().mapToInt(WireTap.Packet::messageCount).sum();
-        assertEquals(60, answered, "no message was asked for twice");
-        final long asked = tap.select((packet) -> packet.type() == PacketFlyweight.PULL_REQUEST &&
+        assertEquals(60, answered, "Each message should be pulled exactly once");
+        final long requestCount = tap.select((packet) -> packet.type() == PacketFlyweight.PULL_REQUEST &&
             packet.to().equals(liar.address())).size();
-        assertTrue(asked > 0 && asked <= 3 * claims, "the liar was asked " + asked + " times for " + claims);
+        assertTrue(
+            requestCount > 0 && requestCount <= 3 * claims,
+            "Requests sent to the attacker: " + requestCount + ", advertisements: " + claims);
         assertEquals(List.of(), victim.client().gaps());
         cluster.assertNoErrors();
         QuiescenceCheck.assertAtRest(cluster, 2);
@@ -211,7 +221,7 @@ class ByzantinePeerScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {31, 32, 33})
-    void shouldForgetAClaimThatNobodyEverHonours(final long seed)
+    void shouldExpireAdvertisedRangeThatIsNeverServed(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).start(2);
         cluster.awaitMembers().mark();
@@ -222,7 +232,7 @@ class ByzantinePeerScenarioTest
         for (int i = 0; i < claims; i++)
         {
             liar.advertise(victim.address(), GHOST, 1, 1_000 + seed);
-            cluster.rest(8 * SECOND_NS); // three times after the longest back-off
+            cluster.rest(8 * SECOND_NS); // Allow enough time for three requests at the maximum backoff.
             assertEquals(3 * (i + 1), victim.since(CounterDescriptor.REQUESTS_SENT));
             assertEquals(i + 1, victim.counter(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
         }
@@ -230,14 +240,17 @@ class ByzantinePeerScenarioTest
         assertTrue(cluster.node(0).client().offer("all is well"));
         cluster.runUntil(cluster::isComplete, MS_NS);
         cluster.rest(12 * SECOND_NS);
-        assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED), "what was only claimed is not missing");
-        assertEquals(0, cluster.node(1).since(CounterDescriptor.REQUESTS_SENT), "a rumour is not passed on");
+        assertEquals(
+            0, cluster.sum(CounterDescriptor.GAPS_DECLARED), "A range that was only advertised should not cause a gap");
+        assertEquals(
+            0, cluster.node(1).since(CounterDescriptor.REQUESTS_SENT),
+            "An unverified advertisement should not be forwarded");
         QuiescenceCheck.assertAtRest(cluster, 2);
     }
 
     @ParameterizedTest
     @ValueSource(longs = {41, 42, 43})
-    void shouldTakeAnUnsolicitedResponseLikeAnyOther(final long seed)
+    void shouldAcceptMessagesFromUnsolicitedResponse(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).start(3);
         cluster.awaitMembers().mark();
@@ -260,7 +273,7 @@ class ByzantinePeerScenarioTest
         assertEquals(15, node.counter(CounterDescriptor.DUPLICATES_DROPPED));
         assertEquals(30, node.since(CounterDescriptor.PAYLOAD_COPIES));
         cluster.run(20 * MS_NS);
-        assertEquals(acks, node.counter(CounterDescriptor.ACKS_SENT), "a response is not acknowledged");
+        assertEquals(acks, node.counter(CounterDescriptor.ACKS_SENT), "A pull response should not be acknowledged");
         cluster.runUntil(
             () -> cluster.nodes().stream().allMatch((other) -> other.client().messages().size() == 15), SECOND_NS);
         peer.send(node.address(), peer.messages(PacketFlyweight.PULL_RESPONSE, GHOST, 11, 10));

@@ -23,12 +23,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Clients share memory with the engine, and the engine treats what they write there as hostile.
+ * Verifies that the engine treats all data that clients write to shared memory as untrusted.
  */
 class HostileClientScenarioTest
 {
     @Test
-    void shouldRefuseRecordsThatAreNoMessages()
+    void shouldRejectInvalidPublicationRecords()
     {
         final SimulatedCluster cluster = cluster(1);
         final SimulatedNode node = cluster.node(0);
@@ -51,7 +51,7 @@ class HostileClientScenarioTest
     }
 
     @Test
-    void shouldTakeTheLongestAndTheEmptyMessage()
+    void shouldAcceptLargeAndEmptyMessages()
     {
         final SimulatedCluster cluster = cluster(2);
         final SimulatedClient client = cluster.node(0).attach(new SimulatedClient().rings(1 << 17, 1 << 16));
@@ -65,7 +65,7 @@ class HostileClientScenarioTest
     }
 
     @Test
-    void shouldCloseAClientWithACorruptRingOnceAndServeTheOthers()
+    void shouldCloseCorruptClientOnceAndKeepServingOthers()
     {
         final SimulatedCluster cluster = cluster(3);
         final SimulatedNode node = cluster.node(0);
@@ -93,12 +93,10 @@ class HostileClientScenarioTest
         {
             corrupt += overwriteRings(seed) ? 1 : 0;
         }
-        assertTrue(corrupt > 5, "hardly any was noticed: " + corrupt);
+        assertTrue(corrupt > 5, "Too few corrupt rings were detected: " + corrupt);
     }
 
-    /**
-     * @return whether the engine closed the hostile client.
-     */
+    /** Corrupts a client's ring buffers at random, and returns true if the engine disconnected that client. */
     private static boolean overwriteRings(final long seed)
     {
         final SplittableRandom random = new SplittableRandom(seed);
@@ -133,11 +131,11 @@ class HostileClientScenarioTest
         }
         catch (final IndexOutOfBoundsException ignore)
         {
-            // it ruined its own ring
+            // Writing can fail because the client has corrupted its ring buffer.
         }
     }
 
-    /** Overwrite a few bytes of a ring: of a header, of the trailer with head and tail, or anywhere. */
+    /** Overwrites a record header, the head or tail position, or random bytes of a ring buffer. */
     private static void overwrite(final SplittableRandom random, final ManyToOneRingBuffer ring)
     {
         final int capacity = ring.capacity();

@@ -22,8 +22,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * What is wrong with a datagram is counted, changes nothing, and is never answered. The datagrams are real ones of a
- * running cluster, spoilt and sent again from a stranger's address.
+ * Verifies that an invalid datagram is counted, changes no state and gets no response. The tests capture datagrams from
+ * a running cluster, modify them and send them again from an unknown address.
  */
 class InvalidDatagramScenarioTest
 {
@@ -59,7 +59,7 @@ class InvalidDatagramScenarioTest
     }
 
     @Test
-    void shouldDropDatagramsOfAnotherVersion()
+    void shouldDropDatagramsWithWrongVersion()
     {
         start(4);
         attack(
@@ -67,21 +67,21 @@ class InvalidDatagramScenarioTest
     }
 
     @Test
-    void shouldDropDatagramsOfAnotherAlgorithm()
+    void shouldDropDatagramsWithWrongAlgorithm()
     {
         start(5);
         attack((packet) -> flip(packet, 1, 1), CounterDescriptor.REJECTED_ALGORITHM);
     }
 
     @Test
-    void shouldDropDatagramsOfAnotherKey()
+    void shouldDropDatagramsWithUnknownKey()
     {
         start(6);
         attack((packet) -> flip(packet, PacketFlyweight.LABEL_LENGTH + 4, 4), CounterDescriptor.REJECTED_UNKNOWN_KEY);
     }
 
     @Test
-    void shouldDropDatagramsOfAnUnknownType()
+    void shouldDropDatagramsWithUnknownType()
     {
         start(7);
         attack(
@@ -101,7 +101,7 @@ class InvalidDatagramScenarioTest
     }
 
     @Test
-    void shouldDropWhatIsNoPacketAtAll()
+    void shouldDropRandomBytes()
     {
         start(9);
         attack(
@@ -115,7 +115,7 @@ class InvalidDatagramScenarioTest
     }
 
     @Test
-    void shouldGoOnInANetworkThatDoublesReordersAndSpoilsDatagrams()
+    void shouldDeliverDespiteDuplicationReorderingAndCorruption()
     {
         cluster = new SimulatedCluster(10)
             .link(SimulatedLink.LAN.withDuplication(0.2).withReordering(0.3, 5 * MS_NS).withCorruption(0.1)).start(4);
@@ -130,7 +130,7 @@ class InvalidDatagramScenarioTest
     }
 
     /**
-     * Run some traffic and record what arrives at the victim; then all is quiet, but for idle syncs.
+     * Starts a cluster, records the datagrams that the victim receives under load, and waits until the cluster is idle.
      */
     private void start(final long seed)
     {
@@ -173,7 +173,7 @@ class InvalidDatagramScenarioTest
         {
             assertEquals(packets.size(), victim.counter(cause) - causeBefore);
         }
-        assertEquals(0, answeredCount, "answered");
+        assertEquals(0, answeredCount, "The victim responded to an invalid datagram");
         assertEquals(copiesBefore, victim.counter(CounterDescriptor.PAYLOAD_COPIES));
         assertEquals(acksBefore, victim.counter(CounterDescriptor.ACKS_SENT));
         assertEquals(messagesBefore, victim.client().messages().size());
@@ -182,7 +182,7 @@ class InvalidDatagramScenarioTest
         cluster.node(1).client().offer("all is well");
         cluster.runUntil(cluster::isComplete, SECOND_NS);
         assertEquals(messagesBefore + 1, victim.client().messages().size());
-        assertTrue(victim.errors().size() <= 1, () -> "told again and again: " + victim.errors());
+        assertTrue(victim.errors().size() <= 1, () -> "The rejection was logged more than once: " + victim.errors());
         cluster.onDisturbed();
         cluster.assertNoErrors();
     }

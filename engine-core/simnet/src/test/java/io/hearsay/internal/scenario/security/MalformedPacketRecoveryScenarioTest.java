@@ -23,9 +23,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * The loop that read Fabric's connections, and that of the original, ended with the first message that it could not
- * make sense of: what followed was never read. The lesson: what is wrong with a packet concerns that packet alone, and
- * the next one, of the same sender and in the same cycle, is as good as ever.
+ * Verifies that a malformed packet does not affect later packets, even from the same sender in the same duty cycle.
+ * <p>
+ * Motivated by Hyperledger Fabric's gossip layer and its predecessor, whose read loops exited on the first invalid
+ * message.
  */
 class MalformedPacketRecoveryScenarioTest
 {
@@ -41,7 +42,7 @@ class MalformedPacketRecoveryScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void shouldReadTheGoodPacketsBehindABadOne(final long seed)
+    void shouldProcessValidPacketsAfterMalformedPacket(final long seed)
     {
         random = new SplittableRandom(seed);
         cluster = new SimulatedCluster(seed)
@@ -58,13 +59,14 @@ class MalformedPacketRecoveryScenarioTest
         cluster.runUntil(traffic::isComplete, SECOND_NS);
         cluster.run(10 * MS_NS);
 
-        assertTrue(spoiltCount > 2 * KINDS, spoiltCount + " packets were spoilt");
+        assertTrue(spoiltCount > 2 * KINDS, spoiltCount + " packets were corrupted, which is too few");
         assertEquals(spoiltCount, dropped(victim));
-        assertEquals(0, answeredCount, "what is wrong was answered");
+        assertEquals(0, answeredCount, "The victim responded to a malformed packet");
         assertEquals(MESSAGES, victim.client().messages().size());
         assertEquals(MESSAGES, victim.messages(CounterDescriptor.MESSAGES_BY_PUSH));
         assertEquals(MESSAGES, victim.since(CounterDescriptor.PAYLOAD_COPIES));
-        assertEquals(0, victim.since(CounterDescriptor.REQUESTS_SENT), "nothing had to be asked for again");
+        assertEquals(
+            0, victim.since(CounterDescriptor.REQUESTS_SENT), "No message should have needed a repair request");
         assertEquals(MESSAGES, speaker.messages(CounterDescriptor.MESSAGES_CONFIRMED));
         assertEquals(0, speaker.counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
         cluster.network().filter(null);
@@ -118,7 +120,7 @@ class MalformedPacketRecoveryScenarioTest
                 break;
 
             default:
-                // authentic but invalid: a response without messages
+                // A pull response without messages passes authentication but is malformed.
                 insider.send(victim.address(), insider.packet(PacketFlyweight.PULL_RESPONSE));
                 break;
         }

@@ -22,14 +22,16 @@ import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Messages are accepted only with a proof that their origin alone can make, whoever hands them over. */
+/**
+ * Verifies that a relayed message is accepted only if it carries a valid authenticator from its origin.
+ */
 class OriginAuthenticationScenarioTest
 {
-    /** Last byte of what is for the third of four members. */
+    /** The offset, from the end of a batch, of the last byte of the MAC for the third of four members. */
     private static final int PROOF_OF_LAST = -Long.BYTES - 1;
 
     @Test
-    void shouldPublishInTwoPartsWhatDoesNotFitIntoARunWithItsProof()
+    void shouldFragmentMessageThatDoesNotFitWithAuthenticator()
     {
         final SimulatedCluster cluster =
             new SimulatedCluster(2).proofs(8).link(SimulatedLink.LAN.withLoss(0.1)).start(3);
@@ -41,7 +43,8 @@ class OriginAuthenticationScenarioTest
 
         cluster.settle(10 * SECOND_NS);
 
-        // 1 050 bytes without a proof, 66 less with one of 8 members
+        // A batch holds 1,050 payload bytes. An authenticator for 8 members takes 66 bytes, so 7 messages are
+        // fragmented.
         assertEquals(16 + 7, cluster.node(0).messages(CounterDescriptor.MESSAGES_PUBLISHED));
         assertEquals(0, cluster.sum(CounterDescriptor.REJECTED_ORIGIN_MAC));
     }
@@ -51,7 +54,7 @@ class OriginAuthenticationScenarioTest
         BatchFlyweight.ORIGIN_OFFSET, BatchFlyweight.ORIGIN_OFFSET + 7, BatchFlyweight.FIRST_SEQUENCE_OFFSET + 6,
         BatchFlyweight.FLAGS_OFFSET, BatchFlyweight.PUBLISHED_OFFSET + 5, BatchFlyweight.TOPIC_OFFSET,
         BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH, PROOF_OF_LAST})
-    void shouldTakeNothingThatWasChangedOnItsWayAndThenTheGenuineMessage(final int change)
+    void shouldRejectTamperedMessageAndAcceptOriginalLater(final int change)
     {
         final TamperingProtection forger = new TamperingProtection(change);
         final SimulatedCluster cluster = clusterWith(forger);
@@ -68,7 +71,9 @@ class OriginAuthenticationScenarioTest
         assertTrue(forger.forgedCount > 0);
         assertTrue(last.counter(CounterDescriptor.REJECTED_ORIGIN_MAC) > 0);
         assertEquals(0, last.client().messages().size());
-        assertTrue(last.counter(CounterDescriptor.REQUESTS_SENT) < 20, "the forger is not asked without end");
+        assertTrue(
+            last.counter(CounterDescriptor.REQUESTS_SENT) < 20,
+            "The node should stop sending requests to the malicious relay");
 
         cluster.network().unblock(origin.address(), last.address());
         cluster.run(SECOND_NS);
@@ -77,7 +82,7 @@ class OriginAuthenticationScenarioTest
     }
 
     @Test
-    void shouldAskAnotherNodeForWhatOneForges()
+    void shouldPullFromAnotherPeerWhenRelayTampers()
     {
         final SimulatedCluster cluster = clusterWith(new TamperingProtection(PROOF_OF_LAST));
         final SimulatedNode last = cluster.node(2);
@@ -98,9 +103,9 @@ class OriginAuthenticationScenarioTest
     }
 
     @Test
-    void shouldNotTakeForHistoryWhatAnotherNodeCallsThat()
+    void shouldRecoverMessageWhoseAuthenticatorWasTruncatedByRelay()
     {
-        // The last node receives the publisher's first message, its member entry, only from the forger.
+        // The last node can receive the publisher's first message, its member entry, only through the malicious relay.
         final SimulatedCluster cluster =
             clusterWith(new TamperingProtection(TamperingProtection.CUT), (from, to, packet) ->
             !from.equals("10.0.0.0:7400") || !to.equals("10.0.0.2:7400") ||
@@ -120,7 +125,7 @@ class OriginAuthenticationScenarioTest
         cluster.assertNoErrors();
     }
 
-    /** An origin, a forger, and a node that may get from the forger what it does not get from the origin. */
+    /** Starts three nodes: a publisher, a malicious relay and a receiver. */
     private static SimulatedCluster clusterWith(final TamperingProtection forger)
     {
         return clusterWith(forger, null);
@@ -139,7 +144,7 @@ class OriginAuthenticationScenarioTest
     }
 
     @Test
-    void shouldTakeWhatWasPublishedBeforeANodeBecameAMemberForHistory()
+    void shouldSkipMessagesPublishedBeforeNodeBecameMember()
     {
         final SimulatedCluster cluster = new SimulatedCluster(4).proofs(2).journals()
             .set(EngineOption.LOG_LENGTH, 1 << 17).start(2);
@@ -158,20 +163,21 @@ class OriginAuthenticationScenarioTest
         assertEquals(2_000, late.messages(CounterDescriptor.HISTORY_SKIPPED));
         final long requests = tap.ofType(PacketFlyweight.PULL_REQUEST).stream()
             .filter((request) -> request.names(cluster.node(0).nodeId())).count();
-        assertTrue(requests < 20, "it went on asking");
+        assertTrue(requests < 20, "The node kept requesting messages that it cannot authenticate");
         cluster.mark().run(3 * SECOND_NS);
         assertEquals(0, late.since(CounterDescriptor.REQUESTS_SENT));
         cluster.assertNoErrors();
     }
 
     @Test
-    void shouldHaveWholeRunsOnlyThoughItsHistoryBeginsInTheMidstOfOne()
+    void shouldRetainWholeBatchWhenHistoryStartsMidBatch()
     {
         final SimulatedCluster cluster = new SimulatedCluster(5).proofs(4).set(EngineOption.JOIN_HISTORY, 10).start(2);
         cluster.run(SECOND_NS);
         for (int i = 0; i < 100; i++)
         {
-            cluster.node(0).client().offer("message " + i); // all in few runs
+            // The messages are offered without a delay, so they form a few large batches.
+            cluster.node(0).client().offer("message " + i);
         }
         cluster.run(SECOND_NS);
 
@@ -179,14 +185,16 @@ class OriginAuthenticationScenarioTest
         cluster.discoverAll();
         cluster.run(2 * SECOND_NS);
         final int count = late.client().messages().size();
-        assertTrue(count >= 10 && count < 60, () -> "got " + count);
+        assertTrue(count >= 10 && count < 60, () -> "Messages received: " + count);
 
         cluster.crash(0);
         cluster.crash(1);
         final SimulatedNode last = cluster.add().attach(new SimulatedClient().retained(true)).node();
         cluster.discoverAll();
         cluster.run(5 * SECOND_NS);
-        assertEquals(count, last.client().messages().size(), "from the late one alone");
+        assertEquals(
+            count, last.client().messages().size(),
+            "The late joiner should be able to serve every message that it received");
         assertEquals(0, cluster.sum(CounterDescriptor.REJECTED_ORIGIN_MAC));
         cluster.assertNoErrors();
     }

@@ -19,8 +19,8 @@ import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
- * Attacks of a third node, which has the cluster's key, on messages from Alice to Bob alone. It sends Bob messages for
- * Alice, requests those for Bob, confirms them in Bob's place, and leaves out its own first message to Bob.
+ * Tests attacks on point-to-point messages from Alice to Bob by a third node that has the cluster key. The attacker
+ * misroutes messages, requests and confirms Bob's messages, and leaves a gap in its own stream to Bob.
  */
 class PointToPointAttackScenarioTest
 {
@@ -42,7 +42,7 @@ class PointToPointAttackScenarioTest
     }
 
     @Test
-    void shouldRefuseMessagesThatAreForAnotherNode()
+    void shouldRejectMessagesAddressedToAnotherNode()
     {
         third.send(
             bob.address(), third.packet(PacketFlyweight.PUSH_MESSAGE).run(alice.nodeId(), FIRST, 1, bytes("stray")));
@@ -56,7 +56,7 @@ class PointToPointAttackScenarioTest
     }
 
     @Test
-    void shouldNotAnswerItsRequests()
+    void shouldNotServeMessagesToThirdParty()
     {
         alice.client().offerTo(bob, "for Bob");
         cluster.run(MS_NS);
@@ -73,12 +73,13 @@ class PointToPointAttackScenarioTest
     }
 
     @Test
-    void shouldHoldMessagesThatItConfirms()
+    void shouldIgnoreConfirmationFromThirdParty()
     {
         cluster.network().filter((from, to, packet) -> !to.equals(bob.address()));
         alice.client().offerTo(bob, "for Bob");
         cluster.run(MS_NS);
-        third.advertise(alice.address(), bob.nodeId(), FIRST, FIRST); // as if it were Bob
+        // The attacker tries to confirm the message on Bob's behalf.
+        third.advertise(alice.address(), bob.nodeId(), FIRST, FIRST);
         third.advertise(alice.address(), third.nodeId(), FIRST, FIRST);
         third.advertise(alice.address(), alice.nodeId(), FIRST + 10, Long.MAX_VALUE);
         cluster.run(MS_NS);
@@ -89,14 +90,14 @@ class PointToPointAttackScenarioTest
     }
 
     @Test
-    void shouldKeepItsMessagesApartFromThoseOfAlice()
+    void shouldKeepStreamsOfDifferentSendersSeparate()
     {
         third.send(
             bob.address(), third.packet(PacketFlyweight.PUSH_MESSAGE).run(bob.nodeId(), FIRST + 1, 1, bytes("second")));
         cluster.directedLedger().onOffered(third.nodeId(), bob.nodeId(), 0, bytes("second"));
         alice.client().offerTo(bob, "first of Alice");
         cluster.runUntil(() -> bob.client().receivedCount() == 2, SECOND_NS);
-        cluster.run(15 * SECOND_NS); // the first one never comes
+        cluster.run(15 * SECOND_NS); // The attacker never sends its first message, so the gap timeout expires.
 
         assertEquals(1, bob.client().gaps().size());
         assertEquals(third.nodeId(), bob.client().gaps().get(0).origin());

@@ -8,7 +8,9 @@ import io.hearsay.internal.simnet.cluster.ClearProtection;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** A member that changes what it passes on: a byte in each run of another origin, before the datagram is sealed. */
+/**
+ * Turns a real node into a malicious relay by modifying every forwarded message batch before the datagram is sealed.
+ */
 final class TamperingProtection implements PacketProtection
 {
     static final int KEY_ID = 0x48454152;
@@ -17,10 +19,13 @@ final class TamperingProtection implements PacketProtection
     private final int change;
     int forgedCount;
 
-    /** For the place of a change: nothing changes, but the last proof of a datagram loses its end. */
+    /** A special offset that truncates the datagram's last origin authenticator instead of flipping a bit. */
     static final int CUT = Integer.MAX_VALUE;
 
-    /** @param change offset in the run of the byte that is changed, from the end of the run if it is negative. */
+    /**
+     * Creates a protection that flips a bit at the given batch offset. A negative offset counts from the end of the
+     * batch.
+     */
     TamperingProtection(final int change)
     {
         this.change = change;
@@ -53,7 +58,7 @@ final class TamperingProtection implements PacketProtection
         return protection.seal(packet, offset, length);
     }
 
-    /** Leaves what is for the first two members, and returns the length of the rest. */
+    /** Truncates an authenticator to the MACs for the first two members, and returns the number of bytes removed. */
     private static int cut(final MutableDirectBuffer packet, final int run)
     {
         final int proof = BatchFlyweight.skipEntries(

@@ -12,8 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * What a cluster at rest is: nothing waits, and on the wire there is nothing but idle syncs, what each of them is
- * answered by, and probes with their answers.
+ * Checks that a cluster is quiescent: no message is pending, and the only traffic is periodic syncs, probes and their
+ * replies.
  */
 public final class QuiescenceCheck
 {
@@ -24,8 +24,8 @@ public final class QuiescenceCheck
     }
 
     /**
-     * Give a cluster a second to come to rest, then look at it for a while, and fail if it is not at rest all the time.
-     * Takes the place of the observer.
+     * Lets the cluster settle for one second, and then asserts that it stays quiescent for the given number of seconds.
+     * This method replaces the current network observer.
      */
     public static void assertAtRest(final SimulatedCluster cluster, final int seconds)
     {
@@ -38,12 +38,14 @@ public final class QuiescenceCheck
 
         cluster.rest(seconds * SECOND_NS);
 
-        // a sync to an address outside discovery may be withheld: then it is neither on the wire nor counted as sent
+        // The anti-amplification limit can suppress a sync to an unlisted address. Such a sync is not counted as sent.
         final long withheld = cluster.sum(CounterDescriptor.SEND_WITHHELD) - withheldBefore;
         assertEquals(List.of(), tap.pushes());
         assertEquals(List.of(), tap.ofType(PacketFlyweight.PULL_REQUEST));
         assertEquals(List.of(), tap.ofType(PacketFlyweight.PULL_RESPONSE));
-        assertEquals(hot, cluster.sum(CounterDescriptor.HOT_SYNCS_SENT), "hot syncs");
+        assertEquals(
+            hot, cluster.sum(CounterDescriptor.HOT_SYNCS_SENT),
+            "An idle cluster should send no syncs for new messages");
         final long syncs = tap.ofType(PacketFlyweight.PULL_SYNC).size();
         assertEquals(syncs, cluster.sum(CounterDescriptor.SYNCS_SENT) - all);
         long idleSyncs = 0;
@@ -55,20 +57,26 @@ public final class QuiescenceCheck
                 final long count = node.counter(CounterDescriptor.PERIODIC_SYNCS_SENT) - idle[i];
                 final boolean isAlone = node.counter(CounterDescriptor.PEERS_LIVE) == 0;
                 final long expected = isAlone ? 0 : seconds * IDLE_SYNCS_PER_SECOND;
-                assertTrue(count >= expected - 1 - withheld && count <= expected + 1, "idle syncs: " + count);
+                assertTrue(
+                    count >= expected - 1 - withheld && count <= expected + 1,
+                    "Unexpected number of periodic syncs: " + count);
                 idleSyncs += count;
                 assertNothingWaits(node);
             }
         }
-        // each is answered once at most, and the last one of each node before the look may be answered in it
-        assertTrue(syncs <= 2 * idleSyncs + idle.length, syncs + " syncs, of which idle: " + idleSyncs);
+        // Each periodic sync gets at most one reply. One reply per node may belong to a sync sent before the capture
+        // began.
+        assertTrue(
+            syncs <= 2 * idleSyncs + idle.length,
+            syncs + " syncs were sent, which is too many for this number of periodic syncs: " + idleSyncs);
     }
 
     private static void assertNothingWaits(final SimulatedNode node)
     {
-        assertEquals(0, node.counter(CounterDescriptor.UNACKED_BYTES), "bytes held");
-        assertEquals(0, node.counter(CounterDescriptor.ACK_WINDOWS_OPEN), "windows open");
-        node.clients().forEach((client) -> assertEquals(0, client.publication().size(), "bytes not published"));
+        assertEquals(0, node.counter(CounterDescriptor.UNACKED_BYTES), "All published bytes should be acknowledged");
+        assertEquals(0, node.counter(CounterDescriptor.ACK_WINDOWS_OPEN), "No push should be waiting for ACKs");
+        node.clients().forEach(
+            (client) -> assertEquals(0, client.publication().size(), "The publication ring should be empty"));
     }
 
     private static long[] idleSyncs(final SimulatedCluster cluster)

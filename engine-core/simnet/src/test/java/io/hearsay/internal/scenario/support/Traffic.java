@@ -8,8 +8,8 @@ import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 
 /**
- * Clients of a {@link SimulatedCluster} that offer as fast as their rings take it: what finds the ring full is offered
- * again later, as a patient application does.
+ * Generates load in a {@link SimulatedCluster}. Clients offer messages as fast as their publication rings allow, and
+ * retry after back pressure.
  */
 public final class Traffic
 {
@@ -25,24 +25,14 @@ public final class Traffic
     private int openCount;
     private long backPressuredCount;
 
-    /**
-     * Nobody offers anything yet.
-     *
-     * @param cluster whose clients offer.
-     */
+    /** Creates an idle load generator. Call {@link #from} or {@link #fromAll} to start publishing. */
     public Traffic(final SimulatedCluster cluster)
     {
         this.cluster = cluster;
         random = new SplittableRandom(cluster.network().seed());
     }
 
-    /**
-     * Set the lengths of the messages, of which all are equally likely.
-     *
-     * @param min shortest, in bytes; those below 8 become 8.
-     * @param max longest, in bytes.
-     * @return this.
-     */
+    /** Sets the inclusive range of the uniformly distributed message lengths. Every message has at least 8 bytes. */
     public Traffic lengths(final int min, final int max)
     {
         minLength = min;
@@ -50,12 +40,7 @@ public final class Traffic
         return this;
     }
 
-    /**
-     * Set what kind of messages are offered.
-     *
-     * @param publicationFlags as in {@link PublicationDescriptor}.
-     * @return this.
-     */
+    /** Sets the {@link PublicationDescriptor} flags of the messages. Messages are reliable by default. */
     public Traffic flags(final int publicationFlags)
     {
         flags = publicationFlags;
@@ -68,12 +53,7 @@ public final class Traffic
         return this;
     }
 
-    /**
-     * The first client of each node offers messages from now on.
-     *
-     * @param messageCount of each.
-     * @return this.
-     */
+    /** Starts publishing the given number of messages from the first client of every node. */
     public Traffic fromAll(final int messageCount)
     {
         for (final SimulatedNode node : cluster.nodes())
@@ -85,11 +65,8 @@ public final class Traffic
     }
 
     /**
-     * One client offers messages from now on.
-     *
-     * @param client       that offers.
-     * @param messageCount that it offers; fewer if it is closed or its node dies.
-     * @return this.
+     * Starts publishing the given number of messages from a client. Publishing ends early if the client or its node
+     * stops.
      */
     public Traffic from(final SimulatedClient client, final int messageCount)
     {
@@ -98,31 +75,19 @@ public final class Traffic
         return this;
     }
 
-    /**
-     * Whether all is offered and, as far as the ledger knows, delivered.
-     *
-     * @return true if so.
-     */
+    /** Returns true if all messages have been offered and delivered. */
     public boolean isComplete()
     {
         return openCount == 0 && cluster.isComplete();
     }
 
-    /**
-     * Whether all is offered.
-     *
-     * @return true if so.
-     */
+    /** Returns true if all clients have finished offering their messages. */
     public boolean isOffered()
     {
         return openCount == 0;
     }
 
-    /**
-     * How often an offer found the ring full.
-     *
-     * @return the number.
-     */
+    /** Returns the number of offers that failed because a publication ring was full. */
     public long backPressuredCount()
     {
         return backPressuredCount;
@@ -158,7 +123,8 @@ public final class Traffic
     }
 
     /**
-     * Number of the client and of the message, so that a test can check whose it is and its order.
+     * Returns a payload that starts with the client ID and the message number, so that tests can check sender and
+     * order.
      */
     public static byte[] payload(final SimulatedClient client, final int number, final int length)
     {

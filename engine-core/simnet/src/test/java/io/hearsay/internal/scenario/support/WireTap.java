@@ -15,22 +15,19 @@ import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Notes every datagram that is sent in a {@link SimulatedCluster}, taken apart, for scenarios that look at the wire.
+ * Captures and decodes every datagram sent in a {@link SimulatedCluster}, so that tests can make assertions about
+ * traffic.
  */
 public final class WireTap implements NetworkObserver
 {
     private final List<Packet> packets = new ArrayList<>();
 
-    /**
-     * A message group, or a range of a sync or a request.
-     */
+    /** The sequence range of a message batch, or a range listed in a sync or a pull request. */
     public record Part(long origin, long first, long last, int hops)
     {
     }
 
-    /**
-     * A datagram as it was sent.
-     */
+    /** A decoded datagram with its send time and addresses. */
     public record Packet(long atNs, String from, String to, byte type, long sender, long number, List<Part> parts)
     {
         public int messageCount()
@@ -71,9 +68,7 @@ public final class WireTap implements NetworkObserver
         return select((packet) -> packet.type == type);
     }
 
-    /**
-     * Pushes that carry messages; a push without is a probe.
-     */
+    /** Returns the captured pushes that carry messages. A push without messages is a probe. */
     public List<Packet> pushes()
     {
         return select((packet) -> packet.type == PacketFlyweight.PUSH_MESSAGE && !packet.parts.isEmpty());

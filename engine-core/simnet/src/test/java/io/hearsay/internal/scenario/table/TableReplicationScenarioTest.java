@@ -24,11 +24,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Whatever happens, all nodes come to hold the newest value of each key. */
+/**
+ * Verifies that all nodes converge on the newest value of each key despite packet loss, partitions and restarts.
+ */
 class TableReplicationScenarioTest
 {
     @Test
-    void shouldBringAValueToEveryNodeAsFastAsAMessage()
+    void shouldReplicateValueAsFastAsMessage()
     {
         final SimulatedCluster cluster = start(1, 4, SimulatedLink.LAN.withDelay(MS_NS, MS_NS));
         final TableClient client = new TableClient(cluster, 0);
@@ -46,7 +48,7 @@ class TableReplicationScenarioTest
     }
 
     @Test
-    void shouldGiveTheTableToALateJoinerOnce()
+    void shouldTransferTableToLateJoinerOnce()
     {
         final SimulatedCluster cluster = start(2, 5, SimulatedLink.LAN.withLoss(0.01));
         final TableClient client = new TableClient(cluster, 0);
@@ -62,23 +64,24 @@ class TableReplicationScenarioTest
         settle(cluster, 5 * SECOND_NS);
 
         final SimulatedNode joiner = cluster.add();
-        new TableClient(cluster, 5).put("mine", "5"); // so it lacks nearly all, but not all
+        // The joiner starts with one entry, so its table is incomplete but not empty.
+        new TableClient(cluster, 5).put("mine", "5");
         cluster.run(10 * MS_NS);
         cluster.discoverAll();
         final long tookNs = settle(cluster, 2 * SECOND_NS);
 
         assertEquals(count + 1, TableClient.values(joiner).size());
-        assertTrue(tookNs < 1_500 * MS_NS, "after " + tookNs / MS_NS + " ms");
-        // some of it comes as history, too
+        assertTrue(tookNs < 1_500 * MS_NS, "Elapsed time: " + tookNs / MS_NS + " ms");
+        // The joiner also receives some entries as retained messages, which this counter does not include.
         final long sent = cluster.sum(CounterDescriptor.MESSAGES_POINT_TO_POINT);
-        assertTrue(sent < 3 * count / 2, "entries sent: " + sent);
+        assertTrue(sent < 3 * count / 2, "Entries sent: " + sent);
         cluster.assertNoErrors();
     }
 
-    /** Two nodes start at once while others write, some keys without a pause, so no two tables are ever the same. */
+    /** Two nodes join while other nodes update some keys continuously, so no two tables are ever identical. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void shouldKnowWhenANewNodeHasTheTable(final long seed)
+    void shouldCompleteInitialSyncDuringContinuousWrites(final long seed)
     {
         final SimulatedCluster cluster =
             start(seed, 4, SimulatedLink.LAN.withDelay(5 * MS_NS, 10 * MS_NS).withLoss(0.05));
@@ -107,13 +110,15 @@ class TableReplicationScenarioTest
                     assertEquals(1_000, values.keySet().stream().filter((key) -> key.startsWith("old ")).count());
                 }
             }
-            assertTrue(cluster.network().nowNs() - startNs < 10 * SECOND_NS, "not complete");
+            assertTrue(
+                cluster.network().nowNs() - startNs < 10 * SECOND_NS,
+                "The initial table sync did not finish within 10 s");
         }
     }
 
-    /** It need not wait until a node that has the table happens to choose it for an idle sync. */
+    /** A new node must not have to wait until an established node happens to select it for a periodic sync. */
     @Test
-    void shouldKnowAtOnceThatANewNodeHasTheTable()
+    void shouldCompleteInitialSyncWithoutWaitingForPeriodicSync()
     {
         final SimulatedCluster cluster = new SimulatedCluster(1).start(5);
         cluster.run(2 * SECOND_NS);
@@ -127,7 +132,7 @@ class TableReplicationScenarioTest
     }
 
     @Test
-    void shouldKnowThatThereIsNoOlderTable()
+    void shouldCompleteInitialSyncOfNewClusterUnlessSeedIsUnreachable()
     {
         final SimulatedCluster cluster = new SimulatedCluster(1).start(5);
         cluster.run(2 * SECOND_NS);
@@ -144,7 +149,7 @@ class TableReplicationScenarioTest
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void shouldAgreeAfterAPartition(final long seed)
+    void shouldConvergeAfterPartition(final long seed)
     {
         final SimulatedCluster cluster = start(seed, 6, SimulatedLink.LAN.withLoss(0.05));
         final SplittableRandom random = new SplittableRandom(seed);
@@ -162,7 +167,7 @@ class TableReplicationScenarioTest
     }
 
     @Test
-    void shouldNotBringBackWhatWasRemovedWhileANodeWasAway()
+    void shouldNotResurrectKeysRemovedDuringPartition()
     {
         final SimulatedCluster cluster = start(5, 3, SimulatedLink.LAN);
         final TableClient client = new TableClient(cluster, 0);
@@ -182,7 +187,7 @@ class TableReplicationScenarioTest
     }
 
     @Test
-    void shouldOutliveTheRestartOfAllNodesOneAfterTheOther()
+    void shouldSurviveRollingRestart()
     {
         final SimulatedCluster cluster = start(6, 3, SimulatedLink.LAN);
         final TableClient client = new TableClient(cluster, 0);
@@ -199,9 +204,9 @@ class TableReplicationScenarioTest
         assertEquals(Map.of("a", "1", "long", "v".repeat(60_000)), TableClient.values(cluster.node(1)));
     }
 
-    /** The digest rides on the idle syncs that go anyway. */
+    /** The table digest is piggybacked on the periodic syncs, so it needs no additional datagrams. */
     @Test
-    void shouldCostNoDatagramWhileNothingChanges()
+    void shouldSendNoExtraDatagramsWhileTableIsUnchanged()
     {
         final SimulatedCluster cluster = start(7, 3, SimulatedLink.LAN).mark();
         new TableClient(cluster, 0).put("a", "1");
@@ -222,7 +227,7 @@ class TableReplicationScenarioTest
         return cluster.sum(CounterDescriptor.PACKETS_SENT) - before;
     }
 
-    /** Other messages drive the entries out of all logs. */
+    /** Publishes enough messages to evict the table updates from every message log. */
     private static void forget(final SimulatedCluster cluster)
     {
         for (final SimulatedNode node : cluster.nodes())
@@ -233,7 +238,7 @@ class TableReplicationScenarioTest
                 cluster.run(MS_NS);
             }
         }
-        cluster.run(12 * SECOND_NS); // and nobody repeats them
+        cluster.run(12 * SECOND_NS); // Wait for the delivery timeout so that the updates are no longer retransmitted.
     }
 
     private static void write(
@@ -258,13 +263,13 @@ class TableReplicationScenarioTest
         }
     }
 
-    /** Runs until all tables are the same. Returns the time that took. */
+    /** Runs the cluster until all tables are equal, and returns the elapsed time in nanoseconds. */
     private static long settle(final SimulatedCluster cluster, final long maxDurationNs)
     {
         long tookNs = 0;
         while (!isSame(cluster))
         {
-            assertTrue(tookNs < maxDurationNs, () -> "still different after " + maxDurationNs + " ns: " +
+            assertTrue(tookNs < maxDurationNs, () -> "The tables still differ after " + maxDurationNs + " ns: " +
                 cluster.nodes().stream().map((node) -> TableClient.values(node).size()).toList());
             cluster.run(10 * MS_NS);
             tookNs += 10 * MS_NS;
