@@ -147,7 +147,7 @@ final class EngineInputs
         discovery = new ArrayList<>(parse(EngineProperty.DISCOVERY, get(EngineProperty.DISCOVERY), Discoveries::parse));
         if (customDiscovery != null)
         {
-            discovery.add(new RegistryAddresses(customDiscovery));
+            discovery.add(new CustomAddressSource(customDiscovery));
         }
         advertised = parse(EngineProperty.ADVERTISE, get(EngineProperty.ADVERTISE), Discoveries::parseAdvertised);
         hasOriginAuthentication = flag(EngineProperty.ORIGIN_AUTHENTICATION);

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ClientDeathTest
 {
     private static final long LIVENESS_TIMEOUT_NS = 1_500_000_000L;
-    private static final int OWN_TAG = 0;
+    private static final int LOCAL_TAG = 0;
 
     @TempDir
     Path parent;
@@ -44,15 +44,15 @@ class ClientDeathTest
     private final List<ChildJvm> children = new ArrayList<>();
     private final List<ClientLedger> ledgers = new ArrayList<>();
     private final Map<String, Long> last = new HashMap<>();
-    private final List<String> wrong = new ArrayList<>();
+    private final List<String> orderViolations = new ArrayList<>();
     private final UnsafeBuffer message = new UnsafeBuffer(new byte[ClientProcess.MESSAGE_LENGTH]);
     private GossipEngine engine;
     private GossipClient observer;
     private GossipClient publisher;
     private long offered;
     private int lastTag;
-    private ClientLedger fed;
-    private boolean isQuiet;
+    private ClientLedger pollerLedger;
+    private boolean isPaused;
 
     @BeforeEach
     void start()
@@ -89,11 +89,12 @@ class ClientDeathTest
 
     private void step()
     {
-        message.putInt(ClientProcess.TAG_OFFSET, OWN_TAG);
+        message.putInt(ClientProcess.TAG_OFFSET, LOCAL_TAG);
         message.putLong(ClientProcess.INDEX_OFFSET, offered + 1);
         // Stop sending to the polling child once its handler blocks, so that it is not disconnected as a slow client.
-        final boolean isFed = fed != null && offered % 64 == 0 && !fed.isReady();
-        if (!isQuiet && publisher.offer(message, 0, message.capacity(), isFed ? ClientProcess.POLL_TOPIC : 0) > 0)
+        final boolean isForPoller = pollerLedger != null && offered % 64 == 0 && !pollerLedger.isReady();
+        if (!isPaused &&
+            publisher.offer(message, 0, message.capacity(), isForPoller ? ClientProcess.POLL_TOPIC : 0) > 0)
         {
             offered++;
         }
@@ -111,14 +112,14 @@ class ClientDeathTest
                 final long expected = last.getOrDefault(source, 0L) + 1;
                 if (index != expected)
                 {
-                    wrong.add(source + ": " + index + " arrived instead of " + expected);
+                    orderViolations.add(source + ": " + index + " arrived instead of " + expected);
                 }
                 last.put(source, index);
             },
             10_000);
     }
 
-    private void await(final BooleanSupplier condition, final String what)
+    private void await(final BooleanSupplier condition, final String description)
     {
         Await.until(
             () ->
@@ -128,7 +129,7 @@ class ClientDeathTest
                 assertFalse(publisher.isClosed(), () -> "publisher closed: reason " + publisher.closeReason());
                 return condition.getAsBoolean();
             },
-            what);
+            description);
     }
 
     private long counter(final CounterDescriptor descriptor)
@@ -148,13 +149,13 @@ class ClientDeathTest
         }
     }
 
-    private void awaitGone(final long silentBefore, final int count)
+    private void awaitRemoved(final long timeoutsBefore, final int count)
     {
         await(
             () -> counter(CounterDescriptor.CLIENTS) == 2,
             "the dead clients to be removed");
         await(() -> clientFiles() == 2, "the files of the dead clients to be deleted");
-        assertEquals(silentBefore + count, counter(CounterDescriptor.CLIENT_TIMEOUTS));
+        assertEquals(timeoutsBefore + count, counter(CounterDescriptor.CLIENT_TIMEOUTS));
     }
 
     private ClientLedger ledger(final int tag)
@@ -165,14 +166,14 @@ class ClientDeathTest
     }
 
     @Test
-    void shouldPublishOnceWhatDeadClientsWereToldWasAccepted()
+    void shouldPublishAcceptedMessagesOfKilledClientsOnce()
     {
-        Seeded.run(3, this::killOneOfEach);
+        Seeded.run(3, this::killClientInEachMode);
     }
 
-    private void killOneOfEach(final SplittableRandom random)
+    private void killClientInEachMode(final SplittableRandom random)
     {
-        final long silentBefore = counter(CounterDescriptor.CLIENT_TIMEOUTS);
+        final long timeoutsBefore = counter(CounterDescriptor.CLIENT_TIMEOUTS);
         final long abandonedBefore = counter(CounterDescriptor.PUBLICATIONS_ABANDONED);
         final Mode[] modes = {Mode.IDLE, Mode.CLAIM, Mode.POLL, Mode.TRAFFIC};
         final int firstTag = lastTag + 1;
@@ -181,12 +182,12 @@ class ClientDeathTest
         {
             start(modes[i], firstTag + i, random.nextLong(1, 1 << random.nextInt(1, 12)));
         }
-        final List<ClientLedger> own = new ArrayList<>();
+        final List<ClientLedger> roundLedgers = new ArrayList<>();
         for (int i = 0; i < modes.length; i++)
         {
             final ClientLedger ledger = ledger(firstTag + i);
-            own.add(ledger);
-            fed = modes[i] == Mode.POLL ? ledger : fed;
+            roundLedgers.add(ledger);
+            pollerLedger = modes[i] == Mode.POLL ? ledger : pollerLedger;
             await(ledger::isReady, modes[i] + " to be ready");
         }
         for (int i = random.nextInt(1_000); i >= 0; i--)
@@ -196,28 +197,28 @@ class ClientDeathTest
         final List<ChildJvm> dying = children.subList(children.size() - modes.length, children.size());
         dying.forEach(ChildJvm::beginKill);
         // Pause publishing, because a full log would disconnect the killed clients as slow instead of timed out.
-        isQuiet = true;
+        isPaused = true;
         // Keep polling during the wait, so that the observer is not disconnected as a slow client.
         await(() -> dying.stream().noneMatch(ChildJvm::isAlive), "the killed processes to exit");
-        awaitGone(silentBefore, modes.length);
-        isQuiet = false;
-        fed = null;
+        awaitRemoved(timeoutsBefore, modes.length);
+        isPaused = false;
+        pollerLedger = null;
         step();
-        checkPublished(firstTag, own);
+        checkPublished(firstTag, roundLedgers);
         assertTrue(
             counter(CounterDescriptor.PUBLICATIONS_ABANDONED) > abandonedBefore,
             "The engine did not skip the abandoned claim");
     }
 
-    private void checkPublished(final int firstTag, final List<ClientLedger> own)
+    private void checkPublished(final int firstTag, final List<ClientLedger> roundLedgers)
     {
         final long offeredNow = offered;
-        await(() -> last.getOrDefault(OWN_TAG + "/0", 0L) >= offeredNow, "the surviving client's messages");
-        for (int i = 0; i < own.size(); i++)
+        await(() -> last.getOrDefault(LOCAL_TAG + "/0", 0L) >= offeredNow, "the surviving client's messages");
+        for (int i = 0; i < roundLedgers.size(); i++)
         {
             for (int thread = 0; thread < ClientLedger.THREADS; thread++)
             {
-                final long accepted = own.get(i).accepted(thread);
+                final long accepted = roundLedgers.get(i).accepted(thread);
                 final long published = last.getOrDefault(firstTag + i + "/" + thread, 0L);
                 assertTrue(published == accepted || published == accepted + 1,
                     "accepted " + accepted + ", published " + published + " of tag " + (firstTag + i) + "/" + thread);
@@ -226,21 +227,21 @@ class ClientDeathTest
                 last.containsKey(firstTag + i + "/" + ClientProcess.CLAIM_THREAD),
                 "An uncommitted claim was published");
         }
-        assertEquals(List.of(), wrong);
+        assertEquals(List.of(), orderViolations);
     }
 
     @Test
-    void shouldTellAClientThatStoodStillThatItIsClosed()
+    void shouldClosePausedClientWithHeartbeatTimeout()
     {
         final ChildJvm child = start(Mode.REPORT, 1, 0);
         final ClientLedger ledger = ledger(1);
         await(ledger::isReady, "the client to be ready");
         child.signal("STOP");
-        awaitGone(0, 1);
+        awaitRemoved(0, 1);
         child.signal("CONT");
 
         assertEquals("closed " + CloseReason.HEARTBEAT_TIMEOUT + " true", child.line());
         assertEquals(0, child.exitCode());
-        assertEquals(List.of(), wrong);
+        assertEquals(List.of(), orderViolations);
     }
 }

@@ -38,7 +38,7 @@ class CloseTest
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
 
     @AfterEach
-    void leaveNothing()
+    void assertNoLeaks()
     {
         assertEquals(List.of(), failures);
         Await.until(() -> !TestEngines.hasThreads(), "all threads to terminate");
@@ -46,13 +46,13 @@ class CloseTest
     }
 
     @Test
-    void shouldHaveClosedTheEngineWhicheverOfTheConcurrentCallsReturns()
+    void shouldBeClosedWhenAnyConcurrentCloseReturns()
     {
         for (int round = 0; round < ROUNDS; round++)
         {
             final GossipEngine engine = launch("a");
             final AtomicInteger closedCount = new AtomicInteger();
-            together(Collections.nCopies(CLOSERS, () ->
+            runConcurrently(Collections.nCopies(CLOSERS, () ->
             {
                 engine.close();
                 closedCount.addAndGet(engine.isClosed() ? 1 : 0);
@@ -65,7 +65,7 @@ class CloseTest
     }
 
     @Test
-    void shouldPublishAllThatWasAcceptedHoweverManyThreadsCloseTheClient()
+    void shouldPublishAcceptedMessagesWhenClientIsClosedConcurrently()
     {
         final GossipEngine engine = launch("a");
         long expected = 0;
@@ -88,7 +88,7 @@ class CloseTest
                     client.close();
                 });
             }
-            together(actions);
+            runConcurrently(actions);
 
             expected += accepted.get();
             final long published = expected;
@@ -108,7 +108,7 @@ class CloseTest
     }
 
     @Test
-    void shouldCloseEnginesAndClientsInAnyOrderAtOnce()
+    void shouldCloseEnginesAndClientsConcurrentlyInAnyOrder()
     {
         final Random random = new Random(1);
         for (int round = 0; round < ROUNDS; round++)
@@ -129,7 +129,7 @@ class CloseTest
             }
             actions.addAll(List.of(a::close, a::close, b::close, b::close));
             Collections.shuffle(actions, random);
-            together(actions);
+            runConcurrently(actions);
 
             assertTrue(a.isClosed() && b.isClosed());
             clients.forEach((client) -> assertTrue(client.isClosed()));
@@ -143,7 +143,7 @@ class CloseTest
     }
 
     /** Runs the tasks concurrently on separate threads, and waits for all of them to finish. */
-    private void together(final List<Runnable> actions)
+    private void runConcurrently(final List<Runnable> actions)
     {
         final CyclicBarrier start = new CyclicBarrier(actions.size());
         final List<Thread> threads = new ArrayList<>();

@@ -35,26 +35,26 @@ class DeliveryFuzzer
     private FuzzBytes bytes;
     private ManyToOneRingBuffer ring;
     private DeliveryWalker walker;
-    private boolean isSpoilt;
+    private boolean isCorrupt;
     private int handlerThrowsAt;
     private long sequence;
 
     @MethodSource("seeds")
     @FuzzTest(maxDuration = "5m")
-    void shouldHandOverNothingOutsideTheRing(final byte[] input)
+    void shouldNotReadOutsideRing(final byte[] input)
     {
         bytes = new FuzzBytes(input);
         RING.renew();
         ring = RING.ring();
         expected.clear();
-        isSpoilt = false;
+        isCorrupt = false;
         sequence = 1;
         walker = new DeliveryWalker(ring, (origin, first, last, cause) -> onGap(first, last));
         for (int i = 0; i < MAX_STEPS && !bytes.isEmpty(); i++)
         {
             step(bytes.nextByte());
         }
-        if (!isSpoilt)
+        if (!isCorrupt)
         {
             while (poll(1_000, 0) > 0)
             {
@@ -69,16 +69,16 @@ class DeliveryFuzzer
     {
         switch (choice & 7)
         {
-            case 0, 1 -> run(1 + (choice >> 6), choice >> 1);
+            case 0, 1 -> writeBatch(1 + (choice >> 6), choice >> 1);
             case 2 -> gap(1 + (choice >> 3));
             case 3, 4 -> poll(1 + (choice >> 3), 0);
             case 5 -> poll(100, 1 + (choice >> 3));
-            case 6 -> nonsense(choice >> 3);
-            default -> spoil();
+            case 6 -> writeMalformedRecord(choice >> 3);
+            default -> corruptRing();
         }
     }
 
-    private void run(final int count, final int payloadLength)
+    private void writeBatch(final int count, final int payloadLength)
     {
         BatchFlyweight.putHeader(RECORD, 0, 7, sequence, 0, 0, count);
         int at = BatchFlyweight.HEADER_LENGTH;
@@ -115,22 +115,22 @@ class DeliveryFuzzer
         }
         catch (final IndexOutOfBoundsException | IllegalStateException ex)
         {
-            assertTrue(isSpoilt);
+            assertTrue(isCorrupt);
             return false;
         }
     }
 
-    private void nonsense(final int choice)
+    private void writeMalformedRecord(final int choice)
     {
-        isSpoilt = true;
-        final byte[] some = bytes.next(1 + choice * 4);
-        RECORD.putBytes(0, some);
-        write(1 + (choice & 3), some.length);
+        isCorrupt = true;
+        final byte[] data = bytes.next(1 + choice * 4);
+        RECORD.putBytes(0, data);
+        write(1 + (choice & 3), data.length);
     }
 
-    private void spoil()
+    private void corruptRing()
     {
-        isSpoilt = true;
+        isCorrupt = true;
         final int choice = bytes.nextByte();
         final int head = (int)ring.consumerPosition() & CAPACITY - 8;
         switch (choice & 7)
@@ -141,9 +141,9 @@ class DeliveryFuzzer
             case 3 -> RING.buffer().putLong(CAPACITY + RingBufferDescriptor.HEAD_POSITION_OFFSET, position());
             default ->
             {
-                final byte[] some = bytes.next(1 + (choice >> 3));
+                final byte[] data = bytes.next(1 + (choice >> 3));
                 final int at = (choice & 4) == 0 ? bytes.nextShort() : head + bytes.nextByte();
-                RING.buffer().putBytes(Math.min(at, CAPACITY - some.length), some);
+                RING.buffer().putBytes(Math.min(at, CAPACITY - data.length), data);
             }
         }
     }
@@ -169,13 +169,13 @@ class DeliveryFuzzer
             assertTrue(count >= 0 && count <= limit);
             return count;
         }
-        catch (final OnPurpose ex)
+        catch (final InjectedException ex)
         {
             return 1;
         }
         catch (final IllegalStateException ex)
         {
-            assertTrue(isSpoilt && ex.getMessage().contains("ring is corrupt"), ex.getMessage());
+            assertTrue(isCorrupt && ex.getMessage().contains("ring is corrupt"), ex.getMessage());
             return 0;
         }
     }
@@ -184,30 +184,30 @@ class DeliveryFuzzer
     {
         assertTrue(offset >= 0 && length >= 0 && offset <= CAPACITY - length, () -> offset + " " + length);
         payload.getBytes(offset, new byte[length]);
-        if (!isSpoilt)
+        if (!isCorrupt)
         {
             assertEquals(expected.poll(), header.sequence());
         }
         if (--handlerThrowsAt == 0)
         {
-            throw new OnPurpose();
+            throw new InjectedException();
         }
     }
 
     private void onGap(final long first, final long last)
     {
-        if (!isSpoilt)
+        if (!isCorrupt)
         {
             assertTrue(first <= last);
             assertEquals(expected.poll(), -last - 1);
         }
         if (--handlerThrowsAt == 0)
         {
-            throw new OnPurpose();
+            throw new InjectedException();
         }
     }
 
-    private static final class OnPurpose extends RuntimeException
+    private static final class InjectedException extends RuntimeException
     {
         private static final long serialVersionUID = 1;
     }

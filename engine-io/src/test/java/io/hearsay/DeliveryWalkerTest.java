@@ -37,10 +37,10 @@ class DeliveryWalkerTest
     }
 
     @Test
-    void shouldHandOverEachMessageOfARun()
+    void shouldDeliverEachMessageOfBatch()
     {
-        run(5, 9, "a", "", "ccc");
-        run(8, 10, "d");
+        writeBatch(5, 9, "a", "", "ccc");
+        writeBatch(8, 10, "d");
 
         assertEquals(4, poll(this::record, 100));
         assertEquals(List.of("7/5/9/a", "7/6/9/", "7/7/9/ccc", "7/8/10/d"), received);
@@ -49,10 +49,10 @@ class DeliveryWalkerTest
     }
 
     @Test
-    void shouldResumeARunThatTheLimitInterrupted()
+    void shouldResumeBatchAfterPollLimit()
     {
-        run(1, 0, "a", "b", "c");
-        run(4, 0, "d");
+        writeBatch(1, 0, "a", "b", "c");
+        writeBatch(4, 0, "d");
 
         assertEquals(2, poll(this::record, 2));
         assertTrue(ring.size() > 0);
@@ -63,19 +63,19 @@ class DeliveryWalkerTest
     }
 
     @Test
-    void shouldHandOverNothingAtALimitOfZero()
+    void shouldDeliverNothingWithZeroLimit()
     {
-        run(1, 0, "a");
+        writeBatch(1, 0, "a");
 
         assertEquals(0, poll(this::record, 0));
         assertEquals(1, poll(this::record, 1));
     }
 
     @Test
-    void shouldResumeBehindTheMessageWhoseHandlerThrew()
+    void shouldResumeAfterMessageWhoseHandlerThrew()
     {
-        run(1, 0, "a", "b", "c");
-        run(4, 0, "d");
+        writeBatch(1, 0, "a", "b", "c");
+        writeBatch(4, 0, "d");
 
         for (int i = 1; i <= 4; i++)
         {
@@ -91,16 +91,16 @@ class DeliveryWalkerTest
     }
 
     @Test
-    void shouldKeepWhatTheHandlerRefuses()
+    void shouldRedeliverAbortedMessage()
     {
-        run(1, 0, "a", "b", "c");
-        run(4, 0, "d");
+        writeBatch(1, 0, "a", "b", "c");
+        writeBatch(4, 0, "d");
 
-        assertEquals(0, walker.poll(refusing("a"), 10));
+        assertEquals(0, walker.poll(abortingOn("a"), 10));
         assertTrue(walker.isAborted());
-        assertEquals(1, walker.poll(refusing("b"), 10));
-        assertEquals(0, walker.poll(refusing("b"), 10));
-        assertEquals(2, walker.poll(refusing("d"), 10));
+        assertEquals(1, walker.poll(abortingOn("b"), 10));
+        assertEquals(0, walker.poll(abortingOn("b"), 10));
+        assertEquals(2, walker.poll(abortingOn("d"), 10));
         assertTrue(walker.isAborted());
         assertEquals(1, poll(this::record, 10));
         assertEquals(false, walker.isAborted());
@@ -109,30 +109,30 @@ class DeliveryWalkerTest
     }
 
     @Test
-    void shouldAskOnceInAPollWhateverStandsBeforeWhatIsRefused()
+    void shouldOfferAbortedMessageOncePerPollAfterGap()
     {
-        final int[] asked = new int[1];
+        final int[] callCount = new int[1];
         gap(2, 5, DeliveryDescriptor.GAP_CAUSE_LOST);
-        run(6, 0, "a");
+        writeBatch(6, 0, "a");
 
         assertEquals(0, walker.poll(
             (payload, at, length, header) ->
             {
-                asked[0]++;
+                callCount[0]++;
                 return ControlledMessageHandler.Action.ABORT;
             },
             10));
-        assertEquals(1, asked[0]);
-        assertEquals(1, walker.poll(refusing(""), 10));
+        assertEquals(1, callCount[0]);
+        assertEquals(1, walker.poll(abortingOn(""), 10));
         assertEquals(1, gaps.size());
     }
 
     @Test
-    void shouldEndThePollBehindWhatTheHandlerTookLast()
+    void shouldStopPollAfterBreak()
     {
-        run(1, 0, "a", "b");
-        run(3, 0, "c");
-        final ControlledMessageHandler one = (payload, at, length, header) ->
+        writeBatch(1, 0, "a", "b");
+        writeBatch(3, 0, "c");
+        final ControlledMessageHandler breaking = (payload, at, length, header) ->
         {
             record(payload, at, length, header);
             return ControlledMessageHandler.Action.BREAK;
@@ -140,18 +140,18 @@ class DeliveryWalkerTest
 
         for (int i = 1; i <= 3; i++)
         {
-            assertEquals(1, walker.poll(one, 10));
+            assertEquals(1, walker.poll(breaking, 10));
             assertEquals(i, received.size());
             assertEquals(false, walker.isAborted());
         }
-        assertEquals(0, walker.poll(one, 10));
+        assertEquals(0, walker.poll(breaking, 10));
         assertEquals(0, ring.size());
     }
 
     @Test
-    void shouldPassTheMessageWhoseControlledHandlerThrew()
+    void shouldConsumeMessageWhenControlledHandlerThrows()
     {
-        run(1, 0, "a", "b");
+        writeBatch(1, 0, "a", "b");
 
         assertThrows(
             IllegalStateException.class,
@@ -161,29 +161,29 @@ class DeliveryWalkerTest
                     throw new IllegalStateException("Injected failure");
                 },
                 10));
-        assertEquals(1, walker.poll(refusing(""), 10));
+        assertEquals(1, walker.poll(abortingOn(""), 10));
         assertEquals(List.of("7/2/0/b"), received);
     }
 
     @Test
-    void shouldTellGapsBetweenMessages()
+    void shouldReportGapsBetweenMessages()
     {
-        run(1, 0, "a");
+        writeBatch(1, 0, "a");
         gap(2, 5, DeliveryDescriptor.GAP_CAUSE_LOST);
-        run(6, 0, "b");
+        writeBatch(6, 0, "b");
 
         assertEquals(2, poll(this::record, 10));
         assertEquals(List.of("7:2-5/LOST"), gaps);
     }
 
     @Test
-    void shouldGoOnAtTheRingsStart()
+    void shouldWrapAroundRing()
     {
         final String longText = "x".repeat(7_000);
         long sequence = 1;
         for (int i = 0; i < 50; i++)
         {
-            run(sequence++, 0, longText);
+            writeBatch(sequence++, 0, longText);
             assertEquals(1, poll(this::record, 10));
         }
 
@@ -191,15 +191,15 @@ class DeliveryWalkerTest
     }
 
     @Test
-    void shouldHandOverALongMessageOnceItIsWhole()
+    void shouldDeliverFragmentedMessageOnceComplete()
     {
         final String text = "0123456789".repeat(100);
-        part(5, 5, 0, text);
-        run(6, 0, "short");
-        part(5, 9, 600, text);
+        writeFragment(5, 5, 0, text);
+        writeBatch(6, 0, "short");
+        writeFragment(5, 9, 600, text);
         assertEquals(1, poll(this::record, 100));
-        part(5, 7, 300, text);
-        run(10, 0, "next");
+        writeFragment(5, 7, 300, text);
+        writeBatch(10, 0, "next");
 
         assertEquals(
             0, walker.poll((payload, at, length, header) -> Action.ABORT, 100), "An aborted message must not count");
@@ -214,7 +214,7 @@ class DeliveryWalkerTest
     }
 
     @Test
-    void shouldSkipARecordOfNonsense()
+    void shouldSkipMalformedRecords()
     {
         BatchFlyweight.putHeader(scratch, 0, ORIGIN, 1, 0, 0, 3);
         BatchFlyweight.entryLength(scratch, BatchFlyweight.HEADER_LENGTH, 60_000);
@@ -222,7 +222,7 @@ class DeliveryWalkerTest
         ring.write(DeliveryDescriptor.BATCH_TYPE_ID, scratch, 0, 3);
         ring.write(DeliveryDescriptor.GAP_TYPE_ID, scratch, 0, 3);
         ring.write(99, scratch, 0, 3);
-        run(9, 0, "good");
+        writeBatch(9, 0, "good");
 
         for (int i = 0; i < 3; i++)
         {
@@ -234,16 +234,16 @@ class DeliveryWalkerTest
     }
 
     @Test
-    void shouldRefuseAPollWithinAHandler()
+    void shouldRejectReentrantPoll()
     {
-        run(1, 0, "a");
+        writeBatch(1, 0, "a");
 
         assertThrows(
             IllegalStateException.class,
             () -> poll((payload, at, length, header) -> poll(this::record, 1), 1));
     }
 
-    private void run(final long firstSequence, final int topic, final String... payloads)
+    private void writeBatch(final long firstSequence, final int topic, final String... payloads)
     {
         BatchFlyweight.putHeader(scratch, 0, ORIGIN, firstSequence, topic, 0, payloads.length);
         int at = BatchFlyweight.HEADER_LENGTH;
@@ -257,7 +257,7 @@ class DeliveryWalkerTest
     }
 
     /** Writes one fragment of a message that is split at byte offsets 300 and 600. */
-    private void part(final long first, final long sequence, final int offset, final String message)
+    private void writeFragment(final long first, final long sequence, final int offset, final String message)
     {
         final String bytes = message.substring(offset, offset < 600 ? offset + 300 : message.length());
         final int entry = BatchFlyweight.HEADER_LENGTH;
@@ -280,7 +280,7 @@ class DeliveryWalkerTest
         assertTrue(ring.write(DeliveryDescriptor.GAP_TYPE_ID, scratch, 0, DeliveryDescriptor.GAP_LENGTH));
     }
 
-    private ControlledMessageHandler refusing(final String text)
+    private ControlledMessageHandler abortingOn(final String text)
     {
         return (payload, at, length, header) ->
         {

@@ -37,9 +37,9 @@ class DepartureTest
     private final List<Throwable> errors = new CopyOnWriteArrayList<>();
     private final List<GossipEngine> engines = new ArrayList<>();
 
-    enum Way
+    enum CloseMode
     {
-        CLIENT_FIRST, ENGINE_ALONE, RUNNER, INTERRUPTED_RUNNER
+        CLIENT_FIRST, ENGINE_FIRST, RUNNER, INTERRUPTED_RUNNER
     }
 
     @AfterEach
@@ -51,7 +51,7 @@ class DepartureTest
 
     @ParameterizedTest
     @EnumSource
-    void shouldDeliverWhatWasAcceptedRightBeforeTheClose(final Way way)
+    void shouldDeliverMessagesAcceptedJustBeforeClose(final CloseMode mode)
     {
         final GossipEngine b = launch("b");
         final GossipEngine c = launch("c");
@@ -61,7 +61,7 @@ class DepartureTest
             for (int round = 0; round < ROUNDS; round++)
             {
                 final int count = round == 0 ? 1 : MESSAGES;
-                final GossipEngine a = offerAndClose(way, count);
+                final GossipEngine a = offerAndClose(mode, count);
 
                 assertTrue(a.isClosed());
                 assertEquals(0, a.counter("close-abandoned"));
@@ -73,20 +73,20 @@ class DepartureTest
     }
 
     @Test
-    void shouldNotWaitForAnybodyWhereNobodyIs()
+    void shouldCloseWithoutWaitingIfThereAreNoPeers()
     {
-        final GossipEngine a = offerAndClose(Way.ENGINE_ALONE, MESSAGES);
+        final GossipEngine a = offerAndClose(CloseMode.ENGINE_FIRST, MESSAGES);
 
         assertEquals(MESSAGES + TestEngines.STARTUP_MESSAGES, a.counter("messages-published"));
     }
 
-    private GossipEngine offerAndClose(final Way way, final int count)
+    private GossipEngine offerAndClose(final CloseMode mode, final int count)
     {
-        final boolean isRun = way == Way.RUNNER || way == Way.INTERRUPTED_RUNNER;
-        final GossipEngine engine = GossipEngine.launch(context("a").externalAgent(isRun));
-        final AgentRunner runner = !isRun ? null :
+        final boolean hasRunner = mode == CloseMode.RUNNER || mode == CloseMode.INTERRUPTED_RUNNER;
+        final GossipEngine engine = GossipEngine.launch(context("a").externalAgent(hasRunner));
+        final AgentRunner runner = !hasRunner ? null :
             new AgentRunner(new BackoffIdleStrategy(), errors::add, null, engine.agent());
-        final Thread thread = isRun ? AgentRunner.startOnThread(runner) : null;
+        final Thread thread = hasRunner ? AgentRunner.startOnThread(runner) : null;
         final GossipClient client = GossipClient.connect(engine.directory());
         final UnsafeBuffer message = new UnsafeBuffer(new byte[32]);
         for (int i = 0; i < count; i++)
@@ -94,15 +94,15 @@ class DepartureTest
             Await.until(() -> client.offer(message, 0, message.capacity()) > 0, "free capacity");
         }
 
-        if (way == Way.CLIENT_FIRST)
+        if (mode == CloseMode.CLIENT_FIRST)
         {
             client.close();
         }
-        if (way == Way.INTERRUPTED_RUNNER)
+        if (mode == CloseMode.INTERRUPTED_RUNNER)
         {
             thread.interrupt();
         }
-        if (isRun)
+        if (hasRunner)
         {
             runner.close();
         }

@@ -30,8 +30,8 @@ class DiscoveryRefreshTest
     Path directory;
 
     private final List<Throwable> errors = new CopyOnWriteArrayList<>();
-    private final AtomicInteger askedCount = new AtomicInteger();
-    private final AtomicReference<Thread> asking = new AtomicReference<>();
+    private final AtomicInteger lookupCount = new AtomicInteger();
+    private final AtomicReference<Thread> lookupThread = new AtomicReference<>();
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
     private volatile long intervalNs = INTERVAL_NS;
     private GossipEngine engine;
@@ -48,17 +48,17 @@ class DiscoveryRefreshTest
         engine = GossipEngine.launch(TestEngines.context(directory.resolve("node"))
             .externalAgent(true)
             .errorHandler(errors::add)
-            .discovery(new Misbehaving()));
+            .discovery(new FaultyDiscovery()));
         invoker = new AgentInvoker(errors::add, null, engine.agent());
         invoker.start();
     }
 
     @Test
-    void shouldCountNothingInMemoryThatIsGoneWithTheAgent()
+    void shouldNotUpdateCountersAfterAgentCloses()
     {
         intervalNs = 0;
         launch();
-        Await.until(() -> asking.get() != null && !asking.get().isAlive(), "the first lookup");
+        Await.until(() -> lookupThread.get() != null && !lookupThread.get().isAlive(), "the first lookup");
         failure.set(new IllegalStateException("the first failure"));
         assertThrows(IllegalStateException.class, engine::discover);
         assertEquals(1, engine.counter("discovery-failures"));
@@ -74,18 +74,18 @@ class DiscoveryRefreshTest
     }
 
     @Test
-    void shouldEndWithTheAgent()
+    void shouldStopThreadWhenAgentCloses()
     {
         launch();
-        Await.until(() -> asking.get() != null, "the discovery thread to start");
+        Await.until(() -> lookupThread.get() != null, "the discovery thread to start");
         failure.set(new IllegalStateException("failures are counted"));
         Await.until(() -> !errors.isEmpty(), "a failure");
         invoker.close();
-        Await.until(() -> !asking.get().isAlive(), "the discovery thread to terminate");
+        Await.until(() -> !lookupThread.get().isAlive(), "the discovery thread to terminate");
     }
 
     @Test
-    void shouldAskAgainWhateverWasThrown()
+    void shouldRetryLookupAfterError()
     {
         launch();
         final Error error = new NoClassDefFoundError("missing/Library");
@@ -93,29 +93,29 @@ class DiscoveryRefreshTest
         Await.until(() -> errors.contains(error), "the error");
         Await.until(() -> engine.counter("discovery-failures") > 0, "the failure to be counted");
         failure.set(null);
-        final int count = askedCount.get();
-        Await.until(() -> askedCount.get() > count + 1, "another lookup");
+        final int count = lookupCount.get();
+        Await.until(() -> lookupCount.get() > count + 1, "another lookup");
     }
 
     @Test
-    void shouldEndWhenTheAnswerWillNotChangeAnyMore()
+    void shouldStopThreadWhenRefreshIntervalBecomesZero()
     {
         launch();
-        Await.until(() -> asking.get() != null, "the discovery thread to start");
+        Await.until(() -> lookupThread.get() != null, "the discovery thread to start");
         intervalNs = 0;
-        Await.until(() -> !asking.get().isAlive(), "the discovery thread to terminate");
+        Await.until(() -> !lookupThread.get().isAlive(), "the discovery thread to terminate");
     }
 
     /** A discovery source that throws an injected failure and records the calling thread. */
-    private final class Misbehaving implements Discovery
+    private final class FaultyDiscovery implements Discovery
     {
         @Override
         public List<String> addresses()
         {
-            askedCount.incrementAndGet();
+            lookupCount.incrementAndGet();
             if ("hearsay-discovery".equals(Thread.currentThread().getName()))
             {
-                asking.set(Thread.currentThread());
+                lookupThread.set(Thread.currentThread());
             }
 
             final Throwable thrown = failure.get();

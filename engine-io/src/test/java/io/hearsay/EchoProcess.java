@@ -22,7 +22,7 @@ public final class EchoProcess
      */
     public static void main(final String[] args)
     {
-        final UnsafeBuffer answer = new UnsafeBuffer(new byte[100]);
+        final UnsafeBuffer reply = new UnsafeBuffer(new byte[100]);
         final int[] length = new int[1];
         try (GossipClient client = GossipClient.connect(
             Path.of(args[0]), new ClientContext().history(History.inMemory())))
@@ -30,11 +30,11 @@ public final class EchoProcess
             Await.until(
                 () -> client.poll(
                     (payload, at, size, header) ->
-                        length[0] = answer.putStringWithoutLengthAscii(
+                        length[0] = reply.putStringWithoutLengthAscii(
                             0, payload.getStringWithoutLengthAscii(at, size).toUpperCase(Locale.ROOT)),
                     1) > 0,
                 "a message");
-            if (client.offer(answer, 0, length[0]) < 0)
+            if (client.offer(reply, 0, length[0]) < 0)
             {
                 System.exit(1);
             }

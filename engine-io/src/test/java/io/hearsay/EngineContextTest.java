@@ -40,50 +40,51 @@ class EngineContextTest
         return new GossipEngine.Context(properties::get);
     }
 
-    private static void assertRefused(final GossipEngine.Context context, final String... parts)
+    private static void assertRejected(final GossipEngine.Context context, final String... expectedTexts)
     {
-        final IllegalArgumentException refusal = assertThrows(IllegalArgumentException.class, context::conclude);
-        for (final String part : parts)
+        final IllegalArgumentException rejection = assertThrows(IllegalArgumentException.class, context::conclude);
+        for (final String expectedText : expectedTexts)
         {
-            assertTrue(refusal.getMessage().contains(part), refusal.getMessage());
+            assertTrue(rejection.getMessage().contains(expectedText), rejection.getMessage());
         }
     }
 
     @Test
-    void shouldRefuseToBeWithoutKeyUnlessToldSo()
+    void shouldRequireKeyUnlessInsecure()
     {
-        assertRefused(context(Map.of()), "No cluster key", "--key-file", "--insecure", "hearsay.keyFile");
+        assertRejected(context(Map.of()), "No cluster key", "--key-file", "--insecure", "hearsay.keyFile");
         assertNotNull(context(Map.of()).insecure().conclude());
         assertNotNull(context(Map.of("hearsay.insecure", "true")).conclude());
-        assertRefused(context(Map.of("hearsay.insecure", "maybe")), "hearsay.insecure=maybe", "true or false");
+        assertRejected(context(Map.of("hearsay.insecure", "maybe")), "hearsay.insecure=maybe", "true or false");
     }
 
     @Test
-    void shouldRefuseMoreThanOneKey()
+    void shouldRejectMultipleKeySources()
     {
-        assertRefused(context(Map.of()).insecure().passphrase("secret"), "exactly one");
-        assertRefused(context(Map.of()).keyFile(Path.of("a")).passphraseFile(Path.of("b")), "exactly one");
-        assertRefused(context(Map.of("hearsay.keyFile", "a", "hearsay.insecure", "true")), "exactly one");
+        assertRejected(context(Map.of()).insecure().passphrase("secret"), "exactly one");
+        assertRejected(context(Map.of()).keyFile(Path.of("a")).passphraseFile(Path.of("b")), "exactly one");
+        assertRejected(context(Map.of("hearsay.keyFile", "a", "hearsay.insecure", "true")), "exactly one");
         assertNotNull(context(Map.of("hearsay.keyFile", "a")).insecure().conclude());
     }
 
     @Test
-    void shouldRefuseAKeyThatWouldNotBeUsed()
+    void shouldRejectKeyWithAlgorithmNone()
     {
-        assertRefused(
+        assertRejected(
             context(Map.of()).option("hearsay.algorithm", "NONE").keyFile(Path.of("a")),
             "hearsay.algorithm=NONE", "no key");
     }
 
     @Test
-    void shouldRefuseWhatWouldHaveNoEffect()
+    void shouldRejectIneffectiveAndUnknownOptions()
     {
-        assertRefused(
+        assertRejected(
             context(Map.of()).insecure().option("hearsay.algorithm", "AES-256-GCM"),
             "hearsay.algorithm=AES-256-GCM", "insecure");
-        assertRefused(context(Map.of("hearsay.journalSync", "batch")).insecure(), "hearsay.journalSync", "no journal");
-        assertRefused(context(Map.of("hearsay.journalLength", "1g")).insecure(), "hearsay.journalLength", "no journal");
-        assertRefused(
+        assertRejected(context(Map.of("hearsay.journalSync", "batch")).insecure(), "hearsay.journalSync", "no journal");
+        assertRejected(
+            context(Map.of("hearsay.journalLength", "1g")).insecure(), "hearsay.journalLength", "no journal");
+        assertRejected(
             context(Map.of()).insecure().externalAgent(true).idleStrategy(new BusySpinIdleStrategy()),
             "idleStrategy", "externalAgent");
 
@@ -100,7 +101,7 @@ class EngineContextTest
     }
 
     @Test
-    void shouldSetEachOptionByTheNameOfItsProperty()
+    void shouldSetOptionsByPropertyName()
     {
         final EngineInputs inputs = context(Map.of()).insecure()
             .option("hearsay.fanout", 5).option("hearsay.ackTimeout", "20ms").option("hearsay.cluster", "blue")
@@ -116,7 +117,7 @@ class EngineContextTest
     }
 
     @Test
-    void shouldTakeSeveralKeysTheFirstForSending() throws IOException
+    void shouldLoadSeveralKeysAndSendWithFirst() throws IOException
     {
         final List<Integer> ids = new ArrayList<>();
         for (final String name : List.of("a", "b", "c"))
@@ -147,12 +148,12 @@ class EngineContextTest
                         .collect(Collectors.toMap(source -> source.getKey().file(), Map.Entry::getValue)));
             }
         }
-        assertRefused(
+        assertRejected(
             context(Map.of("hearsay.keyFile", "1,2,3,4,5,6,7,8,9")), "hearsay.keyFile", "9 files", "at most 8");
     }
 
     @Test
-    void shouldTakeAlgorithmsThatAreAcceptedToo()
+    void shouldParseAcceptedAlgorithms()
     {
         assertEquals(
             Set.of(Algorithm.AES_256_OCB),
@@ -164,19 +165,19 @@ class EngineContextTest
                 .option("hearsay.acceptedAlgorithms", "AES-256-OCB")
                 .conclude().inputs().accepted);
         assertEquals(Set.of(), context(Map.of()).keyFile(Path.of("a")).conclude().inputs().accepted);
-        assertRefused(
+        assertRejected(
             context(Map.of("hearsay.acceptedAlgorithms", "AES-256-OCB,ROT13")).keyFile(Path.of("a")),
             "hearsay.acceptedAlgorithms=ROT13", "AES-256-OCB");
-        assertRefused(
+        assertRejected(
             context(Map.of()).keyFile(Path.of("a")).option("hearsay.acceptedAlgorithms", "NONE"),
             "hearsay.acceptedAlgorithms=NONE", "clear text", "AES-256-OCB");
-        assertRefused(
+        assertRejected(
             context(Map.of()).insecure().option("hearsay.acceptedAlgorithms", "AES-256-OCB"),
             "hearsay.acceptedAlgorithms=AES-256-OCB", "Allowed values: none");
     }
 
     @Test
-    void shouldNamePropertyValueAndRange()
+    void shouldReportPropertyValueAndRangeInErrors()
     {
         final IllegalArgumentException fluent =
             assertThrows(IllegalArgumentException.class, () -> context(Map.of()).fanout(65));
@@ -184,17 +185,17 @@ class EngineContextTest
         final IllegalArgumentException property = assertThrows(
             IllegalArgumentException.class, () -> context(Map.of("hearsay.ackTimeout", "soon")));
         assertTrue(property.getMessage().contains("hearsay.ackTimeout=soon"), property.getMessage());
-        assertRefused(context(Map.of()).insecure().logLength(100_000), "hearsay.logLength", "power of two");
-        assertRefused(
+        assertRejected(context(Map.of()).insecure().logLength(100_000), "hearsay.logLength", "power of two");
+        assertRejected(
             context(Map.of("hearsay.algorithm", "ROT13")).insecure(), "hearsay.algorithm=ROT13", "AES-256-OCB");
-        assertRefused(
+        assertRejected(
             context(Map.of("hearsay.idleStrategy", "lazy")).insecure(), "hearsay.idleStrategy=lazy", "backoff");
-        assertRefused(context(Map.of()).insecure().nodeName("../up"), "hearsay.nodeName=../up");
-        assertRefused(context(Map.of()).insecure().nodeName(".hidden"), "hearsay.nodeName");
+        assertRejected(context(Map.of()).insecure().nodeName("../up"), "hearsay.nodeName=../up");
+        assertRejected(context(Map.of()).insecure().nodeName(".hidden"), "hearsay.nodeName");
     }
 
     @Test
-    void shouldPreferWhatIsSetToProperties()
+    void shouldPreferSettersToSystemProperties()
     {
         final GossipEngine.Context context = context(Map.of(
             "hearsay.bind", "127.0.0.1:1", "hearsay.fanout", "5", "hearsay.cluster", "blue",
@@ -220,13 +221,13 @@ class EngineContextTest
             new String[]{"203.0.113.8:7400"},
             context(properties).insecure().advertise("203.0.113.8:7400").conclude()
                 .inputs().advertised.addresses(Assertions::fail));
-        assertRefused(context(Map.of()).insecure().advertise("here"), "hearsay.advertise=here", "host:port");
-        assertRefused(
+        assertRejected(context(Map.of()).insecure().advertise("here"), "hearsay.advertise=here", "host:port");
+        assertRejected(
             context(Map.of("hearsay.discovery", "there")).insecure(), "hearsay.discovery=there", "file:PATH");
     }
 
     @Test
-    void shouldNameANodeAfterItsPort()
+    void shouldDeriveDefaultNodeNameFromPort()
     {
         final GossipEngine.Context context = context(Map.of()).insecure().bind("[::1]:7401").conclude();
 
@@ -246,7 +247,7 @@ class EngineContextTest
     }
 
     @Test
-    void shouldTakeThePassphraseFromTheFirstLineOfAFile() throws IOException
+    void shouldReadPassphraseFromFirstLineOfFile() throws IOException
     {
         final Path file = Files.writeString(
             directory.resolve("passphrase"), "lantern orchid gravel tundra copper meadow\nsecond line\n");
@@ -255,9 +256,9 @@ class EngineContextTest
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
         final Settings settings = new Settings().conclude();
 
-        final IllegalArgumentException refusal = assertThrows(
+        final IllegalArgumentException rejection = assertThrows(
             IllegalArgumentException.class, () -> secret.protection(Algorithm.AES_256_OCB, Set.of(), "", settings));
-        assertTrue(refusal.getMessage().contains("chmod 600"), refusal.getMessage());
+        assertTrue(rejection.getMessage().contains("chmod 600"), rejection.getMessage());
 
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         try (PacketProtection protection = secret.protection(Algorithm.AES_256_OCB, Set.of(), "", settings))

@@ -103,13 +103,13 @@ class EngineControlTest
         return invoker;
     }
 
-    private static void assertRefused(
-        final String part, final EngineControl control, final Function<EngineControl, List<KeyStatus>> request)
+    private static void assertRejected(
+        final String expectedText, final EngineControl control, final Function<EngineControl, List<KeyStatus>> request)
     {
         final List<KeyStatus> before = control.keys();
-        final IllegalArgumentException refusal =
+        final IllegalArgumentException rejection =
             assertThrows(IllegalArgumentException.class, () -> request.apply(control));
-        assertTrue(refusal.getMessage().contains(part), refusal.getMessage());
+        assertTrue(rejection.getMessage().contains(expectedText), rejection.getMessage());
         assertEquals(before, control.keys());
     }
 
@@ -119,7 +119,7 @@ class EngineControlTest
     }
 
     @Test
-    void shouldChangeTheKeysOfAnEngineWithItsOwnThread() throws IOException
+    void shouldRotateKeysOfEngineOnDedicatedThread() throws IOException
     {
         final Path first = newKey("first");
         final Path second = newKey("second");
@@ -133,7 +133,7 @@ class EngineControlTest
     }
 
     @Test
-    void shouldPassOnTheEnginesReason() throws IOException
+    void shouldReportReasonForRejectedCommand() throws IOException
     {
         final Path first = newKey("first");
         final Path open644 = newKey("open");
@@ -142,23 +142,24 @@ class EngineControlTest
         Files.setPosixFilePermissions(garbage, PosixFilePermissions.fromString("rw-------"));
         final EngineControl control = connect(launch(context("a").keyFile(first)));
 
-        assertRefused("nowhere: there is no such key file", control, one -> one.addKey(parent.resolve("nowhere")));
-        assertRefused("chmod 600", control, one -> one.addKey(open644));
-        assertRefused("is not a key file", control, one -> one.addKey(garbage));
-        assertRefused("is not a regular file", control, one -> one.addKey(parent));
-        assertRefused("nowhere: there is no such passphrase file", control,
-            one -> one.addPassphrase(parent.resolve("nowhere")));
-        assertRefused("chmod 600", control, one -> one.addPassphrase(open644));
-        assertRefused("no key 00000007", control, one -> one.useKey("00000007"));
-        assertRefused("used for sending", control, one -> one.removeKey(ids(one.keys()).get(0)));
-        final IllegalArgumentException refusal =
+        assertRejected(
+            "nowhere: there is no such key file", control, target -> target.addKey(parent.resolve("nowhere")));
+        assertRejected("chmod 600", control, target -> target.addKey(open644));
+        assertRejected("is not a key file", control, target -> target.addKey(garbage));
+        assertRejected("is not a regular file", control, target -> target.addKey(parent));
+        assertRejected("nowhere: there is no such passphrase file", control,
+            target -> target.addPassphrase(parent.resolve("nowhere")));
+        assertRejected("chmod 600", control, target -> target.addPassphrase(open644));
+        assertRejected("no key 00000007", control, target -> target.useKey("00000007"));
+        assertRejected("used for sending", control, target -> target.removeKey(ids(target.keys()).get(0)));
+        final IllegalArgumentException rejection =
             assertThrows(IllegalArgumentException.class, () -> control.addKey(garbage));
-        assertFalse(refusal.getMessage().contains("SECRET"), refusal.getMessage());
+        assertFalse(rejection.getMessage().contains("SECRET"), rejection.getMessage());
         assertThrows(IllegalArgumentException.class, () -> control.addKey(Path.of("/" + "x".repeat(5_000))));
     }
 
     @Test
-    void shouldReadAFileAgainThatChanged() throws IOException
+    void shouldReloadChangedKeyFile() throws IOException
     {
         final Path file = newKey("first");
         final String before = idOf(file);
@@ -172,19 +173,19 @@ class EngineControlTest
     }
 
     @Test
-    void shouldRefuseToChangeANodeInClearText() throws IOException
+    void shouldRejectKeyChangesInInsecureMode() throws IOException
     {
         final Path key = newKey("key");
         final EngineControl control = connect(launch(context("a").insecure()));
 
         assertEquals("NONE", control.keys().get(0).algorithm());
-        assertRefused("clear text", control, one -> one.addKey(key));
-        assertRefused("clear text", control, EngineControl::reloadKeys);
-        assertRefused("clear text", control, one -> one.useKey(ids(one.keys()).get(0)));
+        assertRejected("clear text", control, target -> target.addKey(key));
+        assertRejected("clear text", control, EngineControl::reloadKeys);
+        assertRejected("clear text", control, target -> target.useKey(ids(target.keys()).get(0)));
     }
 
     @Test
-    void shouldWorkOnWhileAPassphraseIsDerived() throws IOException
+    void shouldKeepRunningDuringKeyDerivation() throws IOException
     {
         final Path file = Files.writeString(parent.resolve("passphrase"), PASSPHRASE + "\n");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
@@ -218,15 +219,15 @@ class EngineControlTest
             idInCluster = ClusterKey.format(named.id());
         }
         final byte[] bytes = newBytes();
-        final byte[] refused = newBytes();
+        final byte[] rejected = newBytes();
         try (EngineControl control = engine.control(invoker);
             EngineControl outside = EngineControl.connect(engine.directory(), invoker))
         {
             assertEquals(idInCluster, ids(control.addKey(bytes)).get(1));
             assertArrayEquals(new byte[ClusterKey.LENGTH], bytes);
-            assertThrows(IllegalStateException.class, () -> outside.addKey(refused));
-            assertArrayEquals(new byte[ClusterKey.LENGTH], refused);
-            assertRefused("no key of this engine came from a file", control, EngineControl::reloadKeys);
+            assertThrows(IllegalStateException.class, () -> outside.addKey(rejected));
+            assertArrayEquals(new byte[ClusterKey.LENGTH], rejected);
+            assertRejected("no key of this engine came from a file", control, EngineControl::reloadKeys);
         }
         final EngineControl closed = engine.control(invoker);
         closed.close();
@@ -236,7 +237,7 @@ class EngineControlTest
     }
 
     @Test
-    void shouldSayThatThereIsNoEngine() throws IOException
+    void shouldFailIfEngineIsNotRunning() throws IOException
     {
         final GossipEngine engine = launch(context("a").insecure());
         final EngineControl control = connect(engine);
@@ -254,7 +255,7 @@ class EngineControlTest
     }
 
     @Test
-    void shouldServeTwoControlsAtOnce() throws InterruptedException
+    void shouldServeTwoControlsConcurrently() throws InterruptedException
     {
         final GossipEngine engine = launch(context("a").passphrase(PASSPHRASE));
         final List<Throwable> failures = new CopyOnWriteArrayList<>();
@@ -273,7 +274,7 @@ class EngineControlTest
                 }
             }));
         }
-        threads.forEach(thread -> thread.setUncaughtExceptionHandler((who, what) -> failures.add(what)));
+        threads.forEach(thread -> thread.setUncaughtExceptionHandler((failedThread, error) -> failures.add(error)));
         threads.forEach(Thread::start);
         for (final Thread thread : threads)
         {
@@ -284,7 +285,7 @@ class EngineControlTest
     }
 
     @Test
-    void shouldGiveUpWhenTheEngineDiesWhileItIsAsked() throws IOException
+    void shouldFailIfEngineDiesDuringCommand() throws IOException
     {
         final FakeEngine engine = new FakeEngine(parent.resolve("a"));
         final AgentInvoker invoker = invoker(engine.agent);
@@ -293,8 +294,8 @@ class EngineControlTest
         death.start();
         try (EngineControl control = EngineControl.connect(parent.resolve("a"), death))
         {
-            final IllegalStateException gone = assertThrows(IllegalStateException.class, control::keys);
-            assertTrue(gone.getMessage().contains("is no longer running"), gone.getMessage());
+            final IllegalStateException failure = assertThrows(IllegalStateException.class, control::keys);
+            assertTrue(failure.getMessage().contains("is no longer running"), failure.getMessage());
         }
         engine.file.activityMs(Long.MAX_VALUE / 2);
         try (EngineControl control = EngineControl.connect(parent.resolve("a"), death, engine.offeredKeys, Host.REAL))
@@ -306,20 +307,20 @@ class EngineControlTest
     }
 
     @Test
-    void shouldOutliveNonsenseInTheBufferOfAnswers() throws IOException
+    void shouldSurviveCorruptResponseBuffer() throws IOException
     {
         final FakeEngine engine = new FakeEngine(parent.resolve("a"));
         final AgentInvoker invoker = invoker(engine.agent);
-        final UnsafeBuffer answers = new UnsafeBuffer(engine.file.responses());
+        final UnsafeBuffer responses = new UnsafeBuffer(engine.file.responses());
         Seeded.run(300, random ->
         {
-            final AgentInvoker vandal = new AgentInvoker(errors::add, null, new StepAgent(() ->
+            final AgentInvoker corrupter = new AgentInvoker(errors::add, null, new StepAgent(() ->
             {
                 for (int i = 0; i < 8; i++)
                 {
                     final boolean isHead = random.nextBoolean();
-                    answers.putInt(isHead ?
-                        random.nextInt(64) : answers.capacity() - 128 + random.nextInt(24), random.nextInt());
+                    responses.putInt(isHead ?
+                        random.nextInt(64) : responses.capacity() - 128 + random.nextInt(24), random.nextInt());
                 }
                 invoker.invoke();
                 if (random.nextInt(4) == 0)
@@ -327,8 +328,8 @@ class EngineControlTest
                     engine.file.activityMs(EngineFileDescriptor.ACTIVITY_CLOSED);
                 }
             }));
-            vandal.start();
-            try (EngineControl control = EngineControl.connect(parent.resolve("a"), vandal))
+            corrupter.start();
+            try (EngineControl control = EngineControl.connect(parent.resolve("a"), corrupter))
             {
                 assertEquals(1, control.keys().size());
             }
@@ -336,12 +337,12 @@ class EngineControlTest
             {
                 assertTrue(ex.getMessage().contains("is no longer running"), ex.getMessage());
             }
-            vandal.close();
+            corrupter.close();
             engine.file.activityMs(Long.MAX_VALUE / 2);
         });
         engine.errors.clear();
 
-        answers.setMemory(0, answers.capacity(), (byte)0);
+        responses.setMemory(0, responses.capacity(), (byte)0);
         try (EngineControl control = EngineControl.connect(parent.resolve("a"), invoker))
         {
             assertEquals("NONE", control.keys().get(0).algorithm());
@@ -349,20 +350,20 @@ class EngineControlTest
     }
 
     @Test
-    void shouldPassOverAnswersThatWereWrittenOver() throws IOException
+    void shouldSkipOverwrittenResponses() throws IOException
     {
         final FakeEngine engine = new FakeEngine(parent.resolve("a"));
         final AgentInvoker invoker = invoker(engine.agent);
         final BroadcastTransmitter others = new BroadcastTransmitter(engine.file.responses());
-        final UnsafeBuffer answer = new UnsafeBuffer(new byte[KeyringResponse.MAX_LENGTH]);
-        answer.putLong(0, -1);
+        final UnsafeBuffer response = new UnsafeBuffer(new byte[KeyringResponse.MAX_LENGTH]);
+        response.putLong(0, -1);
         try (EngineControl control = EngineControl.connect(parent.resolve("a"), invoker))
         {
             for (int round = 0; round < 20; round++)
             {
                 for (int i = 0; i < 40; i++)
                 {
-                    others.transmit(1 + i % 2, answer, 0, answer.capacity());
+                    others.transmit(1 + i % 2, response, 0, response.capacity());
                 }
                 assertEquals(1, control.keys().size());
             }

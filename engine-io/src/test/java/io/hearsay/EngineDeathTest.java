@@ -37,13 +37,13 @@ class EngineDeathTest
     private final List<Throwable> errors = new CopyOnWriteArrayList<>();
     private final List<AutoCloseable> closeables = new ArrayList<>();
     private final Map<String, LongHashSet> received = new HashMap<>();
-    private final List<String> twice = new ArrayList<>();
+    private final List<String> duplicates = new ArrayList<>();
     private final UnsafeBuffer message = new UnsafeBuffer(new byte[64]);
     private GossipEngine peer;
     private GossipClient peerClient;
     private GossipClient offering;
     private GossipClient polling;
-    private GossipClient staying;
+    private GossipClient nonReattaching;
 
     @AfterEach
     void stop()
@@ -75,7 +75,7 @@ class EngineDeathTest
             {
                 if (!seen(polling.attachment.polled().nodeId(), header.origin()).add(header.sequence()))
                 {
-                    twice.add(header.origin() + "/" + header.sequence() + " by " +
+                    duplicates.add(header.origin() + "/" + header.sequence() + " by " +
                         polling.attachment.polled().nodeId());
                 }
             },
@@ -87,7 +87,7 @@ class EngineDeathTest
         return received.computeIfAbsent(nodeId + "/" + origin, key -> new LongHashSet());
     }
 
-    private void await(final BooleanSupplier condition, final String what)
+    private void await(final BooleanSupplier condition, final String subject)
     {
         Await.until(
             () ->
@@ -95,7 +95,7 @@ class EngineDeathTest
                 step();
                 return condition.getAsBoolean();
             },
-            what);
+            subject);
     }
 
     private ChildJvm startEngine()
@@ -118,14 +118,14 @@ class EngineDeathTest
         return new ClientContext().errorHandler(errors::add);
     }
 
-    private <T extends AutoCloseable> T closeable(final T what)
+    private <T extends AutoCloseable> T closeable(final T subject)
     {
-        closeables.add(what);
-        return what;
+        closeables.add(subject);
+        return subject;
     }
 
     @Test
-    void shouldComeBackAgainAndAgainAndReceiveNothingTwiceFromOneEngine()
+    void shouldReattachAfterEachCrashWithoutDuplicatesPerEngine()
     {
         peer = closeable(engine("peer"));
         peerClient = closeable(GossipClient.connect(peer.directory()));
@@ -135,7 +135,7 @@ class EngineDeathTest
         offering = closeable(GossipClient.connect(directory, context().reattach(true).publishOnly()));
         polling = closeable(GossipClient.connect(
             directory, context().reattach(true).deliverLocal(true).history(History.inMemory())));
-        staying = closeable(GossipClient.connect(directory, context()));
+        nonReattaching = closeable(GossipClient.connect(directory, context()));
 
         Seeded.run(3, random ->
         {
@@ -149,9 +149,9 @@ class EngineDeathTest
         });
 
         awaitTraffic(nodeId[0], 100);
-        assertFalse(staying.isConnected());
-        assertEquals(GossipClient.NOT_CONNECTED, staying.offer(message, 0, 1));
-        assertEquals(List.of(), twice);
+        assertFalse(nonReattaching.isConnected());
+        assertEquals(GossipClient.NOT_CONNECTED, nonReattaching.offer(message, 0, 1));
+        assertEquals(List.of(), duplicates);
         // Close the peer while the other engine can still acknowledge its messages.
         peer.close();
     }
@@ -168,8 +168,8 @@ class EngineDeathTest
         awaitTraffic(nodeId, 1 << random.nextInt(13));
         engine.kill();
         await(() -> offering.offer(message, 0, 64) == GossipClient.NOT_CONNECTED, "NOT_CONNECTED");
-        await(() -> !polling.isConnected() && !staying.isConnected(), "all clients to detect the crash");
-        assertFalse(offering.isClosed() || polling.isClosed() || staying.isClosed());
-        assertEquals(List.of(), twice);
+        await(() -> !polling.isConnected() && !nonReattaching.isConnected(), "all clients to detect the crash");
+        assertFalse(offering.isClosed() || polling.isClosed() || nonReattaching.isClosed());
+        assertEquals(List.of(), duplicates);
     }
 }

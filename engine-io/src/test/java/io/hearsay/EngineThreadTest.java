@@ -45,7 +45,7 @@ class EngineThreadTest
     }
 
     @Test
-    void shouldEndInGoodOrderAfterAnError()
+    void shouldCloseEngineAfterError()
     {
         final EngineThread runner = run(new FaultyIdleStrategy(new StackOverflowError(), Integer.MAX_VALUE));
         Await.until(() -> !thread.get().isAlive(), "the engine thread to terminate");
@@ -57,7 +57,7 @@ class EngineThreadTest
     }
 
     @Test
-    void shouldEndInGoodOrderWhenItsThreadIsInterrupted()
+    void shouldCloseEngineWhenThreadIsInterrupted()
     {
         final EngineThread runner = run(new YieldingIdleStrategy());
         thread.get().interrupt();
@@ -70,7 +70,7 @@ class EngineThreadTest
 
     private static final class FaultyIdleStrategy implements IdleStrategy
     {
-        private final IdleStrategy calm = new YieldingIdleStrategy();
+        private final IdleStrategy delegate = new YieldingIdleStrategy();
         private final Error error;
         private int count;
 
@@ -88,7 +88,7 @@ class EngineThreadTest
                 count--;
                 throw error;
             }
-            calm.idle(workCount);
+            delegate.idle(workCount);
         }
 
         @Override

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class ExplanationsTest
 {
     @Test
-    void shouldNameEachReasonOfAClose()
+    void shouldMapEveryCloseReasonCode()
     {
         assertEquals(CloseReason.NONE, CloseReason.of(0));
         assertEquals(CloseReason.HEARTBEAT_TIMEOUT, CloseReason.of(ClientPort.CLOSED_TIMED_OUT));
@@ -27,7 +27,7 @@ class ExplanationsTest
     }
 
     @Test
-    void shouldNameEachCauseOfAGap()
+    void shouldMapEveryGapCauseCode()
     {
         assertEquals(GapCause.LOST, GapCause.of(DeliveryDescriptor.GAP_CAUSE_LOST));
         assertEquals(GapCause.UNKNOWN, GapCause.of(0));
@@ -38,7 +38,7 @@ class ExplanationsTest
     }
 
     @Test
-    void shouldNameEachResultOfAnOffer()
+    void shouldMapEveryOfferResultCode()
     {
         assertEquals(OfferResult.ACCEPTED, OfferResult.of(1));
         assertEquals(OfferResult.ACCEPTED, OfferResult.of(Long.MAX_VALUE));

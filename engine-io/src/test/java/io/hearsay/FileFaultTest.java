@@ -57,7 +57,7 @@ class FileFaultTest
     }
 
     @Test
-    void shouldSayAtTheStartThatThereIsNoRoomForAnEngine()
+    void shouldFailLaunchIfFilesCannotBeAllocated()
     {
         for (final int limitKb : new int[]{1_100, 2_048, 8_192})
         {
@@ -70,7 +70,7 @@ class FileFaultTest
     }
 
     @Test
-    void shouldSayAtTheStartThatThereIsNoRoomForAClient()
+    void shouldFailConnectIfFileCannotBeAllocated()
     {
         final ChildJvm engine = startEngine(0);
         assertTrue(engine.line().startsWith("ready "));
@@ -83,7 +83,7 @@ class FileFaultTest
     }
 
     @Test
-    void shouldStartForAUserWithoutANameWhereNoTemporaryFileCanBeWritten()
+    void shouldStartWithoutUserNameOrTemporaryDirectory()
     {
         final List<String> command = ChildJvm.command(
             EngineProcess.class, parent.resolve("engine").toString(), LIVENESS_TIMEOUT_NS);

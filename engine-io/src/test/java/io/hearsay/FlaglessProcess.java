@@ -15,24 +15,24 @@ final class FlaglessProcess
     }
 
     @FunctionalInterface
-    private interface Door
+    private interface EntryPoint
     {
-        void open() throws Exception;
+        void call() throws Exception;
     }
 
     public static void main(final String[] args)
     {
-        final List<Door> doors = List.of(
+        final List<EntryPoint> entryPoints = List.of(
             () -> GossipEngine.launch(new GossipEngine.Context().insecure()),
             () -> GossipEngine.launch(new GossipEngine.Context().insecure()),
             () -> GossipClient.connect(Path.of(args[0])),
             () -> EngineControl.connect(Path.of(args[0])),
             () -> EngineStatus.open(Path.of(args[0])));
-        for (final Door door : doors)
+        for (final EntryPoint entryPoint : entryPoints)
         {
             try
             {
-                door.open();
+                entryPoint.call();
                 System.out.println("No exception was thrown");
             }
             catch (final Throwable ex)

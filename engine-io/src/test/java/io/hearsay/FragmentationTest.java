@@ -44,7 +44,7 @@ class FragmentationTest
     }
 
     @Test
-    void shouldCarryMessagesOfEveryLengthToAnotherNode()
+    void shouldDeliverMessagesUpToMaximumLength()
     {
         final GossipEngine first = launch(context("a"));
         final GossipEngine second =
@@ -68,7 +68,7 @@ class FragmentationTest
 
     /** Covers the switch from journal replay to live delivery in the middle of a fragmented message. */
     @Test
-    void shouldReplayLongMessages()
+    void shouldReplayFragmentedMessages()
     {
         final GossipEngine engine = launch(context("a").journal(directory.resolve("journal")));
         final GossipClient publisher = connect(engine, new ClientContext().publishOnly());
@@ -89,7 +89,7 @@ class FragmentationTest
     }
 
     @Test
-    void shouldContinueBeforeAMessageOfWhichNotAllWasRead()
+    void shouldResumeReplayBeforePartiallyReadMessage()
     {
         final GossipEngine engine = launch(context("a").journal(directory.resolve("journal")));
         final GossipClient publisher = connect(engine, new ClientContext().publishOnly());

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.TestFactory;
 class FuzzCorpusTest
 {
     @TestFactory
-    List<DynamicTest> shouldHoldForTheCorpus()
+    List<DynamicTest> shouldPassFuzzCorpus()
     {
         return FuzzCorpus.tests(FuzzCorpusTest.class);
     }

@@ -124,7 +124,7 @@ class GossipClientTest
     }
 
     @Test
-    void shouldRefuseWhatIsTooLong()
+    void shouldRejectOversizedMessage()
     {
         try (GossipClient client = connect(new ClientContext()))
         {
@@ -140,7 +140,7 @@ class GossipClientTest
     }
 
     @Test
-    void shouldPushBackMustDeliverAndDropBestEffortWhenFull()
+    void shouldBackPressureReliableAndDropBestEffortWhenFull()
     {
         try (GossipClient client = connect(new ClientContext()))
         {
@@ -168,7 +168,7 @@ class GossipClientTest
     }
 
     @Test
-    void shouldPublishWhatWasAcceptedBeforeTheClose() throws IOException
+    void shouldPublishMessagesAcceptedBeforeClose() throws IOException
     {
         engine.isDraining = false;
         final GossipClient client = connect(new ClientContext());
@@ -192,7 +192,7 @@ class GossipClientTest
     }
 
     @Test
-    void shouldKeepAnOpenClaimUsableWhileItIsClosed()
+    void shouldKeepOpenClaimUsableAfterClose()
     {
         final MessageClaim claim = new MessageClaim();
         final GossipClient client = connect(new ClientContext());
@@ -207,7 +207,7 @@ class GossipClientTest
     }
 
     @Test
-    void shouldSayThatAClaimWasPassedMeanwhile()
+    void shouldFailCommitOfSkippedClaim()
     {
         try (GossipClient client = connect(new ClientContext()))
         {
@@ -226,7 +226,7 @@ class GossipClientTest
 
     @ParameterizedTest
     @ValueSource(ints = {ClientPort.CLOSED_TIMED_OUT, ClientPort.CLOSED_TOO_SLOW, ClientPort.CLOSED_BY_ENGINE})
-    void shouldNotSayThatAMessageIsPublishedThatCameAfterTheEngineLetGo(final int reason)
+    void shouldFailCommitAfterDisconnection(final int reason)
     {
         try (GossipClient client = connect(new ClientContext()))
         {
@@ -253,7 +253,7 @@ class GossipClientTest
     }
 
     @Test
-    void shouldKnowThatTheEngineClosedIt()
+    void shouldDetectDisconnectionByEngine()
     {
         try (GossipClient client = connect(new ClientContext()))
         {
@@ -269,7 +269,7 @@ class GossipClientTest
     }
 
     @Test
-    void shouldKnowThatTheEngineEnded()
+    void shouldDetectEngineShutdown()
     {
         try (GossipClient client = connect(new ClientContext()))
         {
@@ -284,13 +284,13 @@ class GossipClientTest
     }
 
     @Test
-    void shouldKnowThatTheEngineIsDead()
+    void shouldDetectEngineHeartbeatTimeout()
     {
         try (GossipClient client = connect(new ClientContext().manualKeepAlive(true)))
         {
             assertTrue(client.offer(message, 0, 1) > 0);
             invoker.invoke();
-            keepUntilDead(client);
+            heartbeatUntilDisconnected(client);
             assertEquals(GossipClient.NOT_CONNECTED, client.offer(message, 0, 1));
             assertEquals(GossipClient.NOT_CONNECTED, client.tryClaim(1, new MessageClaim()));
             assertFalse(client.isConnected());
@@ -299,13 +299,13 @@ class GossipClientTest
             engine.file.activityMs(1);
             client.attachment.maintain(0);
             assertTrue(client.isConnected(), "The client must recover when the engine's heartbeat resumes");
-            final IllegalStateException refusal =
+            final IllegalStateException rejection =
                 assertThrows(IllegalStateException.class, () -> GossipClient.connect(directory));
-            assertTrue(refusal.getMessage().contains("is no longer running"), refusal.getMessage());
+            assertTrue(rejection.getMessage().contains("is no longer running"), rejection.getMessage());
         }
     }
 
-    private static void keepUntilDead(final GossipClient client)
+    private static void heartbeatUntilDisconnected(final GossipClient client)
     {
         for (long nowNs = 0; client.isConnected(); nowNs += TIMEOUT_NS / 10)
         {
@@ -315,19 +315,19 @@ class GossipClientTest
     }
 
     @Test
-    void shouldKeepItselfAliveOnlyIfItWasAskedTo()
+    void shouldAllowKeepAliveOnlyInManualMode()
     {
         try (GossipClient client = connect(new ClientContext().manualKeepAlive(true));
-            GossipClient kept = connect(new ClientContext()))
+            GossipClient automatic = connect(new ClientContext()))
         {
             assertEquals(1, client.keepAlive());
             assertEquals(0, client.keepAlive());
-            assertThrows(IllegalStateException.class, kept::keepAlive);
+            assertThrows(IllegalStateException.class, automatic::keepAlive);
         }
     }
 
     @Test
-    void shouldBeKeptAliveByOneThreadForAllClientsOfTheProcess()
+    void shouldShareOneHeartbeatThreadAmongClients()
     {
         final GossipClient first = connect(new ClientContext());
         final GossipClient second = connect(new ClientContext());
@@ -336,14 +336,14 @@ class GossipClientTest
             final long beatMs = heartbeatMs(port.id());
             Await.until(() -> heartbeatMs(port.id()) != beatMs, "a heartbeat of client " + port.id());
         }
-        assertEquals(1, keeperCount());
+        assertEquals(1, heartbeatThreadCount());
         first.close();
-        assertEquals(1, keeperCount());
+        assertEquals(1, heartbeatThreadCount());
         second.close();
-        assertEquals(0, keeperCount());
+        assertEquals(0, heartbeatThreadCount());
     }
 
-    private static long keeperCount()
+    private static long heartbeatThreadCount()
     {
         return Thread.getAllStackTraces().keySet().stream()
             .filter(thread -> "hearsay-client".equals(thread.getName())).count();
@@ -364,7 +364,7 @@ class GossipClientTest
     }
 
     @Test
-    void shouldPassOnTopics()
+    void shouldPassTopicFilterToEngine()
     {
         final ClientContext context = new ClientContext();
         try (GossipClient all = connect(new ClientContext());
@@ -384,7 +384,7 @@ class GossipClientTest
     }
 
     @Test
-    void shouldOnlyPublish()
+    void shouldDeliverNothingToPublishOnlyClient()
     {
         try (GossipClient client = connect(new ClientContext().publishOnly()))
         {
@@ -398,7 +398,7 @@ class GossipClientTest
     }
 
     @Test
-    void shouldRefuseWhatWouldHaveNoEffect()
+    void shouldRejectDeliveryOptionsWithPublishOnly()
     {
         for (final ClientContext context : List.of(
             new ClientContext().publishOnly().unordered(),
@@ -415,7 +415,7 @@ class GossipClientTest
     }
 
     @Test
-    void shouldHaveTheCodesOfAeron()
+    void shouldUseAeronCompatibleResultCodes()
     {
         assertEquals(-1, GossipClient.NOT_CONNECTED);
         assertEquals(-2, GossipClient.BACK_PRESSURED);
@@ -425,7 +425,7 @@ class GossipClientTest
     }
 
     @Test
-    void shouldNotBeConnectedBeforeTheEngineAnswers()
+    void shouldNotBeConnectedBeforeEngineResponds()
     {
         try (GossipClient client = GossipClient.connect(directory, new ClientContext().connectTimeoutNs(0)))
         {
@@ -438,12 +438,12 @@ class GossipClientTest
     }
 
     @Test
-    void shouldSayWhyItCanNotConnect() throws IOException
+    void shouldReportCauseOfConnectFailure() throws IOException
     {
-        final IllegalStateException noAnswer = assertThrows(
+        final IllegalStateException timeout = assertThrows(
             IllegalStateException.class,
             () -> GossipClient.connect(directory, new ClientContext().connectTimeoutNs(1)));
-        assertTrue(noAnswer.getMessage().contains("did not respond"), noAnswer.getMessage());
+        assertTrue(timeout.getMessage().contains("did not respond"), timeout.getMessage());
 
         engine.maxClients = 0;
         final IllegalStateException tooMany =
@@ -465,7 +465,7 @@ class GossipClientTest
     }
 
     @Test
-    void shouldPassOnWhatTheClientAsksFor()
+    void shouldPassClientOptionsToEngine()
     {
         try (GossipClient plain = connect(new ClientContext());
             GossipClient all = connect(new ClientContext()
@@ -484,7 +484,7 @@ class GossipClientTest
     }
 
     @Test
-    void shouldAllocateNothingToOfferClaimAndPoll()
+    void shouldNotAllocateInOfferClaimOrPoll()
     {
         final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
         final MessageClaim claim = new MessageClaim();
@@ -520,12 +520,12 @@ class GossipClientTest
     }
 
     @Test
-    void shouldRefuseRingsThatCanNotBe()
+    void shouldRejectInvalidRingLengths()
     {
         final ClientContext context = new ClientContext();
-        final IllegalArgumentException refusal =
+        final IllegalArgumentException rejection =
             assertThrows(IllegalArgumentException.class, () -> context.publicationRingLength(100_000));
-        assertTrue(refusal.getMessage().contains("publicationRingLength=100000"), refusal.getMessage());
+        assertTrue(rejection.getMessage().contains("publicationRingLength=100000"), rejection.getMessage());
         assertThrows(IllegalArgumentException.class, () -> context.deliveryRingLength(4_096));
     }
 }

@@ -91,7 +91,7 @@ class GossipEngineTest
     }
 
     @Test
-    void shouldCarryMessagesToAllOthersEncrypted() throws IOException
+    void shouldDeliverEncryptedMessagesToAllPeers() throws IOException
     {
         final Path key = parent.resolve("key");
         KeyFile.generate(key);
@@ -113,7 +113,7 @@ class GossipEngineTest
     }
 
     @Test
-    void shouldTellWhereEachMessageComesFrom()
+    void shouldReportMessageSourceInHeader()
     {
         final GossipEngine here = launch(context("here"));
         final GossipEngine there = launch(context("there"));
@@ -145,7 +145,7 @@ class GossipEngineTest
     }
 
     @Test
-    void shouldKeepClustersWithTheSameKeyFileApart() throws IOException
+    void shouldIsolateClustersThatShareKeyFile() throws IOException
     {
         final Path key = parent.resolve("key");
         KeyFile.generate(key);
@@ -169,7 +169,7 @@ class GossipEngineTest
     }
 
     @Test
-    void shouldPublishWhatWasAcceptedBeforeTheClientsClose()
+    void shouldPublishMessagesAcceptedBeforeClientCloses()
     {
         final GossipEngine a = launch(context("a"));
         final GossipEngine b = launch(context("b"));
@@ -266,7 +266,7 @@ class GossipEngineTest
     }
 
     @Test
-    void shouldRunInACompositeAndFreeEverythingInItsNextCyclesAfterTheClose()
+    void shouldShutDownIndependentlyWithinCompositeAgent()
     {
         final GossipEngine a = launch(context("a").externalAgent(true));
         final GossipEngine b = launch(context("b").externalAgent(true));
@@ -295,18 +295,18 @@ class GossipEngineTest
     }
 
     @Test
-    void shouldRefuseASecondEngineInOneDirectory()
+    void shouldRejectSecondEngineInSameDirectory()
     {
         launch(context("a"));
 
-        final IllegalStateException refusal =
+        final IllegalStateException rejection =
             assertThrows(IllegalStateException.class, () -> GossipEngine.launch(context("a")));
         assertTrue(
-            refusal.getMessage().contains("process ID " + ProcessHandle.current().pid()), refusal.getMessage());
+            rejection.getMessage().contains("process ID " + ProcessHandle.current().pid()), rejection.getMessage());
     }
 
     @Test
-    void shouldRefuseASecondEngineOnOnePortAndLeaveNothing()
+    void shouldCleanUpIfPortIsInUse()
     {
         final GossipEngine engine = launch(context("a"));
         final GossipEngine.Context second = context("b").bind(engine.localAddress());
@@ -337,13 +337,13 @@ class GossipEngineTest
         final List<Throwable> failures = new CopyOnWriteArrayList<>();
         for (int i = 0; i < 3; i++)
         {
-            final UnsafeBuffer own = new UnsafeBuffer(new byte[100]);
+            final UnsafeBuffer payload = new UnsafeBuffer(new byte[100]);
             threads.add(new Thread(() ->
             {
                 long result = 0;
                 while (result != GossipClient.CLOSED && result != GossipClient.NOT_CONNECTED)
                 {
-                    result = client.offer(own, 0, 100);
+                    result = client.offer(payload, 0, 100);
                 }
             }));
         }
@@ -355,7 +355,7 @@ class GossipEngineTest
                 client.close();
             }));
         }
-        threads.forEach(thread -> thread.setUncaughtExceptionHandler((who, what) -> failures.add(what)));
+        threads.forEach(thread -> thread.setUncaughtExceptionHandler((failedThread, error) -> failures.add(error)));
         threads.subList(0, 3).forEach(Thread::start);
         await(() -> a.counter("messages-published") > 100, () -> {});
         threads.subList(3, 6).forEach(Thread::start);
@@ -373,7 +373,7 @@ class GossipEngineTest
     }
 
     @Test
-    void shouldTellItsClientsThatItCloses()
+    void shouldNotifyClientsOnClose()
     {
         final GossipEngine engine = launch(context("a"));
         try (GossipClient client = GossipClient.connect(engine.directory()))
@@ -386,7 +386,7 @@ class GossipEngineTest
     }
 
     @Test
-    void shouldNotLetAClientWaitForAnEngineThatCloses()
+    void shouldRejectClientWhileClosing()
     {
         final GossipEngine engine = GossipEngine.launch(context("a").externalAgent(true));
         final AgentInvoker closer = new AgentInvoker(Throwable::printStackTrace, null, new Agent()
@@ -412,7 +412,7 @@ class GossipEngineTest
     }
 
     @Test
-    void shouldBeClosedWhenAnInterruptedThreadReturnsFromTheClose()
+    void shouldFinishCloseOnInterruptedThread()
     {
         final GossipEngine engine = GossipEngine.launch(context("a"));
         Thread.currentThread().interrupt();
@@ -422,18 +422,18 @@ class GossipEngineTest
     }
 
     @Test
-    void shouldCloseFromItsOwnThread()
+    void shouldCloseFromEngineThread()
     {
         final GossipEngine[] self = new GossipEngine[1];
-        final boolean[] isAsked = new boolean[1];
+        final boolean[] isCloseRequested = new boolean[1];
         self[0] = launch(context("a").transportDecorator(transport -> new ForwardingTransport(transport)
         {
             @Override
             void onPoll()
             {
-                if (self[0] != null && !isAsked[0])
+                if (self[0] != null && !isCloseRequested[0])
                 {
-                    isAsked[0] = true;
+                    isCloseRequested[0] = true;
                     self[0].close();
                 }
             }
@@ -446,7 +446,7 @@ class GossipEngineTest
     }
 
     @Test
-    void shouldAskTheDiscoveryAgainAndReportItsFailures()
+    void shouldRepeatDiscoveryAndReportFailures()
     {
         final int[] calls = new int[1];
         engines.add(GossipEngine.launch(context("a").discovery(new Discovery()
@@ -478,7 +478,7 @@ class GossipEngineTest
     }
 
     @Test
-    void shouldHaveNoAgentToRunIfItHasAThread()
+    void shouldNotExposeAgentOfDedicatedThread()
     {
         final GossipEngine engine = launch(context("a").discovery());
 

@@ -28,7 +28,7 @@ class HearsayTest
     @TempDir
     Path parent;
 
-    private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> received = new LinkedBlockingQueue<>();
     private final BlockingQueue<Throwable> errors = new LinkedBlockingQueue<>();
     private Hearsay a;
     private Hearsay b;
@@ -60,18 +60,18 @@ class HearsayTest
     }
 
     @Test
-    void shouldCarryATextToEveryNode() throws InterruptedException
+    void shouldDeliverTextToEveryNode() throws InterruptedException
     {
-        a.subscribe("limits", (message) -> heard.add("a " + message.sender().name() + " " + message.text()));
-        b.subscribe("limits", (message) -> heard.add("b " + message.topic() + " " + message.text()));
+        a.subscribe("limits", (message) -> received.add("a " + message.sender().name() + " " + message.text()));
+        b.subscribe("limits", (message) -> received.add("b " + message.topic() + " " + message.text()));
 
         b.publish("limits", "Grüße").toCompletableFuture().join();
 
-        assertEquals(List.of("a b Grüße", "b limits Grüße"), sorted(heard.take(), heard.take()));
+        assertEquals(List.of("a b Grüße", "b limits Grüße"), sorted(received.take(), received.take()));
     }
 
     @Test
-    void shouldAnswerARequest()
+    void shouldRespondToRequest()
     {
         a.onRequest("square", (message) -> message.text() + message.text());
 
@@ -83,12 +83,12 @@ class HearsayTest
     }
 
     @Test
-    void shouldShareValues() throws InterruptedException
+    void shouldReplicateTableValues() throws InterruptedException
     {
         final Hearsay.Table limits = a.table("limits");
         limits.put("EURUSD", "1").toCompletableFuture().join();
-        b.table("limits").onChange((key, value) -> heard.add(key + "=" + value));
-        assertEquals("EURUSD=1", heard.take());
+        b.table("limits").onChange((key, value) -> received.add(key + "=" + value));
+        assertEquals("EURUSD=1", received.take());
         try (Hearsay late = join("late", a.engine().localAddress()))
         {
             assertTrue(late.awaitInitialSync(LONG));
@@ -97,39 +97,39 @@ class HearsayTest
 
         limits.remove("EURUSD");
 
-        assertEquals("EURUSD=null", heard.take());
+        assertEquals("EURUSD=null", received.take());
         assertEquals(null, b.table("limits").get("EURUSD"));
     }
 
     @Test
-    void shouldTellWhoIsThere() throws InterruptedException
+    void shouldReportMembershipEvents() throws InterruptedException
     {
-        a.onMember((event, member) -> heard.add(event + " " + member.name()));
-        assertEquals(List.of("JOINED a", "JOINED b"), sorted(heard.take(), heard.take()));
+        a.onMember((event, member) -> received.add(event + " " + member.name()));
+        assertEquals(List.of("JOINED a", "JOINED b"), sorted(received.take(), received.take()));
 
         b.close();
 
-        assertEquals("LEFT b", heard.take());
+        assertEquals("LEFT b", received.take());
     }
 
     @Test
-    void shouldReportWhatACallbackThrowsAndGoOn() throws InterruptedException
+    void shouldReportCallbackExceptionAndContinue() throws InterruptedException
     {
         a.subscribe("x", (message) ->
         {
             throw new IllegalStateException(message.text());
         });
-        a.subscribe("x", (message) -> heard.add(message.text()));
+        a.subscribe("x", (message) -> received.add(message.text()));
 
         b.publish("x", "1");
         b.publish("x", "2");
 
         assertEquals(List.of("1", "2"), List.of(errors.take().getMessage(), errors.take().getMessage()));
-        assertEquals(List.of("1", "2"), List.of(heard.take(), heard.take()));
+        assertEquals(List.of("1", "2"), List.of(received.take(), received.take()));
     }
 
     @Test
-    void shouldRefuseATopicWithTheNumberOfAnother()
+    void shouldRejectTopicHashCollision()
     {
         // The strings "plumless" and "buckeroo" have the same CRC-32.
         a.publish("plumless", "1").toCompletableFuture().join();
@@ -140,15 +140,15 @@ class HearsayTest
     }
 
     @Test
-    void shouldKeepItsPromiseWhenItCloses()
+    void shouldDeliverPendingMessageOnClose()
     {
-        a.subscribe("x", (message) -> heard.add(message.text()));
+        a.subscribe("x", (message) -> received.add(message.text()));
         final CompletableFuture<Void> last = b.publish("x", "last").toCompletableFuture();
 
         b.close();
 
         last.join();
-        Await.until(() -> heard.contains("last"), "the last message");
+        Await.until(() -> received.contains("last"), "the last message");
         assertThrows(CompletionException.class, () -> b.publish("x", "too late").toCompletableFuture().join());
     }
 }

@@ -65,21 +65,21 @@ class HostileDatagramTest
     }
 
     @Test
-    void shouldRefuseWhatIsTooShortTooLongOrCut() throws IOException
+    void shouldRejectTruncatedAndOversizedDatagrams() throws IOException
     {
         final byte[] genuine = capture(KEY, Algorithm.AES_256_OCB);
         expect(new byte[0], CounterDescriptor.MALFORMED_LENGTH);
         for (int length = 1; length < genuine.length; length++)
         {
-            final byte[] cut = Arrays.copyOf(genuine, length);
-            expect(cut, CounterDescriptor.MALFORMED_LENGTH);
+            final byte[] truncated = Arrays.copyOf(genuine, length);
+            expect(truncated, CounterDescriptor.MALFORMED_LENGTH);
         }
         expect(Arrays.copyOf(genuine, genuine.length + 1), CounterDescriptor.MALFORMED_LENGTH);
         expect(new byte[9_000], CounterDescriptor.TRANSPORT_TRUNCATED);
     }
 
     @Test
-    void shouldRefuseADatagramOfWhichAnyBitIsFlipped() throws IOException
+    void shouldRejectDatagramWithAnyBitFlipped() throws IOException
     {
         final byte[] genuine = capture(KEY, Algorithm.AES_256_OCB);
         for (int bit = 0; bit < genuine.length * Byte.SIZE; bit++)
@@ -88,38 +88,38 @@ class HostileDatagramTest
             flipped[bit / Byte.SIZE] ^= (byte)(1 << bit % Byte.SIZE);
             final Map<CounterDescriptor, Long> before = counters();
             send(flipped);
-            assertEquals(1, refusals(before), "bit " + bit);
-            assertNoAnswer();
+            assertEquals(1, rejections(before), "bit " + bit);
+            assertNoResponse();
         }
     }
 
     @Test
-    void shouldRefuseAReplayAndTakeTheGenuineOneOnce() throws IOException
+    void shouldAcceptDatagramOnceAndRejectReplays() throws IOException
     {
         final byte[] genuine = capture(KEY, Algorithm.AES_256_OCB);
         final Map<CounterDescriptor, Long> before = counters();
         send(genuine);
-        assertEquals(0, refusals(before));
-        drainAnswers();
+        assertEquals(0, rejections(before));
+        drainResponses();
 
         expect(genuine, CounterDescriptor.REJECTED_REPLAYED);
         expect(genuine, CounterDescriptor.REJECTED_REPLAYED);
     }
 
     @Test
-    void shouldRefuseAnotherKeyAndAnotherAlgorithm() throws IOException
+    void shouldRejectUnknownKeyAndAlgorithm() throws IOException
     {
         expect(capture("the passphrase of another cluster", Algorithm.AES_256_OCB),
             CounterDescriptor.REJECTED_UNKNOWN_KEY);
         expect(capture(null, Algorithm.NONE), CounterDescriptor.REJECTED_UNKNOWN_KEY);
 
-        final byte[] relabelled = capture(KEY, Algorithm.AES_256_OCB);
-        relabelled[1] = 2;
-        expect(relabelled, CounterDescriptor.REJECTED_ALGORITHM);
+        final byte[] relabeled = capture(KEY, Algorithm.AES_256_OCB);
+        relabeled[1] = 2;
+        expect(relabeled, CounterDescriptor.REJECTED_ALGORITHM);
     }
 
     @Test
-    void shouldRefuseNoise() throws IOException
+    void shouldRejectRandomBytes() throws IOException
     {
         final SplittableRandom random = new SplittableRandom(SEED);
         final byte[] genuine = capture(KEY, Algorithm.AES_256_OCB);
@@ -134,9 +134,9 @@ class HostileDatagramTest
             }
             final Map<CounterDescriptor, Long> before = counters();
             send(noise);
-            assertEquals(1, refusals(before), "seed " + SEED + ", datagram " + i);
+            assertEquals(1, rejections(before), "seed " + SEED + ", datagram " + i);
         }
-        assertNoAnswer();
+        assertNoResponse();
     }
 
     private void expect(final byte[] datagram, final CounterDescriptor cause) throws IOException
@@ -144,8 +144,8 @@ class HostileDatagramTest
         final Map<CounterDescriptor, Long> before = counters();
         send(datagram);
         assertEquals(before.get(cause) + 1, victim.counter(cause.label()), cause.label());
-        assertEquals(1, refusals(before));
-        assertNoAnswer();
+        assertEquals(1, rejections(before));
+        assertNoResponse();
     }
 
     /** Sends one datagram, and runs the target engine until it has counted the datagram. */
@@ -169,7 +169,7 @@ class HostileDatagramTest
             victim.counter("transport-truncated");
     }
 
-    private void assertNoAnswer() throws IOException
+    private void assertNoResponse() throws IOException
     {
         for (int i = 0; i < 10; i++)
         {
@@ -179,16 +179,16 @@ class HostileDatagramTest
         assertEquals(0, victim.counter("messages-by-push"));
     }
 
-    private void drainAnswers() throws IOException
+    private void drainResponses() throws IOException
     {
-        final ByteBuffer answer = ByteBuffer.allocate(9_000);
+        final ByteBuffer response = ByteBuffer.allocate(9_000);
         Await.until(
             () ->
             {
                 victimAgent.invoke();
                 try
                 {
-                    return attacker.receive(answer.clear()) != null;
+                    return attacker.receive(response.clear()) != null;
                 }
                 catch (final IOException ex)
                 {
@@ -196,7 +196,7 @@ class HostileDatagramTest
                 }
             },
             "a response to the valid datagram");
-        while (attacker.receive(answer.clear()) != null)
+        while (attacker.receive(response.clear()) != null)
         {
             victimAgent.invoke();
         }
@@ -213,19 +213,19 @@ class HostileDatagramTest
         return values;
     }
 
-    private long refusals(final Map<CounterDescriptor, Long> before)
+    private long rejections(final Map<CounterDescriptor, Long> before)
     {
-        long refusals = 0;
+        long rejections = 0;
         for (final CounterDescriptor descriptor : CounterDescriptor.of(CounterScope.ENGINE))
         {
             if (descriptor.label().startsWith("malformed-") || descriptor.label().startsWith("rejected-") ||
                 descriptor == CounterDescriptor.TRANSPORT_TRUNCATED)
             {
-                refusals += victim.counter(descriptor.label()) - before.get(descriptor);
+                rejections += victim.counter(descriptor.label()) - before.get(descriptor);
             }
         }
 
-        return refusals;
+        return rejections;
     }
 
     /** Starts another node and captures a valid probe datagram from it. */
@@ -235,9 +235,9 @@ class HostileDatagramTest
         tap.configureBlocking(false);
         open.add(tap);
         final String tapAddress = "127.0.0.1:" + ((InetSocketAddress)tap.getLocalAddress()).getPort();
-        final GossipEngine speaker =
+        final GossipEngine sender =
             launch("sender-" + open.size(), algorithm == Algorithm.NONE ? null : key, new String[]{tapAddress});
-        final AgentInvoker invoker = invoker(speaker);
+        final AgentInvoker invoker = invoker(sender);
         final ByteBuffer packet = ByteBuffer.allocate(9_000);
         Await.until(
             () ->

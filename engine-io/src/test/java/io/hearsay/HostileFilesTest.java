@@ -98,9 +98,9 @@ class HostileFilesTest
     }
 
     @Test
-    void shouldOutliveAnyBytesInAClientFileBeforeAndWhileItIsAttached()
+    void shouldSurviveCorruptClientFiles()
     {
-        Seeded.run(100, this::attachNonsense);
+        Seeded.run(100, this::attachCorruptClient);
 
         final long[] target = {offered + 100};
         Await.until(
@@ -111,9 +111,9 @@ class HostileFilesTest
             },
             "messages after the corruption");
         assertEquals(1, engine.counter("clients"));
-        final long refused = engine.counter("clients-rejected");
+        final long rejected = engine.counter("clients-rejected");
         final long corrupt = engine.counter("clients-corrupt");
-        assertTrue(refused > 10 && corrupt > 10, refused + " rejected, " + corrupt + " corrupt");
+        assertTrue(rejected > 10 && corrupt > 10, rejected + " rejected, " + corrupt + " corrupt");
         assertTrue(client.isConnected());
         for (final Throwable error : errors)
         {
@@ -122,7 +122,7 @@ class HostileFilesTest
         }
     }
 
-    private void attachNonsense(final SplittableRandom random)
+    private void attachCorruptClient(final SplittableRandom random)
     {
         final long id = 1_000_000 + random.nextInt(1 << 30);
         try (ClientFile file = ClientFile.create(
@@ -131,7 +131,7 @@ class HostileFilesTest
             final boolean isBefore = random.nextBoolean();
             if (isBefore)
             {
-                scribble(id, random, random.nextInt(4) == 0);
+                corruptFile(id, random, random.nextInt(4) == 0);
             }
             command(CommandDescriptor.ATTACH_TYPE_ID, id);
             for (int i = 0; i < 5; i++)
@@ -139,7 +139,7 @@ class HostileFilesTest
                 step();
                 if (!isBefore)
                 {
-                    scribble(id, random, false);
+                    corruptFile(id, random, false);
                 }
             }
             command(CommandDescriptor.DETACH_TYPE_ID, id);
@@ -148,7 +148,7 @@ class HostileFilesTest
                 {
                     step();
                     // Keep corrupting the file, because random bytes can resemble an open claim that delays the detach.
-                    scribble(id, random, false);
+                    corruptFile(id, random, false);
                     return engine.counter("clients") == 1;
                 },
                 "client " + id + " to be removed");
@@ -160,7 +160,7 @@ class HostileFilesTest
         }
     }
 
-    private void scribble(final long id, final SplittableRandom random, final boolean isWhole)
+    private void corruptFile(final long id, final SplittableRandom random, final boolean isWhole)
     {
         final Path path = engine.directory().resolve(ClientFileDescriptor.fileName(id));
         if (!Files.exists(path))
@@ -196,7 +196,7 @@ class HostileFilesTest
     }
 
     @Test
-    void shouldGiveAllFilesToTheirOwnerAlone() throws IOException
+    void shouldRestrictFilePermissionsToOwner() throws IOException
     {
         final Path directory = engine.directory();
         assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)));

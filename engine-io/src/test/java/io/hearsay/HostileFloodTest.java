@@ -65,7 +65,7 @@ class HostileFloodTest
 
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
-    void shouldWorkDuringAFlood(final Algorithm algorithm) throws IOException
+    void shouldDeliverDuringFloodOfForgedDatagrams(final Algorithm algorithm) throws IOException
     {
         final GossipEngine a = launch("a", algorithm);
         final GossipEngine b = launch("b", algorithm, a.localAddress(), address(tap));
@@ -111,7 +111,7 @@ class HostileFloodTest
      */
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
-    void shouldSendToWhereARecordingComesFromNoMoreThanItWasSent(final Algorithm algorithm) throws IOException
+    void shouldNotAmplifyReplayedDatagram(final Algorithm algorithm) throws IOException
     {
         final GossipEngine a = launch("a", algorithm);
         launch("b", algorithm, address(tap));
@@ -132,11 +132,11 @@ class HostileFloodTest
         }
 
         assertEquals(100 + TestEngines.STARTUP_MESSAGES, a.counter("messages-published"));
-        final ByteBuffer answer = ByteBuffer.allocate(9_000);
+        final ByteBuffer response = ByteBuffer.allocate(9_000);
         int length = 0;
-        while (attacker.receive(answer.clear()) != null)
+        while (attacker.receive(response.clear()) != null)
         {
-            length += answer.position();
+            length += response.position();
         }
         assertTrue(length > 0 && length <= recorded.length, length + " bytes for " + recorded.length);
         assertTrue(a.counter("send-withheld") > 0);

@@ -34,14 +34,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class JournalDeathTest
 {
     private static final int KILLS = Seeded.count(6, 30);
-    private static final String FOR_EVER = Long.toString(Long.MAX_VALUE);
+    private static final String UNLIMITED = Long.toString(Long.MAX_VALUE);
 
     @TempDir
     Path parent;
 
     private final List<ChildJvm> children = new ArrayList<>();
     private final List<Throwable> errors = new ArrayList<>();
-    private final UnsafeBuffer run = new UnsafeBuffer(new byte[8_192]);
+    private final UnsafeBuffer batch = new UnsafeBuffer(new byte[8_192]);
 
     @AfterEach
     void stop()
@@ -74,7 +74,7 @@ class JournalDeathTest
     }
 
     @Test
-    void shouldHaveAllThatWasAppendedWheneverItIsKilled()
+    void shouldRecoverAllAppendedRecordsAfterKill()
     {
         final long[] next = {1};
         try (ClientLedger ledger = new ClientLedger(ledger());
@@ -83,7 +83,7 @@ class JournalDeathTest
             final long[] read = {1};
             Seeded.run(KILLS, random ->
             {
-                final ChildJvm child = start(next[0], FOR_EVER);
+                final ChildJvm child = start(next[0], UNLIMITED);
                 assertEquals("ready", child.line());
                 final long killAt = next[0] + (1L << random.nextInt(12)) + random.nextInt(16);
                 Await.until(() -> ledger.accepted(0) >= killAt, "the child to append");
@@ -100,7 +100,7 @@ class JournalDeathTest
     }
 
     @Test
-    void shouldBeWholeWheneverItIsKilledWhileOldFilesAreWrittenOver() throws IOException
+    void shouldStayIntactIfKilledWhileRecyclingSegments() throws IOException
     {
         final long[] next = {1};
         final long[] removed = new long[1];
@@ -112,7 +112,7 @@ class JournalDeathTest
                     journal().toString(),
                     ledger().toString(),
                     Long.toString(next[0]),
-                    FOR_EVER,
+                    UNLIMITED,
                     Integer.toString(3 * JournalProcess.SEGMENT_LENGTH)));
                 assertEquals("ready", child.line());
                 final long killAt = next[0] + 5_000 + random.nextInt(1_000);
@@ -184,7 +184,7 @@ class JournalDeathTest
             assertEquals(1, journal.storedFrom(JournalProcess.ORIGIN));
             final long sequence = last[0] + 1;
             Await.until(
-                () -> journal.append(run, 0, JournalProcess.putRun(run, sequence), true, 0) > 0, "free capacity");
+                () -> journal.append(batch, 0, JournalProcess.putBatch(batch, sequence), true, 0) > 0, "free capacity");
             return sequence + 1;
         }
         catch (final IOException ex)
@@ -203,14 +203,14 @@ class JournalDeathTest
             @Override
             public void onBatch(
                 final long position,
-                final boolean isOwn,
+                final boolean isLocal,
                 final long timeMs,
                 final DirectBuffer buffer,
                 final int offset,
                 final int length)
             {
                 assertEquals(next[0], BatchFlyweight.firstSequence(buffer, offset));
-                assertEquals(JournalProcess.putRun(expected, next[0]), length);
+                assertEquals(JournalProcess.putBatch(expected, next[0]), length);
                 final UnsafeBuffer found = new UnsafeBuffer(buffer, offset, length);
                 assertEquals(0, found.compareTo(new UnsafeBuffer(expected, 0, length)));
                 next[0]++;
@@ -258,9 +258,9 @@ class JournalDeathTest
     }
 
     @Test
-    void shouldRefuseTheJournalOfAnotherProcess()
+    void shouldRejectJournalLockedByAnotherProcess()
     {
-        final ChildJvm child = start(1, FOR_EVER);
+        final ChildJvm child = start(1, UNLIMITED);
         assertEquals("ready", child.line());
         final ChildJvm second = start(1, "1");
         final String line = second.line();
@@ -273,7 +273,7 @@ class JournalDeathTest
     }
 
     @Test
-    void shouldStillRefuseAnotherProcessWhenThisOneWasRefused() throws IOException
+    void shouldKeepLockAfterFailedOpenInSameProcess() throws IOException
     {
         try (Journal journal = Journal.open(JournalProcess.context(journal()).errorHandler(errors::add)))
         {
@@ -292,13 +292,13 @@ class JournalDeathTest
     }
 
     @Test
-    void shouldSayThatTheDiskIsFullAndGoOnWithWhatThereIs()
+    void shouldReportFullDiskAndKeepRunning()
     {
         // Simulate a full disk by limiting the file size to half a segment.
         final List<String> command = new ArrayList<>(List.of(
             "bash", "-c", "ulimit -f 512; exec \"$@\"", "bash"));
         command.addAll(JournalProcess.command(
-            journal().toString(), ledger().toString(), "1", FOR_EVER));
+            journal().toString(), ledger().toString(), "1", UNLIMITED));
         try (ClientLedger ledger = new ClientLedger(ledger()))
         {
             final ChildJvm child = start(command);

@@ -20,7 +20,7 @@ class JournalLoadingTest
     private static final String LIBRARY = " net.openhft.";
 
     @Test
-    void shouldNotBeLoadedByAnEngineWithoutAJournal(@TempDir final Path directory)
+    void shouldNotLoadChronicleWithoutJournal(@TempDir final Path directory)
     {
         final List<String> command =
             ChildJvm.command(EngineProcess.class, directory.resolve("engine").toString(), "1500000000");
@@ -40,7 +40,7 @@ class JournalLoadingTest
     }
 
     @Test
-    void shouldSayWhichFlagsAreMissing(@TempDir final Path directory)
+    void shouldReportMissingJvmFlags(@TempDir final Path directory)
     {
         final List<String> command = ChildJvm.command(
             JournalProcess.class,

@@ -38,13 +38,13 @@ public final class JournalProcess
         return new JournalContext(directory).segmentLength(SEGMENT_LENGTH).syncPolicy(SyncPolicy.NONE);
     }
 
-    static int putRun(final UnsafeBuffer run, final long sequence)
+    static int putBatch(final UnsafeBuffer batch, final long sequence)
     {
         final int length = (int)(sequence * 7_919 % MAX_PAYLOAD_LENGTH);
-        BatchFlyweight.putHeader(run, 0, ORIGIN, sequence, 1, 1, 1);
-        BatchFlyweight.entryLength(run, BatchFlyweight.HEADER_LENGTH, length);
+        BatchFlyweight.putHeader(batch, 0, ORIGIN, sequence, 1, 1, 1);
+        BatchFlyweight.entryLength(batch, BatchFlyweight.HEADER_LENGTH, length);
         final int at = BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH;
-        run.setMemory(at, length, (byte)(sequence | 1));
+        batch.setMemory(at, length, (byte)(sequence | 1));
         return at + length;
     }
 
@@ -66,14 +66,14 @@ public final class JournalProcess
             });
             final Journal journal =
                 Journal.open(args.length > 4 ? context.retainedLength(Long.parseLong(args[4])) : context);
-            final UnsafeBuffer run = new UnsafeBuffer(new byte[MAX_PAYLOAD_LENGTH + 100]);
+            final UnsafeBuffer batch = new UnsafeBuffer(new byte[MAX_PAYLOAD_LENGTH + 100]);
             final long last = Long.parseLong(args[3]);
             long sequence = Long.parseLong(args[2]);
             System.out.println("ready");
             System.out.flush();
             while (sequence <= last)
             {
-                if (journal.append(run, 0, putRun(run, sequence), true, sequence) != MessageJournal.FULL)
+                if (journal.append(batch, 0, putBatch(batch, sequence), true, sequence) != MessageJournal.FULL)
                 {
                     ledger.accepted(0, sequence);
                     ledger.accepted(1, journal.position());

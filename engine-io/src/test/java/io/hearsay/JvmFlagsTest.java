@@ -18,7 +18,7 @@ class JvmFlagsTest
         "container. For an executable jar, add 'Add-Exports: java.base/jdk.internal.misc' to the manifest.";
 
     @Test
-    void shouldSayWhichFlagIsMissingAndWhereToPutIt(@TempDir final Path directory)
+    void shouldReportMissingFlagAndRemedy(@TempDir final Path directory)
     {
         final List<String> command = ChildJvm.command(FlaglessProcess.class, directory.toString());
         command.removeIf((argument) -> argument.startsWith("--add-exports"));

@@ -26,7 +26,7 @@ class ManyOriginsTest
     private static final int ORIGINS = 600_000;
 
     @Test
-    void shouldNeedNoMoreHeapForMoreOrigins(@TempDir final Path directory)
+    void shouldBoundHeapUsageWithManyOrigins(@TempDir final Path directory)
     {
         for (final String first : List.of("1", Integer.toString(ORIGINS + 1)))
         {
@@ -49,7 +49,7 @@ class ManyOriginsTest
     {
         ChildJvm.endWithParent();
         final long first = Long.parseLong(args[1]);
-        final UnsafeBuffer run = new UnsafeBuffer(new byte[100]);
+        final UnsafeBuffer batch = new UnsafeBuffer(new byte[100]);
         try (Journal journal = Journal.open(new JournalContext(Path.of(args[0]))
             .segmentLength(SEGMENT_LENGTH)
             .syncPolicy(SyncPolicy.NONE)
@@ -58,10 +58,10 @@ class ManyOriginsTest
         {
             for (long origin = first; origin < first + ORIGINS; origin++)
             {
-                BatchFlyweight.putHeader(run, 0, origin, 1, 1, 1, 1);
-                BatchFlyweight.entryLength(run, BatchFlyweight.HEADER_LENGTH, 0);
+                BatchFlyweight.putHeader(batch, 0, origin, 1, 1, 1, 1);
+                BatchFlyweight.entryLength(batch, BatchFlyweight.HEADER_LENGTH, 0);
                 final int length = BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH;
-                while (journal.append(run, 0, length, false, 1) == MessageJournal.FULL)
+                while (journal.append(batch, 0, length, false, 1) == MessageJournal.FULL)
                 {
                     journal.maintenance().doWork();
                 }

@@ -88,10 +88,10 @@ public final class MemberFiles
     }
 
     /** Removes a member from one node's trust list file, and returns the serial number of the new list. */
-    long remove(final int number, final int at) throws IOException
+    long remove(final int number, final int fileOwner) throws IOException
     {
         list = list.remove("node-" + number, operator);
-        TrustFile.write(trust(at), list);
+        TrustFile.write(trust(fileOwner), list);
         return list.serial();
     }
 }

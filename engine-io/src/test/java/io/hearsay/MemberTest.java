@@ -22,7 +22,7 @@ class MemberTest
     }
 
     @Test
-    void shouldFindANodeThatIsThereByNameAddressAndId()
+    void shouldFindPresentMemberByNameAddressOrId()
     {
         assertEquals(0xabc, Member.find("pricing-3", members).nodeId());
         assertEquals(0xabc, Member.find("10.0.0.5:7400", members).nodeId());
@@ -31,7 +31,7 @@ class MemberTest
     }
 
     @Test
-    void shouldSayWhichNodesThereAre()
+    void shouldListCandidatesIfLookupFails()
     {
         for (final String unknown : List.of("0000000000000005", "abc", "../x", ""))
         {

@@ -37,7 +37,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Timeout(60)
 class MembersTest
 {
-    private static final long EVER_NS = TimeUnit.DAYS.toNanos(1);
+    private static final long LONG_TIMEOUT_NS = TimeUnit.DAYS.toNanos(1);
 
     @TempDir
     Path parent;
@@ -71,34 +71,34 @@ class MembersTest
     }
 
     /** Returns the address of a bound socket that never responds. */
-    private String silentAddress() throws IOException
+    private String unresponsiveAddress() throws IOException
     {
         final DatagramSocket socket = opened(new DatagramSocket(0, InetAddress.getLoopbackAddress()));
         return "127.0.0.1:" + socket.getLocalPort();
     }
 
     @Test
-    void shouldSayWhoIsThereUntilItLeaves()
+    void shouldTrackMemberUntilItLeaves()
     {
         final GossipEngine a = launch("a", false);
         final GossipEngine b = launch("b", false, a.localAddress());
         final GossipClient client = connect(a, new ClientContext());
 
-        assertTrue(a.awaitMembers(2, EVER_NS));
+        assertTrue(a.awaitMembers(2, LONG_TIMEOUT_NS));
         final Member member = find(a.members(), b.nodeId());
         assertEquals("b", member.name());
         assertEquals(b.localAddress(), member.address());
         assertEquals(Member.State.ALIVE, member.state());
         assertTrue(member.lastSeenMs() > 0 && member.startedMs() > 0);
         assertEquals(Member.State.ALIVE, find(a.members(), a.nodeId()).state());
-        assertTrue(client.awaitMembers(2, EVER_NS));
+        assertTrue(client.awaitMembers(2, LONG_TIMEOUT_NS));
         assertEquals(2, client.members().size());
         assertFalse(a.awaitMembers(3, MS_NS), "The cluster has only two members");
 
         b.close();
         Await.until(() -> !a.awaitMembers(2, 0) && !client.awaitMembers(2, 0), "the member count to drop");
         Await.until(() -> find(a.members(), b.nodeId()).state() == Member.State.LEFT, "the LEFT state");
-        assertFalse(b.awaitMembers(0, EVER_NS), "a closed engine has no members");
+        assertFalse(b.awaitMembers(0, LONG_TIMEOUT_NS), "a closed engine has no members");
         assertEquals(List.of(), b.members());
     }
 
@@ -108,26 +108,26 @@ class MembersTest
     }
 
     @RepeatedTest(5)
-    void shouldTellAClientOfEachChangeInTheOrderOfTheMembersMessages()
+    void shouldOrderMembershipEventsWithMessages()
     {
-        final List<String> told = new ArrayList<>();
+        final List<String> events = new ArrayList<>();
         final GossipEngine a = launch("a", false);
         final GossipClient client = connect(a, new ClientContext().memberHandler(
-            (event, member) -> told.add(event + " " + member.name() + " " + member.metadata())));
+            (event, member) -> events.add(event + " " + member.name() + " " + member.metadata())));
         final MessageHandler handler = (buffer, offset, length, header) ->
-            told.add(header.member().name() + " sent " + buffer.getStringWithoutLengthAscii(offset, length));
+            events.add(header.member().name() + " sent " + buffer.getStringWithoutLengthAscii(offset, length));
 
         final GossipEngine b = launch("b", false, a.localAddress());
         publish(b, "1");
         Await.until(() -> client.poll(handler, 10) > 0, "the first message");
         b.metadata("zone=b");
-        Await.until(() -> client.poll(handler, 10) == 0 && told.size() == 4, "the change");
+        Await.until(() -> client.poll(handler, 10) == 0 && events.size() == 4, "the change");
         publish(b, "2");
         b.close();
-        Await.until(() -> client.poll(handler, 10) == 0 && told.size() == 6, "the LEFT event");
+        Await.until(() -> client.poll(handler, 10) == 0 && events.size() == 6, "the LEFT event");
 
         assertEquals(
-            List.of("JOINED a ", "JOINED b ", "b sent 1", "UPDATED b zone=b", "b sent 2", "LEFT b zone=b"), told);
+            List.of("JOINED a ", "JOINED b ", "b sent 1", "UPDATED b zone=b", "b sent 2", "LEFT b zone=b"), events);
     }
 
     private void publish(final GossipEngine engine, final String text)
@@ -155,20 +155,20 @@ class MembersTest
     }
 
     @Test
-    void shouldMeetAllThroughOneSeed()
+    void shouldDiscoverAllMembersThroughOneSeed()
     {
         final GossipEngine seed = launch("seed", false);
         final List<GossipEngine> others =
             List.of(launch("b", false, seed.localAddress()), launch("c", false, seed.localAddress()));
 
-        others.forEach((engine) -> assertTrue(engine.awaitMembers(3, EVER_NS)));
+        others.forEach((engine) -> assertTrue(engine.awaitMembers(3, LONG_TIMEOUT_NS)));
         others.forEach((engine) -> Await.until(() -> engine.counter("peers-live") == 2, "a full mesh"));
     }
 
     @Test
-    void shouldCountNobodyWhoIsOnlyNamed() throws IOException
+    void shouldNotCountUnresponsiveSeedAsMember() throws IOException
     {
-        final GossipEngine engine = launch("a", false, silentAddress());
+        final GossipEngine engine = launch("a", false, unresponsiveAddress());
         final GossipClient client = connect(engine, new ClientContext());
 
         assertFalse(engine.awaitMembers(2, 200 * MS_NS));
@@ -183,24 +183,25 @@ class MembersTest
     }
 
     @Test
-    void shouldRefuseTooMuchMetadata()
+    void shouldRejectOversizedMetadata()
     {
         final GossipEngine engine = launch("a", false);
         assertThrows(IllegalArgumentException.class, () -> engine.metadata("x".repeat(1_025)));
         engine.metadata("x".repeat(1_024));
         Await.until(
-            () -> engine.members().stream().anyMatch((one) -> one.metadata().length() == 1_024), "the metadata update");
+            () -> engine.members().stream().anyMatch((member) -> member.metadata().length() == 1_024),
+            "the metadata update");
     }
 
     @Test
-    void shouldEndWithTheEngineOrTheClient()
+    void shouldStopWaitingWhenEngineOrClientCloses()
     {
         final GossipEngine engine = launch("a", false);
         final GossipClient client = connect(engine, new ClientContext());
         final GossipClient other = connect(engine, new ClientContext());
-        final Waiter byClient = new Waiter(() -> client.awaitMembers(2, EVER_NS));
-        final Waiter byOther = new Waiter(() -> other.awaitMembers(2, EVER_NS));
-        final Waiter byEngine = new Waiter(() -> engine.awaitMembers(2, EVER_NS));
+        final Waiter byClient = new Waiter(() -> client.awaitMembers(2, LONG_TIMEOUT_NS));
+        final Waiter byOther = new Waiter(() -> other.awaitMembers(2, LONG_TIMEOUT_NS));
+        final Waiter byEngine = new Waiter(() -> engine.awaitMembers(2, LONG_TIMEOUT_NS));
 
         client.close();
         assertFalse(byClient.result());
@@ -212,16 +213,16 @@ class MembersTest
     }
 
     @Test
-    void shouldEndWhenInterrupted()
+    void shouldStopWaitingWhenInterrupted()
     {
         final GossipEngine engine = launch("a", false);
         Thread.currentThread().interrupt();
-        assertFalse(engine.awaitMembers(2, EVER_NS));
+        assertFalse(engine.awaitMembers(2, LONG_TIMEOUT_NS));
         assertTrue(Thread.interrupted(), "The interrupt flag must be preserved");
     }
 
     @Test
-    void shouldRunTheEngineThatIsThisThreadsToRun()
+    void shouldInvokeExternalAgentWhileWaiting()
     {
         final GossipEngine b = launch("b", false);
         final GossipEngine a = launch("a", true, b.localAddress());
@@ -229,7 +230,7 @@ class MembersTest
         invoker.start();
         final GossipClient client = connect(a, new ClientContext().engineInvoker(invoker).manualKeepAlive(true));
 
-        assertTrue(client.awaitMembers(2, EVER_NS));
+        assertTrue(client.awaitMembers(2, LONG_TIMEOUT_NS));
     }
 
     /** Runs a blocking call on a separate thread. */

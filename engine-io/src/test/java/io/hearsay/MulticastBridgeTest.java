@@ -82,7 +82,7 @@ class MulticastBridgeTest
     }
 
     @Test
-    void shouldLoseNothingWhoeverHearsTheGroup()
+    void shouldLoseNoMessagesWhenMulticastReachabilityChanges()
     {
         for (int i = 0; i < HOSTS; i++)
         {
@@ -95,19 +95,19 @@ class MulticastBridgeTest
         }
         assertTrue(clients.get(0).awaitMembers(HOSTS, Await.TIMEOUT_NS));
 
-        floodUntilHeardBy(HOSTS - 1);
-        carryMulticast(1, false);
-        floodUntilHeardBy(HOSTS - 2);
+        publishUntilMulticastReaches(HOSTS - 1);
+        setMulticastForwarding(1, false);
+        publishUntilMulticastReaches(HOSTS - 2);
         for (int i = 0; i < HOSTS; i++)
         {
-            carryMulticast(i, false);
+            setMulticastForwarding(i, false);
         }
-        floodUntilHeardBy(0);
+        publishUntilMulticastReaches(0);
         for (int i = 0; i < HOSTS; i++)
         {
-            carryMulticast(i, true);
+            setMulticastForwarding(i, true);
         }
-        floodUntilHeardBy(HOSTS - 1);
+        publishUntilMulticastReaches(HOSTS - 1);
     }
 
     private void launch(final int host)
@@ -135,18 +135,18 @@ class MulticastBridgeTest
      * Publishes continuously until the given number of peers is reachable by multicast, and then verifies that every
      * node has received all messages.
      */
-    private void floodUntilHeardBy(final int count)
+    private void publishUntilMulticastReaches(final int count)
     {
         Await.until(() ->
         {
-            flood();
-            return hearingCount() == count;
+            publishBatch();
+            return multicastReachableCount() == count;
         }, count + " peers to be reachable by multicast");
         Await.until(() -> poll() == publishedCount * (HOSTS - 1), "all messages");
         assertEquals(0, lostCount);
     }
 
-    private void flood()
+    private void publishBatch()
     {
         for (int i = 0; i < BATCH; i++)
         {
@@ -164,7 +164,7 @@ class MulticastBridgeTest
         return receivedCount;
     }
 
-    private long hearingCount()
+    private long multicastReachableCount()
     {
         try (EngineStatus status = EngineStatus.open(parent.resolve("node-0")))
         {
@@ -177,11 +177,11 @@ class MulticastBridgeTest
         }
     }
 
-    private void carryMulticast(final int host, final boolean isCarried)
+    private void setMulticastForwarding(final int host, final boolean isForwarded)
     {
         // Simulate an IGMP snooping switch that has lost a port's group membership.
         require("ip", "-n", PREFIX, "link", "set", "bridge", "type", "bridge", "mcast_snooping", "0");
-        require("bridge", "-n", PREFIX, "link", "set", "dev", "port" + host, "mcast_flood", isCarried ? "on" : "off");
+        require("bridge", "-n", PREFIX, "link", "set", "dev", "port" + host, "mcast_flood", isForwarded ? "on" : "off");
     }
 
     private static String host(final int number)

@@ -53,7 +53,7 @@ class MulticastTest
     }
 
     @Test
-    void shouldSendOnceWhatEverybodyHears() throws SocketException
+    void shouldReachAllPeersWithOneDatagram() throws SocketException
     {
         final String group = "239.255.77.7:" + freePort();
         for (int i = 0; i < NODES; i++)
@@ -77,7 +77,7 @@ class MulticastTest
         "[ff15::1]:7401 | 127.0.0.1:0 | bind address 127.0.0.1",
         "239.1.2.3:7401 | 0.0.0.0:0 | Unknown network interface nowhere",
     })
-    void shouldSayWhyAGroupCannotBeUsed(final String group, final String bind, final String reason)
+    void shouldReportInvalidMulticastConfiguration(final String group, final String bind, final String reason)
     {
         final GossipEngine.Context context = context(0).bind(bind)
             .option(EngineProperty.MULTICAST.key(), group).option(EngineProperty.MULTICAST_INTERFACE.key(), "nowhere");

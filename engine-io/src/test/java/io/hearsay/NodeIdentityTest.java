@@ -63,22 +63,22 @@ class NodeIdentityTest
     }
 
     @Test
-    void shouldRemoveAMemberEverywhereByTheFileOfOneNode() throws IOException
+    void shouldPropagateRemovalFromOneTrustList() throws IOException
     {
         final MemberFiles members = new MemberFiles(parent, 3);
         final GossipEngine first = launch(members, 0);
         final GossipEngine second = launch(members, 1);
         final GossipEngine removed = launch(members, 2);
         assertTrue(removed.awaitMembers(3, TIMEOUT_NS) && first.awaitMembers(3, TIMEOUT_NS));
-        assertHears(first, removed);
-        assertHears(removed, second);
+        assertDelivers(first, removed);
+        assertDelivers(removed, second);
 
         final long serial = members.remove(2, 0);
         Await.until(
             () -> liveCount(removed) == 0 && liveCount(first) == 1 && liveCount(second) == 1,
             "the removed node to be isolated");
         Await.until(() -> serial(members.trust(1)) == serial, "the trust list to propagate");
-        assertHears(first, second);
+        assertDelivers(first, second);
         Await.until(() -> stateOf("node-2", second) == Member.State.LEFT, "the removed node to be listed as LEFT");
 
         final TrustList old = TrustFile.read(members.trust(2));
@@ -87,11 +87,11 @@ class NodeIdentityTest
         assertEquals(List.of(), errors);
     }
 
-    private static void assertHears(final GossipEngine listener, final GossipEngine speaker)
+    private static void assertDelivers(final GossipEngine destination, final GossipEngine source)
     {
         final byte[] message = "hello".getBytes(StandardCharsets.US_ASCII);
         final int[] count = new int[1];
-        try (GossipClient receiver = listener.newClient(); GossipClient sender = speaker.newClient())
+        try (GossipClient receiver = destination.newClient(); GossipClient sender = source.newClient())
         {
             assertTrue(sender.offer(new UnsafeBuffer(message), 0, message.length) > 0);
             Await.until(
@@ -124,25 +124,26 @@ class NodeIdentityTest
     }
 
     @Test
-    void shouldSayWhatToDoIfTheListDoesNotNameIt() throws IOException
+    void shouldReportRemedyIfLocalIdentityIsNotTrusted() throws IOException
     {
         final MemberFiles members = new MemberFiles(parent, 1);
         TrustFile.write(members.trust(1), TrustFile.read(members.trust(0)));
-        final IllegalArgumentException refusal = assertThrows(IllegalArgumentException.class, () -> launch(members, 1));
-        assertTrue(refusal.getMessage().contains("hearsay trust add NAME "), refusal.getMessage());
+        final IllegalArgumentException rejection =
+            assertThrows(IllegalArgumentException.class, () -> launch(members, 1));
+        assertTrue(rejection.getMessage().contains("hearsay trust add NAME "), rejection.getMessage());
     }
 
     @Test
-    void shouldSayWhyItDoesNotHearANodeWithoutAnIdentity() throws IOException
+    void shouldRejectAndReportNodeWithoutIdentity() throws IOException
     {
         final GossipEngine member = launch(new MemberFiles(parent, 1), 0);
-        final GossipEngine thief =
+        final GossipEngine untrusted =
             launch("thief", context -> context.keyFile(TestEngines.keyFile(parent, "cluster.key")));
         Await.until(() -> member.counter("rejected-unknown-key") > 2, "packets to be rejected");
         Await.until(
             () -> errors.stream().anyMatch(error -> error.getMessage().contains("has no identity")),
             "the rejection to be reported");
         assertEquals(0, liveCount(member));
-        assertEquals(0, liveCount(thief));
+        assertEquals(0, liveCount(untrusted));
     }
 }

@@ -57,7 +57,7 @@ class ReattachTest
         invoker.invoke();
     }
 
-    private void endEngine()
+    private void closeEngine()
     {
         invoker.close();
         assertEquals(List.of(), engine.errors);
@@ -66,7 +66,7 @@ class ReattachTest
     @AfterEach
     void stop() throws IOException
     {
-        endEngine();
+        closeEngine();
         assertFalse(Files.exists(directory), "The engine directory was not deleted");
         TestEngines.assertNoMapping(parent);
     }
@@ -82,7 +82,7 @@ class ReattachTest
         return GossipClient.connect(directory, context);
     }
 
-    private void keep(final GossipClient client)
+    private void runHeartbeats(final GossipClient client)
     {
         for (int i = 0; i < 3; i++)
         {
@@ -106,15 +106,15 @@ class ReattachTest
     }
 
     @Test
-    void shouldComeToTheNextEngineAndPollFirstWhatTheOldOneDelivered() throws IOException
+    void shouldDrainOldConnectionFirstAfterReattaching() throws IOException
     {
         try (GossipClient client = connect(context()))
         {
             offer(client, "a");
             offer(client, "b");
             invoker.invoke();
-            endEngine();
-            keep(client);
+            closeEngine();
+            runHeartbeats(client);
             assertEquals(GossipClient.NOT_CONNECTED, offer(client, "lost"));
             assertFalse(client.isClosed());
             assertEquals(CloseReason.NONE, client.closeReason());
@@ -122,7 +122,7 @@ class ReattachTest
             assertEquals(1, client.nodeId());
 
             startEngine();
-            keep(client);
+            runHeartbeats(client);
             assertTrue(client.isConnected());
             assertEquals(2, client.nodeId());
             assertTrue(offer(client, "c") > 0);
@@ -135,16 +135,16 @@ class ReattachTest
     }
 
     @Test
-    void shouldStayWhereItIsIfItWasNotAskedToComeBack() throws IOException
+    void shouldStayClosedIfReattachIsDisabled() throws IOException
     {
         try (GossipClient client = connect(context().reattach(false)))
         {
-            endEngine();
-            keep(client);
+            closeEngine();
+            runHeartbeats(client);
             assertEquals(GossipClient.CLOSED, offer(client, "a"));
             assertEquals(CloseReason.ENGINE_CLOSED, client.closeReason());
             startEngine();
-            keep(client);
+            runHeartbeats(client);
             assertEquals(GossipClient.CLOSED, offer(client, "a"));
         }
     }
@@ -165,7 +165,7 @@ class ReattachTest
                 assertEquals(GossipClient.NOT_CONNECTED, offer(client, "lost"));
                 assertFalse(client.isClosed());
 
-                keep(client);
+                runHeartbeats(client);
                 assertTrue(offer(client, "b") > client.unconfirmedPosition());
                 assertTrue(client.unconfirmedPosition() >= before);
                 invoker.invoke();
@@ -186,8 +186,8 @@ class ReattachTest
             engine.ports.get(0).delivery().buffer().putInt(0, Integer.MAX_VALUE);
             assertThrows(IllegalStateException.class, () -> poll(client));
 
-            keep(client);
-            keep(client);
+            runHeartbeats(client);
+            runHeartbeats(client);
             assertTrue(offer(client, "b") > 0);
             invoker.invoke();
             pollAll(client);
@@ -199,7 +199,7 @@ class ReattachTest
     }
 
     @Test
-    void shouldGoOnWithTheSameEngineIfItOnlyStoodStill() throws IOException
+    void shouldKeepConnectionAfterEnginePause() throws IOException
     {
         try (GossipClient client = connect(context()))
         {
@@ -214,18 +214,18 @@ class ReattachTest
             assertEquals(1, engine.ports.size(), "The client must not attach to the same engine twice");
 
             engine.file.activityMs(engine.file.activityMs() + 1);
-            keep(client);
+            runHeartbeats(client);
             assertTrue(offer(client, "a") > 0);
             assertEquals(id, client.id());
         }
         invoker.invoke();
     }
 
-    private void nextEngine(final GossipClient client) throws IOException
+    private void restartEngine(final GossipClient client) throws IOException
     {
-        endEngine();
+        closeEngine();
         startEngine();
-        keep(client);
+        runHeartbeats(client);
     }
 
     private void pollAll(final GossipClient client)
@@ -237,22 +237,22 @@ class ReattachTest
     }
 
     @Test
-    void shouldPublishThroughEachEngineAndPollWhatAllDelivered() throws IOException
+    void shouldDeliverMessagesAcrossSeveralRestarts() throws IOException
     {
         try (GossipClient client = connect(context()))
         {
             offer(client, "a");
             invoker.invoke();
-            nextEngine(client);
+            restartEngine(client);
             assertTrue(offer(client, "b") > 0);
             invoker.invoke();
             pollAll(client);
-            nextEngine(client);
-            nextEngine(client);
+            restartEngine(client);
+            restartEngine(client);
             assertEquals(4, client.nodeId());
             assertTrue(offer(client, "c") > 0);
             invoker.invoke();
-            nextEngine(client);
+            restartEngine(client);
             pollAll(client);
             assertEquals(List.of("1/a", "2/b", "4/c"), received);
         }
@@ -261,35 +261,35 @@ class ReattachTest
     }
 
     @Test
-    void shouldNotLeaveAnEngineWhoseMessagesTheHandlerRefuses() throws IOException
+    void shouldKeepOldConnectionWhileHandlerAborts() throws IOException
     {
         try (GossipClient client = connect(context()))
         {
             offer(client, "a");
             invoker.invoke();
-            nextEngine(client);
+            restartEngine(client);
             offer(client, "b");
             invoker.invoke();
-            final int[] asked = new int[1];
+            final int[] callCount = new int[1];
             for (int i = 1; i <= 3; i++)
             {
                 assertEquals(0, client.controlledPoll(
                     (payload, at, length, header) ->
                     {
-                        asked[0]++;
+                        callCount[0]++;
                         return ControlledMessageHandler.Action.ABORT;
                     },
                     10));
                 assertEquals(1, client.attachment.polled().nodeId());
-                assertEquals(i, asked[0]);
+                assertEquals(i, callCount[0]);
             }
-            final ControlledMessageHandler taking = (payload, at, length, header) ->
+            final ControlledMessageHandler consuming = (payload, at, length, header) ->
             {
                 received.add(client.attachment.polled().nodeId() + "/" +
                     payload.getStringWithoutLengthAscii(at, length));
                 return ControlledMessageHandler.Action.CONTINUE;
             };
-            while (client.controlledPoll(taking, 10) > 0)
+            while (client.controlledPoll(consuming, 10) > 0)
             {
                 // Drain the messages from both engines.
             }
@@ -300,7 +300,7 @@ class ReattachTest
     }
 
     @Test
-    void shouldHoldOnePreviousEngineAtMostUntilItIsPolled() throws IOException
+    void shouldRetainAtMostOneUndrainedConnection() throws IOException
     {
         try (GossipClient client = connect(context()))
         {
@@ -308,15 +308,15 @@ class ReattachTest
             {
                 offer(client, "a");
                 invoker.invoke();
-                nextEngine(client);
+                restartEngine(client);
             }
             assertEquals(2, client.nodeId());
             assertEquals(GossipClient.NOT_CONNECTED, offer(client, "b"));
             assertEquals(1, poll(client));
-            keep(client);
+            runHeartbeats(client);
             assertEquals(2, client.nodeId(), "The client must not reattach before it has drained the old connection");
             assertEquals(1, poll(client));
-            keep(client);
+            runHeartbeats(client);
             assertEquals(lastNodeId, client.nodeId());
             assertTrue(offer(client, "c") > 0);
             invoker.invoke();
@@ -328,13 +328,13 @@ class ReattachTest
     }
 
     @Test
-    void shouldHoldTwoEnginesAtMostIfThereIsNothingToPoll() throws IOException
+    void shouldMapAtMostTwoConnectionsWhenIdle() throws IOException
     {
         try (GossipClient client = connect(context()))
         {
             for (int i = 0; i < 16; i++)
             {
-                nextEngine(client);
+                restartEngine(client);
                 assertEquals(lastNodeId, client.nodeId());
             }
             final long files = Files.readString(Path.of("/proc/self/maps")).lines()
@@ -346,15 +346,15 @@ class ReattachTest
     }
 
     @Test
-    void shouldNotWaitForAPollIfItOnlyPublishes() throws IOException
+    void shouldReattachPublishOnlyClientWithoutPoll() throws IOException
     {
         try (GossipClient client = connect(context().publishOnly()))
         {
             for (int i = 2; i < 5; i++)
             {
-                endEngine();
+                closeEngine();
                 startEngine();
-                keep(client);
+                runHeartbeats(client);
                 assertEquals(i, client.nodeId());
                 assertTrue(offer(client, "a") > 0);
                 assertEquals(0, poll(client));
@@ -364,15 +364,15 @@ class ReattachTest
     }
 
     @Test
-    void shouldKeepTheMemoryOfAnOpenClaim() throws IOException
+    void shouldKeepOpenClaimMappedAcrossReattachment() throws IOException
     {
         final MessageClaim claim = new MessageClaim();
         try (GossipClient client = connect(context()))
         {
             client.tryClaim(4, claim);
-            endEngine();
+            closeEngine();
             startEngine();
-            keep(client);
+            runHeartbeats(client);
             poll(client);
             poll(client);
             assertEquals(2, client.nodeId());
@@ -388,29 +388,29 @@ class ReattachTest
     }
 
     @Test
-    void shouldSayOnceWhyItCanNotComeBackAndTryAgain() throws IOException
+    void shouldReportReattachFailureOnceAndRetry() throws IOException
     {
         try (GossipClient client = connect(context()))
         {
-            endEngine();
+            closeEngine();
             startEngine();
             engine.maxClients = 0;
-            keep(client);
-            keep(client);
-            keep(client);
+            runHeartbeats(client);
+            runHeartbeats(client);
+            runHeartbeats(client);
             assertEquals(1, failures.size(), failures.toString());
             assertTrue(failures.get(0).getMessage().contains("hearsay.maxClients"), failures.toString());
             assertEquals(GossipClient.NOT_CONNECTED, offer(client, "a"));
 
             engine.maxClients = 1;
-            keep(client);
+            runHeartbeats(client);
             assertTrue(client.isConnected());
         }
         invoker.invoke();
     }
 
     @Test
-    void shouldTryAgainWhateverAnErrorHandlerThrows() throws IOException
+    void shouldRetryIfErrorHandlerThrows() throws IOException
     {
         try (GossipClient client = connect(context().errorHandler(ex ->
         {
@@ -418,15 +418,15 @@ class ReattachTest
             throw new IllegalArgumentException("a handler that throws");
         })))
         {
-            endEngine();
+            closeEngine();
             startEngine();
             engine.maxClients = 0;
-            assertThrows(IllegalArgumentException.class, () -> keep(client));
-            keep(client);
+            assertThrows(IllegalArgumentException.class, () -> runHeartbeats(client));
+            runHeartbeats(client);
             assertEquals(1, failures.size());
 
             engine.maxClients = 1;
-            keep(client);
+            runHeartbeats(client);
             assertTrue(client.isConnected());
         }
         invoker.invoke();
@@ -439,7 +439,7 @@ class ReattachTest
         {
             final GossipClient client = connect(context().engineInvoker(invoker));
             final long oldNodeId = client.nodeId();
-            endEngine();
+            closeEngine();
             startEngine();
             for (int i = 0; i < steps; i++)
             {
@@ -467,13 +467,13 @@ class ReattachTest
     }
 
     @Test
-    void shouldCloseWhileAThreadReattachesIt() throws IOException
+    void shouldCloseDuringConcurrentReattachment() throws IOException
     {
         Seeded.run(20, random ->
         {
             final GossipClient client = connect(context().manualKeepAlive(false).engineInvoker(invoker));
             final CountDownLatch closed = new CountDownLatch(1);
-            endEngine();
+            closeEngine();
             try
             {
                 startEngine();
@@ -485,10 +485,10 @@ class ReattachTest
             final long spins = random.nextLong(300_000);
             final Thread closer = new Thread(() ->
             {
-                long looks = 0;
-                while (looks < spins)
+                long checks = 0;
+                while (checks < spins)
                 {
-                    looks += client.isClosed() ? spins : 1;
+                    checks += client.isClosed() ? spins : 1;
                 }
                 client.close();
                 closed.countDown();

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class ReceiptTest
 {
-    private static final long EVER_NS = TimeUnit.DAYS.toNanos(1);
+    private static final long LONG_TIMEOUT_NS = TimeUnit.DAYS.toNanos(1);
     private static final int RING_LENGTH = 64 * 1024;
 
     @TempDir
@@ -66,11 +66,11 @@ class ReceiptTest
 
     private long offer(final GossipClient client, final int length)
     {
-        return client.offer(message, 0, length, 0, GossipClient.RELIABLE, EVER_NS);
+        return client.offer(message, 0, length, 0, GossipClient.RELIABLE, LONG_TIMEOUT_NS);
     }
 
     @Test
-    void shouldReturnThePositionBehindEachMessage()
+    void shouldReturnPositionAfterEachMessage()
     {
         final GossipEngine a = launch("a");
         final GossipEngine b = launch("b", a.localAddress());
@@ -94,7 +94,7 @@ class ReceiptTest
         final long[] all = positions.stream().flatMapToLong(LongStream::of).sorted().distinct().toArray();
         assertEquals(40_000, all.length);
         final long last = all[all.length - 1];
-        assertTrue(client.awaitConfirmed(last, EVER_NS));
+        assertTrue(client.awaitConfirmed(last, LONG_TIMEOUT_NS));
         assertEquals(last, client.confirmedPosition());
         assertEquals(0, client.unconfirmedPosition());
         assertTrue(a.counter("messages-by-push") + a.counter("messages-by-pull") >= 40_000);
@@ -106,19 +106,19 @@ class ReceiptTest
         final GossipClient client = connect(launch("alone"));
         final long position = offer(client, 10);
 
-        assertTrue(client.awaitConfirmed(position, EVER_NS));
+        assertTrue(client.awaitConfirmed(position, LONG_TIMEOUT_NS));
         assertEquals(0, client.unconfirmedPosition());
         assertEquals(position, client.confirmedPosition());
     }
 
     @Test
-    void shouldNotWaitForAnEngineThatCloses()
+    void shouldStopWaitingForConfirmationWhenEngineCloses()
     {
         final GossipEngine engine = launch("alone", "127.0.0.1:9");
         final GossipClient client = opened(GossipClient.connect(engine.directory()));
         final long position = offer(client, 10);
         final CompletableFuture<Boolean> isConfirmed =
-            CompletableFuture.supplyAsync(() -> client.awaitConfirmed(position, EVER_NS));
+            CompletableFuture.supplyAsync(() -> client.awaitConfirmed(position, LONG_TIMEOUT_NS));
         engine.close();
 
         assertFalse(isConfirmed.join());
@@ -127,13 +127,13 @@ class ReceiptTest
     }
 
     @Test
-    void shouldContinuePositionsWithTheNextEngine()
+    void shouldContinuePositionsAfterEngineRestart()
     {
         final GossipEngine other = launch("other");
         final GossipEngine first = launch("engine", other.localAddress());
         final GossipClient client = connect(first);
         final long before = offer(client, 100);
-        assertTrue(client.awaitConfirmed(before, EVER_NS));
+        assertTrue(client.awaitConfirmed(before, LONG_TIMEOUT_NS));
         first.close();
         launch("engine", other.localAddress());
         Await.until(client::isConnected, "the next engine");
@@ -142,7 +142,7 @@ class ReceiptTest
         assertTrue(client.unconfirmedPosition() >= before, "Offers to the previous engine must be unconfirmed");
         final long after = offer(client, 100);
         assertTrue(after > client.unconfirmedPosition());
-        assertTrue(client.awaitConfirmed(after, EVER_NS));
+        assertTrue(client.awaitConfirmed(after, LONG_TIMEOUT_NS));
         assertTrue(client.confirmedPosition() >= after);
     }
 }

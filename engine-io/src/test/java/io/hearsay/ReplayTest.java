@@ -54,7 +54,7 @@ class ReplayTest
     }
 
     @Test
-    void shouldReadWhatWasAndGoOnWithWhatIs()
+    void shouldReplayHistoryThenDeliverLiveMessages()
     {
         launch();
         publish(COUNT);
@@ -71,7 +71,7 @@ class ReplayTest
     }
 
     @Test
-    void shouldNeitherMissNorRepeatAnythingWhileMuchArrives() throws InterruptedException
+    void shouldSwitchToLiveWithoutLossOrDuplicatesUnderLoad() throws InterruptedException
     {
         launch();
         publish(COUNT);
@@ -89,7 +89,7 @@ class ReplayTest
     }
 
     @Test
-    void shouldReadWhatAnEarlierLifeOfTheEngineAccepted()
+    void shouldReplayMessagesOfPreviousIncarnation()
     {
         launch();
         publish(COUNT);
@@ -105,7 +105,7 @@ class ReplayTest
     }
 
     @Test
-    void shouldBeginAtAPositionOrATime()
+    void shouldStartAtPositionOrTime()
     {
         launch();
         publish(COUNT);
@@ -134,7 +134,7 @@ class ReplayTest
     }
 
     @Test
-    void shouldReplayNothingOfOtherTopicsOrItsOwn()
+    void shouldFilterTopicsAndLocalMessagesDuringReplay()
     {
         launch();
         publish(COUNT);
@@ -151,7 +151,7 @@ class ReplayTest
     }
 
     @Test
-    void shouldTellOfAPlaceThatIsNotThere() throws IOException
+    void shouldReportGapForDeletedSegment() throws IOException
     {
         final Path directory = this.directory.resolve("journal");
         writeSegments(directory);
@@ -176,7 +176,7 @@ class ReplayTest
     }
 
     @Test
-    void shouldBeRefusedWithoutAJournalOrWithWhatDoesNotGoTogether()
+    void shouldRejectReplayWithoutJournalOrWithInvalidOptions()
     {
         engine = GossipEngine.launch(context());
         open.add(engine);
@@ -191,7 +191,7 @@ class ReplayTest
     }
 
     @Test
-    void shouldRefuseAPositionBehindTheEnd()
+    void shouldRejectPositionBeyondEnd()
     {
         launch();
         connect(new ClientContext().history(History.inJournalFrom(0)));
@@ -210,7 +210,7 @@ class ReplayTest
 
     /** Verifies that a client resuming from any reported replay position misses no message. */
     @Test
-    void shouldSayWhereItIsWhateverTheLimitOfAPoll()
+    void shouldReportResumablePositionAfterPartialPoll()
     {
         launch();
         publish(COUNT);
@@ -239,14 +239,14 @@ class ReplayTest
     }
 
     @Test
-    void shouldGoOnWithWhatItReadsAcrossEngines()
+    void shouldContinueReplayAcrossEngineRestarts()
     {
         launch();
         publish(COUNT);
-        final GossipClient client = connect(following());
+        final GossipClient client = connect(tailingContext());
         receive(client, COUNT / 2);
         awaitJournaled(COUNT);
-        for (int life = 0; life < 5; life++)
+        for (int incarnation = 0; incarnation < 5; incarnation++)
         {
             final long nodeId = client.nodeId();
             engine.close();
@@ -269,11 +269,11 @@ class ReplayTest
 
     /** Verifies that records appended to the current segment are delivered without a heartbeat or directory scan. */
     @Test
-    void shouldFollowTheJournalFromFileToFile() throws IOException
+    void shouldTailJournalAcrossSegments() throws IOException
     {
         writeSegments(directory.resolve("journal"));
         launch();
-        final GossipClient client = connect(following().manualKeepAlive(true).gapHandler(this::onGap));
+        final GossipClient client = connect(tailingContext().manualKeepAlive(true).gapHandler(this::onGap));
         final List<Long> sequences = new ArrayList<>();
         Await.until(() ->
         {
@@ -291,12 +291,12 @@ class ReplayTest
     }
 
     @Test
-    void shouldNotFollowAnEngineToAnotherJournal()
+    void shouldNotReattachToDifferentJournal()
     {
         launch();
         publish(COUNT);
         final List<Throwable> failures = new CopyOnWriteArrayList<>();
-        final GossipClient client = connect(following().errorHandler(failures::add));
+        final GossipClient client = connect(tailingContext().errorHandler(failures::add));
         receive(client, COUNT);
         engine.close();
         engine = GossipEngine.launch(context().journal(directory.resolve("other")));
@@ -322,7 +322,7 @@ class ReplayTest
             "all messages to be journaled");
     }
 
-    private static ClientContext following()
+    private static ClientContext tailingContext()
     {
         return new ClientContext().history(History.inJournal()).deliverLocal(true).reattach(true);
     }
@@ -343,15 +343,15 @@ class ReplayTest
     private static void writeSegments(final Path directory) throws IOException
     {
         final int payloadLength = 4_000;
-        final UnsafeBuffer run = new UnsafeBuffer(
+        final UnsafeBuffer batch = new UnsafeBuffer(
             new byte[BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH + payloadLength]);
-        BatchFlyweight.entryLength(run, BatchFlyweight.HEADER_LENGTH, payloadLength);
+        BatchFlyweight.entryLength(batch, BatchFlyweight.HEADER_LENGTH, payloadLength);
         try (Journal journal = Journal.open(new JournalContext(directory).segmentLength(1 << 20)))
         {
             for (int i = 1; i <= COUNT; i++)
             {
-                BatchFlyweight.putHeader(run, 0, 99, i, 0, 1, 1);
-                Await.until(() -> journal.append(run, 0, run.capacity(), false, 1) > 0, "free capacity");
+                BatchFlyweight.putHeader(batch, 0, 99, i, 0, 1, 1);
+                Await.until(() -> journal.append(batch, 0, batch.capacity(), false, 1) > 0, "free capacity");
             }
         }
     }

@@ -76,23 +76,23 @@ class RequestTest
     private void serve(final int engine)
     {
         final GossipClient[] server = new GossipClient[1];
-        final UnsafeBuffer answer = new UnsafeBuffer(new byte[1_000]);
+        final UnsafeBuffer response = new UnsafeBuffer(new byte[1_000]);
         server[0] = connect(engine, new ClientContext().topics(3).requestHandler(
             (payload, offset, length, header) ->
             {
-                final int answerLength = answer.putStringWithoutLengthAscii(
+                final int responseLength = response.putStringWithoutLengthAscii(
                     0, engine + "/" + header.topic() + "/" + text(payload, offset, length));
-                assertTrue(server[0].respond(header, answer, 0, answerLength) > 0);
+                assertTrue(server[0].respond(header, response, 0, responseLength) > 0);
             }));
     }
 
-    private void ask(final GossipClient client, final int engine, final String question, final long timeoutNs)
+    private void sendRequest(final GossipClient client, final int engine, final String request, final long timeoutNs)
     {
-        final int length = message.putStringWithoutLengthAscii(0, question);
+        final int length = message.putStringWithoutLengthAscii(0, request);
         final long result = client.request(
             engines.get(engine).nodeId(), message, 0, length, 7, timeoutNs,
-            (outcome, payload, offset, answerLength) ->
-                events.add(outcome + " " + text(payload, offset, answerLength)));
+            (outcome, payload, offset, responseLength) ->
+                events.add(outcome + " " + text(payload, offset, responseLength)));
         assertTrue(result > 0);
     }
 
@@ -117,7 +117,7 @@ class RequestTest
     }
 
     @Test
-    void shouldReachTheClientsOfOneNodeAlone()
+    void shouldDeliverOnlyToDestinationNode()
     {
         final GossipClient sender = connect(0, new ClientContext().deliverLocal(true));
         connect(1, new ClientContext());
@@ -137,15 +137,15 @@ class RequestTest
     }
 
     @Test
-    void shouldAnswerTheClientThatAsked()
+    void shouldDeliverResponseOnlyToRequester()
     {
         serve(1);
         serve(2);
-        final GossipClient asking = connect(0, new ClientContext().topics(1));
+        final GossipClient requester = connect(0, new ClientContext().topics(1));
         connect(0, new ClientContext());
         for (int i = 0; i < 100; i++)
         {
-            ask(asking, 1 + i % 2, "request " + i, LONG_NS);
+            sendRequest(requester, 1 + i % 2, "request " + i, LONG_NS);
         }
         await(() -> events.size() == 100);
 
@@ -156,7 +156,7 @@ class RequestTest
     }
 
     @Test
-    void shouldAnswerLaterWithACopyOfTheHeader()
+    void shouldRespondLaterWithCopiedHeader()
     {
         final List<MessageHeader> headers = new ArrayList<>();
         final List<MessageHeader> copies = new ArrayList<>();
@@ -166,9 +166,9 @@ class RequestTest
                 headers.add(header);
                 copies.add(header.copy());
             }));
-        final GossipClient asking = connect(0, new ClientContext());
-        ask(asking, 1, "first", LONG_NS);
-        ask(asking, 1, "second", LONG_NS);
+        final GossipClient requester = connect(0, new ClientContext());
+        sendRequest(requester, 1, "first", LONG_NS);
+        sendRequest(requester, 1, "second", LONG_NS);
         await(() -> copies.size() == 2);
 
         assertThrows(IllegalArgumentException.class, () -> server.respond(headers.get(0), message, 0, 0));
@@ -182,47 +182,49 @@ class RequestTest
     }
 
     @Test
-    void shouldCarryLongMessagesQuestionsAndAnswers()
+    void shouldFragmentMessagesRequestsAndResponses()
     {
         final GossipClient[] server = new GossipClient[1];
         server[0] = connect(1, new ClientContext().requestHandler((payload, offset, length, header) ->
             assertTrue(server[0].respond(header, payload, offset, length) > 0)));
-        final GossipClient asking = connect(0, new ClientContext());
+        final GossipClient requester = connect(0, new ClientContext());
         final long to = engines.get(1).nodeId();
-        final int most = asking.maxMessageLength() - Requests.REQUEST_HEADER_LENGTH;
-        final UnsafeBuffer question = new UnsafeBuffer(new byte[most]);
-        new SplittableRandom(1).nextBytes(question.byteArray());
-        for (final int length : new int[] {GossipClient.MAX_CLAIM_LENGTH - 11, most})
+        final int maxLength = requester.maxMessageLength() - Requests.REQUEST_HEADER_LENGTH;
+        final UnsafeBuffer request = new UnsafeBuffer(new byte[maxLength]);
+        new SplittableRandom(1).nextBytes(request.byteArray());
+        for (final int length : new int[] {GossipClient.MAX_CLAIM_LENGTH - 11, maxLength})
         {
             events.clear();
-            assertTrue(asking.request(to, question, 0, length, 7, LONG_NS, (outcome, payload, offset, answerLength) ->
-                events.add(outcome + " " + new UnsafeBuffer(payload, offset, answerLength).equals(
-                    new UnsafeBuffer(question, 0, length)))) > 0);
+            assertTrue(
+                requester.request(to, request, 0, length, 7, LONG_NS, (outcome, payload, offset, responseLength) ->
+                events.add(outcome + " " + new UnsafeBuffer(payload, offset, responseLength).equals(
+                    new UnsafeBuffer(request, 0, length)))) > 0);
             await(() -> events.equals(List.of("OK true")));
         }
 
         message.setMemory(0, message.capacity(), (byte)'x');
-        assertTrue(asking.offerTo(to, message, 0, message.capacity()) > 0);
+        assertTrue(requester.offerTo(to, message, 0, message.capacity()) > 0);
         await(() -> events.contains("0 got " + "x".repeat(message.capacity()) + " point-to-point"));
         assertEquals(
-            GossipClient.TOO_LONG, asking.request(to, new UnsafeBuffer(new byte[most + 1]), 0, most + 1, 7, 0, null));
+            GossipClient.TOO_LONG,
+            requester.request(to, new UnsafeBuffer(new byte[maxLength + 1]), 0, maxLength + 1, 7, 0, null));
     }
 
     @Test
     void shouldReportMissingResponderOnlyIfEveryClientDeclines()
     {
-        final GossipClient asking = connect(0, new ClientContext());
+        final GossipClient requester = connect(0, new ClientContext());
         connect(1, new ClientContext());
-        ask(asking, 1, "no handler", LONG_NS);
+        sendRequest(requester, 1, "no handler", LONG_NS);
         await(() -> events.size() == 1);
 
         connect(1, new ClientContext().requestHandler(
             (payload, offset, length, header) -> clients.get(2).declineRequest(header)));
-        ask(asking, 1, "declined", LONG_NS);
+        sendRequest(requester, 1, "declined", LONG_NS);
         await(() -> events.size() == 2);
 
         serve(1);
-        ask(asking, 1, "served", LONG_NS);
+        sendRequest(requester, 1, "served", LONG_NS);
         await(() -> events.size() == 3);
         assertEquals(List.of("NO_RESPONDER ", "NO_RESPONDER ", "OK 1/7/served"), events);
     }
@@ -234,7 +236,7 @@ class RequestTest
         {
             throw new ArithmeticException("overflow");
         }));
-        ask(connect(0, new ClientContext()), 1, "request", LONG_NS);
+        sendRequest(connect(0, new ClientContext()), 1, "request", LONG_NS);
 
         assertThrows(ArithmeticException.class, () -> await(() -> false));
         await(() -> !events.isEmpty());
@@ -246,15 +248,15 @@ class RequestTest
     {
         final GossipClient server =
             connect(1, new ClientContext().requestHandler((payload, offset, length, header) -> {}));
-        final GossipClient asking = connect(0, new ClientContext());
+        final GossipClient requester = connect(0, new ClientContext());
         for (final String body : List.of("\0ok", "\1why", "\2\0\0\0\1", "\7unknown"))
         {
-            ask(asking, 1, "", LONG_NS);
-            message.putLong(0, asking.requests.lastId(), ByteOrder.BIG_ENDIAN);
+            sendRequest(requester, 1, "", LONG_NS);
+            message.putLong(0, requester.requests.lastId(), ByteOrder.BIG_ENDIAN);
             for (final String sent : List.of("", "\2\0", body))
             {
                 final int length = Long.BYTES + message.putStringWithoutLengthAscii(Long.BYTES, sent);
-                assertTrue(server.offerTo(asking.nodeId(), message, 0, length, Requests.RESPONSE_TOPIC) > 0);
+                assertTrue(server.offerTo(requester.nodeId(), message, 0, length, Requests.RESPONSE_TOPIC) > 0);
             }
         }
 
@@ -263,26 +265,26 @@ class RequestTest
     }
 
     @Test
-    void shouldSayWhyNoAnswerComes()
+    void shouldReportTimeoutAndUndeliverableRequest()
     {
         // This request handler never responds.
         connect(1, new ClientContext().requestHandler((payload, offset, length, header) -> {}));
         final List<Long> lost = new ArrayList<>();
-        final GossipClient asking = connect(0, new ClientContext().gapHandler((node, first, last, cause) ->
+        final GossipClient requester = connect(0, new ClientContext().gapHandler((node, first, last, cause) ->
         {
             assertEquals(GapCause.UNDELIVERABLE, cause);
             lost.add(node);
         }));
-        ask(asking, 1, "ignored", TimeUnit.MILLISECONDS.toNanos(20));
+        sendRequest(requester, 1, "ignored", TimeUnit.MILLISECONDS.toNanos(20));
         await(() -> events.equals(List.of("TIMED_OUT ")));
 
         engines.get(2).close();
-        ask(asking, 2, "undeliverable", LONG_NS);
+        sendRequest(requester, 2, "undeliverable", LONG_NS);
         await(() -> events.equals(List.of("TIMED_OUT ", "UNDELIVERABLE ")));
         assertEquals(List.of(engines.get(2).nodeId()), lost);
 
-        final GossipClient mute = connect(0, new ClientContext().publishOnly());
-        assertThrows(IllegalStateException.class, () -> mute.request(1, message, 0, 0, 0, 0, null));
-        assertThrows(IllegalStateException.class, () -> mute.offerTo(1, message, 0, 0));
+        final GossipClient publishOnly = connect(0, new ClientContext().publishOnly());
+        assertThrows(IllegalStateException.class, () -> publishOnly.request(1, message, 0, 0, 0, 0, null));
+        assertThrows(IllegalStateException.class, () -> publishOnly.offerTo(1, message, 0, 0));
     }
 }

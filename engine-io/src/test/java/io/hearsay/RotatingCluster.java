@@ -54,7 +54,7 @@ final class RotatingCluster implements Agent, AutoCloseable
         final Map<Long, Long> last = new HashMap<>();
         long published;
         long cycles;
-        boolean isSilent;
+        boolean isPaused;
 
         Node(final UnaryOperator<GossipEngine.Context> options)
         {
@@ -76,7 +76,7 @@ final class RotatingCluster implements Agent, AutoCloseable
         void work()
         {
             agent.invoke();
-            if (!isSilent && cycles++ % CYCLES_PER_MESSAGE == 0 && client.offer(message, 0, MESSAGE_LENGTH) > 0)
+            if (!isPaused && cycles++ % CYCLES_PER_MESSAGE == 0 && client.offer(message, 0, MESSAGE_LENGTH) > 0)
             {
                 published++;
             }
@@ -129,7 +129,7 @@ final class RotatingCluster implements Agent, AutoCloseable
     }
 
     /** Runs the cluster until the condition is true. */
-    void await(final BooleanSupplier condition, final String what)
+    void await(final BooleanSupplier condition, final String description)
     {
         Await.until(
             () ->
@@ -137,7 +137,7 @@ final class RotatingCluster implements Agent, AutoCloseable
                 invoker.invoke();
                 return condition.getAsBoolean();
             },
-            what);
+            description);
         assertEquals(List.of(), faults);
     }
 
@@ -146,7 +146,7 @@ final class RotatingCluster implements Agent, AutoCloseable
     {
         final Node node = launch(options);
         await(
-            () -> nodes.stream().allMatch(one -> one == node || one.last(node) > 0 && node.last(one) > 0),
+            () -> nodes.stream().allMatch(peer -> peer == node || peer.last(node) > 0 && node.last(peer) > 0),
             "the new node to exchange messages with all peers");
         return node;
     }
@@ -156,7 +156,7 @@ final class RotatingCluster implements Agent, AutoCloseable
     {
         final Node node = new Node(options);
         nodes.add(node);
-        nodes.forEach(one -> one.engine.discover());
+        nodes.forEach(peer -> peer.engine.discover());
         return node;
     }
 
@@ -164,20 +164,20 @@ final class RotatingCluster implements Agent, AutoCloseable
     void restart(final int index, final UnaryOperator<GossipEngine.Context> options)
     {
         final Node node = nodes.get(index);
-        node.isSilent = true;
-        await(() -> hasAll(node), "the node's messages to be delivered");
+        node.isPaused = true;
+        await(() -> isFullyDelivered(node), "the node's messages to be delivered");
         nodes.remove(node);
         node.close();
         final Node next = new Node(options);
         nodes.add(index, next);
-        nodes.forEach(one -> one.engine.discover());
+        nodes.forEach(peer -> peer.engine.discover());
         await(
-            () -> nodes.stream().allMatch(one -> one == next || one.last(next) > 0 && next.last(one) > 0),
+            () -> nodes.stream().allMatch(peer -> peer == next || peer.last(next) > 0 && next.last(peer) > 0),
             "the restarted node to exchange messages with all peers");
     }
 
     /** Sends a key management command to each node in turn while all nodes keep publishing. */
-    void tellAll(final Consumer<EngineControl> command)
+    void applyToAll(final Consumer<EngineControl> command)
     {
         for (final Node node : nodes)
         {
@@ -185,13 +185,13 @@ final class RotatingCluster implements Agent, AutoCloseable
             {
                 command.accept(control);
             }
-            flow(20);
+            awaitTraffic(20);
         }
-        flow(100);
+        awaitTraffic(100);
     }
 
     /** Waits until every node has received the given number of additional messages from every other node. */
-    private void flow(final int count)
+    private void awaitTraffic(final int count)
     {
         final Map<Node, Map<Long, Long>> before = new HashMap<>();
         nodes.forEach(node -> before.put(node, Map.copyOf(node.last)));
@@ -205,11 +205,11 @@ final class RotatingCluster implements Agent, AutoCloseable
     /** Stops publishing and waits until every node has received all messages. */
     void settle()
     {
-        nodes.forEach(node -> node.isSilent = true);
-        await(() -> nodes.stream().allMatch(this::hasAll), "all messages to be delivered");
+        nodes.forEach(node -> node.isPaused = true);
+        await(() -> nodes.stream().allMatch(this::isFullyDelivered), "all messages to be delivered");
     }
 
-    private boolean hasAll(final Node node)
+    private boolean isFullyDelivered(final Node node)
     {
         final long last = node.published + TestEngines.STARTUP_MESSAGES;
         return nodes.stream().allMatch(other -> other == node || other.last(node) == last);

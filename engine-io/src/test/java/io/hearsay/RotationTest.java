@@ -49,7 +49,7 @@ class RotationTest
         cluster.close();
     }
 
-    private void assertNothingRefused()
+    private void assertNoRejections()
     {
         for (final CounterDescriptor loss : LOSSES)
         {
@@ -73,7 +73,7 @@ class RotationTest
     }
 
     @Test
-    void shouldChangeTheKeyWithoutLosingAMessage() throws IOException
+    void shouldRotateKeyWithoutLoss() throws IOException
     {
         final Path oldKey = newKey("old.key");
         final Path newKey = newKey("new.key");
@@ -84,25 +84,25 @@ class RotationTest
             cluster.join(context -> context.keyFile(oldKey));
         }
 
-        cluster.tellAll(control -> control.addKey(newKey));
+        cluster.applyToAll(control -> control.addKey(newKey));
         cluster.restart(2, context -> context.keyFile(oldKey, newKey));
-        cluster.tellAll(control -> control.useKey(newId));
+        cluster.applyToAll(control -> control.useKey(newId));
         cluster.restart(2, context -> context.keyFile(newKey, oldKey));
-        cluster.tellAll(control -> control.removeKey(oldId));
+        cluster.applyToAll(control -> control.removeKey(oldId));
         cluster.restart(2, context -> context.keyFile(newKey));
-        cluster.tellAll(control -> assertEquals(List.of(newId), ids(control.keys())));
-        assertNothingRefused();
+        cluster.applyToAll(control -> assertEquals(List.of(newId), ids(control.keys())));
+        assertNoRejections();
 
-        final RotatingCluster.Node left = cluster.launch(context -> context.keyFile(oldKey));
-        left.isSilent = true;
+        final RotatingCluster.Node outdated = cluster.launch(context -> context.keyFile(oldKey));
+        outdated.isPaused = true;
         cluster.await(
             () -> cluster.nodes().stream().allMatch(
-                node -> node == left || node.count(CounterDescriptor.REJECTED_UNKNOWN_KEY) > 0) &&
-                left.count(CounterDescriptor.REJECTED_UNKNOWN_KEY) > 0,
+                node -> node == outdated || node.count(CounterDescriptor.REJECTED_UNKNOWN_KEY) > 0) &&
+                outdated.count(CounterDescriptor.REJECTED_UNKNOWN_KEY) > 0,
             "the node with the old key and its peers to reject each other");
-        assertEquals(0, left.last.size());
-        cluster.nodes().remove(left);
-        left.close();
+        assertEquals(0, outdated.last.size());
+        cluster.nodes().remove(outdated);
+        outdated.close();
         cluster.settle();
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
     }
@@ -123,19 +123,19 @@ class RotationTest
         restartAll(context -> context.keyFile(key).option("hearsay.algorithm", next)
             .option("hearsay.acceptedAlgorithms", before));
         restartAll(context -> context.keyFile(key).option("hearsay.algorithm", next));
-        cluster.tellAll(control -> assertEquals(
+        cluster.applyToAll(control -> assertEquals(
             List.of(next), control.keys().stream().map(KeyStatus::algorithm).toList()));
-        assertNothingRefused();
+        assertNoRejections();
 
-        final RotatingCluster.Node left = cluster.launch(context -> context.keyFile(key));
-        left.isSilent = true;
+        final RotatingCluster.Node outdated = cluster.launch(context -> context.keyFile(key));
+        outdated.isPaused = true;
         cluster.await(
             () -> cluster.nodes().stream().allMatch(
-                node -> node == left || node.count(CounterDescriptor.REJECTED_ALGORITHM) > 0),
+                node -> node == outdated || node.count(CounterDescriptor.REJECTED_ALGORITHM) > 0),
             "the node with the old algorithm to be rejected by all peers");
-        assertEquals(0, left.last.size());
-        cluster.nodes().remove(left);
-        left.close();
+        assertEquals(0, outdated.last.size());
+        cluster.nodes().remove(outdated);
+        outdated.close();
         cluster.settle();
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
     }
@@ -145,7 +145,7 @@ class RotationTest
         for (int i = 0; i < cluster.nodes().size(); i++)
         {
             cluster.restart(i, options);
-            assertNothingRefused();
+            assertNoRejections();
         }
     }
 

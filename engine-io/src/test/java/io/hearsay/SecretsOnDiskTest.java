@@ -62,7 +62,7 @@ class SecretsOnDiskTest
     }
 
     @Test
-    void shouldHoldNothingOfTheKeyOfAFile() throws IOException
+    void shouldNotLeakKeyFromFile() throws IOException
     {
         final Path file = parent.resolve("key");
         Files.writeString(file, HexFormat.of().formatHex(KEY) + "\n");
@@ -70,11 +70,11 @@ class SecretsOnDiskTest
 
         final List<byte[]> written = run((context) -> context.keyFile(file));
 
-        assertNothingOf(KEY, written);
+        assertNoSecrets(KEY, written);
     }
 
     @Test
-    void shouldHoldNothingOfAPassphraseAndItsKey() throws IOException, GeneralSecurityException
+    void shouldNotLeakPassphraseOrDerivedKey() throws IOException, GeneralSecurityException
     {
         final Path file = parent.resolve("passphrase");
         Files.writeString(file, PASSPHRASE + "\n");
@@ -82,17 +82,17 @@ class SecretsOnDiskTest
 
         final List<byte[]> written = run((context) -> context.passphraseFile(file));
 
-        assertNothingOf(derived(), written);
+        assertNoSecrets(derived(), written);
     }
 
     @Test
-    void shouldFindASecretWhereThereIsOne()
+    void shouldDetectInjectedLeak()
     {
         final byte[] longer = new byte[100];
         System.arraycopy(KEY, 8, longer, 50, 16);
-        assertThrows(AssertionError.class, () -> assertNothingOf(KEY, List.of(longer)));
+        assertThrows(AssertionError.class, () -> assertNoSecrets(KEY, List.of(longer)));
         final byte[] text = ("x" + PASSPHRASE).getBytes(UTF_16LE);
-        assertThrows(AssertionError.class, () -> assertNothingOf(KEY, List.of(text)));
+        assertThrows(AssertionError.class, () -> assertNoSecrets(KEY, List.of(text)));
     }
 
     /** Runs two nodes that exchange a message and log an error. Returns the contents of their files and errors. */
@@ -149,7 +149,7 @@ class SecretsOnDiskTest
         return written;
     }
 
-    private static void assertNothingOf(final byte[] key, final List<byte[]> written)
+    private static void assertNoSecrets(final byte[] key, final List<byte[]> written)
     {
         for (final byte[] bytes : written)
         {

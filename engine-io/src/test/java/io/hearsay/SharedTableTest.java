@@ -59,7 +59,7 @@ class SharedTableTest
     }
 
     @Test
-    void shouldGiveValuesToEveryNodeAndToThoseThatStartLater()
+    void shouldReplicateToCurrentAndLaterMembers()
     {
         final GossipEngine a = launch("a");
         final GossipEngine b = launch("b", a.localAddress());
@@ -81,7 +81,7 @@ class SharedTableTest
     }
 
     @Test
-    void shouldTellOfCurrentValuesThenOfChanges()
+    void shouldDeliverCurrentValuesThenChanges()
     {
         final GossipEngine engine = launch("a");
         final SharedTable earlier = table(engine, "limits");
@@ -116,7 +116,7 @@ class SharedTableTest
     }
 
     @Test
-    void shouldRefuseWhatDoesNotFit()
+    void shouldRejectOversizedEntriesAndWritesToFullTable()
     {
         final GossipEngine engine = opened(GossipEngine.launch(TestEngines.context(parent.resolve("a"))
             .option(EngineOption.TABLE_LENGTH.key(), 64 * 1024).errorHandler(errors::add)));
@@ -146,7 +146,7 @@ class SharedTableTest
      * Verifies that the table is restored from disk without any peer, and that a restart can grow but not shrink it.
      */
     @Test
-    void shouldOutliveTheEngineWithAJournal(@TempDir final Path journal)
+    void shouldSurviveRestartWithJournal(@TempDir final Path journal)
     {
         final GossipEngine first = GossipEngine.launch(TestEngines.context(parent.resolve("a"))
             .journal(journal.resolve("journal")).errorHandler(errors::add));

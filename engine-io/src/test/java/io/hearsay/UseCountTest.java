@@ -20,7 +20,7 @@ class UseCountTest
     private final UseCount uses = new UseCount(freed::incrementAndGet);
 
     @Test
-    void shouldFreeAtTheCloseIfNobodyIsIn()
+    void shouldFreeOnCloseIfUnused()
     {
         assertTrue(uses.enter());
         uses.exit();
@@ -33,7 +33,7 @@ class UseCountTest
     }
 
     @Test
-    void shouldFreeWhenTheLastOneLeaves()
+    void shouldFreeWhenLastReferenceIsReleased()
     {
         assertTrue(uses.enter());
         assertTrue(uses.enter());
@@ -48,7 +48,7 @@ class UseCountTest
     }
 
     @Test
-    void shouldFreeWhenAnotherThreadEndsTheLastUse() throws InterruptedException
+    void shouldFreeWhenAnotherThreadReleasesLastReference() throws InterruptedException
     {
         final long claimant = Thread.currentThread().getId();
         assertTrue(uses.enter());
@@ -61,7 +61,7 @@ class UseCountTest
     }
 
     @Test
-    void shouldNeverFreeWhileAThreadIsIn() throws InterruptedException
+    void shouldNeverFreeWhileInUse() throws InterruptedException
     {
         for (int round = 0; round < ROUNDS; round++)
         {

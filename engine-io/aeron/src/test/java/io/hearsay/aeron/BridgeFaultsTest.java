@@ -296,7 +296,7 @@ class BridgeFaultsTest
         rig.runEngines(false);
         rig.await(() -> !clientErrors.isEmpty(), "the error");
         attached.join().close();
-        assertTrue(clientErrors.get(0).getMessage().startsWith("no engine to attach to"), clientErrors::toString);
+        assertTrue(clientErrors.get(0).getMessage().startsWith("Cannot open the engine"), clientErrors::toString);
     }
 
     @Test

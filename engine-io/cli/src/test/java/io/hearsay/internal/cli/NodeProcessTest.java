@@ -213,11 +213,11 @@ class NodeProcessTest
         final String[] node = {
             "node", "--insecure", "--bind", "127.0.0.1:0", "--dir", directory.resolve("b").toString(), "--journal"};
         assertEquals(
-            "hearsay: journal " + journal + ": " + journal + " is locked by another process. " +
+            "hearsay: Cannot open journal " + journal + ": " + journal + " is locked by another process. " +
             "Each engine needs a separate journal directory.\n", processes.run(1, append(node, journal)));
         final Path file = Files.createFile(directory.resolve("file"));
         final String line = processes.run(1, append(node, file.toString()));
-        assertTrue(line.startsWith("hearsay: journal " + file + ": ") && line.lines().count() == 1, line);
+        assertTrue(line.startsWith("hearsay: Cannot open journal " + file + ": ") && line.lines().count() == 1, line);
         final String none = processes.run(1, append(node, "/proc/none"));
         assertTrue(none.startsWith("hearsay: journal /proc/none: /proc/none cannot be created: "), none);
         assertFalse(Files.exists(directory.resolve("b")));

@@ -167,7 +167,7 @@ class ToolProcessTest
         try (GossipEngine engine = launch())
         {
             assertEquals(
-                "hearsay: cannot attach to the engine in " + node() + ": it has no journal to read\n",
+                "hearsay: Cannot attach to the engine in " + node() + ": the engine has no journal to replay\n",
                 processes.run(1, "tail", "--dir", engine.directory().toString(), "--from", "beginning"));
         }
     }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Verifies that an engine reports and counts the failure of each background thread, and stops depending on it.
  */
 @Timeout(60)
-class ThreadEndTest
+class ThreadFailureTest
 {
     private static final int MESSAGES = 100;
 
@@ -35,7 +35,7 @@ class ThreadEndTest
     private final List<Throwable> errors = new CopyOnWriteArrayList<>();
     private final UnsafeBuffer message = new UnsafeBuffer(new byte[100]);
     private volatile Error fault;
-    private volatile boolean isPassing;
+    private volatile boolean isTransient;
 
     private GossipEngine.Context context()
     {
@@ -48,18 +48,18 @@ class ThreadEndTest
         final NanoClock clock = context.inputs().journalClock;
         context.inputs().journalClock = () ->
         {
-            strike();
+            throwInjectedFault();
             return clock.nanoTime();
         };
         return GossipEngine.launch(context);
     }
 
-    private void strike()
+    private void throwInjectedFault()
     {
         final Error error = fault;
         if (error != null)
         {
-            fault = isPassing ? null : error;
+            fault = isTransient ? null : error;
             throw error;
         }
     }
@@ -82,16 +82,16 @@ class ThreadEndTest
         Await.until(() -> engine.counter(counter.label()) >= value, counter.label() + " " + value);
     }
 
-    private void assertTold(final String beginning, final String end)
+    private void assertReported(final String prefix, final String suffix)
     {
         Await.until(() -> !errors.isEmpty(), "an error");
         final String message = errors.get(0).getMessage();
-        assertTrue(message.startsWith(beginning) && message.endsWith(end), message);
+        assertTrue(message.startsWith(prefix) && message.endsWith(suffix), message);
         assertEquals(1, errors.size());
     }
 
     @Test
-    void shouldJournalNothingMoreWhenTheJournalsThreadEnds()
+    void shouldStopJournalingWhenJournalThreadFails()
     {
         try (GossipEngine engine = launchWithJournal())
         {
@@ -105,7 +105,7 @@ class ThreadEndTest
 
             assertEquals(MESSAGES + TestEngines.STARTUP_MESSAGES, engine.counter("journal-appended"));
             assertEquals(1, engine.counter("threads-failed"));
-            assertTold(
+            assertReported(
                 "Thread hearsay-journal was terminated by java.lang.AssertionError: no more: ", "Restart the node.");
             fault = null;
         }
@@ -119,7 +119,7 @@ class ThreadEndTest
     }
 
     @Test
-    void shouldCloseAndRefuseWhoReadsAJournalThatFailed()
+    void shouldDisconnectAndRejectReadersOfFailedJournal()
     {
         try (GossipEngine engine = launchWithJournal();
             GossipClient follower = GossipClient.connect(
@@ -140,13 +140,13 @@ class ThreadEndTest
     }
 
     @Test
-    void shouldGoOnJournalingAfterWantOfMemoryThatPasses()
+    void shouldResumeJournalingAfterTransientOutOfMemory()
     {
         try (GossipEngine engine = launchWithJournal())
         {
-            isPassing = true;
+            isTransient = true;
             fault = new OutOfMemoryError("Java heap space");
-            assertTold("The journal ran out of memory and will retry once", "(-Xmx).");
+            assertReported("The journal ran out of memory and will retry once", "(-Xmx).");
             publish(engine, MESSAGES);
 
             await(engine, CounterDescriptor.JOURNAL_APPENDED, MESSAGES + TestEngines.STARTUP_MESSAGES);
@@ -157,11 +157,11 @@ class ThreadEndTest
     }
 
     @Test
-    void shouldFailTheJournalWhenThereIsStillNoMemory()
+    void shouldFailJournalAfterRepeatedOutOfMemory()
     {
         try (GossipEngine engine = launchWithJournal())
         {
-            isPassing = true;
+            isTransient = true;
             fault = new OutOfMemoryError("Java heap space");
             Await.until(() -> errors.size() == 1, "the first error");
             fault = new OutOfMemoryError("Java heap space");
@@ -171,7 +171,7 @@ class ThreadEndTest
     }
 
     @Test
-    void shouldCloseItsClientsWhenTheEnginesThreadEnds()
+    void shouldCloseClientsWhenEngineThreadFails()
     {
         try (GossipEngine engine = GossipEngine.launch(context().idleStrategy(new FaultyIdleStrategy()));
             GossipClient client = GossipClient.connect(engine.directory()))
@@ -182,12 +182,12 @@ class ThreadEndTest
             assertEquals(CloseReason.ENGINE_CLOSED, client.closeReason());
             Await.until(engine::isClosed, "the engine to close");
             assertEquals(1, engine.counter("threads-failed"));
-            assertTold("Thread hearsay-a was terminated by java.lang.StackOverflowError: ", ": start it again");
+            assertReported("Thread hearsay-a was terminated by java.lang.StackOverflowError: ", ": start it again");
         }
     }
 
     @Test
-    void shouldGoOnWhenTheDiscoverysThreadEnds()
+    void shouldKeepRunningWhenDiscoveryThreadFails()
     {
         final Discovery discovery = new Discovery()
         {
@@ -210,7 +210,7 @@ class ThreadEndTest
         try (GossipEngine engine = GossipEngine.launch(context().discovery(discovery)))
         {
             await(engine, CounterDescriptor.THREADS_FAILED, 1);
-            assertTold(
+            assertReported(
                 "Thread hearsay-discovery was terminated by java.lang.NoClassDefFoundError: a/b/C: ", " or restart");
             publish(engine, 1);
             assertFalse(engine.isClosed());
@@ -221,7 +221,7 @@ class ThreadEndTest
      * Verifies that the client heartbeat thread survives failures of both the error and uncaught exception handlers.
      */
     @Test
-    void shouldGoOnKeepingClientsAlive() throws IOException
+    void shouldKeepHeartbeatThreadRunningAfterErrors() throws IOException
     {
         final Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
         Thread.setDefaultUncaughtExceptionHandler((thread, error) ->
@@ -254,7 +254,7 @@ class ThreadEndTest
 
     /** Verifies that an exception from the application's error handler does not terminate an engine thread. */
     @Test
-    void shouldSurviveTheErrorHandler()
+    void shouldSurviveThrowingErrorHandler()
     {
         final GossipEngine.Context context = context()
             .discovery(() -> List.of("no address"))
@@ -273,13 +273,13 @@ class ThreadEndTest
 
     private final class FaultyIdleStrategy implements IdleStrategy
     {
-        private final IdleStrategy calm = new YieldingIdleStrategy();
+        private final IdleStrategy delegate = new YieldingIdleStrategy();
 
         @Override
         public void idle(final int workCount)
         {
-            strike();
-            calm.idle(workCount);
+            throwInjectedFault();
+            delegate.idle(workCount);
         }
 
         @Override

@@ -6,11 +6,11 @@ import org.agrona.ErrorHandler;
 /**
  * Adapts an application's {@link Discovery} to the internal {@link AddressSource} interface.
  */
-final class RegistryAddresses implements AddressSource
+final class CustomAddressSource implements AddressSource
 {
     private final Discovery registry;
 
-    RegistryAddresses(final Discovery registry)
+    CustomAddressSource(final Discovery registry)
     {
         this.registry = registry;
     }

@@ -20,15 +20,15 @@ import org.junit.jupiter.api.io.TempDir;
  * broadcast and point-to-point messages, and poll only when they cannot send.
  */
 @Timeout(60)
-class TwoFullNodesTest
+class MutualBackPressureTest
 {
-    private static final int SMALLEST = 64 * 1024;
+    private static final int MIN_BUFFER_LENGTH = 64 * 1024;
     private static final int COUNT = 4_000;
     private static final int LENGTH = 800;
 
     /** Every 25th broadcast and point-to-point message is large enough to be fragmented. */
-    private static final int LONG_EVERY = 25;
-    private static final int LONG_LENGTH = 20_000;
+    private static final int FRAGMENTED_INTERVAL = 25;
+    private static final int FRAGMENTED_LENGTH = 20_000;
 
     @TempDir
     Path parent;
@@ -39,12 +39,12 @@ class TwoFullNodesTest
     {
         private final List<GapCause> gaps = new ArrayList<>();
         private final GossipEngine engine = GossipEngine.launch(TestEngines.context(parent.resolve("" + nodes.size()))
-            .logLength(SMALLEST).errorHandler(errors::add).discovery(() ->
+            .logLength(MIN_BUFFER_LENGTH).errorHandler(errors::add).discovery(() ->
                 nodes.stream().map((node) -> node.engine.localAddress()).toList()));
         private final GossipClient client = GossipClient.connect(engine.directory(), new ClientContext()
-            .publicationRingLength(SMALLEST).deliveryRingLength(SMALLEST)
+            .publicationRingLength(MIN_BUFFER_LENGTH).deliveryRingLength(MIN_BUFFER_LENGTH)
             .gapHandler((origin, first, last, cause) -> gaps.add(cause)));
-        private final UnsafeBuffer message = new UnsafeBuffer(new byte[LONG_LENGTH]);
+        private final UnsafeBuffer message = new UnsafeBuffer(new byte[FRAGMENTED_LENGTH]);
         private int offered;
         private int fullCount;
         /** The number of received broadcast messages at index 0, and point-to-point messages at index 1. */
@@ -84,11 +84,11 @@ class TwoFullNodesTest
 
     private static int length(final int number)
     {
-        return number % LONG_EVERY == 0 ? LONG_LENGTH : LENGTH;
+        return number % FRAGMENTED_INTERVAL == 0 ? FRAGMENTED_LENGTH : LENGTH;
     }
 
     @Test
-    void shouldBothComplete()
+    void shouldNotDeadlockUnderMutualBackPressure()
     {
         nodes.add(new Node());
         nodes.add(new Node());
