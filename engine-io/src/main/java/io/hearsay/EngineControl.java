@@ -285,9 +285,9 @@ public final class EngineControl implements AutoCloseable
             EngineLink.pause(host, invoker);
             response = responses.poll(correlationId);
         }
-        if (response.refusal() != null)
+        if (response.error() != null)
         {
-            throw new IllegalArgumentException(response.refusal());
+            throw new IllegalArgumentException(response.error());
         }
 
         return KeyStatus.listOf(response.entries());

@@ -143,11 +143,11 @@ class EngineControlTest
         final EngineControl control = connect(launch(context("a").keyFile(first)));
 
         assertRejected(
-            "nowhere: there is no such key file", control, target -> target.addKey(parent.resolve("nowhere")));
+            "nowhere: The key file does not exist.", control, target -> target.addKey(parent.resolve("nowhere")));
         assertRejected("chmod 600", control, target -> target.addKey(open644));
         assertRejected("is not a key file", control, target -> target.addKey(garbage));
         assertRejected("is not a regular file", control, target -> target.addKey(parent));
-        assertRejected("nowhere: there is no such passphrase file", control,
+        assertRejected("nowhere: The passphrase file does not exist.", control,
             target -> target.addPassphrase(parent.resolve("nowhere")));
         assertRejected("chmod 600", control, target -> target.addPassphrase(open644));
         assertRejected("no key 00000007", control, target -> target.useKey("00000007"));
@@ -179,9 +179,9 @@ class EngineControlTest
         final EngineControl control = connect(launch(context("a").insecure()));
 
         assertEquals("NONE", control.keys().get(0).algorithm());
-        assertRejected("clear text", control, target -> target.addKey(key));
-        assertRejected("clear text", control, EngineControl::reloadKeys);
-        assertRejected("clear text", control, target -> target.useKey(ids(target.keys()).get(0)));
+        assertRejected("sends plaintext", control, target -> target.addKey(key));
+        assertRejected("sends plaintext", control, EngineControl::reloadKeys);
+        assertRejected("sends plaintext", control, target -> target.useKey(ids(target.keys()).get(0)));
     }
 
     @Test
@@ -227,7 +227,7 @@ class EngineControlTest
             assertArrayEquals(new byte[ClusterKey.LENGTH], bytes);
             assertThrows(IllegalStateException.class, () -> outside.addKey(rejected));
             assertArrayEquals(new byte[ClusterKey.LENGTH], rejected);
-            assertRejected("no key of this engine came from a file", control, EngineControl::reloadKeys);
+            assertRejected("has not loaded any key from a file", control, EngineControl::reloadKeys);
         }
         final EngineControl closed = engine.control(invoker);
         closed.close();

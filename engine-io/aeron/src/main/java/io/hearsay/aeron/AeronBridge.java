@@ -25,9 +25,9 @@ import org.agrona.concurrent.SystemNanoClock;
  * bridge is an Agrona agent that the application runs. Once connected, it neither blocks nor allocates.
  * <p>
  * Back pressure propagates in both directions. Messages for a stream without subscribers are dropped and counted,
- * unless {@link Context#awaitReaders} is enabled. Messages that an Aeron publication has accepted are lost if the media
- * driver dies. To prevent loops, republished messages are marked in their reserved value and are never published to a
- * cluster again.
+ * unless {@link Context#awaitSubscribers} is enabled. Messages that an Aeron publication has accepted are lost if the
+ * media driver dies. To prevent loops, republished messages are marked in their reserved value and are never published
+ * to a cluster again.
  * <p>
  * The bridge reconnects after the media driver or the engine restarts. Only one thread may call {@link #doWork()}; all
  * other methods are thread-safe.
@@ -44,10 +44,10 @@ public final class AeronBridge implements Agent, AutoCloseable
     private final ErrorHandler errorHandler;
     private final GossipClient gossip;
     private final DriverLink driver;
-    private final InStream[] ins;
+    private final InboundStream[] inputs;
     private final Republisher republisher;
     private final List<Registration<?>> registrations = new ArrayList<>();
-    private final boolean isKeeper;
+    private final boolean isManualKeepAlive;
     private final int limit;
     private final long intervalNs;
     private long checkDeadlineNs = SystemNanoClock.INSTANCE.nanoTime();
@@ -58,27 +58,27 @@ public final class AeronBridge implements Agent, AutoCloseable
     {
         errorHandler = errors(context);
         final ClientContext clientContext = context.clientContext();
-        isKeeper = clientContext.isManualKeepAlive();
+        isManualKeepAlive = clientContext.isManualKeepAlive();
         limit = context.limit;
         intervalNs = context.retryIntervalNs;
         driver = new DriverLink(context.aeronContexts, errors(context), counters, intervalNs);
         gossip = GossipClient.connect(context.engineDirectory, clientContext);
-        final Int2ObjectHashMap<OutStream> outs = new Int2ObjectHashMap<>();
-        final Map<StreamAddress, OutStream> streams = new LinkedHashMap<>();
-        for (final Mapping out : context.outs)
+        final Int2ObjectHashMap<OutboundStream> outputs = new Int2ObjectHashMap<>();
+        final Map<StreamAddress, OutboundStream> streams = new LinkedHashMap<>();
+        for (final Mapping out : context.outputs)
         {
-            outs.put(out.topic(), streams.computeIfAbsent(
-                out.address(), (address) -> new OutStream(address, errors(context), intervalNs)));
+            outputs.put(out.topic(), streams.computeIfAbsent(
+                out.address(), (address) -> new OutboundStream(address, errors(context), intervalNs)));
         }
         streams.values().forEach((stream) -> registrations.add(stream.registration));
-        ins = new InStream[context.ins.size()];
-        for (int i = 0; i < ins.length; i++)
+        inputs = new InboundStream[context.inputs.size()];
+        for (int i = 0; i < inputs.length; i++)
         {
-            final Mapping in = context.ins.get(i);
-            ins[i] = new InStream(in.address(), in.topic(), gossip, counters, errors(context), intervalNs);
-            registrations.add(ins[i].registration);
+            final Mapping in = context.inputs.get(i);
+            inputs[i] = new InboundStream(in.address(), in.topic(), gossip, counters, errors(context), intervalNs);
+            registrations.add(inputs[i].registration);
         }
-        republisher = new Republisher(outs, gossip, context.awaitsReaders, context.origins, counters);
+        republisher = new Republisher(outputs, gossip, context.awaitsSubscribers, context.origins, counters);
     }
 
     private ErrorHandler errors(final Context context)
@@ -129,7 +129,7 @@ public final class AeronBridge implements Agent, AutoCloseable
 
     private int work(final long nowNs)
     {
-        int workCount = isKeeper ? gossip.keepAlive() : 0;
+        int workCount = isManualKeepAlive ? gossip.keepAlive() : 0;
         workCount += driver.doWork(nowNs);
         workCount += register(nowNs);
         if (checkDeadlineNs - nowNs <= 0)
@@ -138,9 +138,9 @@ public final class AeronBridge implements Agent, AutoCloseable
             checkGossip();
         }
 
-        for (int i = 0; i < ins.length && !isGossipClosed; i++)
+        for (int i = 0; i < inputs.length && !isGossipClosed; i++)
         {
-            workCount += ins[i].poll(limit);
+            workCount += inputs[i].poll(limit);
         }
 
         return workCount + republisher.poll(limit);
@@ -150,7 +150,7 @@ public final class AeronBridge implements Agent, AutoCloseable
     {
         final Aeron aeron = driver.aeron();
         int workCount = 0;
-        boolean isEach = aeron != null;
+        boolean areAllRegistered = aeron != null;
         for (int i = 0; i < registrations.size(); i++)
         {
             final Registration<?> registration = registrations.get(i);
@@ -161,13 +161,13 @@ public final class AeronBridge implements Agent, AutoCloseable
             else
             {
                 workCount += registration.step(aeron, nowNs);
-                isEach &= registration.resource() != null;
+                areAllRegistered &= registration.resource() != null;
             }
         }
 
-        if (isEach != isConnected)
+        if (areAllRegistered != isConnected)
         {
-            isConnected = isEach;
+            isConnected = areAllRegistered;
         }
 
         return workCount;
@@ -199,7 +199,7 @@ public final class AeronBridge implements Agent, AutoCloseable
      */
     public static boolean isFrom(final long reservedValue, final long nodeId)
     {
-        return GossipMark.isFrom(reservedValue, nodeId);
+        return LoopMarker.isFrom(reservedValue, nodeId);
     }
 
     /**
@@ -285,12 +285,12 @@ public final class AeronBridge implements Agent, AutoCloseable
     {
         private static final int DEFAULT_LIMIT = 64;
 
-        private final List<Mapping> outs = new ArrayList<>();
-        private final List<Mapping> ins = new ArrayList<>();
+        private final List<Mapping> outputs = new ArrayList<>();
+        private final List<Mapping> inputs = new ArrayList<>();
         private Path engineDirectory;
         private ClientContext client;
         private Supplier<Aeron.Context> aeronContexts = Aeron.Context::new;
-        private boolean awaitsReaders;
+        private boolean awaitsSubscribers;
         private Origins origins = Origins.ALL;
         private ErrorHandler errorHandler = ErrorLogger.INSTANCE;
         private int limit = DEFAULT_LIMIT;
@@ -363,13 +363,13 @@ public final class AeronBridge implements Agent, AutoCloseable
          */
         public Context republish(final int topic, final String channel, final int streamId)
         {
-            if (outs.stream().anyMatch((out) -> out.topic() == topic))
+            if (outputs.stream().anyMatch((out) -> out.topic() == topic))
             {
                 throw new IllegalArgumentException(
                     "Topic " + topic + " is already republished. A topic can have only one Aeron stream.");
             }
 
-            outs.add(new Mapping(new StreamAddress(channel, streamId), topic));
+            outputs.add(new Mapping(new StreamAddress(channel, streamId), topic));
             return this;
         }
 
@@ -384,7 +384,7 @@ public final class AeronBridge implements Agent, AutoCloseable
          */
         public Context subscribe(final String channel, final int streamId, final int topic)
         {
-            ins.add(new Mapping(new StreamAddress(channel, streamId), topic));
+            inputs.add(new Mapping(new StreamAddress(channel, streamId), topic));
             return this;
         }
 
@@ -397,25 +397,25 @@ public final class AeronBridge implements Agent, AutoCloseable
          * By default such messages are dropped and counted, except during one {@linkplain #retryIntervalNs(long) retry
          * interval} after a publication is reopened.
          *
-         * @param awaitsReaders true to wait for a subscriber, false to drop the messages.
+         * @param awaitsSubscribers true to wait for a subscriber, false to drop the messages.
          * @return this context.
          */
-        public Context awaitReaders(final boolean awaitsReaders)
+        public Context awaitSubscribers(final boolean awaitsSubscribers)
         {
-            this.awaitsReaders = awaitsReaders;
+            this.awaitsSubscribers = awaitsSubscribers;
             return this;
         }
 
         /**
-         * Selects the nodes whose messages are republished. Use {@link Origins#OWN} if bridges on several nodes publish
-         * to the same stream.
+         * Selects the nodes whose messages are republished. Use {@link Origins#LOCAL} if bridges on several nodes
+         * publish to the same stream.
          *
-         * @param wanted the origin filter; the default is {@link Origins#ALL}.
+         * @param filter the origin filter; the default is {@link Origins#ALL}.
          * @return this context.
          */
-        public Context origins(final Origins wanted)
+        public Context origins(final Origins filter)
         {
-            origins = Objects.requireNonNull(wanted, "wanted");
+            origins = Objects.requireNonNull(filter, "wanted");
             return this;
         }
 
@@ -476,14 +476,14 @@ public final class AeronBridge implements Agent, AutoCloseable
                 throw new IllegalArgumentException(
                     "The engine directory is not set. Call engine(Path) on the context.");
             }
-            if (outs.isEmpty() && ins.isEmpty())
+            if (outputs.isEmpty() && inputs.isEmpty())
             {
                 throw new IllegalArgumentException("The bridge has no streams. Call republish() or subscribe().");
             }
 
-            for (final Mapping out : outs)
+            for (final Mapping out : outputs)
             {
-                if (ins.stream().anyMatch((in) -> in.address().isSamePlace(out.address())))
+                if (inputs.stream().anyMatch((in) -> in.address().isSameStream(out.address())))
                 {
                     throw new IllegalArgumentException(
                         "Aeron channel " + out.address() + " is both an input and an output. Use separate streams.");
@@ -495,9 +495,9 @@ public final class AeronBridge implements Agent, AutoCloseable
         {
             final ClientContext chosen = client != null ? client :
                 new ClientContext().reattach(true).errorHandler(errorHandler);
-            return outs.isEmpty() ? chosen.publishOnly() :
-                chosen.deliverLocal(origins != Origins.OTHERS)
-                    .topics(outs.stream().mapToInt(Mapping::topic).toArray());
+            return outputs.isEmpty() ? chosen.publishOnly() :
+                chosen.deliverLocal(origins != Origins.REMOTE)
+                    .topics(outputs.stream().mapToInt(Mapping::topic).toArray());
         }
     }
 }

@@ -12,7 +12,7 @@ public enum AeronBridgeCounter
     OFFERED("messages offered", "Aeron messages accepted by the Hearsay client."),
 
     /** Hearsay messages skipped because of their origin, or because they are point-to-point. */
-    NOT_WANTED(
+    FILTERED(
         "messages filtered", "Hearsay messages skipped because of their origin, or because they are point-to-point."),
 
     /** Hearsay messages dropped because no Aeron subscriber was connected. */
@@ -30,7 +30,8 @@ public enum AeronBridgeCounter
     AERON_BACK_PRESSURED("Aeron back pressured", "Offers to Aeron that were retried because of back pressure."),
 
     /** Offers to Aeron that were retried because no subscriber was connected. */
-    AERON_WAITED("Aeron not connected", "Offers to Aeron that were retried because no subscriber was connected."),
+    AERON_NOT_CONNECTED(
+        "Aeron not connected", "Offers to Aeron that were retried because no subscriber was connected."),
 
     /** Offers to Hearsay that were retried because of back pressure. */
     GOSSIP_BACK_PRESSURED("gossip back pressured", "Offers to Hearsay that were retried because of back pressure."),

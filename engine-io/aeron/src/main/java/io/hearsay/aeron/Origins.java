@@ -11,7 +11,7 @@ public enum Origins
      * Messages published through the local engine, including by this bridge and before an engine restart. Use this
      * value if bridges on several nodes publish to one stream, so that each message appears only once.
      */
-    OWN,
+    LOCAL,
     /** Messages from other nodes only. */
-    OTHERS
+    REMOTE
 }

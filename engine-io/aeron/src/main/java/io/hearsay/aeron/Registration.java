@@ -28,7 +28,7 @@ final class Registration<T extends AutoCloseable>
     private long registrationId = Aeron.NULL_VALUE;
     private long checkDeadlineNs;
     private boolean isWaiting;
-    private boolean isRenewed;
+    private boolean isReopening;
     private T resource;
 
     Registration(final Kind<T> kind, final ErrorHandler errorHandler, final long intervalNs)
@@ -44,9 +44,9 @@ final class Registration<T extends AutoCloseable>
     }
 
     /** Returns true during one retry interval after reopening, when subscribers may still be reconnecting. */
-    boolean isRenewed()
+    boolean isReopening()
     {
-        return isRenewed;
+        return isReopening;
     }
 
     /** Advances a pending registration or checks the channel status. Returns 1 if any work was done. */
@@ -83,7 +83,7 @@ final class Registration<T extends AutoCloseable>
             registrationId = Aeron.NULL_VALUE;
             checkDeadlineNs = nowNs + intervalNs;
             isWaiting = true;
-            isRenewed = false;
+            isReopening = false;
             errorHandler.onError(ex);
         }
 
@@ -92,23 +92,23 @@ final class Registration<T extends AutoCloseable>
 
     private int check()
     {
-        isRenewed = false;
+        isReopening = false;
         if (kind.channelStatus(resource) != ChannelEndpointStatus.ERRORED)
         {
             return 0;
         }
 
-        giveUp();
+        closeResource();
         return 1;
     }
 
-    void renew()
+    void reopen()
     {
-        giveUp();
-        isRenewed = true;
+        closeResource();
+        isReopening = true;
     }
 
-    private void giveUp()
+    private void closeResource()
     {
         CloseHelper.close(errorHandler, resource);
         drop();
@@ -120,6 +120,6 @@ final class Registration<T extends AutoCloseable>
         resource = null;
         registrationId = Aeron.NULL_VALUE;
         isWaiting = false;
-        isRenewed = false;
+        isReopening = false;
     }
 }

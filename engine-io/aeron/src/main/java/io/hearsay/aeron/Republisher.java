@@ -14,24 +14,24 @@ import org.agrona.collections.Int2ObjectHashMap;
  */
 final class Republisher implements ControlledMessageHandler, ReservedValueSupplier
 {
-    private final Int2ObjectHashMap<OutStream> streams;
+    private final Int2ObjectHashMap<OutboundStream> streams;
     private final GossipClient gossip;
-    private final boolean awaitsReaders;
-    private final boolean isOwnOnly;
+    private final boolean awaitsSubscribers;
+    private final boolean isLocalOnly;
     private final BridgeCounters counters;
     private long mark;
 
     Republisher(
-        final Int2ObjectHashMap<OutStream> streams,
+        final Int2ObjectHashMap<OutboundStream> streams,
         final GossipClient gossip,
-        final boolean awaitsReaders,
+        final boolean awaitsSubscribers,
         final Origins origins,
         final BridgeCounters counters)
     {
         this.streams = streams;
         this.gossip = gossip;
-        this.awaitsReaders = awaitsReaders;
-        isOwnOnly = origins == Origins.OWN;
+        this.awaitsSubscribers = awaitsSubscribers;
+        isLocalOnly = origins == Origins.LOCAL;
         this.counters = counters;
     }
 
@@ -43,10 +43,10 @@ final class Republisher implements ControlledMessageHandler, ReservedValueSuppli
     @Override
     public Action onMessage(final DirectBuffer payload, final int offset, final int length, final MessageHeader header)
     {
-        final OutStream stream = streams.get(header.topic());
-        if (stream == null || isOwnOnly && !header.isLocal() || header.isPointToPoint())
+        final OutboundStream stream = streams.get(header.topic());
+        if (stream == null || isLocalOnly && !header.isLocal() || header.isPointToPoint())
         {
-            counters.increment(AeronBridgeCounter.NOT_WANTED);
+            counters.increment(AeronBridgeCounter.FILTERED);
             return Action.CONTINUE;
         }
 
@@ -56,7 +56,7 @@ final class Republisher implements ControlledMessageHandler, ReservedValueSuppli
             return Action.CONTINUE;
         }
 
-        mark = GossipMark.of(header.origin());
+        mark = LoopMarker.of(header.origin());
         final long result = stream.offer(payload, offset, length, this);
         if (result > 0)
         {
@@ -64,22 +64,22 @@ final class Republisher implements ControlledMessageHandler, ReservedValueSuppli
             return Action.CONTINUE;
         }
 
-        return onRefusal(stream, result);
+        return onOfferFailed(stream, result);
     }
 
-    private Action onRefusal(final OutStream stream, final long result)
+    private Action onOfferFailed(final OutboundStream stream, final long result)
     {
-        if (result == Publication.NOT_CONNECTED && !stream.registration.isRenewed())
+        if (result == Publication.NOT_CONNECTED && !stream.registration.isReopening())
         {
             counters.increment(
-                awaitsReaders ? AeronBridgeCounter.AERON_WAITED : AeronBridgeCounter.NOT_CONNECTED_DROPPED);
-            return awaitsReaders ? Action.ABORT : Action.CONTINUE;
+                awaitsSubscribers ? AeronBridgeCounter.AERON_NOT_CONNECTED : AeronBridgeCounter.NOT_CONNECTED_DROPPED);
+            return awaitsSubscribers ? Action.ABORT : Action.CONTINUE;
         }
 
         if (result == Publication.CLOSED || result == Publication.MAX_POSITION_EXCEEDED)
         {
             counters.increment(AeronBridgeCounter.PUBLICATION_REOPENS);
-            stream.registration.renew();
+            stream.registration.reopen();
         }
         else
         {

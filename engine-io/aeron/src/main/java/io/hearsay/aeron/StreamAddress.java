@@ -18,23 +18,23 @@ record StreamAddress(String channel, int streamId)
     /**
      * Returns true if both addresses refer to the same stream. Endpoints are compared as text, without DNS resolution.
      */
-    boolean isSamePlace(final StreamAddress other)
+    boolean isSameStream(final StreamAddress other)
     {
-        final ChannelUri mine = ChannelUri.parse(channel);
-        final ChannelUri its = ChannelUri.parse(other.channel);
-        if (streamId != other.streamId || !mine.media().equals(its.media()))
+        final ChannelUri uri = ChannelUri.parse(channel);
+        final ChannelUri otherUri = ChannelUri.parse(other.channel);
+        if (streamId != other.streamId || !uri.media().equals(otherUri.media()))
         {
             return false;
         }
 
-        return CommonContext.IPC_MEDIA.equals(mine.media()) ||
-            isSame(mine, its, CommonContext.ENDPOINT_PARAM_NAME) ||
-            isSame(mine, its, CommonContext.MDC_CONTROL_PARAM_NAME);
+        return CommonContext.IPC_MEDIA.equals(uri.media()) ||
+            isSame(uri, otherUri, CommonContext.ENDPOINT_PARAM_NAME) ||
+            isSame(uri, otherUri, CommonContext.MDC_CONTROL_PARAM_NAME);
     }
 
-    private static boolean isSame(final ChannelUri mine, final ChannelUri its, final String name)
+    private static boolean isSame(final ChannelUri uri, final ChannelUri otherUri, final String name)
     {
-        return mine.get(name) != null && Objects.equals(mine.get(name), its.get(name));
+        return uri.get(name) != null && Objects.equals(uri.get(name), otherUri.get(name));
     }
 
     @Override

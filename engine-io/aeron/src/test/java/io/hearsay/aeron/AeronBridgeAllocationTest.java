@@ -136,7 +136,7 @@ class AeronBridgeAllocationTest
             .aeronDirectory(driver.aeronDirectoryName())
             .republish(OUT_TOPIC, CHANNEL, 1)
             .subscribe(CHANNEL, 2, IN_TOPIC)
-            .awaitReaders(true));
+            .awaitSubscribers(true));
         bridge = new AgentInvoker(Throwable::printStackTrace, null, measured);
         bridge.start();
         resources.add(bridge);

@@ -32,11 +32,11 @@ class AeronBridgeLifecycleTest
     @TempDir
     Path directory;
 
-    private static void assertRefused(final String why, final AeronBridge.Context context)
+    private static void assertRejected(final String reason, final AeronBridge.Context context)
     {
-        final IllegalArgumentException refusal =
+        final IllegalArgumentException error =
             assertThrows(IllegalArgumentException.class, () -> AeronBridge.connect(context));
-        assertTrue(refusal.getMessage().contains(why), refusal.getMessage());
+        assertTrue(error.getMessage().contains(reason), error.getMessage());
     }
 
     private AeronBridge.Context context()
@@ -45,22 +45,22 @@ class AeronBridgeLifecycleTest
     }
 
     @Test
-    void shouldRefuseAStreamThatIsBothReadAndPublishedOn()
+    void shouldRejectStreamUsedAsInputAndOutput()
     {
         final String udp = "aeron:udp?endpoint=127.0.0.1:40123";
         final String multicast = "aeron:udp?control=127.0.0.1:40124|control-mode=dynamic";
-        assertRefused("aeron:ipc stream 5 is both", context().republish(1, "aeron:ipc", 5).subscribe(IPC, 5, 2));
-        assertRefused("is both", context().republish(1, udp + "|mtu=8k", 5).subscribe(udp, 5, 2));
-        assertRefused("is both", context().republish(1, udp, 5).subscribe("aeron-spy:" + udp, 5, 2));
-        assertRefused("is both", context()
+        assertRejected("aeron:ipc stream 5 is both", context().republish(1, "aeron:ipc", 5).subscribe(IPC, 5, 2));
+        assertRejected("is both", context().republish(1, udp + "|mtu=8k", 5).subscribe(udp, 5, 2));
+        assertRejected("is both", context().republish(1, udp, 5).subscribe("aeron-spy:" + udp, 5, 2));
+        assertRejected("is both", context()
             .republish(1, multicast, 5).subscribe(multicast + "|endpoint=127.0.0.1:0", 5, 2));
     }
 
     @Test
-    void shouldWantSomethingToBridgeAndAnEngine()
+    void shouldRejectInvalidConfiguration()
     {
-        assertRefused("has no streams", context());
-        assertRefused("engine directory is not set", new AeronBridge.Context().republish(1, IPC, 5));
+        assertRejected("has no streams", context());
+        assertRejected("engine directory is not set", new AeronBridge.Context().republish(1, IPC, 5));
         assertThrows(IllegalArgumentException.class, () -> context().republish(1, IPC, 5).republish(1, IPC, 6));
         assertThrows(IllegalArgumentException.class, () -> context().republish(1, "ipc", 5));
         assertThrows(IllegalArgumentException.class, () -> context().subscribe("aeron:", 5, 1));
@@ -70,81 +70,81 @@ class AeronBridgeLifecycleTest
     }
 
     @Test
-    void shouldTakeOneNumberForStreamsAtDifferentPlaces()
+    void shouldDistinguishStreamsByChannelAndId()
     {
         final StreamAddress udp = new StreamAddress("aeron:udp?endpoint=127.0.0.1:40123", 5);
-        assertFalse(udp.isSamePlace(new StreamAddress("aeron:udp?endpoint=127.0.0.1:40124", 5)));
-        assertFalse(udp.isSamePlace(new StreamAddress("aeron:ipc", 5)));
-        assertFalse(udp.isSamePlace(new StreamAddress("aeron:udp?endpoint=127.0.0.1:40123", 6)));
+        assertFalse(udp.isSameStream(new StreamAddress("aeron:udp?endpoint=127.0.0.1:40124", 5)));
+        assertFalse(udp.isSameStream(new StreamAddress("aeron:ipc", 5)));
+        assertFalse(udp.isSameStream(new StreamAddress("aeron:udp?endpoint=127.0.0.1:40123", 6)));
         final StreamAddress manual = new StreamAddress("aeron:udp?control-mode=manual", 5);
-        assertFalse(manual.isSamePlace(manual));
+        assertFalse(manual.isSameStream(manual));
     }
 
     @Test
-    void shouldCloseAnyNumberOfTimesAndLeaveTheEngine()
+    void shouldCloseIdempotentlyAndDetach()
     {
-        try (BridgeFixture rig = new BridgeFixture(directory))
+        try (BridgeFixture fixture = new BridgeFixture(directory))
         {
-            rig.startDriver();
-            rig.startEngines(1);
-            final AeronBridge bridge = rig.bridge(rig.context(0).republish(1, IPC, 5).subscribe(IPC, 6, 1));
-            rig.awaitBridges();
-            assertEquals(1, rig.engines.get(0).counter("clients"));
+            fixture.startDriver();
+            fixture.startEngines(1);
+            final AeronBridge bridge = fixture.bridge(fixture.context(0).republish(1, IPC, 5).subscribe(IPC, 6, 1));
+            fixture.awaitBridges();
+            assertEquals(1, fixture.engines.get(0).counter("clients"));
 
             bridge.close();
             bridge.close();
             bridge.onClose();
             assertEquals(0, bridge.doWork());
             assertFalse(bridge.isConnected());
-            rig.await(() -> rig.engines.get(0).counter("clients") == 0, "the client to detach");
+            fixture.await(() -> fixture.engines.get(0).counter("clients") == 0, "the client to detach");
         }
     }
 
     @Test
     void shouldCloseWithinAnErrorHandler()
     {
-        try (BridgeFixture rig = new BridgeFixture(directory))
+        try (BridgeFixture fixture = new BridgeFixture(directory))
         {
-            rig.startDriver();
-            rig.startEngines(1);
+            fixture.startDriver();
+            fixture.startEngines(1);
             final List<AeronBridge> bridges = new ArrayList<>();
-            bridges.add(rig.bridge(rig.context(0, new ClientContext())
+            bridges.add(fixture.bridge(fixture.context(0, new ClientContext())
                 .subscribe("aeron:udp?endpoint=nowhere.invalid:1|term-length=100", 6, 1)
                 .errorHandler((error) -> bridges.get(0).close())));
-            rig.await(
-                () -> rig.engines.get(0).counter("clients") == 0,
+            fixture.await(
+                () -> fixture.engines.get(0).counter("clients") == 0,
                 "the error handler to close the bridge");
             assertEquals(0, bridges.get(0).doWork());
-            rig.driverErrors.clear();
+            fixture.driverErrors.clear();
         }
     }
 
     @Test
     void shouldCloseWhileAnotherThreadRunsIt()
     {
-        try (BridgeFixture rig = new BridgeFixture(directory))
+        try (BridgeFixture fixture = new BridgeFixture(directory))
         {
-            rig.startDriver();
-            rig.startEngines(1);
+            fixture.startDriver();
+            fixture.startEngines(1);
             for (int i = 0; i < 20; i++)
             {
                 final AeronBridge bridge = AeronBridge.connect(
-                    rig.context(0, new ClientContext()).republish(1, IPC, 5).subscribe(IPC, 6, 1));
-                final AtomicBoolean isEnded = new AtomicBoolean();
+                    fixture.context(0, new ClientContext()).republish(1, IPC, 5).subscribe(IPC, 6, 1));
+                final AtomicBoolean isStopped = new AtomicBoolean();
                 final Thread thread = new Thread(() ->
                 {
-                    while (!isEnded.get())
+                    while (!isStopped.get())
                     {
                         bridge.doWork();
                     }
                 });
                 thread.start();
                 final boolean isConnectedFirst = i % 2 == 0;
-                rig.await(() -> !isConnectedFirst || bridge.isConnected(), "the streams");
+                fixture.await(() -> !isConnectedFirst || bridge.isConnected(), "the streams");
                 bridge.close();
-                rig.await(() -> rig.engines.get(0).counter("clients") == 0, "the bridge to detach");
-                isEnded.set(true);
-                rig.await(() -> !thread.isAlive(), "the thread");
+                fixture.await(() -> fixture.engines.get(0).counter("clients") == 0, "the bridge to detach");
+                isStopped.set(true);
+                fixture.await(() -> !thread.isAlive(), "the thread");
             }
         }
     }
@@ -152,38 +152,39 @@ class AeronBridgeLifecycleTest
     @Test
     void shouldRunWithinACompositeAgentOnAThread()
     {
-        try (BridgeFixture rig = new BridgeFixture(directory))
+        try (BridgeFixture fixture = new BridgeFixture(directory))
         {
-            rig.startDriver();
-            rig.startEngines(1);
-            final AeronBridge first = AeronBridge.connect(rig.context(0).republish(1, IPC, 5));
-            final AeronBridge second = AeronBridge.connect(rig.context(0, new ClientContext()).subscribe(IPC, 6, 1));
+            fixture.startDriver();
+            fixture.startEngines(1);
+            final AeronBridge first = AeronBridge.connect(fixture.context(0).republish(1, IPC, 5));
+            final AeronBridge second =
+                AeronBridge.connect(fixture.context(0, new ClientContext()).subscribe(IPC, 6, 1));
             try (AgentRunner runner = new AgentRunner(
                 YieldingIdleStrategy.INSTANCE, Throwable::printStackTrace, null, new CompositeAgent(first, second)))
             {
                 assertEquals("hearsay-aeron-bridge", first.roleName());
                 AgentRunner.startOnThread(runner);
-                rig.await(() -> first.isConnected() && second.isConnected(), "the bridges");
+                fixture.await(() -> first.isConnected() && second.isConnected(), "the bridges");
             }
-            rig.await(() -> rig.engines.get(0).counter("clients") == 0, "both bridges to detach");
+            fixture.await(() -> fixture.engines.get(0).counter("clients") == 0, "both bridges to detach");
         }
     }
 
     @Test
-    void shouldWaitForADriverInADirectoryThatHoldsNonsense()
+    void shouldWaitForDriverWhenCncFileIsCorrupt()
     {
-        try (BridgeFixture rig = new BridgeFixture(directory))
+        try (BridgeFixture fixture = new BridgeFixture(directory))
         {
-            rig.startEngines(1);
-            final File aeron = new File(rig.aeronDirectory());
+            fixture.startEngines(1);
+            final File aeron = new File(fixture.aeronDirectory());
             assertTrue(aeron.mkdirs());
-            final AeronBridge bridge = rig.bridge(rig.context(0).republish(1, IPC, 5));
+            final AeronBridge bridge = fixture.bridge(fixture.context(0).republish(1, IPC, 5));
             final long[] cycles = new long[1];
             for (int length = 0; length < 10_000; length += 999)
             {
                 writeCnc(aeron, new byte[length]);
                 final long end = cycles[0] + 100;
-                rig.await(() -> cycles[0]++ > end, "some cycles");
+                fixture.await(() -> cycles[0]++ > end, "some cycles");
             }
             assertEquals(0, BridgeFixture.count(bridge, AeronBridgeCounter.ERRORS));
             Seeded.run(50, (random) ->
@@ -192,11 +193,11 @@ class AeronBridgeLifecycleTest
                 random.nextBytes(bytes);
                 writeCnc(aeron, bytes);
                 final long end = cycles[0] + 100;
-                rig.await(() -> cycles[0]++ > end, "some cycles");
+                fixture.await(() -> cycles[0]++ > end, "some cycles");
             });
-            rig.errors.clear();
-            rig.startDriver();
-            rig.awaitBridges();
+            fixture.errors.clear();
+            fixture.startDriver();
+            fixture.awaitBridges();
             assertTrue(bridge.isConnected());
         }
     }

@@ -37,47 +37,47 @@ class AeronBridgeTest
     @TempDir
     Path directory;
 
-    private BridgeFixture rig;
+    private BridgeFixture fixture;
 
     @BeforeEach
     void start()
     {
-        rig = new BridgeFixture(directory);
-        rig.startDriver();
+        fixture = new BridgeFixture(directory);
+        fixture.startDriver();
     }
 
     @AfterEach
     void stop()
     {
-        rig.close();
+        fixture.close();
     }
 
     private GossipClient client(final int node)
     {
-        return rig.client(node, new ClientContext().topics(IN_TOPIC));
+        return fixture.client(node, new ClientContext().topics(IN_TOPIC));
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldCarryMessagesOfAnyLengthBothWays(final boolean isUdp)
+    void shouldForwardMessagesOfAnyLengthBothWays(final boolean isUdp)
     {
         final int messages = 500;
         final String outChannel = (isUdp ? BridgeFixture.udp() : IPC).replace("=64k", "=1m");
         final String inChannel = (isUdp ? BridgeFixture.udp() : IPC).replace("=64k", "=1m");
-        rig.startEngines(2);
-        final AeronBridge bridge = rig.bridge(rig.context(0)
+        fixture.startEngines(2);
+        final AeronBridge bridge = fixture.bridge(fixture.context(0)
             .republish(OUT_TOPIC, outChannel, OUT_STREAM)
             .subscribe(inChannel, IN_STREAM, IN_TOPIC)
-            .awaitReaders(true));
-        rig.awaitBridges();
-        final Subscription out = rig.subscription(outChannel, OUT_STREAM);
-        final ExclusivePublication in = rig.publication(inChannel, IN_STREAM);
+            .awaitSubscribers(true));
+        fixture.awaitBridges();
+        final Subscription out = fixture.subscription(outChannel, OUT_STREAM);
+        final ExclusivePublication in = fixture.publication(inChannel, IN_STREAM);
         final GossipClient client = client(1);
-        final Exchange outgoing = new Exchange();
-        final Exchange incoming = new Exchange();
+        final NumberedMessages outgoing = new NumberedMessages();
+        final NumberedMessages incoming = new NumberedMessages();
 
         final int[] offered = new int[2];
-        rig.await(
+        fixture.await(
             () ->
             {
                 if (offered[0] < messages && outgoing.offer(client, OUT_TOPIC, offered[0], length(offered[0])) > 0)
@@ -95,7 +95,7 @@ class AeronBridgeTest
             "all messages");
 
         outgoing.assertOrdered(messages);
-        outgoing.assertMarked(rig.engines.get(1).nodeId());
+        outgoing.assertMarked(fixture.engines.get(1).nodeId());
         incoming.assertOrdered(messages);
         assertEquals(messages, count(bridge, AeronBridgeCounter.REPUBLISHED));
         assertEquals(messages, count(bridge, AeronBridgeCounter.OFFERED));
@@ -104,27 +104,27 @@ class AeronBridgeTest
     private static int length(final int number)
     {
         return number % 50 == 0 ?
-            100_000 : Exchange.MIN_LENGTH + number * 37 % (4_000 - Exchange.MIN_LENGTH);
+            100_000 : NumberedMessages.MIN_LENGTH + number * 37 % (4_000 - NumberedMessages.MIN_LENGTH);
     }
 
     @Test
-    void shouldCarryAnEmptyMessage()
+    void shouldForwardEmptyMessage()
     {
-        rig.startEngines(1);
-        rig.bridge(rig.context(0)
+        fixture.startEngines(1);
+        fixture.bridge(fixture.context(0)
             .republish(OUT_TOPIC, IPC, OUT_STREAM)
             .subscribe(IPC, IN_STREAM, IN_TOPIC)
-            .awaitReaders(true));
-        rig.awaitBridges();
-        final Subscription out = rig.subscription(IPC, OUT_STREAM);
-        final ExclusivePublication in = rig.publication(IPC, IN_STREAM);
-        final GossipClient client = rig.client(0, new ClientContext().deliverLocal(true).topics(IN_TOPIC));
+            .awaitSubscribers(true));
+        fixture.awaitBridges();
+        final Subscription out = fixture.subscription(IPC, OUT_STREAM);
+        final ExclusivePublication in = fixture.publication(IPC, IN_STREAM);
+        final GossipClient client = fixture.client(0, new ClientContext().deliverLocal(true).topics(IN_TOPIC));
         final UnsafeBuffer nothing = new UnsafeBuffer(new byte[0]);
         final int[] seen = {-1, -1};
 
-        rig.await(() -> in.offer(nothing, 0, 0) > 0, "the offer to succeed");
+        fixture.await(() -> in.offer(nothing, 0, 0) > 0, "the offer to succeed");
         assertTrue(client.offer(nothing, 0, 0, OUT_TOPIC) > 0);
-        rig.await(
+        fixture.await(
             () ->
             {
                 out.poll((buffer, offset, length, header) -> seen[0] = length, 1);
@@ -135,22 +135,22 @@ class AeronBridgeTest
     }
 
     @Test
-    void shouldLoseNothingToASlowReaderOfAeron()
+    void shouldNotLoseMessagesUnderAeronBackPressure()
     {
         final int messages = 2_000;
-        rig.startEngines(2);
-        final AeronBridge bridge = rig.bridge(rig.context(0, new ClientContext().deliveryRingLength(64 * 1024))
+        fixture.startEngines(2);
+        final AeronBridge bridge = fixture.bridge(fixture.context(0, new ClientContext().deliveryRingLength(64 * 1024))
             .republish(OUT_TOPIC, IPC, OUT_STREAM)
             .limit(1_000));
-        rig.awaitBridges();
-        final Subscription out = rig.subscription(IPC, OUT_STREAM);
+        fixture.awaitBridges();
+        final Subscription out = fixture.subscription(IPC, OUT_STREAM);
         final GossipClient client = client(1);
-        final Exchange outgoing = new Exchange();
-        rig.await(out::isConnected, "the subscriber");
+        final NumberedMessages outgoing = new NumberedMessages();
+        fixture.await(out::isConnected, "the subscriber");
 
         final int[] offered = new int[1];
         final long[] waited = new long[1];
-        rig.await(
+        fixture.await(
             () ->
             {
                 if (offered[0] < messages && outgoing.offer(client, OUT_TOPIC, offered[0], LENGTH) > 0)
@@ -170,20 +170,21 @@ class AeronBridgeTest
 
     @ParameterizedTest
     @ValueSource(ints = {LENGTH, 3 * LENGTH})
-    void shouldLoseNothingToASlowEngine(final int length)
+    void shouldNotLoseMessagesUnderEngineBackPressure(final int length)
     {
         final int messages = 2_000_000 / length;
-        rig.startEngines(2);
-        final AeronBridge bridge = rig.bridge(rig.context(0, new ClientContext().publicationRingLength(64 * 1024))
+        fixture.startEngines(2);
+        final AeronBridge bridge =
+            fixture.bridge(fixture.context(0, new ClientContext().publicationRingLength(64 * 1024))
             .subscribe(IPC, IN_STREAM, IN_TOPIC));
-        rig.awaitBridges();
-        final ExclusivePublication in = rig.publication(IPC, IN_STREAM);
+        fixture.awaitBridges();
+        final ExclusivePublication in = fixture.publication(IPC, IN_STREAM);
         final GossipClient client = client(1);
-        final Exchange incoming = new Exchange();
+        final NumberedMessages incoming = new NumberedMessages();
 
         final int[] offered = new int[1];
-        rig.runEngines(false);
-        rig.await(
+        fixture.runEngines(false);
+        fixture.await(
             () ->
             {
                 while (offered[0] < messages && incoming.offer(in, offered[0], length) > 0)
@@ -192,7 +193,7 @@ class AeronBridgeTest
                 }
                 if (count(bridge, AeronBridgeCounter.GOSSIP_BACK_PRESSURED) > offered[0])
                 {
-                    rig.runEngines(true);
+                    fixture.runEngines(true);
                 }
                 incoming.poll(client);
                 return incoming.numbers.size() >= messages;
@@ -204,25 +205,25 @@ class AeronBridgeTest
     }
 
     @Test
-    void shouldDropAndCountWhatIsTooLongForGossip()
+    void shouldDropAndCountOversizedMessages()
     {
-        rig.startEngines(1);
+        fixture.startEngines(1);
         final String channel = "aeron:ipc?term-length=1m";
-        final AeronBridge bridge = rig.bridge(
-            rig.context(0, new ClientContext().publicationRingLength(64 * 1024))
+        final AeronBridge bridge = fixture.bridge(
+            fixture.context(0, new ClientContext().publicationRingLength(64 * 1024))
                 .subscribe(channel, IN_STREAM, IN_TOPIC));
-        rig.awaitBridges();
-        final ExclusivePublication in = rig.publication(channel, IN_STREAM);
-        final GossipClient client = rig.client(0, new ClientContext().deliverLocal(true));
-        final Exchange incoming = new Exchange();
+        fixture.awaitBridges();
+        final ExclusivePublication in = fixture.publication(channel, IN_STREAM);
+        final GossipClient client = fixture.client(0, new ClientContext().deliverLocal(true));
+        final NumberedMessages incoming = new NumberedMessages();
         final int[] lengths = {10, 32 * 1024 + 1, 32 * 1024, 100_000, 20};
 
         for (int i = 0; i < lengths.length; i++)
         {
             final int number = i;
-            rig.await(() -> incoming.offer(in, number, lengths[number]) > 0, "the offer to succeed");
+            fixture.await(() -> incoming.offer(in, number, lengths[number]) > 0, "the offer to succeed");
         }
-        rig.await(() -> incoming.poll(client) >= 0 && incoming.numbers.contains(4), "the last message");
+        fixture.await(() -> incoming.poll(client) >= 0 && incoming.numbers.contains(4), "the last message");
 
         assertEquals(List.of(0, 2, 4), incoming.numbers);
         assertEquals(2, count(bridge, AeronBridgeCounter.TOO_LONG_DROPPED));
@@ -230,29 +231,30 @@ class AeronBridgeTest
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldDropOrWaitWhileNobodyReads(final boolean awaitsReaders)
+    void shouldDropOrWaitWithoutSubscriber(final boolean awaitsSubscribers)
     {
         final int messages = 100;
-        rig.startEngines(1);
+        fixture.startEngines(1);
         final AeronBridge bridge =
-            rig.bridge(rig.context(0).republish(OUT_TOPIC, IPC, OUT_STREAM).awaitReaders(awaitsReaders));
-        rig.awaitBridges();
+            fixture.bridge(
+                fixture.context(0).republish(OUT_TOPIC, IPC, OUT_STREAM).awaitSubscribers(awaitsSubscribers));
+        fixture.awaitBridges();
         final GossipClient client = client(0);
-        final Exchange outgoing = new Exchange();
+        final NumberedMessages outgoing = new NumberedMessages();
 
         for (int i = 0; i < messages; i++)
         {
             assertTrue(outgoing.offer(client, OUT_TOPIC, i, LENGTH) > 0);
         }
         final AeronBridgeCounter reason =
-            !awaitsReaders ? AeronBridgeCounter.NOT_CONNECTED_DROPPED : AeronBridgeCounter.AERON_WAITED;
-        rig.await(() -> count(bridge, reason) >= messages, "messages to be dropped or delayed");
-        final Subscription out = rig.subscription(IPC, OUT_STREAM);
-        rig.await(out::isConnected, "the subscriber");
+            !awaitsSubscribers ? AeronBridgeCounter.NOT_CONNECTED_DROPPED : AeronBridgeCounter.AERON_NOT_CONNECTED;
+        fixture.await(() -> count(bridge, reason) >= messages, "messages to be dropped or delayed");
+        final Subscription out = fixture.subscription(IPC, OUT_STREAM);
+        fixture.await(out::isConnected, "the subscriber");
         assertTrue(outgoing.offer(client, OUT_TOPIC, messages, LENGTH) > 0);
-        rig.await(() -> outgoing.poll(out, 10) >= 0 && outgoing.numbers.contains(messages), "the last message");
+        fixture.await(() -> outgoing.poll(out, 10) >= 0 && outgoing.numbers.contains(messages), "the last message");
 
-        if (!awaitsReaders)
+        if (!awaitsSubscribers)
         {
             assertEquals(List.of(messages), outgoing.numbers);
             assertEquals(messages, count(bridge, reason));
@@ -265,40 +267,40 @@ class AeronBridgeTest
 
     @ParameterizedTest
     @EnumSource(Origins.class)
-    void shouldRepublishWhoseMessagesAreWanted(final Origins origins)
+    void shouldFilterByOrigin(final Origins origins)
     {
-        rig.startEngines(2);
-        final AeronBridge bridge = rig.bridge(rig.context(0)
+        fixture.startEngines(2);
+        final AeronBridge bridge = fixture.bridge(fixture.context(0)
             .republish(OUT_TOPIC, IPC, OUT_STREAM)
             .subscribe(IPC, IN_STREAM, OUT_TOPIC)
             .origins(origins)
-            .awaitReaders(true));
-        rig.awaitBridges();
-        final Subscription out = rig.subscription(IPC, OUT_STREAM);
-        final ExclusivePublication in = rig.publication(IPC, IN_STREAM);
-        final GossipClient own = rig.client(0, new ClientContext());
+            .awaitSubscribers(true));
+        fixture.awaitBridges();
+        final Subscription out = fixture.subscription(IPC, OUT_STREAM);
+        final ExclusivePublication in = fixture.publication(IPC, IN_STREAM);
+        final GossipClient local = fixture.client(0, new ClientContext());
         final GossipClient other = client(1);
-        final Exchange outgoing = new Exchange();
+        final NumberedMessages outgoing = new NumberedMessages();
 
-        assertTrue(outgoing.offer(own, OUT_TOPIC, 0, LENGTH) > 0);
-        rig.await(() -> outgoing.offer(in, 1, LENGTH) > 0, "the offer to succeed");
+        assertTrue(outgoing.offer(local, OUT_TOPIC, 0, LENGTH) > 0);
+        fixture.await(() -> outgoing.offer(in, 1, LENGTH) > 0, "the offer to succeed");
         assertTrue(outgoing.offer(other, OUT_TOPIC, 2, LENGTH) > 0);
         final int expected = switch (origins)
         {
             case ALL -> 3;
-            case OWN -> 2;
-            case OTHERS -> 1;
+            case LOCAL -> 2;
+            case REMOTE -> 1;
         };
         // Also wait for the filtered messages to arrive, so that their absence from the stream is meaningful.
         final int[] seen = new int[1];
-        rig.await(
+        fixture.await(
             () ->
             {
                 outgoing.poll(out, 10);
-                seen[0] += own.poll((payload, offset, length, header) -> {}, 10);
+                seen[0] += local.poll((payload, offset, length, header) -> {}, 10);
                 return outgoing.numbers.size() >= expected && seen[0] == 1 &&
                     count(bridge, AeronBridgeCounter.OFFERED) == 1 &&
-                    count(bridge, AeronBridgeCounter.NOT_WANTED) >= (origins == Origins.OWN ? 1 : 0);
+                    count(bridge, AeronBridgeCounter.FILTERED) >= (origins == Origins.LOCAL ? 1 : 0);
             },
             "all messages");
 
@@ -306,34 +308,34 @@ class AeronBridgeTest
             switch (origins)
             {
                 case ALL -> List.of(0, 1, 2);
-                case OWN -> List.of(0, 1);
-                case OTHERS -> List.of(2);
+                case LOCAL -> List.of(0, 1);
+                case REMOTE -> List.of(2);
             },
             outgoing.numbers.stream().sorted().toList());
-        assertEquals(origins == Origins.OWN ? 1 : 0, count(bridge, AeronBridgeCounter.NOT_WANTED));
+        assertEquals(origins == Origins.LOCAL ? 1 : 0, count(bridge, AeronBridgeCounter.FILTERED));
     }
 
     @Test
-    void shouldTakeEachTopicToItsStream()
+    void shouldRouteEachTopicToItsStream()
     {
-        rig.startEngines(1);
-        rig.bridge(rig.context(0)
+        fixture.startEngines(1);
+        fixture.bridge(fixture.context(0)
             .republish(1, IPC, 11)
             .republish(2, IPC, 12)
             .republish(3, IPC, 12)
-            .awaitReaders(true));
-        rig.awaitBridges();
-        final Subscription first = rig.subscription(IPC, 11);
-        final Subscription second = rig.subscription(IPC, 12);
+            .awaitSubscribers(true));
+        fixture.awaitBridges();
+        final Subscription first = fixture.subscription(IPC, 11);
+        final Subscription second = fixture.subscription(IPC, 12);
         final GossipClient client = client(0);
-        final Exchange one = new Exchange();
-        final Exchange two = new Exchange();
+        final NumberedMessages one = new NumberedMessages();
+        final NumberedMessages two = new NumberedMessages();
 
         for (int topic = 4; topic >= 1; topic--)
         {
             assertTrue(one.offer(client, topic, topic, LENGTH) > 0);
         }
-        rig.await(
+        fixture.await(
             () -> one.poll(first, 10) + two.poll(second, 10) >= 0 && one.numbers.size() + two.numbers.size() >= 3,
             "all messages");
 
@@ -346,25 +348,25 @@ class AeronBridgeTest
     {
         final int messages = 600;
         final int topics = 3;
-        rig.startEngines(1);
-        final AeronBridge.Context context = rig.context(0).awaitReaders(true);
+        fixture.startEngines(1);
+        final AeronBridge.Context context = fixture.context(0).awaitSubscribers(true);
         for (int topic = 1; topic <= topics; topic++)
         {
             context.republish(topic, IPC, OUT_STREAM);
         }
-        rig.bridge(context);
-        rig.awaitBridges();
-        final Subscription out = rig.subscription(IPC, OUT_STREAM);
+        fixture.bridge(context);
+        fixture.awaitBridges();
+        final Subscription out = fixture.subscription(IPC, OUT_STREAM);
         final GossipClient client = client(0);
-        final Exchange outgoing = new Exchange();
-        rig.await(out::isConnected, "the bridge");
+        final NumberedMessages outgoing = new NumberedMessages();
+        fixture.await(out::isConnected, "the bridge");
 
         for (int i = 0; i < messages; i++)
         {
             final int number = i;
-            rig.await(() -> outgoing.offer(client, 1 + number % topics, number, 20) > 0, "the offer to succeed");
+            fixture.await(() -> outgoing.offer(client, 1 + number % topics, number, 20) > 0, "the offer to succeed");
         }
-        rig.await(() -> outgoing.poll(out, 10) >= 0 && outgoing.numbers.size() >= messages, "all messages");
+        fixture.await(() -> outgoing.poll(out, 10) >= 0 && outgoing.numbers.size() >= messages, "all messages");
 
         outgoing.assertOrdered(messages);
         assertEquals(1, out.imageCount(), "all topics must share one publication");

@@ -33,70 +33,70 @@ class BridgeArchiveTest
     @TempDir
     Path directory;
 
-    private ArchivingMediaDriver launchArchive(final BridgeFixture rig)
+    private ArchivingMediaDriver launchArchive(final BridgeFixture fixture)
     {
         return ArchivingMediaDriver.launch(
             new MediaDriver.Context()
-                .aeronDirectoryName(rig.aeronDirectory())
+                .aeronDirectoryName(fixture.aeronDirectory())
                 .threadingMode(ThreadingMode.SHARED)
                 .ipcTermBufferLength(SEGMENT_LENGTH)
                 .termBufferSparseFile(true)
                 .spiesSimulateConnection(false)
-                .errorHandler(rig.driverErrors::add),
+                .errorHandler(fixture.driverErrors::add),
             new Archive.Context()
-                .aeronDirectoryName(rig.aeronDirectory())
+                .aeronDirectoryName(fixture.aeronDirectory())
                 .archiveDir(directory.resolve("archive").toFile())
                 .threadingMode(ArchiveThreadingMode.SHARED)
                 .controlChannelEnabled(false)
-                .archiveClientContext(ReplayProcess.context(rig.aeronDirectory()))
+                .archiveClientContext(ReplayProcess.context(fixture.aeronDirectory()))
                 .replicationChannel("aeron:udp?endpoint=127.0.0.1:0")
                 .segmentFileLength(SEGMENT_LENGTH)
-                .errorHandler(rig.driverErrors::add));
+                .errorHandler(fixture.driverErrors::add));
     }
 
     @Test
-    void shouldReplayInAnotherProcessWhatAnArchiveRecorded()
+    void shouldReplayArchivedStreamInAnotherProcess()
     {
-        try (BridgeFixture rig = new BridgeFixture(directory);
-            ArchivingMediaDriver driver = launchArchive(rig))
+        try (BridgeFixture fixture = new BridgeFixture(directory);
+            ArchivingMediaDriver driver = launchArchive(fixture))
         {
-            rig.startEngines(2);
-            final AeronBridge bridge = rig.bridge(rig.context(0)
-                .republish(TOPIC, BridgeFixture.IPC, STREAM).awaitReaders(true));
-            rig.awaitBridges();
+            fixture.startEngines(2);
+            final AeronBridge bridge = fixture.bridge(fixture.context(0)
+                .republish(TOPIC, BridgeFixture.IPC, STREAM).awaitSubscribers(true));
+            fixture.awaitBridges();
             try (AeronArchive archive = AeronArchive.connect(
                 ReplayProcess.context(driver.mediaDriver().aeronDirectoryName())))
             {
                 archive.startRecording("aeron:ipc", STREAM, SourceLocation.LOCAL);
-                publish(rig);
-                rig.await(
+                publish(fixture);
+                fixture.await(
                     () -> BridgeFixture.count(bridge, AeronBridgeCounter.REPUBLISHED) == MESSAGES,
                     "all messages to be republished");
             }
 
             try (ChildJvm child = ChildJvm.start(
-                ReplayProcess.class, rig.aeronDirectory(), Integer.toString(STREAM), Integer.toString(MESSAGES),
-                Long.toString(rig.engines.get(1).nodeId())))
+                ReplayProcess.class, fixture.aeronDirectory(), Integer.toString(STREAM), Integer.toString(MESSAGES),
+                Long.toString(fixture.engines.get(1).nodeId())))
             {
                 final String[] line = new String[1];
                 final Thread reader = new Thread(() -> line[0] = child.line());
                 reader.start();
                 // Keep running the bridge during the replay, so that its publication stays open.
-                rig.await(() -> !reader.isAlive(), "the other process");
+                fixture.await(() -> !reader.isAlive(), "the other process");
                 assertEquals("replayed " + MESSAGES, line[0]);
                 assertEquals(0, child.exitCode());
             }
         }
     }
 
-    private static void publish(final BridgeFixture rig)
+    private static void publish(final BridgeFixture fixture)
     {
-        final GossipClient client = rig.client(1, new ClientContext().publishOnly());
-        final Exchange outgoing = new Exchange();
+        final GossipClient client = fixture.client(1, new ClientContext().publishOnly());
+        final NumberedMessages outgoing = new NumberedMessages();
         for (int i = 0; i < MESSAGES; i++)
         {
             final int number = i;
-            rig.await(() -> outgoing.offer(client, TOPIC, number, 4 + number % 2_000) > 0, "the offer to succeed");
+            fixture.await(() -> outgoing.offer(client, TOPIC, number, 4 + number % 2_000) > 0, "the offer to succeed");
         }
         assertTrue(client.isConnected());
     }

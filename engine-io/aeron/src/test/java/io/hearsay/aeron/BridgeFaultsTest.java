@@ -46,39 +46,39 @@ class BridgeFaultsTest
     private static final int OUT_STREAM = 10;
     private static final int IN_STREAM = 20;
     private static final int LENGTH = 500;
-    private static final int PART = 100;
+    private static final int PHASE_MESSAGES = 100;
     private static final long SHORT_TIMEOUT_MS = 2_000;
 
     @TempDir
     Path directory;
 
-    private BridgeFixture rig;
+    private BridgeFixture fixture;
     private AeronBridge bridge;
     private GossipClient client;
-    private final Exchange outgoing = new Exchange();
-    private final Exchange incoming = new Exchange();
+    private final NumberedMessages outgoing = new NumberedMessages();
+    private final NumberedMessages incoming = new NumberedMessages();
     private final List<Throwable> clientErrors = new CopyOnWriteArrayList<>();
 
     @BeforeEach
     void start()
     {
-        rig = new BridgeFixture(directory);
+        fixture = new BridgeFixture(directory);
     }
 
     @AfterEach
     void stop()
     {
-        rig.close();
+        fixture.close();
     }
 
-    private void bridge(final boolean awaitsReaders)
+    private void bridge(final boolean awaitsSubscribers)
     {
-        rig.startEngines(2);
-        bridge = rig.bridge(rig.context(0)
+        fixture.startEngines(2);
+        bridge = fixture.bridge(fixture.context(0)
             .republish(OUT_TOPIC, IPC, OUT_STREAM)
             .subscribe(IPC, IN_STREAM, IN_TOPIC)
-            .awaitReaders(awaitsReaders));
-        client = rig.client(1, new ClientContext().topics(IN_TOPIC));
+            .awaitSubscribers(awaitsSubscribers));
+        client = fixture.client(1, new ClientContext().topics(IN_TOPIC));
     }
 
     private void offer(final int from, final int to)
@@ -86,124 +86,124 @@ class BridgeFaultsTest
         for (int i = from; i < to; i++)
         {
             final int number = i;
-            rig.await(() -> outgoing.offer(client, OUT_TOPIC, number, LENGTH) > 0, "the offer to succeed");
+            fixture.await(() -> outgoing.offer(client, OUT_TOPIC, number, LENGTH) > 0, "the offer to succeed");
         }
     }
 
     private void awaitOut(final Subscription out, final int total)
     {
-        rig.await(() -> outgoing.poll(out, 10) >= 0 && outgoing.numbers.size() >= total, "messages from gossip");
+        fixture.await(() -> outgoing.poll(out, 10) >= 0 && outgoing.numbers.size() >= total, "messages from gossip");
     }
 
-    private void carryIn(final int from, final int to)
+    private void forwardFromAeron(final int from, final int to)
     {
-        final ExclusivePublication in = rig.publication(IPC, IN_STREAM);
+        final ExclusivePublication in = fixture.publication(IPC, IN_STREAM);
         for (int i = from; i < to; i++)
         {
             final int number = i;
-            rig.await(() -> incoming.offer(in, number, LENGTH) > 0, "the offer to succeed");
+            fixture.await(() -> incoming.offer(in, number, LENGTH) > 0, "the offer to succeed");
         }
-        rig.await(() -> incoming.poll(client) >= 0 && incoming.numbers.size() >= to, "messages from Aeron");
+        fixture.await(() -> incoming.poll(client) >= 0 && incoming.numbers.size() >= to, "messages from Aeron");
     }
 
     private Subscription connectedSubscription()
     {
-        final Subscription subscription = rig.subscription(IPC, OUT_STREAM);
-        rig.await(subscription::isConnected, "the bridge");
+        final Subscription subscription = fixture.subscription(IPC, OUT_STREAM);
+        fixture.await(subscription::isConnected, "the bridge");
         return subscription;
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldComeToTheNextDriverAfterOneThatWasClosed(final boolean awaitsReaders)
+    void shouldReconnectAfterDriverShutdown(final boolean awaitsSubscribers)
     {
-        rig.startDriver();
-        bridge(awaitsReaders);
-        rig.awaitBridges();
+        fixture.startDriver();
+        bridge(awaitsSubscribers);
+        fixture.awaitBridges();
         final Subscription before = connectedSubscription();
-        offer(0, PART);
-        awaitOut(before, PART);
-        carryIn(0, PART);
+        offer(0, PHASE_MESSAGES);
+        awaitOut(before, PHASE_MESSAGES);
+        forwardFromAeron(0, PHASE_MESSAGES);
 
-        rig.closeDriver();
-        offer(PART, 2 * PART);
-        rig.await(
-            () -> !awaitsReaders ? count(bridge, AeronBridgeCounter.NOT_CONNECTED_DROPPED) == PART :
-                count(bridge, AeronBridgeCounter.AERON_WAITED) > PART,
+        fixture.closeDriver();
+        offer(PHASE_MESSAGES, 2 * PHASE_MESSAGES);
+        fixture.await(
+            () -> !awaitsSubscribers ? count(bridge, AeronBridgeCounter.NOT_CONNECTED_DROPPED) == PHASE_MESSAGES :
+                count(bridge, AeronBridgeCounter.AERON_NOT_CONNECTED) > PHASE_MESSAGES,
             "messages to be dropped or delayed");
         assertFalse(bridge.isConnected());
 
-        rig.startDriver();
-        rig.awaitBridges();
+        fixture.startDriver();
+        fixture.awaitBridges();
         final Subscription after = connectedSubscription();
-        offer(2 * PART, 3 * PART);
-        awaitOut(after, !awaitsReaders ? 2 * PART : 3 * PART);
-        carryIn(PART, 2 * PART);
+        offer(2 * PHASE_MESSAGES, 3 * PHASE_MESSAGES);
+        awaitOut(after, !awaitsSubscribers ? 2 * PHASE_MESSAGES : 3 * PHASE_MESSAGES);
+        forwardFromAeron(PHASE_MESSAGES, 2 * PHASE_MESSAGES);
 
-        if (!awaitsReaders)
+        if (!awaitsSubscribers)
         {
-            outgoing.numbers.removeIf((number) -> number >= PART && number < 2 * PART);
-            assertEquals(2 * PART, outgoing.numbers.size());
+            outgoing.numbers.removeIf((number) -> number >= PHASE_MESSAGES && number < 2 * PHASE_MESSAGES);
+            assertEquals(2 * PHASE_MESSAGES, outgoing.numbers.size());
         }
         else
         {
-            outgoing.assertOrdered(3 * PART);
+            outgoing.assertOrdered(3 * PHASE_MESSAGES);
         }
-        incoming.assertOrdered(2 * PART);
+        incoming.assertOrdered(2 * PHASE_MESSAGES);
         assertEquals(2, count(bridge, AeronBridgeCounter.DRIVER_CONNECTS));
         assertEquals(1, count(bridge, AeronBridgeCounter.DRIVER_LOSSES));
     }
 
     @Test
-    void shouldComeToTheNextDriverAfterOneThatDied()
+    void shouldReconnectAfterDriverTimeout()
     {
-        rig.driverTimeoutMs(SHORT_TIMEOUT_MS);
-        rig.startDriver();
+        fixture.driverTimeoutMs(SHORT_TIMEOUT_MS);
+        fixture.startDriver();
         bridge(true);
-        rig.awaitBridges();
+        fixture.awaitBridges();
         final Subscription before = connectedSubscription();
-        offer(0, PART);
-        awaitOut(before, PART);
+        offer(0, PHASE_MESSAGES);
+        awaitOut(before, PHASE_MESSAGES);
 
-        rig.abandonDriver();
-        rig.await(() -> count(bridge, AeronBridgeCounter.DRIVER_LOSSES) == 1, "the bridge to notice");
-        rig.takeErrors(DriverTimeoutException.class);
-        offer(PART, 2 * PART);
-        rig.startDriver();
-        rig.awaitBridges();
-        awaitOut(rig.subscription(IPC, OUT_STREAM), 2 * PART);
+        fixture.abandonDriver();
+        fixture.await(() -> count(bridge, AeronBridgeCounter.DRIVER_LOSSES) == 1, "the bridge to notice");
+        fixture.takeErrors(DriverTimeoutException.class);
+        offer(PHASE_MESSAGES, 2 * PHASE_MESSAGES);
+        fixture.startDriver();
+        fixture.awaitBridges();
+        awaitOut(fixture.subscription(IPC, OUT_STREAM), 2 * PHASE_MESSAGES);
 
-        outgoing.assertOrdered(2 * PART);
+        outgoing.assertOrdered(2 * PHASE_MESSAGES);
         assertEquals(0, count(bridge, AeronBridgeCounter.NOT_CONNECTED_DROPPED));
     }
 
     @Test
-    void shouldComeToTheNextDriverAfterAProcessThatWasKilled()
+    void shouldReconnectAfterDriverProcessIsKilled()
     {
-        rig.driverTimeoutMs(SHORT_TIMEOUT_MS);
-        try (ChildJvm first = rig.startDriverProcess())
+        fixture.driverTimeoutMs(SHORT_TIMEOUT_MS);
+        try (ChildJvm first = fixture.startDriverProcess())
         {
             bridge(true);
-            rig.awaitBridges();
+            fixture.awaitBridges();
             final Subscription before = connectedSubscription();
-            offer(0, PART);
-            awaitOut(before, PART);
-            carryIn(0, PART);
-            rig.abandonDriver();
+            offer(0, PHASE_MESSAGES);
+            awaitOut(before, PHASE_MESSAGES);
+            forwardFromAeron(0, PHASE_MESSAGES);
+            fixture.abandonDriver();
             first.kill();
         }
-        rig.await(() -> count(bridge, AeronBridgeCounter.DRIVER_LOSSES) == 1, "the bridge to notice");
-        rig.takeErrors(DriverTimeoutException.class);
-        offer(PART, 2 * PART);
+        fixture.await(() -> count(bridge, AeronBridgeCounter.DRIVER_LOSSES) == 1, "the bridge to notice");
+        fixture.takeErrors(DriverTimeoutException.class);
+        offer(PHASE_MESSAGES, 2 * PHASE_MESSAGES);
 
-        try (ChildJvm second = rig.startDriverProcess())
+        try (ChildJvm second = fixture.startDriverProcess())
         {
-            rig.awaitBridges();
-            awaitOut(rig.subscription(IPC, OUT_STREAM), 2 * PART);
-            carryIn(PART, 2 * PART);
-            outgoing.assertOrdered(2 * PART);
-            incoming.assertOrdered(2 * PART);
-            rig.abandonDriver();
+            fixture.awaitBridges();
+            awaitOut(fixture.subscription(IPC, OUT_STREAM), 2 * PHASE_MESSAGES);
+            forwardFromAeron(PHASE_MESSAGES, 2 * PHASE_MESSAGES);
+            outgoing.assertOrdered(2 * PHASE_MESSAGES);
+            incoming.assertOrdered(2 * PHASE_MESSAGES);
+            fixture.abandonDriver();
             bridge.close();
             second.kill();
         }
@@ -213,52 +213,54 @@ class BridgeFaultsTest
     void shouldWaitForADriverThatStartsLater()
     {
         bridge(true);
-        offer(0, PART);
-        rig.await(() -> count(bridge, AeronBridgeCounter.AERON_WAITED) > PART, "the bridge to wait");
+        offer(0, PHASE_MESSAGES);
+        fixture.await(
+            () -> count(bridge, AeronBridgeCounter.AERON_NOT_CONNECTED) > PHASE_MESSAGES, "the bridge to wait");
 
-        rig.startDriver();
-        rig.awaitBridges();
-        awaitOut(rig.subscription(IPC, OUT_STREAM), PART);
-        outgoing.assertOrdered(PART);
+        fixture.startDriver();
+        fixture.awaitBridges();
+        awaitOut(fixture.subscription(IPC, OUT_STREAM), PHASE_MESSAGES);
+        outgoing.assertOrdered(PHASE_MESSAGES);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldGoOnWithAnotherSessionAtTheEndOfPositions(final boolean awaitsReaders)
+    void shouldReopenPublicationAtMaxPosition(final boolean awaitsSubscribers)
     {
         final int termLength = 64 * 1024;
         final String channel = new ChannelUriStringBuilder("aeron:ipc")
             .initialPosition(termLength * ((1L << 31) - 1), 0, termLength).build();
-        rig.startDriver();
-        rig.startEngines(1);
-        bridge = rig.bridge(rig.context(0)
-            .republish(OUT_TOPIC, channel, OUT_STREAM).awaitReaders(awaitsReaders).retryIntervalNs(Await.TIMEOUT_NS));
-        client = rig.client(0, new ClientContext().topics(IN_TOPIC));
-        rig.awaitBridges();
+        fixture.startDriver();
+        fixture.startEngines(1);
+        bridge = fixture.bridge(fixture.context(0)
+            .republish(OUT_TOPIC, channel, OUT_STREAM).awaitSubscribers(awaitsSubscribers)
+            .retryIntervalNs(Await.TIMEOUT_NS));
+        client = fixture.client(0, new ClientContext().topics(IN_TOPIC));
+        fixture.awaitBridges();
         final Subscription out = connectedSubscription();
 
-        offer(0, 3 * PART);
-        awaitOut(out, 3 * PART);
+        offer(0, 3 * PHASE_MESSAGES);
+        awaitOut(out, 3 * PHASE_MESSAGES);
 
-        outgoing.assertEachOnce(3 * PART);
+        outgoing.assertEachOnce(3 * PHASE_MESSAGES);
         assertTrue(count(bridge, AeronBridgeCounter.PUBLICATION_REOPENS) >= 2, bridge.counters()::toString);
         assertEquals(0, count(bridge, AeronBridgeCounter.NOT_CONNECTED_DROPPED), "a subscriber was always present");
         assertEquals(1, count(bridge, AeronBridgeCounter.DRIVER_CONNECTS));
     }
 
     @Test
-    void shouldDropAgainIfNobodyReadsTheNextSessionEither()
+    void shouldDropWhenReopenedPublicationHasNoSubscriber()
     {
         final int termLength = 64 * 1024;
         final String channel = new ChannelUriStringBuilder("aeron:ipc")
             .initialPosition(termLength * ((1L << 31) - 1), 0, termLength).build();
-        rig.startDriver();
-        rig.startEngines(1);
-        bridge = rig.bridge(rig.context(0).republish(OUT_TOPIC, channel, OUT_STREAM));
-        client = rig.client(0, new ClientContext().topics(IN_TOPIC));
-        rig.awaitBridges();
+        fixture.startDriver();
+        fixture.startEngines(1);
+        bridge = fixture.bridge(fixture.context(0).republish(OUT_TOPIC, channel, OUT_STREAM));
+        client = fixture.client(0, new ClientContext().topics(IN_TOPIC));
+        fixture.awaitBridges();
         final Subscription out = connectedSubscription();
-        rig.await(
+        fixture.await(
             () ->
             {
                 outgoing.offer(client, OUT_TOPIC, 0, LENGTH);
@@ -267,158 +269,161 @@ class BridgeFaultsTest
             },
             "the publication to reach its maximum position");
         out.close();
-        rig.await(
+        fixture.await(
             () ->
             {
                 outgoing.offer(client, OUT_TOPIC, 0, LENGTH);
-                return count(bridge, AeronBridgeCounter.NOT_CONNECTED_DROPPED) > PART;
+                return count(bridge, AeronBridgeCounter.NOT_CONNECTED_DROPPED) > PHASE_MESSAGES;
             },
             "messages to be dropped or delayed");
     }
 
     @Test
-    void shouldSayWhyItCanNotGoOnWithTheNextEngine() throws IOException
+    void shouldReportFailedReattachment() throws IOException
     {
-        rig.startDriver();
-        rig.startEngines(1);
+        fixture.startDriver();
+        fixture.startEngines(1);
         final CompletableFuture<AeronBridge> attached =
             CompletableFuture.supplyAsync(() -> AeronBridge.connect(new AeronBridge.Context()
-                .engine(rig.engineDirectory(0))
-                .aeronDirectory(rig.aeronDirectory())
+                .engine(fixture.engineDirectory(0))
+                .aeronDirectory(fixture.aeronDirectory())
                 .errorHandler(clientErrors::add)
                 .subscribe(IPC, IN_STREAM, IN_TOPIC)));
-        rig.await(attached::isDone, "the bridge to attach");
-        rig.closeEngine(0);
-        final Path nonsense = rig.engineDirectory(0).resolve("engine.dat");
-        Files.createDirectories(nonsense.getParent(), PosixFilePermissions.asFileAttribute(
+        fixture.await(attached::isDone, "the bridge to attach");
+        fixture.closeEngine(0);
+        final Path corruptFile = fixture.engineDirectory(0).resolve("engine.dat");
+        Files.createDirectories(corruptFile.getParent(), PosixFilePermissions.asFileAttribute(
             PosixFilePermissions.fromString("rwx------")));
-        Files.write(nonsense, new byte[100]);
-        rig.runEngines(false);
-        rig.await(() -> !clientErrors.isEmpty(), "the error");
+        Files.write(corruptFile, new byte[100]);
+        fixture.runEngines(false);
+        fixture.await(() -> !clientErrors.isEmpty(), "the error");
         attached.join().close();
         assertTrue(clientErrors.get(0).getMessage().startsWith("Cannot open the engine"), clientErrors::toString);
     }
 
     @Test
-    void shouldTryAgainWhereThePortIsTakenOrTheDriverRefuses() throws IOException
+    void shouldRetryFailedRegistrations() throws IOException
     {
-        final String refused = "aeron:udp?endpoint=127.0.0.1:0|mtu=1400|term-length=100";
-        rig.startDriver();
-        rig.startEngines(1);
-        client = rig.client(0, new ClientContext().deliverLocal(true));
+        final String invalidChannel = "aeron:udp?endpoint=127.0.0.1:0|mtu=1400|term-length=100";
+        fixture.startDriver();
+        fixture.startEngines(1);
+        client = fixture.client(0, new ClientContext().deliverLocal(true));
         final String channel;
         try (DatagramChannel socket = DatagramChannel.open())
         {
             socket.bind(new InetSocketAddress("127.0.0.1", 0));
             channel =
                 "aeron:udp?endpoint=127.0.0.1:" + ((InetSocketAddress)socket.getLocalAddress()).getPort();
-            bridge = rig.bridge(rig.context(0)
+            bridge = fixture.bridge(fixture.context(0)
                 .subscribe(channel, IN_STREAM, IN_TOPIC)
-                .republish(OUT_TOPIC, refused, OUT_STREAM));
-            rig.await(() -> count(bridge, AeronBridgeCounter.ERRORS) > 10, "errors");
+                .republish(OUT_TOPIC, invalidChannel, OUT_STREAM));
+            fixture.await(() -> count(bridge, AeronBridgeCounter.ERRORS) > 10, "errors");
         }
 
-        final ExclusivePublication in = rig.publication(channel, IN_STREAM);
-        rig.await(in::isConnected, "the bridge");
-        rig.await(() -> incoming.offer(in, 0, LENGTH) > 0, "the offer to succeed");
-        rig.await(() -> incoming.poll(client) > 0, "the message");
+        final ExclusivePublication in = fixture.publication(channel, IN_STREAM);
+        fixture.await(in::isConnected, "the bridge");
+        fixture.await(() -> incoming.offer(in, 0, LENGTH) > 0, "the offer to succeed");
+        fixture.await(() -> incoming.poll(client) > 0, "the message");
         incoming.assertOrdered(1);
         assertFalse(bridge.isConnected(), "the driver must keep rejecting the invalid term length");
         assertEquals(1, count(bridge, AeronBridgeCounter.DRIVER_CONNECTS));
-        assertEquals(2, rig.errors.size(), "expected one error per stream: " + rig.errors);
-        rig.takeErrors(AeronException.class);
-        assertFalse(rig.driverErrors.isEmpty());
-        rig.driverErrors.clear();
+        assertEquals(2, fixture.errors.size(), "expected one error per stream: " + fixture.errors);
+        fixture.takeErrors(AeronException.class);
+        assertFalse(fixture.driverErrors.isEmpty());
+        fixture.driverErrors.clear();
     }
 
     @Test
-    void shouldGoOnWithTheNextEngine()
+    void shouldResumeAfterEngineRestart()
     {
-        rig.startDriver();
-        rig.startEngines(1);
-        bridge = rig.bridge(rig.context(0, new ClientContext().reattach(true))
+        fixture.startDriver();
+        fixture.startEngines(1);
+        bridge = fixture.bridge(fixture.context(0, new ClientContext().reattach(true))
             .republish(OUT_TOPIC, IPC, OUT_STREAM)
             .subscribe(IPC, IN_STREAM, IN_TOPIC)
-            .origins(Origins.OWN)
-            .awaitReaders(true));
-        rig.awaitBridges();
-        client = rig.client(0, new ClientContext().topics(IN_TOPIC));
-        offer(0, PART);
-        final ExclusivePublication in = rig.publication(IPC, IN_STREAM);
-        rig.await(() -> count(bridge, AeronBridgeCounter.AERON_WAITED) > PART, "messages from the first engine");
+            .origins(Origins.LOCAL)
+            .awaitSubscribers(true));
+        fixture.awaitBridges();
+        client = fixture.client(0, new ClientContext().topics(IN_TOPIC));
+        offer(0, PHASE_MESSAGES);
+        final ExclusivePublication in = fixture.publication(IPC, IN_STREAM);
+        fixture.await(
+            () -> count(bridge, AeronBridgeCounter.AERON_NOT_CONNECTED) > PHASE_MESSAGES,
+            "messages from the first engine");
 
-        rig.closeEngine(0);
-        rig.runEngines(false);
-        rig.await(() -> incoming.offer(in, 0, LENGTH) > 0, "the offer to succeed");
-        rig.await(() -> count(bridge, AeronBridgeCounter.GOSSIP_NOT_CONNECTED) > 0, "the bridge to notice");
-        rig.restartEngine(0);
-        rig.runEngines(true);
-        client = rig.client(0, new ClientContext().topics(IN_TOPIC).deliverLocal(true));
-        rig.await(() -> incoming.poll(client) > 0, "the message that waited for an engine");
-        offer(PART, 2 * PART);
-        awaitOut(rig.subscription(IPC, OUT_STREAM), 2 * PART);
+        fixture.closeEngine(0);
+        fixture.runEngines(false);
+        fixture.await(() -> incoming.offer(in, 0, LENGTH) > 0, "the offer to succeed");
+        fixture.await(() -> count(bridge, AeronBridgeCounter.GOSSIP_NOT_CONNECTED) > 0, "the bridge to notice");
+        fixture.restartEngine(0);
+        fixture.runEngines(true);
+        client = fixture.client(0, new ClientContext().topics(IN_TOPIC).deliverLocal(true));
+        fixture.await(() -> incoming.poll(client) > 0, "the message that waited for an engine");
+        offer(PHASE_MESSAGES, 2 * PHASE_MESSAGES);
+        awaitOut(fixture.subscription(IPC, OUT_STREAM), 2 * PHASE_MESSAGES);
 
         incoming.assertOrdered(1);
-        outgoing.assertOrdered(2 * PART);
-        assertEquals(0, count(bridge, AeronBridgeCounter.NOT_WANTED), "messages of both engines are local");
+        outgoing.assertOrdered(2 * PHASE_MESSAGES);
+        assertEquals(0, count(bridge, AeronBridgeCounter.FILTERED), "messages of both engines are local");
     }
 
     @Test
-    void shouldRepublishFromTheJournalWhatAnyLifeOfItsEnginePublished()
+    void shouldRepublishJournaledMessagesOfEarlierIncarnation()
     {
-        rig.journal();
-        rig.startDriver();
-        rig.startEngines(2);
-        client = rig.client(0, new ClientContext().topics(IN_TOPIC));
-        offer(0, PART);
-        final GossipClient other = rig.client(1, new ClientContext().topics(OUT_TOPIC));
-        rig.await(() -> outgoing.offer(other, OUT_TOPIC, 3 * PART, LENGTH) > 0, "the offer to succeed");
-        rig.await(() -> other.poll((payload, offset, length, header) -> {}, PART) > 0, "gossip");
-        rig.await(
-            () -> rig.engines.get(0).counter("journal-appended") == PART + 1 + 2 * TestEngines.STARTUP_MESSAGES,
+        fixture.journal();
+        fixture.startDriver();
+        fixture.startEngines(2);
+        client = fixture.client(0, new ClientContext().topics(IN_TOPIC));
+        offer(0, PHASE_MESSAGES);
+        final GossipClient other = fixture.client(1, new ClientContext().topics(OUT_TOPIC));
+        fixture.await(() -> outgoing.offer(other, OUT_TOPIC, 3 * PHASE_MESSAGES, LENGTH) > 0, "the offer to succeed");
+        fixture.await(() -> other.poll((payload, offset, length, header) -> {}, PHASE_MESSAGES) > 0, "gossip");
+        fixture.await(
+            () -> fixture.engines.get(0).counter("journal-appended") == PHASE_MESSAGES + 1 +
+            2 * TestEngines.STARTUP_MESSAGES,
             "the journal");
 
-        rig.closeEngine(0);
-        rig.restartEngine(0);
-        bridge = rig.bridge(rig.context(0, new ClientContext().history(History.inJournal()))
+        fixture.closeEngine(0);
+        fixture.restartEngine(0);
+        bridge = fixture.bridge(fixture.context(0, new ClientContext().history(History.inJournal()))
             .republish(OUT_TOPIC, IPC, OUT_STREAM)
-            .origins(Origins.OWN)
-            .awaitReaders(true));
-        rig.awaitBridges();
-        final Subscription out = rig.subscription(IPC, OUT_STREAM);
-        client = rig.client(0, new ClientContext().topics(IN_TOPIC));
-        offer(PART, 2 * PART);
-        awaitOut(out, 2 * PART);
+            .origins(Origins.LOCAL)
+            .awaitSubscribers(true));
+        fixture.awaitBridges();
+        final Subscription out = fixture.subscription(IPC, OUT_STREAM);
+        client = fixture.client(0, new ClientContext().topics(IN_TOPIC));
+        offer(PHASE_MESSAGES, 2 * PHASE_MESSAGES);
+        awaitOut(out, 2 * PHASE_MESSAGES);
 
-        outgoing.assertOrdered(2 * PART);
-        assertEquals(1, count(bridge, AeronBridgeCounter.NOT_WANTED), "the remote message must be filtered");
+        outgoing.assertOrdered(2 * PHASE_MESSAGES);
+        assertEquals(1, count(bridge, AeronBridgeCounter.FILTERED), "the remote message must be filtered");
     }
 
     @Test
-    void shouldSayOnceThatTheEngineClosedItsClient()
+    void shouldReportClientTimeoutOnce()
     {
-        rig.startDriver();
-        rig.startEngine(50_000_000);
-        bridge = rig.bridge(rig.context(0)
+        fixture.startDriver();
+        fixture.startEngine(50_000_000);
+        bridge = fixture.bridge(fixture.context(0)
             .republish(OUT_TOPIC, IPC, OUT_STREAM)
             .subscribe(IPC, IN_STREAM, IN_TOPIC)
-            .awaitReaders(true));
-        rig.awaitBridges();
+            .awaitSubscribers(true));
+        fixture.awaitBridges();
         Await.until(
             () ->
             {
-                rig.engineInvoker(0).invoke();
-                return rig.engines.get(0).counter("client-timeouts") == 1;
+                fixture.engineInvoker(0).invoke();
+                return fixture.engines.get(0).counter("client-timeouts") == 1;
             },
             "the engine to time out the client");
 
-        final ExclusivePublication in = rig.publication(IPC, IN_STREAM);
-        rig.await(() -> incoming.offer(in, 0, LENGTH) > 0, "the offer to succeed");
+        final ExclusivePublication in = fixture.publication(IPC, IN_STREAM);
+        fixture.await(() -> incoming.offer(in, 0, LENGTH) > 0, "the offer to succeed");
         final long[] cycles = new long[1];
-        rig.await(() -> !rig.errors.isEmpty() && cycles[0]++ > 100, "the error");
-        assertEquals(1, rig.errors.size());
-        assertTrue(rig.errors.get(0).getMessage().contains("no sign of life"), rig.errors.get(0)::getMessage);
-        rig.takeErrors(IllegalStateException.class);
+        fixture.await(() -> !fixture.errors.isEmpty() && cycles[0]++ > 100, "the error");
+        assertEquals(1, fixture.errors.size());
+        assertTrue(fixture.errors.get(0).getMessage().contains("no sign of life"), fixture.errors.get(0)::getMessage);
+        fixture.takeErrors(IllegalStateException.class);
         assertEquals(0, count(bridge, AeronBridgeCounter.OFFERED));
     }
 }

@@ -50,7 +50,7 @@ final class BridgeFixture implements AutoCloseable
     private MediaDriver driver;
     private long driverTimeoutMs = CommonContext.DRIVER_TIMEOUT_MS;
     private Aeron aeron;
-    private boolean isEachEngineRun = true;
+    private boolean areEnginesRunning = true;
     private boolean isJournaled;
 
     BridgeFixture(final Path directory)
@@ -192,9 +192,9 @@ final class BridgeFixture implements AutoCloseable
     }
 
     /** Pauses or resumes all engines. */
-    void runEngines(final boolean isEachRun)
+    void runEngines(final boolean areRunning)
     {
-        isEachEngineRun = isEachRun;
+        areEnginesRunning = areRunning;
     }
 
     GossipClient client(final int node, final ClientContext context)
@@ -255,7 +255,7 @@ final class BridgeFixture implements AutoCloseable
     /** Runs one duty cycle of every component. */
     void cycle()
     {
-        for (int i = 0; i < engineInvokers.size() && isEachEngineRun; i++)
+        for (int i = 0; i < engineInvokers.size() && areEnginesRunning; i++)
         {
             engineInvokers.get(i).invoke();
         }
@@ -271,7 +271,7 @@ final class BridgeFixture implements AutoCloseable
     }
 
     /** Runs all components until the condition is true. */
-    void await(final BooleanSupplier condition, final String what)
+    void await(final BooleanSupplier condition, final String description)
     {
         Await.until(
             () ->
@@ -279,7 +279,7 @@ final class BridgeFixture implements AutoCloseable
                 cycle();
                 return condition.getAsBoolean();
             },
-            what);
+            description);
     }
 
     /** Asserts that errors were reported and that all have the expected type, and then clears them. */

@@ -37,33 +37,33 @@ class BridgeLoopTest
     private static final int LENGTH = 100;
 
     @Test
-    void shouldCarryEachMessageOnceThoughTwoBridgesCloseACircle(@TempDir final Path directory)
+    void shouldForwardOnceWhenBridgesFormLoop(@TempDir final Path directory)
     {
-        try (BridgeFixture rig = new BridgeFixture(directory))
+        try (BridgeFixture fixture = new BridgeFixture(directory))
         {
-            rig.startDriver();
-            rig.startEngines(2);
-            final AeronBridge first = rig.bridge(rig.context(0)
-                .republish(TOPIC, IPC, EAST).subscribe(IPC, WEST, TOPIC).awaitReaders(true));
-            final AeronBridge second = rig.bridge(rig.context(1)
-                .republish(TOPIC, IPC, WEST).subscribe(IPC, EAST, TOPIC).awaitReaders(true));
-            rig.awaitBridges();
-            final GossipClient client = rig.client(1, new ClientContext().deliverLocal(true));
-            final Subscription out = rig.subscription(IPC, EAST);
-            final ExclusivePublication in = rig.publication(IPC, EAST);
-            final Exchange atGossip = new Exchange();
-            final Exchange atAeron = new Exchange();
+            fixture.startDriver();
+            fixture.startEngines(2);
+            final AeronBridge first = fixture.bridge(fixture.context(0)
+                .republish(TOPIC, IPC, EAST).subscribe(IPC, WEST, TOPIC).awaitSubscribers(true));
+            final AeronBridge second = fixture.bridge(fixture.context(1)
+                .republish(TOPIC, IPC, WEST).subscribe(IPC, EAST, TOPIC).awaitSubscribers(true));
+            fixture.awaitBridges();
+            final GossipClient client = fixture.client(1, new ClientContext().deliverLocal(true));
+            final Subscription out = fixture.subscription(IPC, EAST);
+            final ExclusivePublication in = fixture.publication(IPC, EAST);
+            final NumberedMessages atGossip = new NumberedMessages();
+            final NumberedMessages atAeron = new NumberedMessages();
 
             for (int i = 0; i < MESSAGES; i++)
             {
                 final int number = i;
-                rig.await(() -> atGossip.offer(client, TOPIC, number, LENGTH) > 0, "Hearsay to accept the message");
-                rig.await(() -> atGossip.offer(in, MESSAGES + number, LENGTH) > 0, "Aeron to accept the message");
+                fixture.await(() -> atGossip.offer(client, TOPIC, number, LENGTH) > 0, "Hearsay to accept the message");
+                fixture.await(() -> atGossip.offer(in, MESSAGES + number, LENGTH) > 0, "Aeron to accept the message");
                 atGossip.poll(client);
                 atAeron.poll(out, 10);
             }
             // Both bridges republish every message, and each bridge discards the copies from the other bridge.
-            rig.await(
+            fixture.await(
                 () ->
                 {
                     atGossip.poll(client);
@@ -73,7 +73,7 @@ class BridgeLoopTest
                 },
                 "all messages to come back");
             assertTrue(atGossip.offer(client, TOPIC, LAST, LENGTH) > 0);
-            rig.await(
+            fixture.await(
                 () ->
                 {
                     atGossip.poll(client);
@@ -92,19 +92,20 @@ class BridgeLoopTest
     }
 
     @Test
-    void shouldOfferWhatBearsNoMarkWhateverElseItBears(@TempDir final Path directory)
+    void shouldForwardAnyUnmarkedMessage(@TempDir final Path directory)
     {
-        try (BridgeFixture rig = new BridgeFixture(directory))
+        try (BridgeFixture fixture = new BridgeFixture(directory))
         {
-            rig.startDriver();
-            rig.startEngines(1);
-            final AeronBridge bridge = rig.bridge(rig.context(0, new ClientContext()).subscribe(IPC, WEST, TOPIC));
-            rig.awaitBridges();
-            final GossipClient client = rig.client(0, new ClientContext().deliverLocal(true));
-            final ExclusivePublication in = rig.publication(IPC, WEST);
+            fixture.startDriver();
+            fixture.startEngines(1);
+            final AeronBridge bridge =
+                fixture.bridge(fixture.context(0, new ClientContext()).subscribe(IPC, WEST, TOPIC));
+            fixture.awaitBridges();
+            final GossipClient client = fixture.client(0, new ClientContext().deliverLocal(true));
+            final ExclusivePublication in = fixture.publication(IPC, WEST);
             final int[] offered = new int[1];
             final List<Integer> expected = new ArrayList<>();
-            final Exchange incoming = new Exchange();
+            final NumberedMessages incoming = new NumberedMessages();
 
             Seeded.run(200, (random) ->
             {
@@ -112,13 +113,13 @@ class BridgeLoopTest
                 final int number = offered[0]++;
                 // Some of these lengths require fragmentation.
                 final int length = LENGTH + random.nextInt(4_000);
-                rig.await(() -> incoming.offer(in, number, length, value) > 0, "the offer to succeed");
+                fixture.await(() -> incoming.offer(in, number, length, value) > 0, "the offer to succeed");
                 if (value >>> 48 != 0xFDEA)
                 {
                     expected.add(number);
                 }
             });
-            rig.await(
+            fixture.await(
                 () -> incoming.poll(client) >= 0 && count(bridge, AeronBridgeCounter.OFFERED) +
                     count(bridge, AeronBridgeCounter.LOOPED_BACK) == offered[0] &&
                     incoming.numbers.size() >= expected.size(),
@@ -134,10 +135,10 @@ class BridgeLoopTest
         return switch (random.nextInt(5))
         {
             case 0 -> random.nextLong();
-            case 1 -> GossipMark.of(random.nextLong());
+            case 1 -> LoopMarker.of(random.nextLong());
             // This value differs from a valid marker in one bit.
-            case 2 -> GossipMark.of(random.nextLong()) ^ 1L << 48 + random.nextInt(16);
-            case 3 -> GossipMark.of(0) + (random.nextBoolean() ? -1 : 0);
+            case 2 -> LoopMarker.of(random.nextLong()) ^ 1L << 48 + random.nextInt(16);
+            case 3 -> LoopMarker.of(0) + (random.nextBoolean() ? -1 : 0);
             default -> random.nextInt(3) - 1;
         };
     }
@@ -150,31 +151,31 @@ class BridgeLoopTest
         for (int i = 0; i < 10_000; i++)
         {
             final long id = i < special.length ? special[i] : random.nextLong();
-            assertTrue(GossipMark.isMark(GossipMark.of(id)));
-            assertTrue(GossipMark.isFrom(GossipMark.of(id), id));
-            assertFalse(GossipMark.isFrom(GossipMark.of(id), id ^ 1L << random.nextInt(48)));
+            assertTrue(LoopMarker.isMark(LoopMarker.of(id)));
+            assertTrue(LoopMarker.isFrom(LoopMarker.of(id), id));
+            assertFalse(LoopMarker.isFrom(LoopMarker.of(id), id ^ 1L << random.nextInt(48)));
         }
     }
 
     @Test
-    void shouldTakeNoPlainValueForAMark()
+    void shouldNotMistakeCommonValuesForMarker()
     {
         final UnsafeBuffer text = new UnsafeBuffer(
             "12345678 \u00e9\u20ac\ud83d\ude00 text".getBytes(StandardCharsets.UTF_8));
         for (int i = 0; i + Long.BYTES <= text.capacity(); i++)
         {
-            assertFalse(GossipMark.isMark(text.getLong(i)));
-            assertFalse(GossipMark.isMark(Long.reverseBytes(text.getLong(i))));
+            assertFalse(LoopMarker.isMark(text.getLong(i)));
+            assertFalse(LoopMarker.isMark(Long.reverseBytes(text.getLong(i))));
         }
         for (int years = 0; years < 200; years++)
         {
             final long timeNs = TimeUnit.DAYS.toNanos(365L * years);
-            assertFalse(GossipMark.isMark(timeNs) || GossipMark.isMark(-timeNs) || GossipMark.isMark(timeNs / 1_000));
+            assertFalse(LoopMarker.isMark(timeNs) || LoopMarker.isMark(-timeNs) || LoopMarker.isMark(timeNs / 1_000));
         }
         for (double number = 1e-9; number < 1e200; number *= 10)
         {
-            assertFalse(GossipMark.isMark(Double.doubleToLongBits(-number)));
+            assertFalse(LoopMarker.isMark(Double.doubleToLongBits(-number)));
         }
-        assertFalse(GossipMark.isMark(0) || GossipMark.isMark(-1) || GossipMark.isMark(0xFFFFFFFFL));
+        assertFalse(LoopMarker.isMark(0) || LoopMarker.isMark(-1) || LoopMarker.isMark(0xFFFFFFFFL));
     }
 }

@@ -54,7 +54,7 @@ public final class ReplayProcess
             (controlSessionId, correlationId, recordingId, startTimestamp, stopTimestamp, startPosition, stopPosition,
                 initialTermId, segmentFileLength, termBufferLength, mtuLength, sessionId, stream, strippedChannel,
                 originalChannel, sourceIdentity) -> recording[0] = recordingId);
-        final Exchange replayed = new Exchange();
+        final NumberedMessages replayed = new NumberedMessages();
         try (Subscription subscription =
             archive.replay(recording[0], 0, AeronArchive.NULL_LENGTH, "aeron:ipc", REPLAY_STREAM))
         {

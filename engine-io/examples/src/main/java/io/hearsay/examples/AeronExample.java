@@ -22,7 +22,7 @@ final class AeronExample
                 .aeronDirectory(aeronDirectory) // The media driver may start later or restart.
                 .republish(7, "aeron:ipc?term-length=1m", 1001) // Forwards topic 7 to stream 1001.
                 .subscribe("aeron:ipc?term-length=1m", 1002, 8) // Forwards stream 1002 to topic 8.
-                .awaitReaders(true));
+                .awaitSubscribers(true));
             AgentRunner runner =
                 new AgentRunner(new BackoffIdleStrategy(), Throwable::printStackTrace, null, bridge))
         {

@@ -62,16 +62,16 @@ public final class HearsayAutoConfiguration
          * alive or there are no other members.
          */
         static Health health(
-            final List<Member> members, final long ownId, final boolean isComplete, final List<String> problems)
+            final List<Member> members, final long localId, final boolean isSynced, final List<String> problems)
         {
             final Map<String, Member.State> others = new TreeMap<>();
-            members.stream().filter(member -> member.nodeId() != ownId && member.state() != Member.State.LEFT)
+            members.stream().filter(member -> member.nodeId() != localId && member.state() != Member.State.LEFT)
                 .forEach(member -> others.merge(member.name(), member.state(), (one, other) ->
                     // If a node has several incarnations, report the healthiest state.
                     one.compareTo(other) < 0 ? one : other));
             final boolean isConnected = others.isEmpty() || others.containsValue(Member.State.ALIVE);
-            return (isConnected && isComplete && problems.isEmpty() ? Health.up() : Health.down())
-                .withDetail("members", others).withDetail("tablesComplete", isComplete)
+            return (isConnected && isSynced && problems.isEmpty() ? Health.up() : Health.down())
+                .withDetail("members", others).withDetail("tablesComplete", isSynced)
                 .withDetail("problems", problems).build();
         }
     }

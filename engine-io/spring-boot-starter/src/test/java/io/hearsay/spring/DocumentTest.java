@@ -30,7 +30,7 @@ class DocumentTest
     private static final Path METADATA = Path.of("src/main/resources/META-INF/spring-configuration-metadata.json");
 
     @Test
-    void shouldShowTheApplicationThatIsCompiled() throws IOException
+    void shouldMatchGuideExampleToCompiledSource() throws IOException
     {
         final String source = Files.readString(Path.of("src/test/java/io/hearsay/spring/example/Limits.java"));
         final String application = source.substring(source.indexOf("@SpringBootApplication\n")).replace("final ", "");
@@ -69,7 +69,7 @@ class DocumentTest
 
     /** Run with {@code -Ddocs.write=true} to regenerate the configuration metadata. */
     @Test
-    void shouldTellTheIdeOfAllOptions() throws IOException
+    void shouldListSupportedOptionsInMetadata() throws IOException
     {
         final String declared = Stream.concat(
             Arrays.stream(EngineProperty.values()).map(option -> property(

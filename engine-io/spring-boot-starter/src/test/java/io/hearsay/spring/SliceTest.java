@@ -23,7 +23,7 @@ class SliceTest
     private Limits limits;
 
     @Test
-    void shouldCallTheListenersThatATestNames() throws InterruptedException
+    void shouldCallImportedListeners() throws InterruptedException
     {
         node.publish("limits.changed", "EURUSD=1");
 

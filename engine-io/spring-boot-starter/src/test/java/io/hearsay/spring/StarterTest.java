@@ -45,7 +45,7 @@ import org.springframework.context.annotation.Configuration;
 @Timeout(120)
 class StarterTest
 {
-    private static final Duration LONG = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     Path directory;
@@ -80,7 +80,7 @@ class StarterTest
     }
 
     @Test
-    void shouldPreferWhatTheApplicationSetsToSystemProperties()
+    void shouldPreferApplicationPropertiesToSystemProperties()
     {
         System.setProperty("hearsay.metadata", "from system property");
         try
@@ -94,14 +94,14 @@ class StarterTest
     }
 
     @Test
-    void shouldCarryMessagesFromOneApplicationToAnother() throws InterruptedException
+    void shouldDeliverMessagesBetweenApplications() throws InterruptedException
     {
         final ConfigurableApplicationContext one = start("one");
         final ConfigurableApplicationContext other =
             // A YAML list produces an indexed property like this.
             start("other", "--hearsay.discovery[0]=" + node(one).engine().localAddress());
-        assertTrue(node(one).awaitMembers(2, LONG) && node(other).awaitMembers(2, LONG));
-        assertTrue(node(other).awaitInitialSync(LONG));
+        assertTrue(node(one).awaitMembers(2, TIMEOUT) && node(other).awaitMembers(2, TIMEOUT));
+        assertTrue(node(other).awaitInitialSync(TIMEOUT));
 
         final Health health = other.getBean("hearsayHealthIndicator", HealthIndicator.class).health();
         assertEquals(Status.UP, health.getStatus(), health::toString);
@@ -112,7 +112,7 @@ class StarterTest
         assertEquals(List.of("EURUSD=1", "one: EURUSD=1"), listener.take(2));
 
         other.close();
-        assertEquals(List.of(), List.copyOf(listener.heard), "listeners must stop before beans are destroyed");
+        assertEquals(List.of(), List.copyOf(listener.received), "listeners must stop before beans are destroyed");
         assertEquals(
             List.of("EURUSD=1", "late", "one: EURUSD=1", "other: late"),
             one.getBean(Application.class).take(4),
@@ -126,8 +126,8 @@ class StarterTest
         final String discovery = "--hearsay.discovery=" + node(seed).engine().localAddress();
         final ConfigurableApplicationContext one = start("one", discovery);
         final ConfigurableApplicationContext other = start("other", discovery);
-        assertTrue(node(one).awaitMembers(3, LONG) && node(other).awaitMembers(3, LONG));
-        assertTrue(node(other).awaitInitialSync(LONG));
+        assertTrue(node(one).awaitMembers(3, TIMEOUT) && node(other).awaitMembers(3, TIMEOUT));
+        assertTrue(node(other).awaitInitialSync(TIMEOUT));
 
         node(seed).close();
         node(one).publish("limits.changed", "1");
@@ -142,7 +142,7 @@ class StarterTest
     {
         final ConfigurableApplicationContext one = start("one", "--hearsay.delivery-ring-length=64k");
         final Application application = one.getBean(Application.class);
-        assertTrue(node(one).awaitInitialSync(LONG));
+        assertTrue(node(one).awaitInitialSync(TIMEOUT));
         try
         {
             for (int i = 0; i < 2_000; i++)
@@ -169,7 +169,7 @@ class StarterTest
     }
 
     @Test
-    void shouldServeThePageOfItsNode() throws IOException, InterruptedException
+    void shouldServeStatusPage() throws IOException, InterruptedException
     {
         final ConfigurableApplicationContext one = start(
             "one", "--spring.main.web-application-type=servlet", "--server.port=0",
@@ -183,13 +183,13 @@ class StarterTest
 
     private static String get(final String address) throws IOException, InterruptedException
     {
-        final HttpResponse<String> answer = HttpClient.newHttpClient().send(
+        final HttpResponse<String> response = HttpClient.newHttpClient().send(
             HttpRequest.newBuilder(URI.create(address)).build(), HttpResponse.BodyHandlers.ofString());
-        return answer.headers().firstValue("Content-Type").orElse("") + "\n" + answer.body();
+        return response.headers().firstValue("Content-Type").orElse("") + "\n" + response.body();
     }
 
     @Test
-    void shouldRefuseWhatIsNoOption()
+    void shouldRejectUnknownProperty()
     {
         Throwable cause = assertThrows(RuntimeException.class, () -> start("one", "--hearsay.fannout=3"));
         while (cause.getCause() != null)
@@ -200,7 +200,7 @@ class StarterTest
     }
 
     @Test
-    void shouldRefuseAListenerOfSomethingElse()
+    void shouldRejectListenerWithUnsupportedParameter()
     {
         final Object bean = new Object()
         {
@@ -215,7 +215,7 @@ class StarterTest
     }
 
     @Test
-    void shouldBeDownWhileItHearsNoneOfTheOthers()
+    void shouldBeDownWhenNoOtherMemberIsAlive()
     {
         assertEquals(Status.UP, status(true, Map.of()));
         assertEquals(Status.DOWN, status(false, Map.of()));
@@ -224,12 +224,12 @@ class StarterTest
         assertEquals(Status.UP, status(true, Map.of(2L, Member.State.LEFT)));
     }
 
-    private static Status status(final boolean isComplete, final Map<Long, Member.State> others)
+    private static Status status(final boolean isSynced, final Map<Long, Member.State> others)
     {
         final List<Member> members = new ArrayList<>();
         members.add(new Member(1, "local", "", "", "", 0, Member.State.ALIVE, 0));
         others.forEach((id, state) -> members.add(new Member(id, "node-" + id, "", "", "", 0, state, 0)));
-        return HearsayAutoConfiguration.HealthConfiguration.health(members, 1, isComplete, List.of()).getStatus();
+        return HearsayAutoConfiguration.HealthConfiguration.health(members, 1, isSynced, List.of()).getStatus();
     }
 
     /** A test application that records received messages and publishes a final message during shutdown. */
@@ -237,7 +237,7 @@ class StarterTest
     @EnableAutoConfiguration
     static class Application
     {
-        final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+        final BlockingQueue<String> received = new LinkedBlockingQueue<>();
         final CompletableFuture<Void> release = new CompletableFuture<>();
 
         @HearsayListener("blocking")
@@ -249,23 +249,23 @@ class StarterTest
         @HearsayGapListener
         void onGap(final Gap gap)
         {
-            heard.add(gap.cause().name());
+            received.add(gap.cause().name());
         }
 
         @HearsayListener("limits.changed")
         void onText(final String text)
         {
-            heard.add(text);
+            received.add(text);
         }
 
         @HearsayListener("limits.changed")
         void onMessage(final Message message)
         {
-            heard.add(message.sender().name() + ": " + message.text());
+            received.add(message.sender().name() + ": " + message.text());
         }
 
         @Bean
-        DisposableBean farewell(final Hearsay node)
+        DisposableBean shutdownPublisher(final Hearsay node)
         {
             return () ->
             {
@@ -283,7 +283,7 @@ class StarterTest
             final List<String> taken = new ArrayList<>();
             for (int i = 0; i < count; i++)
             {
-                taken.add(String.valueOf(heard.poll(LONG.toSeconds(), TimeUnit.SECONDS)));
+                taken.add(String.valueOf(received.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS)));
             }
             return taken.stream().sorted().toList();
         }

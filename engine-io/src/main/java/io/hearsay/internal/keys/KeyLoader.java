@@ -39,7 +39,7 @@ final class KeyLoader implements AutoCloseable
     }
 
     /** Starts loading keys in the background. A missing file is an error unless its source is optional. */
-    void start(final long correlationId, final List<KeySource> sources, final Set<KeySource> dispensable)
+    void start(final long correlationId, final List<KeySource> sources, final Set<KeySource> optional)
     {
         final LoadedKeys unexpected =
             new LoadedKeys(correlationId, sources, List.of(), "The key loader thread terminated unexpectedly.");
@@ -49,7 +49,7 @@ final class KeyLoader implements AutoCloseable
             LoadedKeys loaded = unexpected;
             try
             {
-                loaded = load(correlationId, sources, dispensable);
+                loaded = load(correlationId, sources, optional);
             }
             finally
             {
@@ -101,14 +101,14 @@ final class KeyLoader implements AutoCloseable
         }
     }
 
-    private LoadedKeys load(final long correlationId, final List<KeySource> sources, final Set<KeySource> dispensable)
+    private LoadedKeys load(final long correlationId, final List<KeySource> sources, final Set<KeySource> optional)
     {
         final List<ClusterKey> keys = new ArrayList<>();
         try
         {
             for (final KeySource source : sources)
             {
-                keys.add(read(source, dispensable.contains(source)));
+                keys.add(read(source, optional.contains(source)));
             }
             return new LoadedKeys(correlationId, sources, keys, null);
         }
@@ -123,7 +123,7 @@ final class KeyLoader implements AutoCloseable
         }
     }
 
-    private ClusterKey read(final KeySource source, final boolean isDispensable) throws IOException
+    private ClusterKey read(final KeySource source, final boolean isOptional) throws IOException
     {
         try
         {
@@ -131,7 +131,7 @@ final class KeyLoader implements AutoCloseable
         }
         catch (final NoSuchFileException ex)
         {
-            if (isDispensable)
+            if (isOptional)
             {
                 return null;
             }

@@ -34,12 +34,12 @@ public final class KeyringCommands implements AutoCloseable
 
     private final Keyring keyring;
     private final String clusterName;
-    private final BroadcastTransmitter answers;
-    private final UnsafeBuffer answer = new UnsafeBuffer(ByteBuffer.allocateDirect(KeyringResponse.MAX_LENGTH));
+    private final BroadcastTransmitter responses;
+    private final UnsafeBuffer response = new UnsafeBuffer(ByteBuffer.allocateDirect(KeyringResponse.MAX_LENGTH));
     private final ErrorHandler errorHandler;
     private final KeyLoader loader;
     /** The key ID last read from each file. A reload skips unchanged files, so it does not restore a removed key. */
-    private final Map<KeySource, Integer> known;
+    private final Map<KeySource, Integer> keyIdBySource;
     private final OfferedKeys offered = new OfferedKeys();
     private Consumer<LoadedKeys> onLoaded;
 
@@ -48,24 +48,25 @@ public final class KeyringCommands implements AutoCloseable
      * cannot be returned to a requester.
      */
     public KeyringCommands(
-        final Keyring keyring, final InitialKeys origin, final AtomicBuffer answers, final ErrorHandler errorHandler)
+        final Keyring keyring, final InitialKeys initialKeys, final AtomicBuffer responses,
+        final ErrorHandler errorHandler)
     {
-        this(keyring, origin, answers, errorHandler, source -> source.read(origin.clusterName()));
+        this(keyring, initialKeys, responses, errorHandler, source -> source.read(initialKeys.clusterName()));
     }
 
     KeyringCommands(
         final Keyring keyring,
-        final InitialKeys origin,
-        final AtomicBuffer answers,
+        final InitialKeys initialKeys,
+        final AtomicBuffer responses,
         final ErrorHandler errorHandler,
         final KeyLoader.KeyReader reader)
     {
         this.keyring = keyring;
-        clusterName = origin.clusterName();
-        this.answers = new BroadcastTransmitter(answers);
+        clusterName = initialKeys.clusterName();
+        this.responses = new BroadcastTransmitter(responses);
         this.errorHandler = errorHandler;
         loader = new KeyLoader(reader);
-        known = new LinkedHashMap<>(origin.sources());
+        keyIdBySource = new LinkedHashMap<>(initialKeys.sources());
     }
 
     /** Returns the handoff through which the engine's process supplies keys that are not stored in files. */
@@ -91,12 +92,12 @@ public final class KeyringCommands implements AutoCloseable
             final String text = KeyringCommandDescriptor.text(buffer, offset, length);
             if (execute(correlationId, KeyringOperation.numbered(number), text))
             {
-                send(KeyringResponse.encode(answer, correlationId, keyring.entries()));
+                send(KeyringResponse.encode(response, correlationId, keyring.entries()));
             }
         }
         catch (final IllegalArgumentException | IllegalStateException ex)
         {
-            send(KeyringResponse.encode(answer, correlationId, ex.getMessage()));
+            send(KeyringResponse.encode(response, correlationId, ex.getMessage()));
         }
     }
 
@@ -113,17 +114,17 @@ public final class KeyringCommands implements AutoCloseable
         {
             if (loaded.failure() != null)
             {
-                send(KeyringResponse.encode(answer, loaded.correlationId(), loaded.failure()));
+                send(KeyringResponse.encode(response, loaded.correlationId(), loaded.failure()));
             }
             else
             {
                 onLoaded.accept(loaded);
-                send(KeyringResponse.encode(answer, loaded.correlationId(), keyring.entries()));
+                send(KeyringResponse.encode(response, loaded.correlationId(), keyring.entries()));
             }
         }
         catch (final IllegalArgumentException | IllegalStateException ex)
         {
-            send(KeyringResponse.encode(answer, loaded.correlationId(), ex.getMessage()));
+            send(KeyringResponse.encode(response, loaded.correlationId(), ex.getMessage()));
         }
 
         return 1;
@@ -134,7 +135,7 @@ public final class KeyringCommands implements AutoCloseable
     {
         try
         {
-            answers.transmit(KeyringResponse.TYPE_ID, answer, 0, length);
+            responses.transmit(KeyringResponse.TYPE_ID, response, 0, length);
         }
         catch (final IndexOutOfBoundsException | IllegalArgumentException ex)
         {
@@ -175,7 +176,7 @@ public final class KeyringCommands implements AutoCloseable
     private void add(final long correlationId, final KeySource source)
     {
         requireReady();
-        if (!known.containsKey(source) && known.size() == MAX_SOURCES)
+        if (!keyIdBySource.containsKey(source) && keyIdBySource.size() == MAX_SOURCES)
         {
             throw new IllegalArgumentException(
                 "Keys were already loaded from " + MAX_SOURCES + " different files. Reuse one of those paths.");
@@ -189,21 +190,21 @@ public final class KeyringCommands implements AutoCloseable
     {
         final ClusterKey key = loaded.keys().get(0);
         keyring.addKey(key);
-        known.put(loaded.sources().get(0), key.id());
+        keyIdBySource.put(loaded.sources().get(0), key.id());
     }
 
     private void reload(final long correlationId)
     {
         requireReady();
-        if (known.isEmpty())
+        if (keyIdBySource.isEmpty())
         {
             throw new IllegalArgumentException("Cannot reload keys: this engine has not loaded any key from a file.");
         }
 
-        final Set<KeySource> dispensable = new HashSet<>(known.keySet());
-        dispensable.removeIf(source -> hasKey(known.get(source)));
+        final Set<KeySource> optional = new HashSet<>(keyIdBySource.keySet());
+        optional.removeIf(source -> hasKey(keyIdBySource.get(source)));
         onLoaded = this::onReloaded;
-        loader.start(correlationId, List.copyOf(known.keySet()), dispensable);
+        loader.start(correlationId, List.copyOf(keyIdBySource.keySet()), optional);
     }
 
     private void onReloaded(final LoadedKeys loaded)
@@ -214,7 +215,7 @@ public final class KeyringCommands implements AutoCloseable
             for (int i = 0; i < loaded.keys().size(); i++)
             {
                 final ClusterKey key = loaded.keys().get(i);
-                if (key != null && key.id() != known.get(loaded.sources().get(i)))
+                if (key != null && key.id() != keyIdBySource.get(loaded.sources().get(i)))
                 {
                     final boolean isNew = !hasKey(key.id());
                     keyring.addKey(key);
@@ -236,7 +237,7 @@ public final class KeyringCommands implements AutoCloseable
         {
             if (loaded.keys().get(i) != null)
             {
-                known.put(loaded.sources().get(i), loaded.keys().get(i).id());
+                keyIdBySource.put(loaded.sources().get(i), loaded.keys().get(i).id());
             }
         }
     }
@@ -304,13 +305,14 @@ public final class KeyringCommands implements AutoCloseable
     {
         if (!ClusterKey.isId(text))
         {
-            throw new IllegalArgumentException("Invalid key ID '" + shown(text) + "': expected 8 hexadecimal digits.");
+            throw new IllegalArgumentException(
+                "Invalid key ID '" + abbreviate(text) + "': expected 8 hexadecimal digits.");
         }
 
         return ClusterKey.parseId(text);
     }
 
-    private static String shown(final String text)
+    private static String abbreviate(final String text)
     {
         return text.length() <= MAX_SHOWN_LENGTH ? text : text.substring(0, MAX_SHOWN_LENGTH) + "…";
     }

@@ -42,7 +42,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  *  +---------------------------------------------------------------+
  * </pre>
  */
-public record KeyringResponse(List<KeyringEntry> entries, String refusal)
+public record KeyringResponse(List<KeyringEntry> entries, String error)
 {
     public static final int TYPE_ID = 1;
     public static final int CORRELATION_ID_OFFSET = 0;
@@ -50,7 +50,7 @@ public record KeyringResponse(List<KeyringEntry> entries, String refusal)
     public static final int BODY_OFFSET = COUNT_OFFSET + Long.BYTES;
 
     /** Value of the entry count field that marks a rejected command. */
-    public static final int REFUSED = -1;
+    public static final int REJECTED = -1;
     public static final int MAX_LENGTH = 4_096;
     static final int ENTRY_KEY_ID_OFFSET = 0;
     static final int ENTRY_ALGORITHM_OFFSET = ENTRY_KEY_ID_OFFSET + Integer.BYTES;
@@ -87,7 +87,7 @@ public record KeyringResponse(List<KeyringEntry> entries, String refusal)
         final byte[] bytes = reason.getBytes(UTF_8);
         final int length = Math.min(bytes.length, MAX_REASON_LENGTH);
         buffer.putLong(CORRELATION_ID_OFFSET, correlationId);
-        buffer.putInt(COUNT_OFFSET, REFUSED);
+        buffer.putInt(COUNT_OFFSET, REJECTED);
         buffer.putBytes(BODY_OFFSET, bytes, 0, length);
         return BODY_OFFSET + length;
     }
@@ -96,7 +96,7 @@ public record KeyringResponse(List<KeyringEntry> entries, String refusal)
     public static KeyringResponse decode(final DirectBuffer buffer, final int offset, final int length)
     {
         final int count = length < BODY_OFFSET || length > MAX_LENGTH ? 0 : buffer.getInt(offset + COUNT_OFFSET);
-        if (count == REFUSED)
+        if (count == REJECTED)
         {
             final byte[] reason = new byte[length - BODY_OFFSET];
             buffer.getBytes(offset + BODY_OFFSET, reason);

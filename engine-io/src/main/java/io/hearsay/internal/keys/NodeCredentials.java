@@ -27,7 +27,7 @@ import org.agrona.ErrorHandler;
  */
 public final class NodeCredentials implements Handshakes.Worker
 {
-    private static final long LOOK_INTERVAL_MS = 100;
+    private static final long POLL_INTERVAL_MS = 100;
 
     private final Identity identity;
     private final Path file;
@@ -35,11 +35,11 @@ public final class NodeCredentials implements Handshakes.Worker
     private volatile ErrorHandler errorHandler = ErrorLogger.INSTANCE;
     private Handshakes handshakes;
     /** The origin authenticator, or null if origin authentication is disabled. */
-    private MacVector proof;
+    private MacVector authenticator;
 
     // After startup, only the handshake thread accesses the following fields.
     private TrustList list;
-    private TrustList inFile;
+    private TrustList listOnDisk;
     private long readMs;
     private long seenMs;
 
@@ -49,7 +49,7 @@ public final class NodeCredentials implements Handshakes.Worker
         this.identity = identity;
         this.file = file;
         this.list = list;
-        this.inFile = list;
+        this.listOnDisk = list;
         this.readMs = readMs;
         thread = host.newScheduler("hearsay-handshakes");
     }
@@ -81,16 +81,16 @@ public final class NodeCredentials implements Handshakes.Worker
     /** Creates the origin authenticator. Must be called only once, before the engine starts. */
     public OriginAuthenticator originAuthentication(final String clusterName)
     {
-        proof = new MacVector(identity, list, clusterName);
-        return proof;
+        authenticator = new MacVector(identity, list, clusterName);
+        return authenticator;
     }
 
     @Override
     public void onAdopted(final TrustList adopted)
     {
-        if (proof != null)
+        if (authenticator != null)
         {
-            proof.update(adopted);
+            authenticator.update(adopted);
         }
         execute(() -> write(adopted));
     }
@@ -100,7 +100,7 @@ public final class NodeCredentials implements Handshakes.Worker
     {
         errorHandler = engineErrors;
         thread.scheduleWithFixedDelay(
-            () -> run(this::look), LOOK_INTERVAL_MS, LOOK_INTERVAL_MS, TimeUnit.MILLISECONDS);
+            () -> run(this::pollFile), POLL_INTERVAL_MS, POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -132,12 +132,12 @@ public final class NodeCredentials implements Handshakes.Worker
     }
 
     /** Reloads the trust list file once its new modification time has been stable for two consecutive polls. */
-    private void look()
+    private void pollFile()
     {
         final long modifiedMs = file.toFile().lastModified();
-        final boolean isStill = modifiedMs == seenMs;
+        final boolean isStable = modifiedMs == seenMs;
         seenMs = modifiedMs;
-        if (isStill && modifiedMs != 0 && modifiedMs != readMs)
+        if (isStable && modifiedMs != 0 && modifiedMs != readMs)
         {
             readMs = modifiedMs;
             try
@@ -153,7 +153,7 @@ public final class NodeCredentials implements Handshakes.Worker
 
     private void onFile(final TrustList read)
     {
-        inFile = read;
+        listOnDisk = read;
         if (read.isNewerThan(list))
         {
             handshakes.offer(read);
@@ -172,12 +172,12 @@ public final class NodeCredentials implements Handshakes.Worker
     private void write(final TrustList adopted)
     {
         list = adopted;
-        if (inFile.isNewerThan(adopted) || adopted.isNewerThan(inFile))
+        if (listOnDisk.isNewerThan(adopted) || adopted.isNewerThan(listOnDisk))
         {
             try
             {
                 TrustFile.write(file, adopted);
-                inFile = adopted;
+                listOnDisk = adopted;
                 readMs = file.toFile().lastModified();
             }
             catch (final IOException ex)
@@ -187,16 +187,16 @@ public final class NodeCredentials implements Handshakes.Worker
         }
     }
 
-    private void report(final String what, final Exception cause)
+    private void report(final String problem, final Exception cause)
     {
-        errorHandler.onError(new IllegalStateException("Trust list file " + file + " " + what, cause));
+        errorHandler.onError(new IllegalStateException("Trust list file " + file + " " + problem, cause));
     }
 
     @Override
     public void close()
     {
         thread.shutdownNow();
-        CloseHelper.close(proof);
+        CloseHelper.close(authenticator);
         identity.close();
     }
 }

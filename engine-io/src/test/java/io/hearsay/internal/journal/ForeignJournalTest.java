@@ -73,7 +73,7 @@ class ForeignJournalTest
     private static void assertRejected(final Path open, final Executable use)
     {
         final String message = assertThrows(IOException.class, use).getMessage();
-        assertTrue(message.contains(open + ": can be changed by others (mode 777)"), message);
+        assertTrue(message.contains(open + ": The path is writable by other users (mode 777)"), message);
     }
 
     private static void chmod(final Path path, final String permissions) throws IOException

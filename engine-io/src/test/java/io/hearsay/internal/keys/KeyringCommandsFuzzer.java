@@ -35,11 +35,11 @@ class KeyringCommandsFuzzer
     private static final UnsafeBuffer BUFFER = new UnsafeBuffer(
         ByteBuffer.allocateDirect(64 * 1024 + BroadcastBufferDescriptor.TRAILER_LENGTH));
 
-    private int answered;
+    private int responseCount;
 
     @MethodSource("seeds")
     @FuzzTest(maxDuration = "5m")
-    void shouldObeyOrRefuseAnyCommand(final byte[] input)
+    void shouldExecuteOrRejectAnyCommand(final byte[] input)
     {
         final List<Throwable> errors = new ArrayList<>();
         BUFFER.setMemory(0, BUFFER.capacity(), (byte)0);
@@ -49,7 +49,7 @@ class KeyringCommandsFuzzer
             keyring, new InitialKeys("", Map.of()), BUFFER, errors::add);
         final CopyBroadcastReceiver receiver =
             new CopyBroadcastReceiver(new BroadcastReceiver(BUFFER), KeyringResponse.MAX_LENGTH);
-        answered = 0;
+        responseCount = 0;
         int expected = 0;
         int tooShort = 0;
         final FuzzBytes bytes = new FuzzBytes(input);
@@ -66,8 +66,8 @@ class KeyringCommandsFuzzer
             tooShort += last.length < KeyringCommandDescriptor.TEXT_OFFSET ? 1 : 0;
             expected += last.length < KeyringCommandDescriptor.TEXT_OFFSET ? 0 : 1;
             receiver.receive((typeId, buffer, offset, length) ->
-                onAnswer(KeyringResponse.decode(buffer, offset, length)));
-            assertEquals(expected, answered, "a command received no response");
+                onResponse(KeyringResponse.decode(buffer, offset, length)));
+            assertEquals(expected, responseCount, "a command received no response");
             check(keyring);
         }
         assertEquals(tooShort, errors.size());
@@ -95,11 +95,11 @@ class KeyringCommandsFuzzer
         return false;
     }
 
-    private void onAnswer(final KeyringResponse answer)
+    private void onResponse(final KeyringResponse response)
     {
-        assertNotNull(answer, "the engine's response is malformed");
-        assertTrue(answer.refusal() == null ? !answer.entries().isEmpty() : !answer.refusal().isEmpty());
-        answered++;
+        assertNotNull(response, "the engine's response is malformed");
+        assertTrue(response.error() == null ? !response.entries().isEmpty() : !response.error().isEmpty());
+        responseCount++;
     }
 
     private static void check(final Keyring keyring)
@@ -115,8 +115,8 @@ class KeyringCommandsFuzzer
 
     private static void decode(final byte[] bytes)
     {
-        final KeyringResponse answer = KeyringResponse.decode(new UnsafeBuffer(bytes), 0, bytes.length);
-        assertTrue(answer == null || answer.refusal() != null || !answer.entries().isEmpty());
+        final KeyringResponse response = KeyringResponse.decode(new UnsafeBuffer(bytes), 0, bytes.length);
+        assertTrue(response == null || response.error() != null || !response.entries().isEmpty());
     }
 
     static List<byte[]> seeds()
@@ -138,12 +138,12 @@ class KeyringCommandsFuzzer
             }
         }
         seeds.add(java.util.Arrays.copyOf(all.array(), all.position()));
-        final UnsafeBuffer answer = new UnsafeBuffer(new byte[KeyringResponse.MAX_LENGTH]);
+        final UnsafeBuffer response = new UnsafeBuffer(new byte[KeyringResponse.MAX_LENGTH]);
         final int length = KeyringResponse.encode(
-            answer, 7, List.of(new KeyringEntry(5, Algorithm.AES_256_OCB, true, 6, Long.MIN_VALUE)));
+            response, 7, List.of(new KeyringEntry(5, Algorithm.AES_256_OCB, true, 6, Long.MIN_VALUE)));
         final byte[] entry = new byte[1 + length];
         entry[0] = (byte)length;
-        answer.getBytes(0, entry, 1, length);
+        response.getBytes(0, entry, 1, length);
         seeds.add(entry);
         seeds.add("\u0005short".getBytes(StandardCharsets.US_ASCII));
         return seeds;

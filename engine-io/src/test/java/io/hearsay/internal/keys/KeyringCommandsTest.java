@@ -44,7 +44,7 @@ class KeyringCommandsTest
         ByteBuffer.allocateDirect(64 * 1024 + BroadcastBufferDescriptor.TRAILER_LENGTH));
     private final CopyBroadcastReceiver receiver =
         new CopyBroadcastReceiver(new BroadcastReceiver(buffer), KeyringResponse.MAX_LENGTH);
-    private final Map<Long, KeyringResponse> answers = new HashMap<>();
+    private final Map<Long, KeyringResponse> responses = new HashMap<>();
     private final UnsafeBuffer command = new UnsafeBuffer(ByteBuffer.allocateDirect(8_192));
     private final Map<String, Integer> files = new HashMap<>(Map.of("/keys/first", 1));
     private final List<ClusterKey> read = new CopyOnWriteArrayList<>();
@@ -115,37 +115,37 @@ class KeyringCommandsTest
         return correlationId;
     }
 
-    private KeyringResponse answer(final long id)
+    private KeyringResponse response(final long id)
     {
-        while (receiver.receive((typeId, message, offset, length) -> answers.put(
+        while (receiver.receive((typeId, message, offset, length) -> responses.put(
             message.getLong(offset + KeyringResponse.CORRELATION_ID_OFFSET),
             KeyringResponse.decode(message, offset, length))) > 0)
         {
             // Drain all pending responses.
         }
 
-        return answers.get(id);
+        return responses.get(id);
     }
 
-    private KeyringResponse ask(final KeyringOperation operation, final String text)
+    private KeyringResponse execute(final KeyringOperation operation, final String text)
     {
         final long id = send(commands, operation, text);
         Await.until(
             () ->
             {
                 commands.doWork();
-                return answer(id) != null;
+                return response(id) != null;
             },
             "a response");
-        return answer(id);
+        return response(id);
     }
 
-    private void assertRefused(final String part, final KeyringOperation operation, final String text)
+    private void assertRejected(final String expected, final KeyringOperation operation, final String text)
     {
         final List<KeyringEntry> before = keyring.entries();
-        final String refusal = ask(operation, text).refusal();
-        assertNotNull(refusal, operation + " was not rejected");
-        assertTrue(refusal.contains(part), refusal);
+        final String error = execute(operation, text).error();
+        assertNotNull(error, operation + " was not rejected");
+        assertTrue(error.contains(expected), error);
         assertEquals(before, keyring.entries());
     }
 
@@ -158,44 +158,44 @@ class KeyringCommandsTest
     void shouldAddUseAndRemoveAKey()
     {
         files.put("/keys/second", 2);
-        assertEquals(keyring.entries(), ask(KeyringOperation.LIST, "").entries());
-        assertEquals(2, ask(KeyringOperation.ADD_KEY_FILE, "/keys/second").entries().size());
-        assertTrue(ask(KeyringOperation.USE_KEY, ClusterKey.format(id(2))).entries().get(1).isSending());
-        assertEquals(1, ask(KeyringOperation.REMOVE_KEY, ClusterKey.format(id(1))).entries().size());
+        assertEquals(keyring.entries(), execute(KeyringOperation.LIST, "").entries());
+        assertEquals(2, execute(KeyringOperation.ADD_KEY_FILE, "/keys/second").entries().size());
+        assertTrue(execute(KeyringOperation.USE_KEY, ClusterKey.format(id(2))).entries().get(1).isSending());
+        assertEquals(1, execute(KeyringOperation.REMOVE_KEY, ClusterKey.format(id(1))).entries().size());
         assertEquals(List.of(id(2)), ids());
     }
 
     @Test
-    void shouldSayWhyItRefuses()
+    void shouldReportRejectionReason()
     {
-        assertRefused("is used for sending", KeyringOperation.REMOVE_KEY, ClusterKey.format(id(1)));
-        assertRefused("no key 0badcafe", KeyringOperation.USE_KEY, "0badcafe");
-        assertRefused("8 hexadecimal digits", KeyringOperation.USE_KEY, "");
-        assertRefused("8 hexadecimal digits", KeyringOperation.REMOVE_KEY, "x".repeat(4_000));
-        assertRefused("not absolute", KeyringOperation.ADD_KEY_FILE, "keys/first");
-        assertRefused("not absolute", KeyringOperation.ADD_PASSPHRASE_FILE, "");
-        assertRefused("not a valid path", KeyringOperation.ADD_KEY_FILE, "/keys/\0");
-        assertRefused("/keys/none: The key file does not exist", KeyringOperation.ADD_KEY_FILE, "/keys/none");
-        assertRefused("did not supply a key", KeyringOperation.ADD_OFFERED_KEY, "");
+        assertRejected("is used for sending", KeyringOperation.REMOVE_KEY, ClusterKey.format(id(1)));
+        assertRejected("no key 0badcafe", KeyringOperation.USE_KEY, "0badcafe");
+        assertRejected("8 hexadecimal digits", KeyringOperation.USE_KEY, "");
+        assertRejected("8 hexadecimal digits", KeyringOperation.REMOVE_KEY, "x".repeat(4_000));
+        assertRejected("not absolute", KeyringOperation.ADD_KEY_FILE, "keys/first");
+        assertRejected("not absolute", KeyringOperation.ADD_PASSPHRASE_FILE, "");
+        assertRejected("not a valid path", KeyringOperation.ADD_KEY_FILE, "/keys/\0");
+        assertRejected("/keys/none: The key file does not exist", KeyringOperation.ADD_KEY_FILE, "/keys/none");
+        assertRejected("did not supply a key", KeyringOperation.ADD_OFFERED_KEY, "");
     }
 
     @Test
-    void shouldAnswerWhatItDoesNotUnderstand()
+    void shouldRejectMalformedCommands()
     {
         command.putLong(0, ++correlationId);
         command.putInt(8, 99);
         commands.onCommand(command, 0, 12);
-        assertTrue(answer(correlationId).refusal().contains("Unknown keyring operation 99"));
+        assertTrue(response(correlationId).error().contains("Unknown keyring operation 99"));
 
         command.putLong(0, ++correlationId);
         command.putInt(8, KeyringOperation.ADD_KEY_FILE.number());
         command.putBytes(12, new byte[]{(byte)0xC3, '('});
         commands.onCommand(command, 0, 14);
-        assertTrue(answer(correlationId).refusal().contains("not valid UTF-8"));
+        assertTrue(response(correlationId).error().contains("not valid UTF-8"));
 
         command.putLong(0, ++correlationId);
         commands.onCommand(command, 0, 12 + KeyringCommandDescriptor.MAX_TEXT_LENGTH + 1);
-        assertTrue(answer(correlationId).refusal().contains("limit is 4096"));
+        assertTrue(response(correlationId).error().contains("limit is 4096"));
 
         commands.onCommand(command, 0, 11);
         assertEquals(1, errors.size());
@@ -203,7 +203,7 @@ class KeyringCommandsTest
     }
 
     @Test
-    void shouldObeyAnyBytesWithoutHarm()
+    void shouldTolerateRandomCommands()
     {
         Seeded.run(500, random ->
         {
@@ -214,16 +214,16 @@ class KeyringCommandsTest
             command.putInt(8, random.nextInt(12));
             commands.onCommand(command, 0, bytes.length);
             commands.doWork();
-            answer(correlationId);
+            response(correlationId);
         });
         assertEquals(List.of(id(1)), ids());
     }
 
     @Test
-    void shouldRefuseEverythingButTheListIfItSendsInClearText()
+    void shouldAllowOnlyListingOnInsecureNode()
     {
         final Keyring clear = new ClusterProtection().algorithm(Algorithm.NONE).build();
-        final KeyringCommands ofClear = commands(clear, this::read);
+        final KeyringCommands plaintextCommands = commands(clear, this::read);
         for (final KeyringOperation operation : KeyringOperation.values())
         {
             final String text = operation.readsFiles() ?
@@ -232,17 +232,17 @@ class KeyringCommandsTest
             {
                 final ClusterKey key = key(3);
                 read.add(key);
-                ofClear.offered().offer(correlationId + 1, key);
+                plaintextCommands.offered().offer(correlationId + 1, key);
             }
-            final KeyringResponse answer = answer(send(ofClear, operation, text));
-            assertEquals(operation == KeyringOperation.LIST, answer.refusal() == null, operation.name());
-            assertTrue(answer.refusal() == null || answer.refusal().contains("sends plaintext"), answer.refusal());
+            final KeyringResponse response = response(send(plaintextCommands, operation, text));
+            assertEquals(operation == KeyringOperation.LIST, response.error() == null, operation.name());
+            assertTrue(response.error() == null || response.error().contains("sends plaintext"), response.error());
         }
-        ofClear.close();
+        plaintextCommands.close();
     }
 
     @Test
-    void shouldGoOnWhileAKeyIsReadAndReadOneAtATime()
+    void shouldLoadOneKeyAtATimeWithoutBlocking()
     {
         final CountDownLatch reading = new CountDownLatch(1);
         final CountDownLatch go = new CountDownLatch(1);
@@ -260,19 +260,19 @@ class KeyringCommandsTest
         {
             assertEquals(0, slow.doWork());
         }
-        assertNull(answer(added));
-        assertTrue(answer(send(slow, KeyringOperation.ADD_KEY_FILE, "/keys/first")).refusal().contains("busy"));
-        assertTrue(answer(send(slow, KeyringOperation.RELOAD, "")).refusal().contains("busy"));
-        assertEquals(1, answer(send(slow, KeyringOperation.LIST, "")).entries().size());
+        assertNull(response(added));
+        assertTrue(response(send(slow, KeyringOperation.ADD_KEY_FILE, "/keys/first")).error().contains("busy"));
+        assertTrue(response(send(slow, KeyringOperation.RELOAD, "")).error().contains("busy"));
+        assertEquals(1, response(send(slow, KeyringOperation.LIST, "")).entries().size());
 
         go.countDown();
         Await.until(() -> slow.doWork() == 1, "the key is read");
-        assertEquals(2, answer(added).entries().size());
+        assertEquals(2, response(added).entries().size());
         slow.close();
     }
 
     @Test
-    void shouldOverwriteAKeyThatComesAfterTheClose()
+    void shouldWipeKeyLoadedAfterClose()
     {
         final CountDownLatch reading = new CountDownLatch(1);
         final CountDownLatch go = new CountDownLatch(1);
@@ -293,7 +293,7 @@ class KeyringCommandsTest
     }
 
     @Test
-    void shouldOverwriteAKeyThatWaitsAtTheClose()
+    void shouldWipePendingKeyOnClose()
     {
         send(commands, KeyringOperation.ADD_KEY_FILE, "/keys/first");
         Await.until(
@@ -306,7 +306,7 @@ class KeyringCommandsTest
     }
 
     @Test
-    void shouldAnswerWhateverHappensToTheReader()
+    void shouldRespondWhenLoaderThrowsError()
     {
         final KeyringCommands broken = commands(keyring, source ->
         {
@@ -315,70 +315,70 @@ class KeyringCommandsTest
         final long id = send(broken, KeyringOperation.ADD_KEY_FILE, "/keys/first");
         Await.until(() -> broken.doWork() == 1, "the key loader fails");
 
-        assertTrue(answer(id).refusal().contains("heap"), answer(id).refusal());
+        assertTrue(response(id).error().contains("heap"), response(id).error());
         broken.close();
     }
 
     @Test
-    void shouldAddAKeyThatIsNewInItsFile()
+    void shouldAddChangedKeyOnReload()
     {
-        assertEquals(1, ask(KeyringOperation.RELOAD, "").entries().size());
+        assertEquals(1, execute(KeyringOperation.RELOAD, "").entries().size());
         files.put("/keys/first", 2);
-        assertEquals(2, ask(KeyringOperation.RELOAD, "").entries().size());
+        assertEquals(2, execute(KeyringOperation.RELOAD, "").entries().size());
         assertEquals(List.of(id(1), id(2)), ids());
     }
 
     @Test
-    void shouldNotBringBackAKeyThatWasRemoved()
+    void shouldNotRestoreRemovedKeyOnReload()
     {
         files.put("/keys/second", 2);
-        ask(KeyringOperation.ADD_KEY_FILE, "/keys/second");
-        ask(KeyringOperation.USE_KEY, ClusterKey.format(id(2)));
-        ask(KeyringOperation.REMOVE_KEY, ClusterKey.format(id(1)));
-        ask(KeyringOperation.RELOAD, "");
+        execute(KeyringOperation.ADD_KEY_FILE, "/keys/second");
+        execute(KeyringOperation.USE_KEY, ClusterKey.format(id(2)));
+        execute(KeyringOperation.REMOVE_KEY, ClusterKey.format(id(1)));
+        execute(KeyringOperation.RELOAD, "");
         assertEquals(List.of(id(2)), ids());
 
         files.remove("/keys/first");
-        assertNull(ask(KeyringOperation.RELOAD, "").refusal());
+        assertNull(execute(KeyringOperation.RELOAD, "").error());
         assertEquals(List.of(id(2)), ids());
 
         files.put("/keys/first", 1);
-        ask(KeyringOperation.ADD_KEY_FILE, "/keys/first");
+        execute(KeyringOperation.ADD_KEY_FILE, "/keys/first");
         assertEquals(List.of(id(2), id(1)), ids());
     }
 
     @Test
-    void shouldAddAllOrNothingWhenItReadsFilesAgain()
+    void shouldReloadAtomically()
     {
         files.put("/keys/second", 2);
-        ask(KeyringOperation.ADD_KEY_FILE, "/keys/second");
+        execute(KeyringOperation.ADD_KEY_FILE, "/keys/second");
         files.put("/keys/first", 3);
         files.remove("/keys/second");
-        assertRefused("/keys/second: The key file does not exist", KeyringOperation.RELOAD, "");
+        assertRejected("/keys/second: The key file does not exist", KeyringOperation.RELOAD, "");
 
         for (int number = 10; number < 10 + Keyring.MAX_KEYS - 3; number++)
         {
             files.put("/keys/" + number, number);
-            ask(KeyringOperation.ADD_KEY_FILE, "/keys/" + number);
+            execute(KeyringOperation.ADD_KEY_FILE, "/keys/" + number);
         }
         files.put("/keys/second", 4);
-        assertRefused("keyring is full (8 keys)", KeyringOperation.RELOAD, "");
+        assertRejected("keyring is full (8 keys)", KeyringOperation.RELOAD, "");
         files.put("/keys/second", 2);
-        assertEquals(Keyring.MAX_KEYS, ask(KeyringOperation.RELOAD, "").entries().size());
+        assertEquals(Keyring.MAX_KEYS, execute(KeyringOperation.RELOAD, "").entries().size());
         assertTrue(ids().contains(id(3)));
     }
 
     @Test
-    void shouldRememberABoundedNumberOfFiles()
+    void shouldLimitTrackedKeyFiles()
     {
         for (int i = 1; i < KeyringCommands.MAX_SOURCES; i++)
         {
             files.put("/keys/" + i, 1);
-            assertNull(ask(KeyringOperation.ADD_KEY_FILE, "/keys/" + i).refusal());
+            assertNull(execute(KeyringOperation.ADD_KEY_FILE, "/keys/" + i).error());
         }
         files.put("/keys/more", 1);
-        assertRefused("64 different files", KeyringOperation.ADD_KEY_FILE, "/keys/more");
-        assertNull(ask(KeyringOperation.ADD_KEY_FILE, "/keys/./5").refusal());
+        assertRejected("64 different files", KeyringOperation.ADD_KEY_FILE, "/keys/more");
+        assertNull(execute(KeyringOperation.ADD_KEY_FILE, "/keys/./5").error());
     }
 
     @Test
@@ -388,12 +388,12 @@ class KeyringCommandsTest
         read.add(key);
         commands.offered().offer(correlationId + 1, key);
 
-        assertEquals(2, ask(KeyringOperation.ADD_OFFERED_KEY, "").entries().size());
+        assertEquals(2, execute(KeyringOperation.ADD_OFFERED_KEY, "").entries().size());
         assertEquals(List.of(id(1), id(5)), ids());
     }
 
     @Test
-    void shouldOverwriteOfferedKeysThatNobodyTook()
+    void shouldWipeUnclaimedOfferedKeys()
     {
         final OfferedKeys offered = commands.offered();
         for (int i = 0; i < OfferedKeys.MAX_COUNT; i++)
@@ -417,7 +417,7 @@ class KeyringCommandsTest
     }
 
     @Test
-    void shouldOutliveABrokenBufferOfAnswers()
+    void shouldSurviveCorruptResponseBuffer()
     {
         buffer.setMemory(0, buffer.capacity(), (byte)0x7F);
         send(commands, KeyringOperation.LIST, "");
@@ -426,7 +426,7 @@ class KeyringCommandsTest
         errors.clear();
 
         buffer.setMemory(0, buffer.capacity(), (byte)0);
-        assertEquals(1, answer(send(commands, KeyringOperation.LIST, "")).entries().size());
+        assertEquals(1, response(send(commands, KeyringOperation.LIST, "")).entries().size());
     }
 
     private static void awaitLatch(final CountDownLatch latch)

@@ -27,7 +27,7 @@ class KeyringResponseTest
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[KeyringResponse.MAX_LENGTH]);
 
     @Test
-    void shouldGiveBackEntries()
+    void shouldRoundTripEntries()
     {
         final int length = KeyringResponse.encode(buffer, 42, ENTRIES);
 
@@ -36,18 +36,18 @@ class KeyringResponseTest
     }
 
     @Test
-    void shouldGiveBackAReasonAndCutALongOne()
+    void shouldRoundTripErrorAndTruncateLongText()
     {
         final int length = KeyringResponse.encode(buffer, 42, "büsy");
         assertEquals(new KeyringResponse(List.of(), "büsy"), KeyringResponse.decode(buffer, 0, length));
 
         final int longLength = KeyringResponse.encode(buffer, 42, "x".repeat(10_000));
-        final String cut = KeyringResponse.decode(buffer, 0, longLength).refusal();
+        final String cut = KeyringResponse.decode(buffer, 0, longLength).error();
         assertTrue(cut.length() >= 1_000 && cut.length() < KeyringResponse.MAX_LENGTH, cut);
     }
 
     @Test
-    void shouldHaveTheseBytes()
+    void shouldMatchGoldenBytes()
     {
         final byte[] bytes = new byte[KeyringResponse.encode(buffer, 0x0102030405060708L, ENTRIES.subList(0, 1))];
         buffer.getBytes(0, bytes);
@@ -70,7 +70,7 @@ class KeyringResponseTest
     }
 
     @Test
-    void shouldRefuseWhatMakesNoSense()
+    void shouldRejectMalformedResponse()
     {
         final int length = KeyringResponse.encode(buffer, 42, ENTRIES);
         assertNotNull(KeyringResponse.decode(buffer, 0, length));
@@ -85,25 +85,25 @@ class KeyringResponseTest
     }
 
     @Test
-    void shouldReadAnyBytesWithoutHarm()
+    void shouldTolerateRandomResponses()
     {
-        final int[] understood = new int[1];
+        final int[] decoded = new int[1];
         Seeded.run(2_000, random ->
         {
             final byte[] bytes = new byte[random.nextInt(KeyringResponse.MAX_LENGTH)];
             random.nextBytes(bytes);
-            final UnsafeBuffer answer = new UnsafeBuffer(bytes);
+            final UnsafeBuffer response = new UnsafeBuffer(bytes);
             if (bytes.length >= KeyringResponse.BODY_OFFSET)
             {
-                answer.putInt(KeyringResponse.COUNT_OFFSET, random.nextInt(-1, 4));
+                response.putInt(KeyringResponse.COUNT_OFFSET, random.nextInt(-1, 4));
             }
-            understood[0] += KeyringResponse.decode(answer, 0, bytes.length) == null ? 0 : 1;
+            decoded[0] += KeyringResponse.decode(response, 0, bytes.length) == null ? 0 : 1;
         });
-        assertTrue(understood[0] > 100 && understood[0] < 1_900, understood[0] + " responses were decoded");
+        assertTrue(decoded[0] > 100 && decoded[0] < 1_900, decoded[0] + " responses were decoded");
     }
 
     @Test
-    void shouldRefuseACommandWhoseTextIsTooLong()
+    void shouldRejectOversizedArgument()
     {
         final UnsafeBuffer command = new UnsafeBuffer(new byte[10_000]);
         final String longest = "x".repeat(KeyringCommandDescriptor.MAX_TEXT_LENGTH);
@@ -115,7 +115,7 @@ class KeyringResponseTest
     }
 
     @Test
-    void shouldKeepTheNumbersOfTheOperations()
+    void shouldKeepOperationNumbersStable()
     {
         final StringBuilder numbers = new StringBuilder();
         for (final KeyringOperation operation : KeyringOperation.values())

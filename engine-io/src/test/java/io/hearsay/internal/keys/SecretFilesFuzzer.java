@@ -30,7 +30,7 @@ class SecretFilesFuzzer
 
     @MethodSource("seeds")
     @FuzzTest(maxDuration = "5m")
-    void shouldReadOrRefuseAnything(final byte[] input) throws IOException
+    void shouldReadOrRejectAnyFile(final byte[] input) throws IOException
     {
         final int choice = input.length == 0 ? 0 : input[0] & 0xFF;
         final byte[] content = java.util.Arrays.copyOfRange(
@@ -50,11 +50,11 @@ class SecretFilesFuzzer
         catch (final IOException ex)
         {
             assertTrue(ex.getMessage().startsWith(FILE.toString()), ex.getMessage());
-            final String said = ex.getMessage().substring(FILE.toString().length());
-            final String held = new String(content, StandardCharsets.ISO_8859_1);
-            for (int at = 0; at + 20 < held.length(); at += 10)
+            final String message = ex.getMessage().substring(FILE.toString().length());
+            final String contents = new String(content, StandardCharsets.ISO_8859_1);
+            for (int at = 0; at + 20 < contents.length(); at += 10)
             {
-                assertFalse(said.contains(held.substring(at, at + 20)), "the error leaks the file contents");
+                assertFalse(message.contains(contents.substring(at, at + 20)), "the error leaks the file contents");
             }
         }
     }

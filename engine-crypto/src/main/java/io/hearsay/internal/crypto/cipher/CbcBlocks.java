@@ -29,23 +29,23 @@ public final class CbcBlocks
 
     /** Encrypts one or more blocks into another array. Modifies the first block of the source. */
     public void encipher(
-        final long vectorHigh,
-        final long vectorLow,
+        final long ivHigh,
+        final long ivLow,
         final byte[] source,
         final int sourceOffset,
         final int length,
         final byte[] target,
         final int targetOffset)
     {
-        xor(source, sourceOffset, chainHigh ^ vectorHigh, chainLow ^ vectorLow);
+        xor(source, sourceOffset, chainHigh ^ ivHigh, chainLow ^ ivLow);
         blocks.transform(source, sourceOffset, length, target, targetOffset);
-        keepChain(target, targetOffset + length - BLOCK_LENGTH);
+        saveChain(target, targetOffset + length - BLOCK_LENGTH);
     }
 
     /** Decrypts one or more blocks into another array. */
     void decipher(
-        final long vectorHigh,
-        final long vectorLow,
+        final long ivHigh,
+        final long ivLow,
         final byte[] source,
         final int sourceOffset,
         final int length,
@@ -53,11 +53,11 @@ public final class CbcBlocks
         final int targetOffset)
     {
         blocks.transform(source, sourceOffset, length, target, targetOffset);
-        xor(target, targetOffset, chainHigh ^ vectorHigh, chainLow ^ vectorLow);
-        keepChain(source, sourceOffset + length - BLOCK_LENGTH);
+        xor(target, targetOffset, chainHigh ^ ivHigh, chainLow ^ ivLow);
+        saveChain(source, sourceOffset + length - BLOCK_LENGTH);
     }
 
-    private void keepChain(final byte[] ciphertext, final int lastBlock)
+    private void saveChain(final byte[] ciphertext, final int lastBlock)
     {
         chainHigh = Lanes.high(ciphertext, lastBlock);
         chainLow = Lanes.low(ciphertext, lastBlock);

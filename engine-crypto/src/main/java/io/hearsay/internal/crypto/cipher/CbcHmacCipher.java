@@ -24,18 +24,18 @@ final class CbcHmacCipher implements PacketCipher
     private static final int AES_KEY_LENGTH = 32;
     private static final int MAC_KEY_OFFSET = AES_KEY_LENGTH;
     private static final int MAC_KEY_LENGTH = 32;
-    private static final int VECTOR_KEY_OFFSET = MAC_KEY_OFFSET + MAC_KEY_LENGTH;
-    private static final int KEY_LENGTH = VECTOR_KEY_OFFSET + AES_KEY_LENGTH;
-    private static final int VECTOR_COUNTER = 1;
+    private static final int IV_KEY_OFFSET = MAC_KEY_OFFSET + MAC_KEY_LENGTH;
+    private static final int KEY_LENGTH = IV_KEY_OFFSET + AES_KEY_LENGTH;
+    private static final int IV_COUNTER = 1;
 
     private final byte[] source;
     private final byte[] target;
     private final boolean opens;
     private final CbcBlocks blocks;
     private final HmacSha256 mac = new HmacSha256();
-    private final AesBlocks vectors = AesBlocks.encipher();
-    private long vectorHigh;
-    private long vectorLow;
+    private final AesBlocks ivCipher = AesBlocks.encipher();
+    private long ivHigh;
+    private long ivLow;
 
     /** @param opens true to decrypt packets, false to encrypt them. An instance supports only one direction. */
     CbcHmacCipher(final PacketScratch scratch, final boolean opens)
@@ -51,9 +51,9 @@ final class CbcHmacCipher implements PacketCipher
     {
         blocks.init(key, AES_KEY_LENGTH);
         mac.init(key, MAC_KEY_OFFSET, MAC_KEY_LENGTH);
-        final byte[] vectorKey = Arrays.copyOfRange(key, VECTOR_KEY_OFFSET, KEY_LENGTH);
-        vectors.init(vectorKey, AES_KEY_LENGTH);
-        Arrays.fill(vectorKey, (byte)0);
+        final byte[] ivKey = Arrays.copyOfRange(key, IV_KEY_OFFSET, KEY_LENGTH);
+        ivCipher.init(ivKey, AES_KEY_LENGTH);
+        Arrays.fill(ivKey, (byte)0);
     }
 
     @Override
@@ -61,8 +61,8 @@ final class CbcHmacCipher implements PacketCipher
     {
         init(new byte[KEY_LENGTH]);
         mac.wipe();
-        vectorHigh = 0;
-        vectorLow = 0;
+        ivHigh = 0;
+        ivLow = 0;
     }
 
     @Override
@@ -82,12 +82,12 @@ final class CbcHmacCipher implements PacketCipher
         final int padding = BLOCK_LENGTH - bodyLength % BLOCK_LENGTH;
         final int paddedLength = bodyLength + padding;
         final int tagAt = aadLength + paddedLength;
-        initVector(nonceHigh, nonceLow, 0);
+        computeIv(nonceHigh, nonceLow, 0);
         packet.getBytes(offset, target, 0, aadLength);
         packet.getBytes(offset + aadLength, source, 0, bodyLength);
         Arrays.fill(source, bodyLength, paddedLength, (byte)padding);
 
-        blocks.encipher(vectorHigh, vectorLow, source, 0, paddedLength, target, aadLength);
+        blocks.encipher(ivHigh, ivLow, source, 0, paddedLength, target, aadLength);
         System.arraycopy(mac.compute(target, 0, tagAt), 0, target, tagAt, TAG_LENGTH);
         packet.putBytes(offset + aadLength, target, aadLength, paddedLength + TAG_LENGTH);
         return paddedLength + TAG_LENGTH;
@@ -120,8 +120,8 @@ final class CbcHmacCipher implements PacketCipher
             return NOT_AUTHENTIC;
         }
 
-        initVector(nonceHigh, nonceLow, tagAt);
-        blocks.decipher(vectorHigh, vectorLow, source, aadLength, paddedLength, target, 0);
+        computeIv(nonceHigh, nonceLow, tagAt);
+        blocks.decipher(ivHigh, ivLow, source, aadLength, paddedLength, target, 0);
         final int bodyLength = unpaddedLength(paddedLength);
         if (bodyLength < 0)
         {
@@ -135,16 +135,16 @@ final class CbcHmacCipher implements PacketCipher
     /**
      * Computes the IV from the nonce. Overwrites the first block of the target array.
      *
-     * @param free offset of a block in the source array that may be overwritten.
+     * @param scratchOffset offset of a block in the source array that may be overwritten.
      */
-    private void initVector(final int nonceHigh, final long nonceLow, final int free)
+    private void computeIv(final int nonceHigh, final long nonceLow, final int scratchOffset)
     {
         final long high = (long)nonceHigh << Integer.SIZE | nonceLow >>> Integer.SIZE;
-        final long low = nonceLow << Integer.SIZE | VECTOR_COUNTER;
-        Lanes.put(source, free, Long.reverseBytes(high), Long.reverseBytes(low));
-        vectors.transform(source, free, BLOCK_LENGTH, target, 0);
-        vectorHigh = Lanes.high(target, 0);
-        vectorLow = Lanes.low(target, 0);
+        final long low = nonceLow << Integer.SIZE | IV_COUNTER;
+        Lanes.put(source, scratchOffset, Long.reverseBytes(high), Long.reverseBytes(low));
+        ivCipher.transform(source, scratchOffset, BLOCK_LENGTH, target, 0);
+        ivHigh = Lanes.high(target, 0);
+        ivLow = Lanes.low(target, 0);
     }
 
     /** Returns the plaintext length without padding, or {@link #NOT_AUTHENTIC} if the padding is invalid. */

@@ -48,7 +48,7 @@ public final class HkdfSha256 implements AutoCloseable
             System.arraycopy(mac.end(), 0, target, done, count);
             done += count;
         }
-        mac.forgetResult();
+        mac.wipeResult();
     }
 
     @Override

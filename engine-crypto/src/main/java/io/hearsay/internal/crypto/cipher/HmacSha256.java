@@ -74,7 +74,7 @@ final class HmacSha256
     }
 
     /** Zeroes the most recent MAC. */
-    void forgetResult()
+    void wipeResult()
     {
         Arrays.fill(result, (byte)0);
     }

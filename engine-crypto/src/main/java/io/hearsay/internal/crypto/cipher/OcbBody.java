@@ -13,7 +13,7 @@ final class OcbBody
     /** Body length above which the vectorized loops are faster (measured on JDK 17 and 25). */
     private static final int SHORT_LENGTH = 16 * BLOCK_LENGTH;
 
-    private static final int GROUP_LENGTH = 4 * BLOCK_LENGTH;
+    private static final int UNROLL_LENGTH = 4 * BLOCK_LENGTH;
 
     /** The OCB offset of the most recently masked block. */
     long offsetHigh;
@@ -101,7 +101,7 @@ final class OcbBody
         long high = 0;
         long low = 0;
         int at = from;
-        for (; at <= to - GROUP_LENGTH; at += GROUP_LENGTH)
+        for (; at <= to - UNROLL_LENGTH; at += UNROLL_LENGTH)
         {
             high ^= Lanes.high(blocks, at) ^ Lanes.high(blocks, at + BLOCK_LENGTH) ^
                 Lanes.high(blocks, at + 2 * BLOCK_LENGTH) ^ Lanes.high(blocks, at + 3 * BLOCK_LENGTH);
@@ -175,7 +175,7 @@ final class OcbBody
         long low = nonce.offset0Low;
         int at = 0;
         int block = 1;
-        for (; at <= length - GROUP_LENGTH; at += GROUP_LENGTH, block += 4)
+        for (; at <= length - UNROLL_LENGTH; at += UNROLL_LENGTH, block += 4)
         {
             high ^= l0High;
             low ^= l0Low;

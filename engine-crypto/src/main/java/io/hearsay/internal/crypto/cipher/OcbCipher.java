@@ -119,7 +119,7 @@ final class OcbCipher implements PacketCipher
         body.unmaskEnciphered(whole);
         if (rest > 0)
         {
-            xorRest(aadLength + whole, whole, whole);
+            xorPartialBlock(aadLength + whole, whole, whole);
         }
         Lanes.put(target, bodyLength, tagHigh, tagLow);
         packet.putBytes(offset + aadLength, target, 0, bodyLength + TAG_LENGTH);
@@ -174,7 +174,7 @@ final class OcbCipher implements PacketCipher
         long differenceLow = Lanes.low(target, tagAt) ^ lastLow ^ body.sumLow ^ body.offsetLow ^ key.dollarLow;
         if (rest > 0)
         {
-            xorRest(aadLength + whole, restAt, whole);
+            xorPartialBlock(aadLength + whole, restAt, whole);
             differenceHigh ^= Lanes.high(target, whole) & Lanes.maskHigh(rest) ^ Lanes.endHigh(rest);
             differenceLow ^= Lanes.low(target, whole) & Lanes.maskLow(rest) ^ Lanes.endLow(rest);
         }
@@ -196,7 +196,7 @@ final class OcbCipher implements PacketCipher
     }
 
     /** XORs the final partial block with its pad. Output bytes beyond the partial block are undefined. */
-    private void xorRest(final int textAt, final int padAt, final int targetAt)
+    private void xorPartialBlock(final int textAt, final int padAt, final int targetAt)
     {
         Lanes.put(
             target,

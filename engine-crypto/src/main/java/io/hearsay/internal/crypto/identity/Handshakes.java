@@ -38,10 +38,10 @@ public final class Handshakes implements SenderKeys
     }
 
     /** Maximum number of handshake sessions. At this limit, all sessions are discarded and must restart. */
-    private static final int MAX_DIALOGS = 1_024;
+    private static final int MAX_SESSIONS = 1_024;
 
-    private static final int RETURN_LENGTH = NodeKeys.LENGTH + SymmetricState.TAG_LENGTH;
-    private static final byte[] NOTHING = {};
+    private static final int FINAL_MESSAGE_LENGTH = NodeKeys.LENGTH + SymmetricState.TAG_LENGTH;
+    private static final byte[] EMPTY_PAYLOAD = {};
     private static final Reply NO_REPLY = new Reply(0, null, null);
 
     private final NodeKeys nodeKeys;
@@ -49,18 +49,18 @@ public final class Handshakes implements SenderKeys
     private final RandomGenerator random;
     private final Worker worker;
     private final int number;
-    private final Long2ObjectHashMap<Dialog> dialogs = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<Session> sessions = new Long2ObjectHashMap<>();
     private final Queue<Step> finished = new ConcurrentLinkedQueue<>();
-    private long ownId;
+    private long localId;
     /**
      * The handshake session with any clone that uses this node's ID. It is kept until the ID changes, so that a
      * reflected copy of this node's request is never mistaken for a clone's request.
      */
-    private Dialog self = new Dialog(new Side(), new Side());
+    private Session cloneSession = new Session(new Side(), new Side());
 
     private volatile TrustList list;
     /** A received trust list that the worker has yet to parse, or null. */
-    private final AtomicReference<byte[]> unread = new AtomicReference<>();
+    private final AtomicReference<byte[]> pendingList = new AtomicReference<>();
     private final Queue<Optional<TrustList>> lists = new ConcurrentLinkedQueue<>();
 
     /**
@@ -95,17 +95,17 @@ public final class Handshakes implements SenderKeys
     public long nodeId(final long id)
     {
         onId(id & ~MEMBER_MASK | number);
-        return ownId;
+        return localId;
     }
 
     private void onId(final long id)
     {
-        if (id != ownId)
+        if (id != localId)
         {
             // Add the old ID's session to the map, so that it is wiped together with the other sessions.
-            dialogs.put(ownId, self);
-            ownId = id;
-            self = new Dialog(new Side(), new Side());
+            sessions.put(localId, cloneSession);
+            localId = id;
+            cloneSession = new Session(new Side(), new Side());
         }
     }
 
@@ -132,41 +132,41 @@ public final class Handshakes implements SenderKeys
     public void generateKey(final long nodeId)
     {
         onId(nodeId);
-        endDialogs(); // Leftover handshake state could be used to decrypt earlier sender keys.
-        nodeKeys.draw();
+        discardSessions(); // Leftover handshake state could be used to decrypt earlier sender keys.
+        nodeKeys.generateKey();
     }
 
     @Override
     public void activateKey()
     {
-        nodeKeys.use();
+        nodeKeys.activateKey();
     }
 
     @Override
     public boolean initiate(final long peerId, final int address)
     {
-        final Dialog dialog = dialog(peerId, address, true);
-        final Side side = dialog.asking;
+        final Session session = session(peerId, address, true);
+        final Side side = session.initiator;
         // A handshake started by the peer also delivers its keys, so a second handshake is unnecessary.
-        if (side.isBusy || dialog.answering.isBusy)
+        if (side.isBusy || session.responder.isBusy)
         {
             return false;
         }
         final int clusterKeyId = nodeKeys.clusterKeyId();
-        if (side.handshake != null && (dialog == self || side.clusterKeyId == clusterKeyId))
+        if (side.handshake != null && (session == cloneSession || side.clusterKeyId == clusterKeyId))
         {
-            return repeat(side, peerId, address);
+            return retransmit(side, peerId, address);
         }
 
         side.clusterKeyId = clusterKeyId;
         final byte[] handshakeKey = nodeKeys.handshakeKey(clusterKeyId);
-        final byte[] theirKey = publicKey(peerId);
-        final byte[] prologue = prologue(ownId, peerId);
+        final byte[] remoteKey = publicKey(peerId);
+        final byte[] prologue = prologue(localId, peerId);
         return compute(side, peerId, address, () ->
         {
-            side.begin(IkHandshake.initiator(identity, theirKey, handshakeKey, prologue, random));
+            side.begin(IkHandshake.initiator(identity, remoteKey, handshakeKey, prologue, random));
             Arrays.fill(handshakeKey, (byte)0);
-            return side.say(KeyFlyweight.ASK, side.handshake.write(NOTHING));
+            return side.send(KeyFlyweight.ASK, side.handshake.write(EMPTY_PAYLOAD));
         });
     }
 
@@ -179,8 +179,8 @@ public final class Handshakes implements SenderKeys
         final DirectBuffer buffer,
         final int offset)
     {
-        final Dialog dialog = dialog(peerId, address, kind == KeyFlyweight.ASK);
-        final Side side = dialog == null ? null : kind == KeyFlyweight.GIVE ? dialog.asking : dialog.answering;
+        final Session session = session(peerId, address, kind == KeyFlyweight.ASK);
+        final Side side = session == null ? null : kind == KeyFlyweight.GIVE ? session.initiator : session.responder;
         if (side == null || side.isBusy || side.handshake == null && kind != KeyFlyweight.ASK)
         {
             return false;
@@ -191,68 +191,69 @@ public final class Handshakes implements SenderKeys
         return switch (kind)
         {
             case KeyFlyweight.ASK ->
-                give(dialog, peerId, address, Arrays.copyOf(message, IkHandshake.REQUEST_OVERHEAD), clusterKeyId);
-            case KeyFlyweight.GIVE -> giveBack(side, peerId, address, message);
+                onRequest(session, peerId, address, Arrays.copyOf(message, IkHandshake.REQUEST_OVERHEAD), clusterKeyId);
+            case KeyFlyweight.GIVE -> onResponse(side, peerId, address, message);
             default -> compute(side, peerId, address, () ->
-                side.finish(KeyFlyweight.HAVE, null, side.handshake.readLast(Arrays.copyOf(message, RETURN_LENGTH))));
+                side.finish(
+                    KeyFlyweight.HAVE, null, side.handshake.readLast(Arrays.copyOf(message, FINAL_MESSAGE_LENGTH))));
         };
     }
 
-    private boolean give(
-        final Dialog dialog, final long peerId, final int address, final byte[] question, final int clusterKeyId)
+    private boolean onRequest(
+        final Session session, final long peerId, final int address, final byte[] request, final int clusterKeyId)
     {
-        final Side side = dialog.answering;
+        final Side side = session.responder;
         // Resend the cached response, even after completion, so that a replayed request costs no computation.
-        if (Arrays.equals(question, side.heard))
+        if (Arrays.equals(request, side.lastRequest))
         {
-            return repeat(side, peerId, address);
+            return retransmit(side, peerId, address);
         }
-        if (dialog == self && (self.asking.isBusy || self.asking.hasSaid(question)))
+        if (session == cloneSession && (cloneSession.initiator.isBusy || cloneSession.initiator.hasSent(request)))
         {
             return false; // This node's request may have been reflected back to it, which does not indicate a clone.
         }
 
         final byte[] handshakeKey = nodeKeys.handshakeKey(clusterKeyId);
-        final byte[] theirKey = publicKey(peerId);
-        final byte[] prologue = prologue(peerId, ownId);
-        final byte[] ownKeys = nodeKeys.ownKeys();
+        final byte[] remoteKey = publicKey(peerId);
+        final byte[] prologue = prologue(peerId, localId);
+        final byte[] localKeys = nodeKeys.localKeys();
         return compute(side, peerId, address, () ->
         {
             final IkHandshake handshake = IkHandshake.responder(identity, handshakeKey, prologue, random);
             Arrays.fill(handshakeKey, (byte)0);
-            final boolean isGenuine =
-                handshake.read(question) != null && Arrays.equals(theirKey, handshake.remoteKey());
-            if (isGenuine)
+            final boolean isAuthentic =
+                handshake.read(request) != null && Arrays.equals(remoteKey, handshake.remoteKey());
+            if (isAuthentic)
             {
                 side.begin(handshake);
-                side.heard = question;
-                side.say(KeyFlyweight.GIVE, handshake.write(ownKeys));
+                side.lastRequest = request;
+                side.send(KeyFlyweight.GIVE, handshake.write(localKeys));
             }
             else
             {
                 handshake.close();
             }
-            Arrays.fill(ownKeys, (byte)0);
-            return isGenuine ? side.said : null;
+            Arrays.fill(localKeys, (byte)0);
+            return isAuthentic ? side.lastSent : null;
         });
     }
 
-    private boolean giveBack(final Side side, final long peerId, final int address, final byte[] answer)
+    private boolean onResponse(final Side side, final long peerId, final int address, final byte[] response)
     {
-        final byte[] ownKeys = nodeKeys.ownKeys();
+        final byte[] localKeys = nodeKeys.localKeys();
         return compute(side, peerId, address, () ->
         {
-            final byte[] keys = side.handshake.read(answer);
-            final byte[] last = keys == null ? null : side.handshake.writeLast(ownKeys);
-            Arrays.fill(ownKeys, (byte)0);
+            final byte[] keys = side.handshake.read(response);
+            final byte[] last = keys == null ? null : side.handshake.writeLast(localKeys);
+            Arrays.fill(localKeys, (byte)0);
             return side.finish(KeyFlyweight.RETURN, last, keys);
         });
     }
 
-    private boolean repeat(final Side side, final long peerId, final int address)
+    private boolean retransmit(final Side side, final long peerId, final int address)
     {
         side.isBusy = true;
-        return finished.add(new Step(side, peerId, address, side.said));
+        return finished.add(new Step(side, peerId, address, side.lastSent));
     }
 
     private boolean compute(final Side side, final long peerId, final int address, final Supplier<Reply> step)
@@ -297,34 +298,34 @@ public final class Handshakes implements SenderKeys
      * Returns the handshake session for a peer ID and address. Including the address prevents an impostor elsewhere
      * from occupying a member's session. Only a request creates a session; otherwise the result may be null.
      */
-    private Dialog dialog(final long peerId, final int address, final boolean isQuestion)
+    private Session session(final long peerId, final int address, final boolean isRequest)
     {
-        if (peerId == ownId)
+        if (peerId == localId)
         {
-            return self;
+            return cloneSession;
         }
 
         final long key = SecretHash.mix(SecretHash.mix(peerId) + address);
-        if (isQuestion && !dialogs.containsKey(key))
+        if (isRequest && !sessions.containsKey(key))
         {
-            if (dialogs.size() >= MAX_DIALOGS)
+            if (sessions.size() >= MAX_SESSIONS)
             {
-                endDialogs();
+                discardSessions();
             }
-            dialogs.put(key, new Dialog(new Side(), new Side()));
+            sessions.put(key, new Session(new Side(), new Side()));
         }
-        return dialogs.get(key);
+        return sessions.get(key);
     }
 
     /** Discards all handshake sessions. The worker wipes them after finishing the steps already queued. */
-    private void endDialogs()
+    private void discardSessions()
     {
-        final List<Dialog> ended = List.copyOf(dialogs.values());
-        dialogs.clear();
-        worker.execute(() -> ended.forEach(dialog ->
+        final List<Session> discarded = List.copyOf(sessions.values());
+        sessions.clear();
+        worker.execute(() -> discarded.forEach(session ->
         {
-            dialog.asking.close();
-            dialog.answering.close();
+            session.initiator.close();
+            session.responder.close();
         }));
     }
 
@@ -333,9 +334,9 @@ public final class Handshakes implements SenderKeys
         return list.member(SenderKeys.memberOf(peerId)).publicKey();
     }
 
-    private static byte[] prologue(final long askingId, final long answeringId)
+    private static byte[] prologue(final long initiatorId, final long responderId)
     {
-        return ByteBuffer.allocate(2 * Long.BYTES).putLong(askingId).putLong(answeringId).array();
+        return ByteBuffer.allocate(2 * Long.BYTES).putLong(initiatorId).putLong(responderId).array();
     }
 
     @Override
@@ -352,7 +353,7 @@ public final class Handshakes implements SenderKeys
     @Override
     public void onList(final byte[] text)
     {
-        if (!Arrays.equals(text, list.bytes()) && unread.getAndSet(text) == null)
+        if (!Arrays.equals(text, list.bytes()) && pendingList.getAndSet(text) == null)
         {
             // At most one parse is queued, so that a flood of trust lists cannot overload the worker.
             worker.execute(this::readList);
@@ -363,7 +364,7 @@ public final class Handshakes implements SenderKeys
     {
         try
         {
-            offer(TrustList.parse(unread.getAndSet(null)));
+            offer(TrustList.parse(pendingList.getAndSet(null)));
         }
         catch (final ParseException ex)
         {
@@ -379,13 +380,13 @@ public final class Handshakes implements SenderKeys
     {
         if (next.isNewerThan(list))
         {
-            next.members().forEach(this::remember);
+            next.members().forEach(this::cacheSharedSecret);
         }
         lists.add(Optional.of(next));
     }
 
     /** Caches the secret shared with a member, so that the agent thread does not have to compute it for MACs. */
-    private void remember(final TrustList.Member member)
+    private void cacheSharedSecret(final TrustList.Member member)
     {
         try
         {
@@ -411,7 +412,7 @@ public final class Handshakes implements SenderKeys
         }
 
         list = next.get();
-        nodeKeys.forget(id -> !isAdmitted(id));
+        nodeKeys.revoke(id -> !isAdmitted(id));
         worker.onAdopted(list);
         return LIST_ADOPTED;
     }
@@ -423,7 +424,7 @@ public final class Handshakes implements SenderKeys
     }
 
     /** The two possible handshakes with one peer, in which this node is the initiator and the responder. */
-    private record Dialog(Side asking, Side answering)
+    private record Session(Side initiator, Side responder)
     {
     }
 
@@ -444,8 +445,8 @@ public final class Handshakes implements SenderKeys
         /** The handshake in progress, or null if there is none. */
         private IkHandshake handshake;
         private int clusterKeyId;
-        private byte[] heard;
-        private Reply said;
+        private byte[] lastRequest;
+        private Reply lastSent;
 
         private void begin(final IkHandshake next)
         {
@@ -453,15 +454,15 @@ public final class Handshakes implements SenderKeys
             handshake = next;
         }
 
-        private Reply say(final int kind, final byte[] message)
+        private Reply send(final int kind, final byte[] message)
         {
-            said = new Reply(kind, message, null);
-            return said;
+            lastSent = new Reply(kind, message, null);
+            return lastSent;
         }
 
-        private boolean hasSaid(final byte[] message)
+        private boolean hasSent(final byte[] message)
         {
-            return said != null && Arrays.equals(said.message, message);
+            return lastSent != null && Arrays.equals(lastSent.message, message);
         }
 
         /** Completes the handshake if the peer's keys were decrypted. Otherwise returns null and keeps the state. */

@@ -37,12 +37,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 public final class MacVector implements OriginAuthenticator, AutoCloseable
 {
     public static final int MAX_MEMBERS = MAX_LENGTH / Long.BYTES;
-    private static final int MAX_RUN_LENGTH = PacketFlyweight.BASE_PACKET_LENGTH;
+    private static final int MAX_BATCH_LENGTH = PacketFlyweight.BASE_PACKET_LENGTH;
     private static final int KEY_LENGTH = 32;
 
     private final Identity identity;
     private final byte[] purpose;
-    private final int ownNumber;
+    private final int localNumber;
     private final CbcBlocks[] macs = new CbcBlocks[MAX_MEMBERS];
     private final MessageDigest digest = JdkCrypto.newDigest("SHA-256");
     private final UnsafeBuffer input = new UnsafeBuffer(new byte[Long.BYTES + PacketFlyweight.MAX_PACKET_LENGTH]);
@@ -61,14 +61,14 @@ public final class MacVector implements OriginAuthenticator, AutoCloseable
     {
         this.identity = identity;
         purpose = ("hearsay proof" + clusterName).getBytes(UTF_8);
-        ownNumber = list.numberOf(identity.publicKey());
-        if (ownNumber < 0 || ownNumber >= MAX_MEMBERS)
+        localNumber = list.numberOf(identity.publicKey());
+        if (localNumber < 0 || localNumber >= MAX_MEMBERS)
         {
-            throw new IllegalArgumentException("Cannot enable origin authentication: " + (ownNumber < 0 ?
+            throw new IllegalArgumentException("Cannot enable origin authentication: " + (localNumber < 0 ?
                 "this node is not in the trust list. Add public key " + TrustList.format(identity.publicKey()) +
                 " with 'hearsay trust add'." :
                 "only the first " + MAX_MEMBERS + " members of a trust list are supported, and this node is number " +
-                ownNumber + ". Set hearsay.originAuthentication=false on all nodes."));
+                localNumber + ". Set hearsay.originAuthentication=false on all nodes."));
         }
         update(list);
     }
@@ -127,10 +127,11 @@ public final class MacVector implements OriginAuthenticator, AutoCloseable
     }
 
     @Override
-    public void authenticate(final long origin, final MutableDirectBuffer buffer, final int offset, final int runLength)
+    public void authenticate(
+        final long origin, final MutableDirectBuffer buffer, final int offset, final int batchLength)
     {
-        digest(origin, buffer, offset, runLength);
-        for (int i = 0, at = offset + runLength; at < offset + runLength + length; i++, at += Long.BYTES)
+        digest(origin, buffer, offset, batchLength);
+        for (int i = 0, at = offset + batchLength; at < offset + batchLength + length; i++, at += Long.BYTES)
         {
             buffer.putLong(at, macs[i] == null || list.member(i).isRemoved() ? 0 : mac(macs[i], hash), BIG_ENDIAN);
         }
@@ -138,22 +139,24 @@ public final class MacVector implements OriginAuthenticator, AutoCloseable
 
     @Override
     public int verify(
-        final long origin, final DirectBuffer buffer, final int offset, final int runLength, final int proofLength)
+        final long origin, final DirectBuffer buffer, final int offset, final int batchLength,
+        final int authenticatorLength)
     {
         final int number = SenderKeys.memberOf(origin);
-        final boolean isProof = number < MAX_MEMBERS && macs[number] != null && runLength <= MAX_RUN_LENGTH &&
-            proofLength % Long.BYTES == 0 && proofLength <= MAX_LENGTH && number < proofLength / Long.BYTES;
-        if (!isProof)
+        final boolean isWellFormed = number < MAX_MEMBERS && macs[number] != null && batchLength <= MAX_BATCH_LENGTH &&
+            authenticatorLength % Long.BYTES == 0 && authenticatorLength <= MAX_LENGTH &&
+            number < authenticatorLength / Long.BYTES;
+        if (!isWellFormed)
         {
             return INVALID; // A well-formed authenticator has an entry for every member up to and including the origin.
         }
-        if (ownNumber >= proofLength / Long.BYTES)
+        if (localNumber >= authenticatorLength / Long.BYTES)
         {
             return TOO_OLD;
         }
 
-        digest(origin, buffer, offset, runLength);
-        final long received = buffer.getLong(offset + runLength + ownNumber * Long.BYTES, BIG_ENDIAN);
+        digest(origin, buffer, offset, batchLength);
+        final long received = buffer.getLong(offset + batchLength + localNumber * Long.BYTES, BIG_ENDIAN);
         return mac(macs[number], hash) == received ? VALID : INVALID;
     }
 
@@ -169,13 +172,13 @@ public final class MacVector implements OriginAuthenticator, AutoCloseable
         final int end = offset + packetLength;
         int at = offset + PacketFlyweight.BODY_OFFSET;
         int length = Long.BYTES + rest;
-        final boolean hasRuns = PacketFlyweight.hasBatches(type);
+        final boolean hasBatches = PacketFlyweight.hasBatches(type);
         while (at >= 0 && at < end) // Hashing stops at a malformed batch; validation rejects such a packet later.
         {
-            final int part = hasRuns ? Math.min(BatchFlyweight.HEADER_LENGTH, end - at) : end - at;
-            input.putBytes(length, packet, at, part);
-            length += part;
-            at = hasRuns ? PacketValidator.endOfBatch(packet, at, end) : end;
+            final int chunkLength = hasBatches ? Math.min(BatchFlyweight.HEADER_LENGTH, end - at) : end - at;
+            input.putBytes(length, packet, at, chunkLength);
+            length += chunkLength;
+            at = hasBatches ? PacketValidator.endOfBatch(packet, at, end) : end;
         }
         digest(length, target.byteArray());
     }
@@ -187,13 +190,13 @@ public final class MacVector implements OriginAuthenticator, AutoCloseable
         return number < MAX_MEMBERS && macs[number] != null ? mac(macs[number], packetHash) : 0;
     }
 
-    private void digest(final long origin, final DirectBuffer buffer, final int offset, final int runLength)
+    private void digest(final long origin, final DirectBuffer buffer, final int offset, final int batchLength)
     {
         final int rest = BatchFlyweight.HOPS_OFFSET + Byte.BYTES;
         input.putLong(0, origin, BIG_ENDIAN);
         input.putBytes(Long.BYTES, buffer, offset, BatchFlyweight.HOPS_OFFSET);
-        input.putBytes(Long.BYTES + BatchFlyweight.HOPS_OFFSET, buffer, offset + rest, runLength - rest);
-        digest(Long.BYTES + runLength - Byte.BYTES, hash.byteArray());
+        input.putBytes(Long.BYTES + BatchFlyweight.HOPS_OFFSET, buffer, offset + rest, batchLength - rest);
+        digest(Long.BYTES + batchLength - Byte.BYTES, hash.byteArray());
     }
 
     private void digest(final int inputLength, final byte[] target)

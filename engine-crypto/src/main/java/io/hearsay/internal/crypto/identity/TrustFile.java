@@ -32,7 +32,7 @@ public final class TrustFile
         }
         catch (final ParseException ex)
         {
-            throw refusal(file, ex);
+            throw failure(file, ex);
         }
     }
 
@@ -45,34 +45,34 @@ public final class TrustFile
         }
         catch (final ParseException ex)
         {
-            throw refusal(file, ex);
+            throw failure(file, ex);
         }
     }
 
     private static byte[] readBytes(final Path file) throws IOException
     {
-        PathCheck.ofProcess().requireOwn(file);
+        PathCheck.ofProcess().requireTrustedPath(file);
         try (InputStream in = Files.newInputStream(file))
         {
             return in.readNBytes(TrustList.MAX_LENGTH + 1);
         }
     }
 
-    private static FileSystemException refusal(final Path file, final ParseException cause)
+    private static FileSystemException failure(final Path file, final ParseException cause)
     {
-        final FileSystemException refusal = new FileSystemException(file.toString(), null, cause.getMessage());
-        refusal.initCause(cause);
-        return refusal;
+        final FileSystemException failure = new FileSystemException(file.toString(), null, cause.getMessage());
+        failure.initCause(cause);
+        return failure;
     }
 
     /** Atomically creates or replaces the trust list file. */
     public static void write(final Path file, final TrustList list) throws IOException
     {
-        final Path draft = Files.createTempFile(
+        final Path tempFile = Files.createTempFile(
             file.toAbsolutePath().getParent(), ".hearsay-trust", null, PathCheck.ownerOnly(file, "rw-r--r--"));
         try
         {
-            try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.WRITE))
+            try (FileChannel channel = FileChannel.open(tempFile, StandardOpenOption.WRITE))
             {
                 final ByteBuffer source = ByteBuffer.wrap(list.bytes());
                 while (source.hasRemaining())
@@ -81,11 +81,11 @@ public final class TrustFile
                 }
                 channel.force(true);
             }
-            Files.move(draft, file, ATOMIC_MOVE);
+            Files.move(tempFile, file, ATOMIC_MOVE);
         }
         finally
         {
-            Files.deleteIfExists(draft);
+            Files.deleteIfExists(tempFile);
         }
     }
 }

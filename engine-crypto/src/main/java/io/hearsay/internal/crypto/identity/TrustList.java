@@ -243,9 +243,9 @@ public final class TrustList
     private static void requireUsable(final byte[] publicKey)
     {
         final byte[] anyPrivateKey = new byte[Identity.KEY_LENGTH];
-        try (Identity anybody = new Identity(anyPrivateKey))
+        try (Identity testIdentity = new Identity(anyPrivateKey))
         {
-            anybody.agree(publicKey);
+            testIdentity.agree(publicKey);
         }
         catch (final InvalidKeyException ex)
         {

@@ -23,18 +23,18 @@ public final class ClusterKey implements AutoCloseable
     private static final String CLUSTER_PURPOSE = "hearsay cluster";
 
     private final byte[] bytes;
-    private final boolean isOfCluster;
+    private final boolean isBoundToCluster;
     private final int id;
     private boolean isClosed;
 
     /**
      * @param bytes the key material, which is not copied.
-     * @param isOfCluster true if the cluster name has already been mixed into the key material.
+     * @param isBoundToCluster true if the cluster name has already been mixed into the key material.
      */
-    ClusterKey(final byte[] bytes, final boolean isOfCluster)
+    ClusterKey(final byte[] bytes, final boolean isBoundToCluster)
     {
         this.bytes = bytes;
-        this.isOfCluster = isOfCluster;
+        this.isBoundToCluster = isBoundToCluster;
         this.id = Sha256.prefix(ID_PURPOSE, bytes);
     }
 
@@ -59,7 +59,7 @@ public final class ClusterKey implements AutoCloseable
      */
     public ClusterKey forCluster(final String clusterName)
     {
-        final boolean isSame = isOfCluster || clusterName.isEmpty();
+        final boolean isSame = isBoundToCluster || clusterName.isEmpty();
         return new ClusterKey(isSame ? bytes().clone() : derive(CLUSTER_PURPOSE + clusterName), true);
     }
 

@@ -63,27 +63,27 @@ public final class KeyFile
         final byte[] key = new byte[ClusterKey.LENGTH];
         new SecureRandom().nextBytes(key);
         final byte[] text = format(key);
-        final Path draft = Files.createTempFile(
+        final Path tempFile = Files.createTempFile(
             file.toAbsolutePath().getParent(), ".hearsay-key", null, PathCheck.ownerOnly(file, "rw-------"));
         try
         {
-            write(draft, text);
-            publish(draft, file, text);
+            write(tempFile, text);
+            publish(tempFile, file, text);
         }
         finally
         {
-            Files.deleteIfExists(draft);
+            Files.deleteIfExists(tempFile);
             Arrays.fill(text, (byte)0);
             Arrays.fill(key, (byte)0);
         }
     }
 
-    private static void publish(final Path draft, final Path file, final byte[] text) throws IOException
+    private static void publish(final Path tempFile, final Path file, final byte[] text) throws IOException
     {
         try
         {
             // Unlike an atomic move, creating a hard link fails if the target already exists.
-            Files.createLink(file, draft);
+            Files.createLink(file, tempFile);
         }
         catch (final FileAlreadyExistsException ignore)
         {

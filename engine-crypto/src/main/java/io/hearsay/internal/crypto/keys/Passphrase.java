@@ -41,10 +41,10 @@ public final class Passphrase
      */
     public static ClusterKey deriveKey(final char[] passphrase, final String clusterName)
     {
-        final String objection = PassphraseStrength.objection(passphrase, clusterName);
-        if (objection != null)
+        final String rejectionReason = PassphraseStrength.rejectionReason(passphrase, clusterName);
+        if (rejectionReason != null)
         {
-            throw new IllegalArgumentException(objection);
+            throw new IllegalArgumentException(rejectionReason);
         }
 
         final byte[] salt = Arrays.copyOf(Sha256.digest(SALT_PURPOSE, clusterName.getBytes(UTF_8)), SALT_LENGTH);

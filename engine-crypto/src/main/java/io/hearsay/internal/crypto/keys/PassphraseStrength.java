@@ -13,9 +13,9 @@ final class PassphraseStrength
      * Minimum passphrase score. Twelve random letters have 56 bits of entropy, which takes about 200 million core-years
      * to search at 0.1 s per Argon2id guess.
      */
-    static final int MIN_COUNT = 12;
+    static final int MIN_SCORE = 12;
 
-    private static final int MIN_STRETCH = 3;
+    private static final int MIN_PATTERN_LENGTH = 3;
     private static final String LOOKALIKES = "@4301!$57";
     private static final String LETTERS = "aaeolisst";
     private static final String[] WORDS = {
@@ -33,18 +33,18 @@ final class PassphraseStrength
      * Returns the reason for rejecting a passphrase, or null if it is acceptable. The reason never quotes the
      * passphrase. The cluster name counts as a common word.
      */
-    static String objection(final char[] passphrase, final String clusterName)
+    static String rejectionReason(final char[] passphrase, final String clusterName)
     {
         if (passphrase.length == 0)
         {
             return "The passphrase is empty. Use several unrelated words or a key file.";
         }
-        if (passphrase.length < MIN_COUNT)
+        if (passphrase.length < MIN_SCORE)
         {
-            return "The passphrase is weak: it has fewer than " + MIN_COUNT +
+            return "The passphrase is weak: it has fewer than " + MIN_SCORE +
                 " characters. Use several unrelated words or a key file.";
         }
-        if (count(passphrase, clusterName) < MIN_COUNT)
+        if (score(passphrase, clusterName) < MIN_SCORE)
         {
             return "The passphrase is weak: most of it is repetition, a sequence such as 1234, or a common word. " +
                 "Use several unrelated words or a key file.";
@@ -53,20 +53,20 @@ final class PassphraseStrength
         return null;
     }
 
-    private static int count(final char[] text, final String clusterName)
+    private static int score(final char[] text, final String clusterName)
     {
         final char[] folded = folded(text);
         final char[] name = folded(clusterName.toCharArray());
-        int count = 0;
-        for (int i = 0; i < text.length && count < MIN_COUNT; count++)
+        int score = 0;
+        for (int i = 0; i < text.length && score < MIN_SCORE; score++)
         {
             final int known = Math.max(wordLength(folded, i), matchLength(folded, i, name));
-            final int stretch = Math.max(known, Math.max(runLength(text, i), repeatLength(folded, i)));
-            i += stretch < MIN_STRETCH ? 1 : stretch;
+            final int patternLength = Math.max(known, Math.max(sequenceLength(text, i), repeatLength(folded, i)));
+            i += patternLength < MIN_PATTERN_LENGTH ? 1 : patternLength;
         }
 
         Arrays.fill(folded, '\0');
-        return count;
+        return score;
     }
 
     /** Converts text to lower case and replaces look-alike symbols with letters, such as "0" with "o". */
@@ -97,7 +97,7 @@ final class PassphraseStrength
         return end <= folded.length && Arrays.equals(folded, from, end, word, 0, word.length) ? word.length : 0;
     }
 
-    private static int runLength(final char[] text, final int from)
+    private static int sequenceLength(final char[] text, final int from)
     {
         int end = from + 1;
         if (end < text.length)

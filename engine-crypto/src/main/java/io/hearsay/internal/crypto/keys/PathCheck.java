@@ -38,7 +38,7 @@ public final class PathCheck
     private static final int STICKY = 0001000;
     static final int WRITE_BY_OTHERS = 0022;
     static final int ANY_BY_OTHERS = 0077;
-    static final int ON_THE_WAY = WRITE_BY_OTHERS | STICKY;
+    static final int PARENT_DIRECTORY = WRITE_BY_OTHERS | STICKY;
     private static final PathCheck PROCESS =
         new PathCheck(isUnix(Path.of("")) ? userId() : ROOT, System.getenv("KUBERNETES_SERVICE_HOST") != null);
 
@@ -124,9 +124,9 @@ public final class PathCheck
         }
     }
 
-    private void requireDirectory(final Path directory, final boolean isCreated) throws IOException
+    private void requireDirectory(final Path directory, final boolean createsMissing) throws IOException
     {
-        if (!Files.isDirectory(walk(directory, WRITE_BY_OTHERS, isCreated), NOFOLLOW_LINKS))
+        if (!Files.isDirectory(walk(directory, WRITE_BY_OTHERS, createsMissing), NOFOLLOW_LINKS))
         {
             throw new NotDirectoryException(directory.toString());
         }
@@ -150,7 +150,7 @@ public final class PathCheck
      *
      * @throws IOException if other users can modify the path.
      */
-    public void requireOwn(final Path file) throws IOException
+    public void requireTrustedPath(final Path file) throws IOException
     {
         if (isUnix(file))
         {
@@ -170,14 +170,14 @@ public final class PathCheck
             walk(file, ANY_BY_OTHERS, false);
             if (!Files.isReadable(file))
             {
-                throw refusal(file, "The file cannot be read by this user", isPod ?
+                throw failure(file, "The file cannot be read by this user", isPod ?
                     "Set fsGroup in the pod's securityContext" : "Run 'chown " + userName() + " " + file + "'");
             }
         }
     }
 
     /** Verifies each path component and returns the path with symbolic links resolved. */
-    private Path walk(final Path path, final int forbidden, final boolean isCreated) throws IOException
+    private Path walk(final Path path, final int forbidden, final boolean createsMissing) throws IOException
     {
         final Deque<Path> rest = new ArrayDeque<>();
         path.toAbsolutePath().forEach(rest::add);
@@ -186,11 +186,11 @@ public final class PathCheck
         while (!rest.isEmpty())
         {
             final Path next = reached.resolve(rest.pop()).normalize();
-            if (isCreated && Files.notExists(next, NOFOLLOW_LINKS))
+            if (createsMissing && Files.notExists(next, NOFOLLOW_LINKS))
             {
                 create(next);
             }
-            if ((check(next, rest.isEmpty() ? forbidden : ON_THE_WAY) & TYPE) != LINK)
+            if ((check(next, rest.isEmpty() ? forbidden : PARENT_DIRECTORY) & TYPE) != LINK)
             {
                 reached = next;
                 continue;
@@ -223,7 +223,7 @@ public final class PathCheck
         }
         catch (final FileSystemException ex)
         {
-            throw refusal(
+            throw failure(
                 directory,
                 "The directory cannot be created: " + (ex.getReason() == null ? "permission denied" : ex.getReason()),
                 isPod ? "Mount a volume on " + directory.getParent() : "Choose another directory");
@@ -239,21 +239,21 @@ public final class PathCheck
         if (owner != userId && owner != ROOT)
         {
             final String name = Files.getOwner(path, NOFOLLOW_LINKS).getName();
-            throw refusal(path, "The path belongs to " + name + ", who could modify it", isPod ?
+            throw failure(path, "The path belongs to " + name + ", who could modify it", isPod ?
                 "Set runAsUser: " + Integer.toUnsignedString(owner) + " in the container's securityContext" :
                 "Choose another location" + (userId == ROOT ? ", or run the command as " + name :
-                forbidden == ON_THE_WAY ? "" : ", or run 'chown -h " + userName() + " " + path + "' as root"));
+                forbidden == PARENT_DIRECTORY ? "" : ", or run 'chown -h " + userName() + " " + path + "' as root"));
         }
 
-        if (excess(owner, mode, forbidden) != 0)
+        if (violations(owner, mode, forbidden) != 0)
         {
             final String permissions = " (mode " + Integer.toOctalString(mode & 07777) + ")";
             throw forbidden == ANY_BY_OTHERS ?
-                refusal(path, "The file is accessible to other users" + permissions,
+                failure(path, "The file is accessible to other users" + permissions,
                     isPod ? "Set defaultMode: 0440 for the Secret's volume" : "Run 'chmod 600 " + path + "'") :
-                refusal(path, "The path is writable by other users" + permissions, (mode & TYPE) == DIRECTORY ?
+                failure(path, "The path is writable by other users" + permissions, (mode & TYPE) == DIRECTORY ?
                     "Choose another location, or run 'chmod " +
-                    (forbidden == ON_THE_WAY ? "+t " : "go-w ") + path + "'" :
+                    (forbidden == PARENT_DIRECTORY ? "+t " : "go-w ") + path + "'" :
                     "Remove the file, or run 'chmod go-w " + path + "' if you trust its contents");
         }
 
@@ -264,7 +264,7 @@ public final class PathCheck
      * Returns the forbidden permission bits that are set in a mode. Including {@link #STICKY} in {@code forbidden}
      * exempts sticky directories.
      */
-    int excess(final int owner, final int mode, final int forbidden)
+    int violations(final int owner, final int mode, final int forbidden)
     {
         final boolean isVolume = isPod && owner == ROOT && (mode & TYPE) == DIRECTORY;
         if ((mode & TYPE) == LINK || (mode & forbidden & STICKY) != 0 || isVolume)
@@ -277,7 +277,7 @@ public final class PathCheck
         return mode & forbidden & ~shared;
     }
 
-    private static FileSystemException refusal(final Path path, final String fault, final String remedy)
+    private static FileSystemException failure(final Path path, final String fault, final String remedy)
     {
         return new FileSystemException(path.toString(), null, fault + ". " + remedy + ".");
     }

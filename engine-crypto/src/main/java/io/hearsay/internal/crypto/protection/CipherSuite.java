@@ -41,7 +41,7 @@ final class CipherSuite implements AutoCloseable
      * Creates the plaintext suite. Its key ID is a hash of the cluster name, which prevents accidental traffic between
      * clusters.
      */
-    static CipherSuite clear(final String clusterName)
+    static CipherSuite plaintext(final String clusterName)
     {
         final int keyId = Sha256.prefix(NONE_PURPOSE, clusterName.getBytes(UTF_8));
         return new CipherSuite(Algorithm.NONE, keyId, null, new CipherFactory(0));
@@ -85,7 +85,7 @@ final class CipherSuite implements AutoCloseable
         spare = opener;
     }
 
-    void opened(final long nowUs)
+    void onPacketOpened(final long nowUs)
     {
         packetsOpened++;
         lastOpenedUs = nowUs;

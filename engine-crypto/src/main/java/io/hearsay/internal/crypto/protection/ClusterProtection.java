@@ -110,7 +110,7 @@ public final class ClusterProtection
      */
     public Keyring build()
     {
-        final boolean isMixed = algorithm.isKeyed() ? accepted.contains(Algorithm.NONE) : !isAlone(Algorithm.NONE);
+        final boolean isMixed = algorithm.isKeyed() ? accepted.contains(Algorithm.NONE) : !acceptsOnly(Algorithm.NONE);
         if (isMixed)
         {
             throw new IllegalArgumentException(
@@ -129,7 +129,7 @@ public final class ClusterProtection
         }
 
         final Settings checked = settings.conclude();
-        final SuiteRing ring = algorithm.isKeyed() ? keyedRing() : SuiteRing.clear(clusterName);
+        final SuiteRing ring = algorithm.isKeyed() ? keyedRing() : SuiteRing.plaintext(clusterName);
         final Keyring protection = senderKeys == null ?
             new SuiteProtection(checked, ring) : nodeProtection(checked, ring);
         try
@@ -169,7 +169,7 @@ public final class ClusterProtection
         }
     }
 
-    private boolean isAlone(final Algorithm one)
+    private boolean acceptsOnly(final Algorithm one)
     {
         return accepted.isEmpty() || accepted.equals(EnumSet.of(one));
     }

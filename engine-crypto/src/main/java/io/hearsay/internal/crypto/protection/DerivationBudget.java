@@ -16,7 +16,7 @@ final class DerivationBudget
     static final int LIMIT = 64;
 
     /** Maximum key derivations per duty cycle for addresses that discovery does not list. */
-    static final int STRANGERS_LIMIT = 32;
+    static final int UNLISTED_LIMIT = 32;
 
     /** Maximum burst of key derivations for packets that fail authentication. */
     static final int CAPACITY = 1_024;
@@ -27,44 +27,44 @@ final class DerivationBudget
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1) / PER_SECOND;
 
     private int used;
-    private int usedByStrangers;
-    private long left = CAPACITY;
+    private int usedByUnlisted;
+    private long tokens = CAPACITY;
     private long refilledNs;
     private boolean isStarted;
 
     void onCycle(final long nowNs)
     {
         used = 0;
-        usedByStrangers = 0;
+        usedByUnlisted = 0;
         if (!isStarted)
         {
             isStarted = true;
             refilledNs = nowNs;
         }
 
-        final long earned = (nowNs - refilledNs) / INTERVAL_NS;
-        left = Math.min(CAPACITY, left + earned);
-        refilledNs += earned * INTERVAL_NS;
+        final long refill = (nowNs - refilledNs) / INTERVAL_NS;
+        tokens = Math.min(CAPACITY, tokens + refill);
+        refilledNs += refill * INTERVAL_NS;
     }
 
     /** Acquires a permit for one key derivation. Returns false if the budget for this kind of address is exhausted. */
-    boolean tryTake(final boolean discovered)
+    boolean tryAcquire(final boolean discovered)
     {
-        final boolean isSpent = used == LIMIT || left == 0;
-        if (isSpent || !discovered && (usedByStrangers == STRANGERS_LIMIT || left <= CAPACITY / 2))
+        final boolean isExhausted = used == LIMIT || tokens == 0;
+        if (isExhausted || !discovered && (usedByUnlisted == UNLISTED_LIMIT || tokens <= CAPACITY / 2))
         {
             return false;
         }
 
         used++;
-        usedByStrangers += discovered ? 0 : 1;
-        left--;
+        usedByUnlisted += discovered ? 0 : 1;
+        tokens--;
         return true;
     }
 
     /** Refunds the token of a packet that passed authentication. The packet still counts toward the per-cycle limit. */
     void onVerified()
     {
-        left++;
+        tokens++;
     }
 }

@@ -23,7 +23,7 @@ public final class NodeKeys implements AutoCloseable
     public static final int LENGTH = 2 * ClusterKey.LENGTH;
 
     /** Maximum number of node IDs (incarnations) with stored keys per identity. The oldest is evicted first. */
-    private static final int MAX_NODES_OF_MEMBER = 8;
+    private static final int MAX_INCARNATIONS_PER_MEMBER = 8;
 
     /** Interval between calls to {@link #sweep}. */
     static final int SWEEP_MS = 250;
@@ -36,10 +36,10 @@ public final class NodeKeys implements AutoCloseable
     private final SuiteRing ring;
     private final RandomGenerator random;
     private final Long2ObjectHashMap<Node> nodes = new Long2ObjectHashMap<>();
-    private final Predicate<Node> isGone = node -> node.sweep(this) && close(node);
-    private NodeKey used;
+    private final Predicate<Node> closeIfExpired = node -> node.sweep(this) && close(node);
+    private NodeKey active;
     private NodeKey newest;
-    private long ownId;
+    private long localId;
     private boolean isAnyClosed;
 
     NodeKeys(final SuiteRing ring, final RandomGenerator random)
@@ -47,7 +47,7 @@ public final class NodeKeys implements AutoCloseable
         this.ring = ring;
         this.random = random;
         newest = newKey();
-        used = newest;
+        active = newest;
     }
 
     public int ownKeyId()
@@ -65,17 +65,19 @@ public final class NodeKeys implements AutoCloseable
     /**
      * Returns the local sender keys as a handshake payload of {@link #LENGTH} bytes. The caller must zero the result.
      */
-    public byte[] ownKeys()
+    public byte[] localKeys()
     {
-        final byte[] keys = Arrays.copyOf(used.bytes(), LENGTH);
+        final byte[] keys = Arrays.copyOf(active.bytes(), LENGTH);
         System.arraycopy(newest.bytes(), 0, keys, ClusterKey.LENGTH, ClusterKey.LENGTH);
         return keys;
     }
 
-    /** Generates the next local sender key, which should be distributed to peers before {@link #use} is called. */
-    public void draw()
+    /**
+     * Generates the next local sender key, which should be distributed to peers before {@link #activateKey} is called.
+     */
+    public void generateKey()
     {
-        if (newest != used)
+        if (newest != active)
         {
             close(newest);
         }
@@ -83,12 +85,12 @@ public final class NodeKeys implements AutoCloseable
     }
 
     /** Switches outgoing packets to the newest local key and zeroes the previous key. */
-    public void use()
+    public void activateKey()
     {
-        if (newest != used)
+        if (newest != active)
         {
-            close(used);
-            used = newest;
+            close(active);
+            active = newest;
         }
     }
 
@@ -98,7 +100,7 @@ public final class NodeKeys implements AutoCloseable
         Node node = nodes.get(SecretHash.mix(nodeId));
         if (node == null)
         {
-            makeRoom(nodeId);
+            evictOldestIfFull(nodeId);
             node = new Node(nodeId);
             nodes.put(SecretHash.mix(nodeId), node);
         }
@@ -134,9 +136,9 @@ public final class NodeKeys implements AutoCloseable
      * Zeroes the keys of the matching nodes after a trust list change. The keys of all other peers expire in one second
      * unless they are renewed, because a revoked member knows them and could impersonate a crashed node.
      */
-    public void forget(final LongPredicate isForgotten)
+    public void revoke(final LongPredicate isRevoked)
     {
-        nodes.values().removeIf(node -> isForgotten.test(node.id) && close(node));
+        nodes.values().removeIf(node -> isRevoked.test(node.id) && close(node));
         nodes.values().forEach(node -> node.ageSweeps = Math.max(node.ageSweeps, MAX_AGE_SWEEPS - CHANGE_SWEEPS));
     }
 
@@ -155,20 +157,20 @@ public final class NodeKeys implements AutoCloseable
     /** Returns the cipher suite for outgoing datagrams. */
     CipherSuite sending()
     {
-        return used.suite(ring, ring.sending().algorithm().number());
+        return active.suite(ring, ring.sending().algorithm().number());
     }
 
     /** Returns the cipher suite that matches a datagram's header fields, or null if there is none. */
     CipherSuite find(final long sender, final int keyId, final int algorithm)
     {
-        final NodeKey key = sender == ownId ? ownKey(keyId) : key(nodes.get(SecretHash.mix(sender)), keyId);
+        final NodeKey key = sender == localId ? localKey(keyId) : key(nodes.get(SecretHash.mix(sender)), keyId);
         return key == null ? null : key.suite(ring, algorithm);
     }
 
     /** Records the local node ID, so that this node can decrypt its datagrams if they are reflected back to it. */
     void onSealed(final long nodeId)
     {
-        ownId = nodeId;
+        localId = nodeId;
     }
 
     /**
@@ -178,7 +180,7 @@ public final class NodeKeys implements AutoCloseable
      */
     boolean sweep()
     {
-        nodes.values().removeIf(isGone);
+        nodes.values().removeIf(closeIfExpired);
         final boolean result = isAnyClosed;
         isAnyClosed = false;
         return result;
@@ -187,9 +189,9 @@ public final class NodeKeys implements AutoCloseable
     @Override
     public void close()
     {
-        forget(id -> true);
+        revoke(id -> true);
         newest.close();
-        used.close();
+        active.close();
     }
 
     private NodeKey newKey()
@@ -199,9 +201,9 @@ public final class NodeKeys implements AutoCloseable
         return new NodeKey(ClusterKey.take(bytes));
     }
 
-    private NodeKey ownKey(final int keyId)
+    private NodeKey localKey(final int keyId)
     {
-        return used.id() == keyId ? used : newest.id() == keyId ? newest : null;
+        return active.id() == keyId ? active : newest.id() == keyId ? newest : null;
     }
 
     private static NodeKey key(final Node node, final int keyId)
@@ -211,7 +213,7 @@ public final class NodeKeys implements AutoCloseable
             node.previous != null && node.previous.id() == keyId ? node.previous : null;
     }
 
-    private void makeRoom(final long nodeId)
+    private void evictOldestIfFull(final long nodeId)
     {
         int count = 0;
         Node oldest = null;
@@ -223,7 +225,7 @@ public final class NodeKeys implements AutoCloseable
                 oldest = oldest == null || node.ageSweeps > oldest.ageSweeps ? node : oldest;
             }
         }
-        if (count >= MAX_NODES_OF_MEMBER)
+        if (count >= MAX_INCARNATIONS_PER_MEMBER)
         {
             close(oldest);
             nodes.remove(SecretHash.mix(oldest.id));

@@ -20,11 +20,11 @@ final class NodeProtection implements Keyring
     private static final long SWEEP_NS = TimeUnit.MILLISECONDS.toNanos(NodeKeys.SWEEP_MS);
 
     private final SuiteRing ring;
-    private final SuiteProtection exchange;
+    private final SuiteProtection handshake;
     private final SuiteProtection data;
     private final NodeKeys nodeKeys;
     private final SenderKeys senderKeys;
-    private boolean isOriginProven;
+    private boolean requiresMacs;
     private long sweepNs;
 
     NodeProtection(
@@ -33,7 +33,7 @@ final class NodeProtection implements Keyring
         this.ring = ring;
         this.nodeKeys = nodeKeys;
         this.senderKeys = senderKeys;
-        exchange = new SuiteProtection(settings, ring, null, false);
+        handshake = new SuiteProtection(settings, ring, null, false);
         data = new SuiteProtection(settings, ring, nodeKeys, true);
     }
 
@@ -59,7 +59,7 @@ final class NodeProtection implements Keyring
     public void senderCheck(final SenderCheck check)
     {
         data.senderCheck(check);
-        isOriginProven = true;
+        requiresMacs = true;
     }
 
     @Override
@@ -70,10 +70,10 @@ final class NodeProtection implements Keyring
             sweepNs = nowNs;
             if (nodeKeys.sweep())
             {
-                data.forgetClosedSuites();
+                data.wipeClosedSuites();
             }
         }
-        exchange.onCycle(nowNs, nowUs);
+        handshake.onCycle(nowNs, nowUs);
         data.onCycle(nowNs, nowUs);
     }
 
@@ -94,12 +94,12 @@ final class NodeProtection implements Keyring
     public String explain(final int code, final DirectBuffer packet, final int offset)
     {
         final SuiteProtection protection = protection(packet, offset);
-        final boolean hasCodes = (PacketFlyweight.flags(packet, offset) & PacketFlyweight.HAS_MACS) != 0;
-        if (isOriginProven && code == NOT_AUTHENTIC && !hasCodes)
+        final boolean hasMacs = (PacketFlyweight.flags(packet, offset) & PacketFlyweight.HAS_MACS) != 0;
+        if (requiresMacs && code == NOT_AUTHENTIC && !hasMacs)
         {
             return "the packet has no pairwise MAC. Set hearsay.originAuthentication to the same value on all nodes.";
         }
-        if (protection == exchange || code != UNKNOWN_KEY && code != ALGORITHM_NOT_ACCEPTED)
+        if (protection == handshake || code != UNKNOWN_KEY && code != ALGORITHM_NOT_ACCEPTED)
         {
             return protection.explain(code, packet, offset);
         }
@@ -113,38 +113,38 @@ final class NodeProtection implements Keyring
     @Override
     public void addKey(final ClusterKey key)
     {
-        exchange.addKey(key);
+        handshake.addKey(key);
     }
 
     @Override
     public void useKey(final int keyId)
     {
-        exchange.useKey(keyId);
+        handshake.useKey(keyId);
     }
 
     @Override
     public void removeKey(final int keyId)
     {
-        exchange.removeKey(keyId);
+        handshake.removeKey(keyId);
     }
 
     @Override
     public List<KeyringEntry> entries()
     {
-        return exchange.entries();
+        return handshake.entries();
     }
 
     @Override
     public void close()
     {
         data.close();
-        exchange.close();
+        handshake.close();
         nodeKeys.close();
         senderKeys.close();
     }
 
     private SuiteProtection protection(final DirectBuffer packet, final int offset)
     {
-        return PacketFlyweight.type(packet, offset) == PacketFlyweight.KEY_EXCHANGE ? exchange : data;
+        return PacketFlyweight.type(packet, offset) == PacketFlyweight.KEY_EXCHANGE ? handshake : data;
     }
 }

@@ -68,13 +68,13 @@ final class PacketKeys implements AutoCloseable
     boolean isSame(final PacketKeys other)
     {
         final Algorithm algorithm = Algorithm.AES_256_OCB;
-        final byte[] mine = new byte[algorithm.keyLength()];
-        final byte[] theirs = new byte[algorithm.keyLength()];
-        derive(algorithm, 0, 0, mine);
-        other.derive(algorithm, 0, 0, theirs);
-        final boolean isSame = MessageDigest.isEqual(mine, theirs);
-        Arrays.fill(mine, (byte)0);
-        Arrays.fill(theirs, (byte)0);
+        final byte[] thisKey = new byte[algorithm.keyLength()];
+        final byte[] otherKey = new byte[algorithm.keyLength()];
+        derive(algorithm, 0, 0, thisKey);
+        other.derive(algorithm, 0, 0, otherKey);
+        final boolean isSame = MessageDigest.isEqual(thisKey, otherKey);
+        Arrays.fill(thisKey, (byte)0);
+        Arrays.fill(otherKey, (byte)0);
         return isSame;
     }
 

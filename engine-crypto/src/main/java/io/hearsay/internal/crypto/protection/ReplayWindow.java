@@ -129,15 +129,15 @@ final class ReplayWindow
         }
 
         long packetNumber = first;
-        long left = count;
-        while (left > 0)
+        long remaining = count;
+        while (remaining > 0)
         {
             final int bitIndex = (int)packetNumber & BIT_MASK;
-            final long run = Math.min(left, Long.SIZE - bitIndex);
-            final long mask = run == Long.SIZE ? -1L : (1L << run) - 1 << bitIndex;
+            final long bitCount = Math.min(remaining, Long.SIZE - bitIndex);
+            final long mask = bitCount == Long.SIZE ? -1L : (1L << bitCount) - 1 << bitIndex;
             words[word(packetNumber)] &= ~mask;
-            packetNumber += run;
-            left -= run;
+            packetNumber += bitCount;
+            remaining -= bitCount;
         }
     }
 }

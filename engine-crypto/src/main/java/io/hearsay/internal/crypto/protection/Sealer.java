@@ -8,17 +8,17 @@ import io.hearsay.internal.crypto.cipher.PacketCipher;
  */
 final class Sealer
 {
-    private final int receiveWindow;
+    private final int replayWindow;
     private CipherSuite suite;
     private PacketCipher cipher;
     private ReplayWindow sealed;
     private long sender;
     private int epoch;
 
-    /** @param receiveWindow number of recent packet numbers to track; older numbers are rejected. */
-    Sealer(final int receiveWindow)
+    /** @param replayWindow number of recent packet numbers to track; older numbers are rejected. */
+    Sealer(final int replayWindow)
     {
-        this.receiveWindow = receiveWindow;
+        this.replayWindow = replayWindow;
     }
 
     /**
@@ -31,7 +31,7 @@ final class Sealer
         if (sealed == null || sender != nodeId)
         {
             wipe();
-            sealed = new ReplayWindow(receiveWindow);
+            sealed = new ReplayWindow(replayWindow);
             sender = nodeId;
         }
         if (sealed.check(packetNumber) < 0)

@@ -9,17 +9,17 @@ import io.hearsay.internal.crypto.cipher.PacketCipher;
  */
 final class Sender
 {
-    private static final int KEPT = 2;
+    private static final int CACHE_SIZE = 2;
 
     final long id;
     final ReplayWindow window;
 
     /** Time at which the sender's first packet was accepted, in microseconds since the Unix epoch. */
-    final long metAtUs;
+    final long firstSeenUs;
 
-    private final PacketCipher[] ciphers = new PacketCipher[KEPT];
-    private final CipherSuite[] suites = new CipherSuite[KEPT];
-    private final int[] epochs = new int[KEPT];
+    private final PacketCipher[] ciphers = new PacketCipher[CACHE_SIZE];
+    private final CipherSuite[] suites = new CipherSuite[CACHE_SIZE];
+    private final int[] epochs = new int[CACHE_SIZE];
     private int newest;
 
     /** True until a packet from this sender arrives from an address that discovery lists. */
@@ -35,11 +35,11 @@ final class Sender
     private Sender previous;
     private Sender next;
 
-    Sender(final long id, final int receiveWindow, final long metAtUs)
+    Sender(final long id, final int replayWindow, final long firstSeenUs)
     {
         this.id = id;
-        this.metAtUs = metAtUs;
-        this.window = new ReplayWindow(receiveWindow);
+        this.firstSeenUs = firstSeenUs;
+        this.window = new ReplayWindow(replayWindow);
     }
 
     /** Returns a packet's key epoch, which is the upper 32 bits of its packet number. */
@@ -93,7 +93,7 @@ final class Sender
     /** Returns the cached cipher for a suite and key epoch, or null if there is none. */
     PacketCipher cipher(final CipherSuite suite, final int epoch)
     {
-        for (int i = 0; i < KEPT; i++)
+        for (int i = 0; i < CACHE_SIZE; i++)
         {
             if (suites[i] == suite && epochs[i] == epoch)
             {
@@ -105,9 +105,9 @@ final class Sender
     }
 
     /** Caches a cipher, replacing and wiping the older of the two cached ciphers. */
-    void keep(final CipherSuite suite, final int epoch, final PacketCipher cipher)
+    void cache(final CipherSuite suite, final int epoch, final PacketCipher cipher)
     {
-        newest = (newest + 1) % KEPT;
+        newest = (newest + 1) % CACHE_SIZE;
         wipe(newest);
         suites[newest] = suite;
         epochs[newest] = epoch;
@@ -115,9 +115,9 @@ final class Sender
     }
 
     /** Wipes the cached ciphers that were derived from removed keys. */
-    void forgetClosedSuites()
+    void wipeClosedSuites()
     {
-        for (int i = 0; i < KEPT; i++)
+        for (int i = 0; i < CACHE_SIZE; i++)
         {
             if (suites[i] != null && suites[i].isClosed())
             {
@@ -128,7 +128,7 @@ final class Sender
 
     void wipe()
     {
-        for (int i = 0; i < KEPT; i++)
+        for (int i = 0; i < CACHE_SIZE; i++)
         {
             wipe(i);
         }

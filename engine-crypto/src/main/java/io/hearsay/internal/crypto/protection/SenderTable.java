@@ -31,17 +31,17 @@ final class SenderTable implements AutoCloseable
 
     private final Long2ObjectHashMap<Sender> senders;
     private final int maxSenders;
-    private final int receiveWindow;
+    private final int replayWindow;
     private final long maxClockSkewNs;
     private Sender first;
     private Sender last;
     private Sender sweep;
-    private int strangerCount;
+    private int unlistedCount;
 
-    SenderTable(final int maxSenders, final int receiveWindow, final long maxClockSkewNs)
+    SenderTable(final int maxSenders, final int replayWindow, final long maxClockSkewNs)
     {
         this.maxSenders = maxSenders;
-        this.receiveWindow = receiveWindow;
+        this.replayWindow = replayWindow;
         this.maxClockSkewNs = maxClockSkewNs;
         final int initialCapacity = (int)(Math.min(maxSenders, MAX_INITIAL_CAPACITY) / LOAD_FACTOR) + 1;
         this.senders = new Long2ObjectHashMap<>(initialCapacity, LOAD_FACTOR);
@@ -64,7 +64,7 @@ final class SenderTable implements AutoCloseable
      */
     boolean isFull(final boolean isDiscovered)
     {
-        return senders.size() >= maxSenders || !isDiscovered && strangerCount >= maxSenders / 2;
+        return senders.size() >= maxSenders || !isDiscovered && unlistedCount >= maxSenders / 2;
     }
 
     int size()
@@ -72,12 +72,12 @@ final class SenderTable implements AutoCloseable
         return senders.size();
     }
 
-    /** Adds a sender. The caller must then record its first packet with {@link #heard}. */
+    /** Adds a sender. The caller must then record its first packet with {@link #onPacket}. */
     Sender add(final long id, final long nowUs)
     {
-        final Sender sender = new Sender(id, receiveWindow, nowUs);
+        final Sender sender = new Sender(id, replayWindow, nowUs);
         senders.put(SecretHash.mix(id), sender);
-        strangerCount++;
+        unlistedCount++;
         append(sender);
         return sender;
     }
@@ -87,11 +87,11 @@ final class SenderTable implements AutoCloseable
      *
      * @param isDiscovered true if discovery lists the packet's source address.
      */
-    void heard(final Sender sender, final boolean isDiscovered, final long sentAtUs, final long nowNs)
+    void onPacket(final Sender sender, final boolean isDiscovered, final long sentAtUs, final long nowNs)
     {
         if (isDiscovered && sender.isUnlisted())
         {
-            strangerCount--;
+            unlistedCount--;
         }
         sender.onPacket(isDiscovered, sentAtUs, nowNs);
         if (sender != last)
@@ -105,16 +105,16 @@ final class SenderTable implements AutoCloseable
     void onCycle(final long nowNs, final long nowUs)
     {
         sweep();
-        final long silenceNs = 2 * maxClockSkewNs;
+        final long idleTimeoutNs = 2 * maxClockSkewNs;
         final long freshFromUs = nowUs - maxClockSkewNs / NS_PER_US;
-        for (int i = 0; i < EVICTION_LIMIT && first != null && nowNs - first.lastSeenNs() > silenceNs; i++)
+        for (int i = 0; i < EVICTION_LIMIT && first != null && nowNs - first.lastSeenNs() > idleTimeoutNs; i++)
         {
             final Sender sender = first;
             unlink(sender);
             if (sender.latestSentAtUs() < freshFromUs)
             {
                 senders.remove(SecretHash.mix(sender.id));
-                strangerCount -= sender.isUnlisted() ? 1 : 0;
+                unlistedCount -= sender.isUnlisted() ? 1 : 0;
                 sender.wipe();
             }
             else
@@ -129,7 +129,7 @@ final class SenderTable implements AutoCloseable
      * Starts wiping the ciphers derived from removed keys. Each wipe takes several microseconds, so only
      * {@link #SWEEP_LIMIT} senders are processed per duty cycle.
      */
-    void forgetClosedSuites()
+    void wipeClosedSuites()
     {
         sweep = first;
     }
@@ -138,7 +138,7 @@ final class SenderTable implements AutoCloseable
     {
         for (int i = 0; i < SWEEP_LIMIT && sweep != null; i++)
         {
-            sweep.forgetClosedSuites();
+            sweep.wipeClosedSuites();
             sweep = sweep.next();
         }
     }
@@ -174,7 +174,7 @@ final class SenderTable implements AutoCloseable
         if (sweep != null)
         {
             // Wipe retired ciphers now, because the incremental sweep could miss a sender that moves in the list.
-            sender.forgetClosedSuites();
+            sender.wipeClosedSuites();
             sweep = sweep == sender ? sender.next() : sweep;
         }
         if (sender.previous() == null)

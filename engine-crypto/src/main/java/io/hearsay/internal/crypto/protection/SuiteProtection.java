@@ -35,7 +35,7 @@ final class SuiteProtection implements Keyring
     private final SuiteRing ring;
     /** The per-node sender keys, or null if packets are encrypted with the cluster key. */
     private final NodeKeys nodeKeys;
-    private final boolean isStateful;
+    private final boolean hasReplayWindows;
     private final Sealer sealer;
     private final SenderTable senders;
     private final DerivationBudget derivations = new DerivationBudget();
@@ -53,20 +53,20 @@ final class SuiteProtection implements Keyring
 
     /**
      * @param nodeKeys the per-node sender keys, or null if packets are encrypted with the cluster key.
-     * @param isStateful true to keep a replay window per sender. If false, only timestamps are checked, so that a key
-     *     holder cannot block another sender by advancing its window.
+     * @param hasReplayWindows true to keep a replay window per sender. If false, only timestamps are checked, so that a
+     *     key holder cannot block another sender by advancing its window.
      */
     SuiteProtection(
-        final Settings settings, final SuiteRing ring, final NodeKeys nodeKeys, final boolean isStateful)
+        final Settings settings, final SuiteRing ring, final NodeKeys nodeKeys, final boolean hasReplayWindows)
     {
-        this.isStateful = isStateful;
+        this.hasReplayWindows = hasReplayWindows;
         this.ring = ring;
         this.nodeKeys = nodeKeys;
         final int replayWindow = settings.getInt(EngineOption.REPLAY_WINDOW);
         final long maxClockSkewNs = settings.get(EngineOption.MAX_CLOCK_SKEW);
         maxClockSkewUs = maxClockSkewNs / NS_PER_US;
         sealer = new Sealer(replayWindow);
-        final int maxSenders = isStateful ?
+        final int maxSenders = hasReplayWindows ?
             SenderTable.capacity(settings.getInt(EngineOption.MAX_SENDERS), Runtime.getRuntime().maxMemory()) : 2;
         senders = new SenderTable(maxSenders, replayWindow, maxClockSkewNs);
     }
@@ -186,7 +186,7 @@ final class SuiteProtection implements Keyring
     {
         requireOpen();
         ring.removeKey(keyId);
-        senders.forgetClosedSuites();
+        senders.wipeClosedSuites();
     }
 
     @Override
@@ -208,9 +208,9 @@ final class SuiteProtection implements Keyring
     }
 
     /** Wipes the ciphers derived from removed keys, incrementally over the next duty cycles. */
-    void forgetClosedSuites()
+    void wipeClosedSuites()
     {
-        senders.forgetClosedSuites();
+        senders.wipeClosedSuites();
     }
 
     int senderCount()
@@ -232,11 +232,11 @@ final class SuiteProtection implements Keyring
 
         final long packetNumber = PacketFlyweight.packetNumber(packet, offset);
         final Sender sender = senders.get(senderId(packet, offset));
-        final int refusal =
+        final int rejection =
             sender == null ? checkUnknown(packet, offset, discovered) : checkKnown(sender, packet, offset);
-        if (refusal < 0)
+        if (rejection < 0)
         {
-            return refusal;
+            return rejection;
         }
 
         final int epoch = Sender.epoch(packetNumber);
@@ -279,7 +279,7 @@ final class SuiteProtection implements Keyring
         final int sealedLength,
         final boolean discovered)
     {
-        if (suite.algorithm().isKeyed() && !derivations.tryTake(discovered))
+        if (suite.algorithm().isKeyed() && !derivations.tryAcquire(discovered))
         {
             return DERIVATIONS_EXHAUSTED;
         }
@@ -299,14 +299,14 @@ final class SuiteProtection implements Keyring
         {
             derivations.onVerified();
         }
-        if (!isStateful)
+        if (!hasReplayWindows)
         {
             suite.reuse(cipher);
-            suite.opened(nowUs);
+            suite.onPacketOpened(nowUs);
             return bodyLength;
         }
         final Sender sender = known == null ? senders.add(senderId(packet, offset), nowUs) : known;
-        sender.keep(suite, epoch, cipher);
+        sender.cache(suite, epoch, cipher);
         accept(suite, sender, discovered, packetNumber, PacketFlyweight.sentAtUs(packet, offset));
         return bodyLength;
     }
@@ -335,9 +335,9 @@ final class SuiteProtection implements Keyring
     {
         final int result = sender.window.check(PacketFlyweight.packetNumber(packet, offset));
         final long sentAtUs = PacketFlyweight.sentAtUs(packet, offset);
-        final boolean isDoubtful = sentAtUs <= sender.metAtUs + maxClockSkewUs ||
+        final boolean needsFreshTimestamp = sentAtUs <= sender.firstSeenUs + maxClockSkewUs ||
             sentAtUs > nowUs + (sender.isUnlisted() ? maxClockSkewUs : MAX_AHEAD_US);
-        return result == 0 && isDoubtful && !isFresh(packet, offset) ? STALE : result;
+        return result == 0 && needsFreshTimestamp && !isFresh(packet, offset) ? STALE : result;
     }
 
     private boolean isFresh(final MutableDirectBuffer packet, final int offset)
@@ -354,8 +354,8 @@ final class SuiteProtection implements Keyring
         final long sentAtUs)
     {
         sender.window.accept(packetNumber);
-        senders.heard(sender, discovered, sentAtUs, nowNs);
-        suite.opened(nowUs);
+        senders.onPacket(sender, discovered, sentAtUs, nowNs);
+        suite.onPacketOpened(nowUs);
     }
 
     private void requireOpen()

@@ -31,10 +31,10 @@ final class SuiteRing implements AutoCloseable
     }
 
     /** Creates an instance for unencrypted operation, which rejects all key changes. */
-    static SuiteRing clear(final String clusterName)
+    static SuiteRing plaintext(final String clusterName)
     {
         final SuiteRing ring = new SuiteRing(null);
-        ring.sending = CipherSuite.clear(clusterName);
+        ring.sending = CipherSuite.plaintext(clusterName);
         ring.suites = new CipherSuite[]{ring.sending};
         return ring;
     }
@@ -118,14 +118,14 @@ final class SuiteRing implements AutoCloseable
      */
     String explain(final int keyId, final int algorithm)
     {
-        final boolean isClear = algorithm == Algorithm.NONE.number();
-        if (isClear && !sending.algorithm().isKeyed())
+        final boolean isPlaintext = algorithm == Algorithm.NONE.number();
+        if (isPlaintext && !sending.algorithm().isKeyed())
         {
             return "the sender belongs to another cluster. Compare hearsay.cluster (--cluster) on both nodes.";
         }
-        if (isClear || !sending.algorithm().isKeyed())
+        if (isPlaintext || !sending.algorithm().isKeyed())
         {
-            return (isClear ? "the sender uses plaintext" : "the sender uses encryption") +
+            return (isPlaintext ? "the sender uses plaintext" : "the sender uses encryption") +
                 ", but this node does not. Configure the cluster key on both nodes, or start both with --insecure.";
         }
 
@@ -192,12 +192,12 @@ final class SuiteRing implements AutoCloseable
         }
         keys.removeIf(key ->
         {
-            final boolean isIt = key.keyId() == keyId;
-            if (isIt)
+            final boolean isMatch = key.keyId() == keyId;
+            if (isMatch)
             {
                 key.close();
             }
-            return isIt;
+            return isMatch;
         });
         rebuild();
     }

@@ -53,23 +53,23 @@ class AeadVectorsTest
             "f117ee86757accb158bd9abb3868fdc0d0b074b5f01b2c, eb7cb754c824e8d96f7c6d9b76c7d26fb874ffbf1d65c6f64a6" +
             "98d839b0b06145dae82057ad55994cf59ad7f67c0fa5e85fab8bc95c532fecc594c36d1550286a7a3f0",
     })
-    void shouldMatchGcmSamples(
+    void shouldMatchGcmTestVectors(
         final String name,
         final String key,
         final String nonce,
         final String aad,
-        final String clear,
+        final String plaintext,
         final String sealed)
     {
         final ByteBuffer n = ByteBuffer.wrap(Hex.bytes(nonce));
         final PacketCipher cipher = new JceCipher(Algorithm.AES_256_GCM, scratch);
         cipher.init(Hex.bytes(key));
-        put(aad, clear);
+        put(aad, plaintext);
         final int sealedLength =
-            cipher.seal(n.getInt(0), n.getLong(4), packet, 0, aad.length() / 2, clear.length() / 2);
-        assertShows(aad, sealed, sealedLength);
+            cipher.seal(n.getInt(0), n.getLong(4), packet, 0, aad.length() / 2, plaintext.length() / 2);
+        assertPacketEquals(aad, sealed, sealedLength);
         final int length = cipher.open(n.getInt(0), n.getLong(4), packet, 0, aad.length() / 2, sealedLength);
-        assertShows(aad, clear, length);
+        assertPacketEquals(aad, plaintext, length);
     }
 
     /** Uses the test vectors of RFC 8439, section 2.8.2 and appendix A.5. */
@@ -96,32 +96,32 @@ class AeadVectorsTest
             "7627097a1049e617d91d361094fa68f0ff77987130305beaba2eda04df997b714d6c6f2c29a6ad5cb4022b02709beead9d6" +
             "7890cbb22392336fea1851f38",
     })
-    void shouldMatchChaChaSamples(
+    void shouldMatchChaChaTestVectors(
         final String name,
         final String key,
         final String nonce,
         final String aad,
-        final String clear,
+        final String plaintext,
         final String sealed)
     {
         final ByteBuffer n = ByteBuffer.wrap(Hex.bytes(nonce));
         final PacketCipher cipher = new JceCipher(Algorithm.CHACHA20_POLY1305, scratch);
         cipher.init(Hex.bytes(key));
-        put(aad, clear);
+        put(aad, plaintext);
         final int sealedLength =
-            cipher.seal(n.getInt(0), n.getLong(4), packet, 0, aad.length() / 2, clear.length() / 2);
-        assertShows(aad, sealed, sealedLength);
+            cipher.seal(n.getInt(0), n.getLong(4), packet, 0, aad.length() / 2, plaintext.length() / 2);
+        assertPacketEquals(aad, sealed, sealedLength);
         final int length = cipher.open(n.getInt(0), n.getLong(4), packet, 0, aad.length() / 2, sealedLength);
-        assertShows(aad, clear, length);
+        assertPacketEquals(aad, plaintext, length);
     }
 
-    private void put(final String aad, final String clear)
+    private void put(final String aad, final String plaintext)
     {
         packet.putBytes(0, Hex.bytes(aad));
-        packet.putBytes(aad.length() / 2, Hex.bytes(clear));
+        packet.putBytes(aad.length() / 2, Hex.bytes(plaintext));
     }
 
-    private void assertShows(final String aad, final String expected, final int length)
+    private void assertPacketEquals(final String aad, final String expected, final int length)
     {
         assertEquals(expected.length() / 2, length);
         final byte[] bytes = new byte[aad.length() / 2 + length];

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class AlgorithmTest
 {
     @Test
-    void shouldHaveTheNumbersOfTheWireFormat()
+    void shouldKeepWireNumbersStable()
     {
         assertEquals(0, Algorithm.NONE.number());
         assertEquals(1, Algorithm.AES_256_CBC.number());
@@ -45,7 +45,7 @@ class AlgorithmTest
     }
 
     @Test
-    void shouldKnowLengthsOfKeysAndSealedBodies()
+    void shouldComputeKeyAndCiphertextLengths()
     {
         assertEquals(0, Algorithm.NONE.keyLength());
         assertEquals(96, Algorithm.AES_256_CBC.keyLength());

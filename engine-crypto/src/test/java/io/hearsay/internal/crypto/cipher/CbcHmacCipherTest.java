@@ -35,11 +35,11 @@ class CbcHmacCipherTest
 
     /** Uses the CBC-AES256 vectors of NIST SP 800-38A, F.2.5 and F.2.6, both whole and split across calls. */
     @Test
-    void shouldMatchNistSample()
+    void shouldMatchNistTestVector()
     {
         final byte[] aesKey = Hex.bytes("603deb1015ca71be2b73aef0857d77811f352c073b6108d72d9810a30914dff4");
-        final byte[] vector = Hex.bytes("000102030405060708090a0b0c0d0e0f");
-        final byte[] clear = Hex.bytes(
+        final byte[] iv = Hex.bytes("000102030405060708090a0b0c0d0e0f");
+        final byte[] plaintext = Hex.bytes(
             "6bc1bee22e409f96e93d7e117393172aae2d8a571e03ac9c9eb76fac45af8e51" +
             "30c81c46a35ce411e5fbc1191a0a52eff69f2445df4f9b17ad2b417be66c3710");
         final byte[] sealed = Hex.bytes(
@@ -51,17 +51,19 @@ class CbcHmacCipherTest
         decipher.init(aesKey, aesKey.length);
         for (int i = 0; i < 3; i++)
         {
-            assertArrayEquals(sealed, run(encipher, true, vector, clear));
-            assertArrayEquals(clear, run(decipher, false, vector, sealed));
+            assertArrayEquals(sealed, transform(encipher, true, iv, plaintext));
+            assertArrayEquals(plaintext, transform(decipher, false, iv, sealed));
         }
 
-        final byte[] secondVector = Arrays.copyOf(sealed, 16);
+        final byte[] secondIv = Arrays.copyOf(sealed, 16);
         assertArrayEquals(
-            Arrays.copyOfRange(sealed, 16, 64), run(encipher, true, secondVector, Arrays.copyOfRange(clear, 16, 64)));
-        assertArrayEquals(Arrays.copyOf(sealed, 16), run(encipher, true, vector, Arrays.copyOf(clear, 16)));
-        assertArrayEquals(Arrays.copyOf(clear, 16), run(decipher, false, vector, Arrays.copyOf(sealed, 16)));
+            Arrays.copyOfRange(sealed, 16, 64),
+            transform(encipher, true, secondIv, Arrays.copyOfRange(plaintext, 16, 64)));
+        assertArrayEquals(Arrays.copyOf(sealed, 16), transform(encipher, true, iv, Arrays.copyOf(plaintext, 16)));
+        assertArrayEquals(Arrays.copyOf(plaintext, 16), transform(decipher, false, iv, Arrays.copyOf(sealed, 16)));
         assertArrayEquals(
-            Arrays.copyOfRange(clear, 16, 64), run(decipher, false, secondVector, Arrays.copyOfRange(sealed, 16, 64)));
+            Arrays.copyOfRange(plaintext, 16, 64),
+            transform(decipher, false, secondIv, Arrays.copyOfRange(sealed, 16, 64)));
     }
 
     /** Uses the test vectors of RFC 4231 §4.2 to §4.8. The fifth is truncated to 128 bits, like a packet's tag. */
@@ -88,7 +90,7 @@ class CbcHmacCipherTest
             "6d2e, " +
             "9b09ffa71b942fcb27635fbcd5b0e944bfdc63644f0713938a7f51535c3a35e2",
     })
-    void shouldMatchHmacSamples(final String keyHex, final String dataHex, final String expected)
+    void shouldMatchHmacTestVectors(final String keyHex, final String dataHex, final String expected)
     {
         final byte[] macKey = Hex.bytes("AA*131".equals(keyHex) ? "AA".repeat(131) : keyHex);
         final byte[] data = Hex.bytes(dataHex);
@@ -108,7 +110,7 @@ class CbcHmacCipherTest
 
     /** Only a key holder can combine invalid padding with a valid tag, but such a packet must still be rejected. */
     @Test
-    void shouldRefuseBadPaddingUnderGoodTag()
+    void shouldRejectInvalidPaddingWithValidTag()
     {
         final CbcHmacCipher opener = cipher(true);
         for (int last = 0; last < 256; last++)
@@ -130,7 +132,7 @@ class CbcHmacCipherTest
 
     /** An empty or misaligned ciphertext with a valid tag must be rejected without affecting the next packet. */
     @Test
-    void shouldRefuseBrokenBlocksUnderGoodTag()
+    void shouldRejectPartialBlocksWithValidTag()
     {
         final CbcHmacCipher opener = cipher(true);
         for (int length = 0; length < 50; length++)
@@ -160,7 +162,7 @@ class CbcHmacCipherTest
 
     /** A rejected packet is never decrypted, so it must not disturb the CBC chaining state. */
     @Test
-    void shouldNotLoseChainByRefusedPackets()
+    void shouldPreserveChainingAfterRejectedPacket()
     {
         final CbcHmacCipher sealer = cipher(false);
         final CbcHmacCipher opener = cipher(true);
@@ -197,9 +199,9 @@ class CbcHmacCipherTest
             final byte[] packetKey = Hex.bytes(golden.get("packetKey"));
             final AesBlocks vectors = AesBlocks.encipher();
             vectors.init(Arrays.copyOfRange(packetKey, 64, 96), 32);
-            final byte[] vector = new byte[16];
-            vectors.transform(Hex.bytes(golden.get("nonce") + "00000001"), 0, 16, vector, 0);
-            assertEquals(golden.get("vector"), Hex.text(vector));
+            final byte[] iv = new byte[16];
+            vectors.transform(Hex.bytes(golden.get("nonce") + "00000001"), 0, 16, iv, 0);
+            assertEquals(golden.get("vector"), Hex.text(iv));
 
             final byte[] body = Hex.bytes(golden.get("body"));
             final byte[] padded = Arrays.copyOf(body, (body.length / 16 + 1) * 16);
@@ -208,7 +210,7 @@ class CbcHmacCipherTest
             final CbcBlocks blocks = new CbcBlocks(false);
             blocks.init(packetKey, 32);
             blocks.encipher(
-                Lanes.high(vector, 0), Lanes.low(vector, 0), padded, 0, padded.length, datagram, AAD_LENGTH);
+                Lanes.high(iv, 0), Lanes.low(iv, 0), padded, 0, padded.length, datagram, AAD_LENGTH);
             final HmacSha256 mac = new HmacSha256();
             mac.init(packetKey, 32, 32);
             final int tagAt = AAD_LENGTH + padded.length;
@@ -243,7 +245,7 @@ class CbcHmacCipherTest
     {
         final byte[] nonce = ByteBuffer.allocate(12).putInt(0).putLong(number).array();
         final BlockCipher cbc = CBCBlockCipher.newInstance(AESEngine.newInstance());
-        cbc.init(true, new ParametersWithIV(new KeyParameter(key, 0, 32), ReferenceCiphers.vector(key, nonce)));
+        cbc.init(true, new ParametersWithIV(new KeyParameter(key, 0, 32), ReferenceCiphers.iv(key, nonce)));
         final byte[] ciphertext = new byte[padded.length];
         for (int at = 0; at < padded.length; at += 16)
         {
@@ -266,17 +268,17 @@ class CbcHmacCipherTest
             CbcHmacCipher.TAG_LENGTH);
     }
 
-    private static byte[] run(
-        final CbcBlocks blocks, final boolean encipher, final byte[] vector, final byte[] input)
+    private static byte[] transform(
+        final CbcBlocks blocks, final boolean encipher, final byte[] iv, final byte[] input)
     {
         final byte[] output = new byte[input.length];
         if (encipher)
         {
-            blocks.encipher(Lanes.high(vector, 0), Lanes.low(vector, 0), input.clone(), 0, input.length, output, 0);
+            blocks.encipher(Lanes.high(iv, 0), Lanes.low(iv, 0), input.clone(), 0, input.length, output, 0);
         }
         else
         {
-            blocks.decipher(Lanes.high(vector, 0), Lanes.low(vector, 0), input, 0, input.length, output, 0);
+            blocks.decipher(Lanes.high(iv, 0), Lanes.low(iv, 0), input, 0, input.length, output, 0);
         }
         return output;
     }

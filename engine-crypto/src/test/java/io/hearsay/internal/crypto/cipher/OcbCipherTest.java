@@ -56,7 +56,7 @@ class OcbCipherTest
         "0F,  0, 40, 4412923493C57D5DE0D700F753CCE0D1D2D95060122E9F15A5DDBFC5787E50B5" +
             "CC55EE507BCB084E479AD363AC366B95A98CA5F3000B1479",
     })
-    void shouldMatchRfcSamples(
+    void shouldMatchRfcTestVectors(
         final String lastOfNonce, final int aadLength, final int textLength, final String expected)
     {
         final OcbCipher cipher = cipher(RFC_KEY);
@@ -171,7 +171,7 @@ class OcbCipherTest
      * Swaps two blocks, or flips the same bit in two blocks. Both changes preserve the XOR of the ciphertext blocks.
      */
     @Test
-    void shouldNotOpenWhatSumsUpToTheSame()
+    void shouldRejectChangesThatPreserveXorSum()
     {
         final OcbCipher cipher = cipher(RFC_KEY);
         for (final int length : new int[]{64, 100, 1_400})
@@ -200,7 +200,7 @@ class OcbCipherTest
     }
 
     @Test
-    void shouldLeavePacketAsItIsIfTagDoesNotVerify()
+    void shouldLeaveRejectedPacketUnchanged()
     {
         final OcbCipher cipher = cipher(RFC_KEY);
         packet.putBytes(0, COUNTING);

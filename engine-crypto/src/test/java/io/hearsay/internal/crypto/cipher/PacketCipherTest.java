@@ -53,7 +53,7 @@ class PacketCipherTest
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    void shouldLeavePacketAsItIsIfItDoesNotVerify(final Algorithm algorithm)
+    void shouldLeaveRejectedPacketUnchanged(final Algorithm algorithm)
     {
         final byte[] key = bytes(algorithm.keyLength());
         final PacketCipher opener = opener(algorithm, key);
@@ -62,7 +62,7 @@ class PacketCipherTest
         for (int bit = 0; bit < 8 * end; bit++)
         {
             flip(bit);
-            assertRefused(opener, 7, sealedLength, "bit " + bit);
+            assertRejected(opener, 7, sealedLength, "bit " + bit);
             flip(bit);
         }
 
@@ -70,8 +70,8 @@ class PacketCipherTest
         {
             // CBC is excluded because its tag covers the packet number through the header, not through the nonce
             // argument.
-            assertRefused(opener, 8, sealedLength, "another number");
-            assertRefused(opener, 7 + (1L << 32), sealedLength, "another number");
+            assertRejected(opener, 8, sealedLength, "another number");
+            assertRejected(opener, 7 + (1L << 32), sealedLength, "another number");
         }
         assertEquals(BODY_LENGTH, opener.open(0, 7, packet, 0, AAD_LENGTH, sealedLength));
     }
@@ -80,7 +80,7 @@ class PacketCipherTest
     @ParameterizedTest
     @EnumSource(
         value = Algorithm.class, names = {"AES_256_CBC", "AES_256_GCM", "CHACHA20_POLY1305"})
-    void shouldRefuseEveryOtherLength(final Algorithm algorithm)
+    void shouldRejectWrongLength(final Algorithm algorithm)
     {
         final byte[] key = bytes(algorithm.keyLength());
         final PacketCipher opener = opener(algorithm, key);
@@ -89,7 +89,7 @@ class PacketCipherTest
         {
             if (length != sealedLength)
             {
-                assertRefused(opener, 7, length, "length " + length);
+                assertRejected(opener, 7, length, "length " + length);
             }
         }
 
@@ -101,7 +101,7 @@ class PacketCipherTest
      */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    void shouldOpenGenuinePacketAfterForgedOnesWithItsNumber(final Algorithm algorithm)
+    void shouldAcceptGenuinePacketAfterForgeryWithSameNonce(final Algorithm algorithm)
     {
         final byte[] key = bytes(algorithm.keyLength());
         final byte[] otherKey = bytes(algorithm.keyLength());
@@ -115,14 +115,14 @@ class PacketCipherTest
                 flip(8 * AAD_LENGTH);
                 for (int i = 0; i < forgeries; i++)
                 {
-                    assertRefused(opener, number, sealedLength, "number " + number);
+                    assertRejected(opener, number, sealedLength, "number " + number);
                 }
                 packet.putBytes(0, genuine);
                 assertEquals(BODY_LENGTH, opener.open(0, number, packet, 0, AAD_LENGTH, sealedLength), "" + number);
 
                 packet.putBytes(0, genuine);
                 opener.init(otherKey);
-                assertRefused(opener, number, sealedLength, "another key");
+                assertRejected(opener, number, sealedLength, "another key");
                 opener.init(key);
                 assertEquals(BODY_LENGTH, opener.open(0, number, packet, 0, AAD_LENGTH, sealedLength), "" + number);
             }
@@ -131,7 +131,7 @@ class PacketCipherTest
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    void shouldForgetKeyWhenWipedAndTakeAnother(final Algorithm algorithm)
+    void shouldBeReusableAfterWipe(final Algorithm algorithm)
     {
         final byte[] key = bytes(algorithm.keyLength());
         final PacketCipher opener = opener(algorithm, key);
@@ -142,7 +142,7 @@ class PacketCipherTest
 
         opener.wipe();
         opener.wipe();
-        assertRefused(opener, 0, sealedLength, "wiped");
+        assertRejected(opener, 0, sealedLength, "wiped");
         opener.wipe();
         opener.init(key);
         assertEquals(BODY_LENGTH, opener.open(0, 0, packet, 0, AAD_LENGTH, sealedLength));
@@ -157,7 +157,7 @@ class PacketCipherTest
     /** The JCE's nonce reuse check is a second line of defense after the engine's packet number check. */
     @ParameterizedTest
     @EnumSource(value = Algorithm.class, names = {"AES_256_GCM", "CHACHA20_POLY1305"})
-    void shouldRefuseToSealLastNumberAgain(final Algorithm algorithm)
+    void shouldRejectNonceReuse(final Algorithm algorithm)
     {
         final PacketCipher sealer = cipher(algorithm, false);
         sealer.init(bytes(algorithm.keyLength()));
@@ -196,7 +196,7 @@ class PacketCipherTest
         assertEquals(0x55, packet.getByte(bodyOffset + sealedLength), message);
     }
 
-    private void assertRefused(
+    private void assertRejected(
         final PacketCipher opener, final long number, final int sealedLength, final String message)
     {
         final byte[] before = copy(0, CAPACITY);

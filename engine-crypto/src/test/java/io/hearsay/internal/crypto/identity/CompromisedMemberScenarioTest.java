@@ -32,11 +32,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
  */
 class CompromisedMemberScenarioTest
 {
-    private static final int FORMER = 3;
+    private static final int COMPROMISED = 3;
 
     private final UnsafeBuffer packet = new UnsafeBuffer(new byte[PacketFlyweight.MAX_PACKET_LENGTH]);
 
-    private static PacketProtection under(final byte[] key)
+    private static PacketProtection protectionWith(final byte[] key)
     {
         try (ClusterKey taken = ClusterKey.take(Arrays.copyOf(key, ClusterKey.LENGTH)))
         {
@@ -53,44 +53,44 @@ class CompromisedMemberScenarioTest
         final int flags, final int bodyLength, final SimulatedNode to)
     {
         final UnsafeBuffer hash = new UnsafeBuffer(new byte[OriginAuthenticator.HASH_LENGTH]);
-        try (PacketProtection protection = under(key);
-            MacVector proof = new MacVector(cluster.identity(FORMER), cluster.firstList, ""))
+        try (PacketProtection protection = protectionWith(key);
+            MacVector authenticator = new MacVector(cluster.identity(COMPROMISED), cluster.firstList, ""))
         {
             PacketFlyweight.putHeader(
                 packet, 0, (byte)type, sender, number,
                 SimulatedClock.START_US + cluster.nodes.network().nowNs() / 1_000);
             PacketFlyweight.flags(packet, 0, (byte)(flags | PacketFlyweight.HAS_MACS));
-            proof.hash(packet, 0, PacketFlyweight.BODY_OFFSET + bodyLength, hash);
+            authenticator.hash(packet, 0, PacketFlyweight.BODY_OFFSET + bodyLength, hash);
             final int length = protection.seal(packet, 0, bodyLength);
-            packet.putLong(length, proof.mac(to.agent().nodeId(), hash), ByteOrder.BIG_ENDIAN);
+            packet.putLong(length, authenticator.mac(to.agent().nodeId(), hash), ByteOrder.BIG_ENDIAN);
             packet.putByte(length + Long.BYTES, (byte)1);
             final byte[] datagram = new byte[length + Long.BYTES + 1];
             PacketFlyweight.size(packet, 0, datagram.length - PacketFlyweight.LABEL_LENGTH);
             packet.getBytes(0, datagram);
-            cluster.nodes.network().inject(cluster.nodes.node(FORMER).address(), to.address(), datagram);
+            cluster.nodes.network().inject(cluster.nodes.node(COMPROMISED).address(), to.address(), datagram);
         }
     }
 
     /** A crashed node cannot rotate its sender key, which the revoked member still knows. */
     @Test
-    void shouldNotSpeakUnderTheKeyOfANodeThatDied()
+    void shouldRejectSenderKeyOfCrashedNodeAfterRevocation()
     {
         try (IdentityCluster cluster = new IdentityCluster(1, 4))
         {
             cluster.nodes.start(4).run(50 * MS_NS);
-            final byte[] key = cluster.keys.get(1).ownKeys();
+            final byte[] key = cluster.keys.get(1).localKeys();
             final long id = cluster.nodes.node(1).agent().nodeId();
             cluster.nodes.crash(1);
             cluster.nodes.run(SECOND_NS);
-            cluster.remove(FORMER, 0);
+            cluster.remove(COMPROMISED, 0);
             cluster.nodes.run(SECOND_NS);
-            cluster.nodes.crash(FORMER);
+            cluster.nodes.crash(COMPROMISED);
             cluster.nodes.run(30 * SECOND_NS);
             final SimulatedNode victim = cluster.nodes.node(0);
             assertEquals(1, victim.counter(CounterDescriptor.PEERS_LIVE));
             final int[] count = new int[1];
             cluster.nodes.network().observer((nowNs, event, from, to, bytes) ->
-                count[0] += event == NetworkEvent.SENT && to.equals(cluster.nodes.node(FORMER).address()) ? 1 : 0);
+                count[0] += event == NetworkEvent.SENT && to.equals(cluster.nodes.node(COMPROMISED).address()) ? 1 : 0);
             for (int i = 0; i < 10; i++)
             {
                 send(cluster, key, id, 1_000_000 + i, PacketFlyweight.PUSH_MESSAGE, 0, 0, victim);
@@ -102,7 +102,7 @@ class CompromisedMemberScenarioTest
         }
     }
 
-    private void shouldHearAllAfter(final int seed, final Consumer<IdentityCluster> attack)
+    private void assertClusterSurvives(final int seed, final Consumer<IdentityCluster> attack)
     {
         try (IdentityCluster cluster = new IdentityCluster(seed, 4))
         {
@@ -119,49 +119,49 @@ class CompromisedMemberScenarioTest
     }
 
     @Test
-    void shouldHearAMemberWhosePacketNumbersSomebodyUsed()
+    void shouldIgnoreForgedPacketNumber()
     {
-        shouldHearAllAfter(2, cluster -> send(
-            cluster, cluster.keys.get(1).ownKeys(), cluster.nodes.node(1).agent().nodeId(), 1L << 62,
+        assertClusterSurvives(2, cluster -> send(
+            cluster, cluster.keys.get(1).localKeys(), cluster.nodes.node(1).agent().nodeId(), 1L << 62,
             PacketFlyweight.PUSH_MESSAGE, 0, 0, cluster.nodes.node(0)));
     }
 
     @Test
-    void shouldHearAMemberThatSeemedToLeave()
+    void shouldIgnoreForgedLeave()
     {
-        shouldHearAllAfter(3, cluster -> send(
-            cluster, cluster.keys.get(1).ownKeys(), cluster.nodes.node(1).agent().nodeId(), 1_000,
+        assertClusterSurvives(3, cluster -> send(
+            cluster, cluster.keys.get(1).localKeys(), cluster.nodes.node(1).agent().nodeId(), 1_000,
             PacketFlyweight.PUSH_MESSAGE, PacketFlyweight.LEAVING, 0, cluster.nodes.node(0)));
     }
 
     /** Appends an authenticator to a batch and returns its end offset. */
-    private int prove(final IdentityCluster cluster, final long origin, final int run, final int end)
+    private int appendAuthenticator(final IdentityCluster cluster, final long origin, final int batch, final int end)
     {
-        try (MacVector proof = new MacVector(cluster.identity(FORMER), cluster.list, ""))
+        try (MacVector authenticator = new MacVector(cluster.identity(COMPROMISED), cluster.list, ""))
         {
-            BatchFlyweight.hasAuthenticator(packet, run, true);
-            BatchFlyweight.authenticatorLength(packet, end, proof.length());
-            final int proofAt = end + BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH;
-            proof.authenticate(origin, packet, run, proofAt - run);
-            return proofAt + proof.length();
+            BatchFlyweight.hasAuthenticator(packet, batch, true);
+            BatchFlyweight.authenticatorLength(packet, end, authenticator.length());
+            final int authenticatorOffset = end + BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH;
+            authenticator.authenticate(origin, packet, batch, authenticatorOffset - batch);
+            return authenticatorOffset + authenticator.length();
         }
     }
 
     /** Forged advertisements of an origin's sequence ranges must not block its genuine messages. */
     @Test
-    void shouldDeliverWhatAMemberPublishesWhateverIsClaimedOfIt()
+    void shouldDeliverDespiteForgedAdvertisements()
     {
         try (IdentityCluster cluster = new IdentityCluster(6, 4))
         {
             cluster.nodes.start(4).run(3 * SECOND_NS);
             final long id = cluster.nodes.node(1).agent().nodeId();
-            final long[] claims = {1_000, 1 << 20, 1L << 40, (1L << 62) - 10};
-            for (int i = 0; i < claims.length; i++)
+            final long[] advertised = {1_000, 1 << 20, 1L << 40, (1L << 62) - 10};
+            for (int i = 0; i < advertised.length; i++)
             {
                 packet.putLong(PacketFlyweight.BODY_OFFSET, id, ByteOrder.BIG_ENDIAN);
-                packet.putLong(PacketFlyweight.BODY_OFFSET + 8, claims[i], ByteOrder.BIG_ENDIAN);
-                packet.putLong(PacketFlyweight.BODY_OFFSET + 16, claims[i] + 5, ByteOrder.BIG_ENDIAN);
-                send(cluster, cluster.keys.get(1).ownKeys(), id, 1_000 + i, PacketFlyweight.PULL_SYNC, 0, 24,
+                packet.putLong(PacketFlyweight.BODY_OFFSET + 8, advertised[i], ByteOrder.BIG_ENDIAN);
+                packet.putLong(PacketFlyweight.BODY_OFFSET + 16, advertised[i] + 5, ByteOrder.BIG_ENDIAN);
+                send(cluster, cluster.keys.get(1).localKeys(), id, 1_000 + i, PacketFlyweight.PULL_SYNC, 0, 24,
                     cluster.nodes.node(0));
                 cluster.nodes.run(SECOND_NS);
                 final String text = "genuine " + i;
@@ -174,7 +174,7 @@ class CompromisedMemberScenarioTest
 
     /** Every member knows the other members' sender keys, so only the pairwise MAC prevents impersonation. */
     @Test
-    void shouldNotAcknowledgeDenyOrLeaveInTheNameOfOthers()
+    void shouldRejectForgedSyncAndLeavePackets()
     {
         try (IdentityCluster cluster = new IdentityCluster(9, 4))
         {
@@ -182,7 +182,7 @@ class CompromisedMemberScenarioTest
             final SimulatedNode publisher = cluster.nodes.node(1);
             final SimulatedNode victim = cluster.nodes.node(0);
             final long id = publisher.agent().nodeId();
-            final byte[] key = cluster.keys.get(1).ownKeys();
+            final byte[] key = cluster.keys.get(1).localKeys();
             publisher.client().offer("first");
             cluster.nodes.run(SECOND_NS);
             cluster.nodes.network().block(publisher.address(), victim.address());
@@ -211,27 +211,29 @@ class CompromisedMemberScenarioTest
 
     /** If a table entry with the maximum version were accepted, no later trust list could replace it. */
     @Test
-    void shouldNotStopTheListByAnEntryOfTheHighestVersion()
+    void shouldPropagateTrustListDespiteMaxVersionEntry()
     {
         try (IdentityCluster cluster = new IdentityCluster(4, 4))
         {
             cluster.nodes.start(4).run(3 * SECOND_NS);
-            final int run = PacketFlyweight.BODY_OFFSET;
-            final SimulatedNode former = cluster.nodes.node(FORMER);
+            final int batch = PacketFlyweight.BODY_OFFSET;
+            final SimulatedNode compromised = cluster.nodes.node(COMPROMISED);
             final UnsafeBuffer name = new UnsafeBuffer("trust".getBytes());
             for (int i = 0; i < 3; i++)
             {
-                BatchFlyweight.putHeader(packet, run, former.agent().nodeId(), 1_000, BatchFlyweight.TABLE_TOPIC, 1, 1);
-                final int entry = run + BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH;
+                BatchFlyweight.putHeader(
+                    packet, batch, compromised.agent().nodeId(), 1_000, BatchFlyweight.TABLE_TOPIC, 1, 1);
+                final int entry = batch + BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH;
                 final int end = EntryFlyweight.put(packet, entry, 0, new byte[0], name, 0, name.capacity());
                 EntryFlyweight.stamp(packet, entry, EntryFlyweight.VERSION_LIMIT - 1, -1);
-                BatchFlyweight.entryLength(packet, run + BatchFlyweight.HEADER_LENGTH, end - entry);
-                send(cluster, cluster.keys.get(FORMER).ownKeys(), former.agent().nodeId(), 1_000_000,
-                    PacketFlyweight.PUSH_MESSAGE, 0, prove(cluster, former.agent().nodeId(), run, end) - run,
+                BatchFlyweight.entryLength(packet, batch + BatchFlyweight.HEADER_LENGTH, end - entry);
+                send(cluster, cluster.keys.get(COMPROMISED).localKeys(), compromised.agent().nodeId(), 1_000_000,
+                    PacketFlyweight.PUSH_MESSAGE, 0,
+                    appendAuthenticator(cluster, compromised.agent().nodeId(), batch, end) - batch,
                     cluster.nodes.node(i));
             }
             cluster.nodes.run(3 * SECOND_NS);
-            cluster.remove(FORMER, 0);
+            cluster.remove(COMPROMISED, 0);
             cluster.nodes.run(3 * SECOND_NS);
             for (int i = 0; i < 3; i++)
             {
@@ -242,19 +244,19 @@ class CompromisedMemberScenarioTest
 
     /** The attacker sends an unassigned member number from a member's address. */
     @Test
-    void shouldMeetWhateverIsSaidInTheirNames()
+    void shouldConnectDespiteSpoofedMemberNumbers()
     {
-        shouldMeetWhileAThiefSendsAs(node -> 0xFF, SECOND_NS);
+        assertConnectsWhileAttackerSendsAs(node -> 0xFF, SECOND_NS);
     }
 
     /** The attacker tries to make each node mistake its peer's address for a local address. */
     @Test
-    void shouldMeetWhileAThiefReflectsWhatTheySent()
+    void shouldConnectDespiteReflectedHandshakes()
     {
-        shouldMeetWhileAThiefSendsAs(node -> node.agent().nodeId(), 0);
+        assertConnectsWhileAttackerSendsAs(node -> node.agent().nodeId(), 0);
     }
 
-    private void shouldMeetWhileAThiefSendsAs(final ToLongFunction<SimulatedNode> sender, final long knownNs)
+    private void assertConnectsWhileAttackerSendsAs(final ToLongFunction<SimulatedNode> sender, final long knownNs)
     {
         try (IdentityCluster cluster = new IdentityCluster(5, 4))
         {
@@ -264,7 +266,7 @@ class CompromisedMemberScenarioTest
             cluster.nodes.network().block(at[1], at[0]);
             cluster.nodes.run(60 * SECOND_NS);
             assertEquals(0, cluster.nodes.sum(CounterDescriptor.PEERS_LIVE));
-            try (PacketProtection thief = under(IdentityCluster.bytes(1)))
+            try (PacketProtection attacker = protectionWith(IdentityCluster.bytes(1)))
             {
                 for (int i = 0; i < 2_400; i++)
                 {
@@ -277,7 +279,7 @@ class CompromisedMemberScenarioTest
                         PacketFlyweight.putHeader(
                             packet, 0, PacketFlyweight.KEY_EXCHANGE, id, number,
                             SimulatedClock.START_US + cluster.nodes.network().nowNs() / 1_000);
-                        final byte[] datagram = new byte[thief.seal(packet, 0, KeyFlyweight.LENGTH)];
+                        final byte[] datagram = new byte[attacker.seal(packet, 0, KeyFlyweight.LENGTH)];
                         packet.getBytes(0, datagram);
                         cluster.nodes.network().inject(
                             cluster.nodes.node(1 - to).address(), cluster.nodes.node(to).address(), datagram);
@@ -303,7 +305,7 @@ class CompromisedMemberScenarioTest
     {
         final java.util.SplittableRandom random = new java.util.SplittableRandom(1);
         final byte[] message = new byte[KeyFlyweight.MESSAGE_LENGTH];
-        try (PacketProtection thief = under(IdentityCluster.bytes(1)))
+        try (PacketProtection attacker = protectionWith(IdentityCluster.bytes(1)))
         {
             final long endNs = cluster.nodes.network().nowNs() + durationNs;
             for (int i = 0; cluster.nodes.network().nowNs() < endNs; i++)
@@ -317,7 +319,7 @@ class CompromisedMemberScenarioTest
                     PacketFlyweight.putHeader(
                         packet, 0, PacketFlyweight.KEY_EXCHANGE, id, 2L * i + to,
                         SimulatedClock.START_US + cluster.nodes.network().nowNs() / 1_000);
-                    final byte[] datagram = new byte[thief.seal(packet, 0, KeyFlyweight.LENGTH)];
+                    final byte[] datagram = new byte[attacker.seal(packet, 0, KeyFlyweight.LENGTH)];
                     packet.getBytes(0, datagram);
                     cluster.nodes.network().inject("10.9.9.9:9", cluster.nodes.node(to).address(), datagram);
                 }
@@ -327,7 +329,7 @@ class CompromisedMemberScenarioTest
     }
 
     @Test
-    void shouldChangeKeysWhileAThiefAsksInTheNamesOfMembers()
+    void shouldRotateKeysDuringHandshakeRequestFlood()
     {
         try (IdentityCluster cluster = new IdentityCluster(7, 4))
         {
@@ -335,7 +337,7 @@ class CompromisedMemberScenarioTest
             cluster.nodes.start(2).run(SECOND_NS);
             cluster.nodes.network().open("10.9.9.9:9");
             flood(cluster, KeyFlyweight.ASK, MS_NS / 10, SECOND_NS / 10, true);
-            cluster.remove(FORMER, 0);
+            cluster.remove(COMPROMISED, 0);
             flood(cluster, KeyFlyweight.ASK, MS_NS / 10, SECOND_NS, true);
             cluster.nodes.node(1).client().offer("still running");
             flood(cluster, KeyFlyweight.ASK, MS_NS / 10, SECOND_NS, true);
@@ -344,7 +346,7 @@ class CompromisedMemberScenarioTest
     }
 
     @Test
-    void shouldMeetFarAwayWhileAThiefSendsAnswersToNothing()
+    void shouldConnectOverSlowLinkDuringResponseFlood()
     {
         try (IdentityCluster cluster = new IdentityCluster(8, 4))
         {
@@ -360,7 +362,7 @@ class CompromisedMemberScenarioTest
      * forgery, because that would confirm a message that it has not received.
      */
     @Test
-    void shouldNotConfirmWhatAForgedPushKeptAway()
+    void shouldNotConfirmMessageBecauseOfForgedPush()
     {
         try (IdentityCluster cluster = new IdentityCluster(9, 4))
         {
@@ -376,12 +378,12 @@ class CompromisedMemberScenarioTest
 
             publisher.client().offer("genuine");
             cluster.nodes.run(MS_NS);
-            final int run = PacketFlyweight.BODY_OFFSET;
-            final int entry = run + BatchFlyweight.HEADER_LENGTH;
-            BatchFlyweight.putHeader(packet, run, victim.agent().nodeId(), 1, 0, 1, 1);
+            final int batch = PacketFlyweight.BODY_OFFSET;
+            final int entry = batch + BatchFlyweight.HEADER_LENGTH;
+            BatchFlyweight.putHeader(packet, batch, victim.agent().nodeId(), 1, 0, 1, 1);
             BatchFlyweight.entryLength(packet, entry, 0);
-            send(cluster, cluster.keys.get(1).ownKeys(), publisher.agent().nodeId(), number[0],
-                PacketFlyweight.PUSH_MESSAGE, 0, entry + BatchFlyweight.ENTRY_HEADER_LENGTH - run, victim);
+            send(cluster, cluster.keys.get(1).localKeys(), publisher.agent().nodeId(), number[0],
+                PacketFlyweight.PUSH_MESSAGE, 0, entry + BatchFlyweight.ENTRY_HEADER_LENGTH - batch, victim);
             cluster.nodes.runUntil(publisher.client()::isConfirmed, SECOND_NS);
             assertEquals(List.of("genuine"), victim.client().texts());
         }

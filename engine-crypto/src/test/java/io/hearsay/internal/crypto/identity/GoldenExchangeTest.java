@@ -75,7 +75,7 @@ class GoldenExchangeTest
             protection.onCycle(0, ByteBuffer.wrap(value("sentAt")).getLong());
         }
 
-        private void shouldSend(final String name, final Node receiver, final int kind, final byte[] message)
+        private void assertSends(final String name, final Node receiver, final int kind, final byte[] message)
         {
             final UnsafeBuffer packet = new UnsafeBuffer(new byte[PacketFlyweight.MAX_PACKET_LENGTH]);
             KeyFlyweight.put(
@@ -85,10 +85,10 @@ class GoldenExchangeTest
                 handshakes.keyId(receiver.id),
                 kind,
                 message);
-            shouldSend(name, receiver, PacketFlyweight.KEY_EXCHANGE, packet, KeyFlyweight.LENGTH);
+            assertSends(name, receiver, PacketFlyweight.KEY_EXCHANGE, packet, KeyFlyweight.LENGTH);
         }
 
-        private void shouldSend(
+        private void assertSends(
             final String name, final Node receiver, final byte type, final UnsafeBuffer packet, final int bodyLength)
         {
             final byte[] body = new byte[bodyLength];
@@ -104,14 +104,14 @@ class GoldenExchangeTest
         }
 
         /** Processes a golden handshake message and asserts that the response matches the golden file. */
-        private void shouldAnswer(final String name, final String question, final Node sender)
+        private void assertResponds(final String name, final String request, final Node sender)
         {
-            final byte[] body = value(question + ".body");
+            final byte[] body = value(request + ".body");
             final int kind = KeyFlyweight.kind(new UnsafeBuffer(body), 0);
             assertTrue(kind == KeyFlyweight.OFFER ? handshakes.initiate(sender.id, 0) : handshakes.respond(
                 kind, sender.id, 0, clusterKeyId, new UnsafeBuffer(body), KeyFlyweight.MESSAGE_OFFSET));
             assertEquals(
-                1, handshakes.poll((next, peerId, address, message) -> shouldSend(name, sender, next, message)));
+                1, handshakes.poll((next, peerId, address, message) -> assertSends(name, sender, next, message)));
         }
     }
 
@@ -144,16 +144,17 @@ class GoldenExchangeTest
         TrustList result = TrustList.create(operator);
         for (int i = 0; i < MEMBERS; i++)
         {
-            final byte[] anybody = new byte[ClusterKey.LENGTH];
-            Arrays.fill(anybody, (byte)(i + 1));
-            final byte[] key = i == (one & 0xFF) ? value("publicA") : i == (other & 0xFF) ? value("publicB") : anybody;
+            final byte[] placeholder = new byte[ClusterKey.LENGTH];
+            Arrays.fill(placeholder, (byte)(i + 1));
+            final byte[] key =
+                i == (one & 0xFF) ? value("publicA") : i == (other & 0xFF) ? value("publicB") : placeholder;
             result = result.add("node-" + i, key, operator);
         }
         return result;
     }
 
     @Test
-    void shouldExchangeKeysByTheSameBytes() throws IOException
+    void shouldMatchGoldenHandshake() throws IOException
     {
         read();
         list = list(ByteBuffer.wrap(value("senderA")).getLong(), ByteBuffer.wrap(value("senderB")).getLong());
@@ -161,14 +162,14 @@ class GoldenExchangeTest
         final Node b = new Node("B");
         assertArrayEquals(value("publicA"), new Identity(value("identityA")).publicKey());
 
-        a.shouldSend("OFFER", b, KeyFlyweight.OFFER, null);
-        b.shouldAnswer("ASK", "OFFER", a);
-        a.shouldAnswer("GIVE", "ASK", b);
-        b.shouldAnswer("RETURN", "GIVE", a);
-        a.shouldAnswer("HAVE", "RETURN", b);
+        a.assertSends("OFFER", b, KeyFlyweight.OFFER, null);
+        b.assertResponds("ASK", "OFFER", a);
+        a.assertResponds("GIVE", "ASK", b);
+        b.assertResponds("RETURN", "GIVE", a);
+        a.assertResponds("HAVE", "RETURN", b);
         final byte[] body = value("PushMessage.body");
         final UnsafeBuffer packet = new UnsafeBuffer(new byte[PacketFlyweight.MAX_PACKET_LENGTH]);
         packet.putBytes(PacketFlyweight.BODY_OFFSET, body);
-        a.shouldSend("PushMessage", b, PacketFlyweight.PUSH_MESSAGE, packet, body.length);
+        a.assertSends("PushMessage", b, PacketFlyweight.PUSH_MESSAGE, packet, body.length);
     }
 }

@@ -15,16 +15,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class HandshakesTest
 {
-    private static final long ASKING = 0x100;
-    private static final long ANSWERING = 0x101;
+    private static final long INITIATOR_ID = 0x100;
+    private static final long RESPONDER_ID = 0x101;
 
     private final SplittableRandom random = new SplittableRandom(1);
     private final Identity[] identities = {identity(), identity()};
     private final TrustList list = list();
-    private final Handshakes asking = handshakes(0);
-    private final Handshakes answering = handshakes(1);
+    private final Handshakes initiator = handshakes(0);
+    private final Handshakes responder = handshakes(1);
     private int clusterKeyId;
-    private UnsafeBuffer said = new UnsafeBuffer(new byte[KeyFlyweight.MESSAGE_LENGTH]);
+    private UnsafeBuffer lastMessage = new UnsafeBuffer(new byte[KeyFlyweight.MESSAGE_LENGTH]);
 
     private Identity identity()
     {
@@ -58,45 +58,45 @@ class HandshakesTest
                 return made[0];
             }).build();
         }
-        made[0].nodeId(number == 0 ? ASKING : ANSWERING);
+        made[0].nodeId(number == 0 ? INITIATOR_ID : RESPONDER_ID);
         return made[0];
     }
 
     private boolean step(final Handshakes node, final int kind, final int nextKind)
     {
-        final long peerId = node == asking ? ANSWERING : ASKING;
-        final boolean isTaken = kind == KeyFlyweight.OFFER ?
-            node.initiate(peerId, 0) : node.respond(kind, peerId, 0, clusterKeyId, said, 0);
+        final long peerId = node == initiator ? RESPONDER_ID : INITIATOR_ID;
+        final boolean isAccepted = kind == KeyFlyweight.OFFER ?
+            node.initiate(peerId, 0) : node.respond(kind, peerId, 0, clusterKeyId, lastMessage, 0);
         node.poll((sent, id, address, message) ->
         {
             assertEquals(nextKind, sent);
-            said = new UnsafeBuffer(
+            lastMessage = new UnsafeBuffer(
                 Arrays.copyOf(message == null ? new byte[0] : message, KeyFlyweight.MESSAGE_LENGTH));
         });
-        return isTaken;
+        return isAccepted;
     }
 
     @Test
     void shouldExchangeKeys()
     {
-        assertTrue(step(asking, KeyFlyweight.OFFER, KeyFlyweight.ASK));
-        assertTrue(step(answering, KeyFlyweight.ASK, KeyFlyweight.GIVE));
-        assertTrue(step(asking, KeyFlyweight.GIVE, KeyFlyweight.RETURN));
-        assertTrue(step(answering, KeyFlyweight.RETURN, KeyFlyweight.HAVE));
+        assertTrue(step(initiator, KeyFlyweight.OFFER, KeyFlyweight.ASK));
+        assertTrue(step(responder, KeyFlyweight.ASK, KeyFlyweight.GIVE));
+        assertTrue(step(initiator, KeyFlyweight.GIVE, KeyFlyweight.RETURN));
+        assertTrue(step(responder, KeyFlyweight.RETURN, KeyFlyweight.HAVE));
 
-        assertEquals(answering.localKeyId(), asking.keyId(ANSWERING));
-        assertEquals(asking.localKeyId(), answering.keyId(ASKING));
+        assertEquals(responder.localKeyId(), initiator.keyId(RESPONDER_ID));
+        assertEquals(initiator.localKeyId(), responder.keyId(INITIATOR_ID));
     }
 
     /** Leftover handshake state could later be used to decrypt the sender keys that the handshake carried. */
     @Test
-    void shouldEndAnUnfinishedHandshakeWhenAKeyIsDrawn()
+    void shouldDiscardPendingHandshakeOnKeyRotation()
     {
-        step(asking, KeyFlyweight.OFFER, KeyFlyweight.ASK);
-        step(answering, KeyFlyweight.ASK, KeyFlyweight.GIVE);
-        step(asking, KeyFlyweight.GIVE, KeyFlyweight.RETURN);
-        answering.generateKey(ANSWERING);
+        step(initiator, KeyFlyweight.OFFER, KeyFlyweight.ASK);
+        step(responder, KeyFlyweight.ASK, KeyFlyweight.GIVE);
+        step(initiator, KeyFlyweight.GIVE, KeyFlyweight.RETURN);
+        responder.generateKey(RESPONDER_ID);
 
-        assertFalse(step(answering, KeyFlyweight.RETURN, KeyFlyweight.HAVE));
+        assertFalse(step(responder, KeyFlyweight.RETURN, KeyFlyweight.HAVE));
     }
 }

@@ -30,7 +30,7 @@ final class IdentityCluster implements AutoCloseable
     final List<NodeKeys> keys = new ArrayList<>();
     /** Creates each node's handshake worker. */
     Supplier<Handshakes.Worker> workers = InlineWorker::new;
-    private Supplier<MacVector> newestProof;
+    private Supplier<MacVector> newestAuthenticator;
     private int startedCount;
     private long fixedId;
     TrustList list = TrustList.create(operator);
@@ -50,7 +50,7 @@ final class IdentityCluster implements AutoCloseable
             list = list.add("node-" + i, identities.get(i).publicKey(), operator);
         }
         firstList = list;
-        nodes.proofs(MacVector.MAX_MEMBERS, index -> newestProof.get());
+        nodes.proofs(MacVector.MAX_MEMBERS, index -> newestAuthenticator.get());
         nodes.protections(settings -> protection(identities.get(startedCount++), list, settings));
     }
 
@@ -67,7 +67,7 @@ final class IdentityCluster implements AutoCloseable
     {
         final Handshakes added = new Handshakes(nodeKeys, identity, known, random, workers.get());
         handshakes.add(added);
-        newestProof = () -> new MacVector(identity, known, "");
+        newestAuthenticator = () -> new MacVector(identity, known, "");
         keys.add(nodeKeys);
         return fixedId == 0 ? added : withFixedId(added);
     }
@@ -100,7 +100,7 @@ final class IdentityCluster implements AutoCloseable
     }
 
     /** Starts a clone with the same identity and node ID as an existing node. */
-    SimulatedNode startTwin(final int index)
+    SimulatedNode startClone(final int index)
     {
         fixedId = nodes.node(index).agent().nodeId();
         return start(identities.get(index), list);

@@ -22,7 +22,7 @@ class IdentityTest
 
     /** Uses the test vector of RFC 7748 §6.1. */
     @Test
-    void shouldAgreeAsPublished() throws InvalidKeyException
+    void shouldMatchRfcTestVector() throws InvalidKeyException
     {
         final Identity alice = new Identity(hex("77076d0a7318a57d3c16c17251b26645df4c2f87ebc0992ab177fba51db92c2a"));
         final Identity bob = new Identity(hex("5dab087e624a8a4b79e17f8b83800ee66f3bb1292618b6fd1c2f8b27ff88e0eb"));
@@ -35,7 +35,7 @@ class IdentityTest
     }
 
     @Test
-    void shouldReadAKeyFileAndSayNothingOfIt() throws IOException
+    void shouldReadKeyFileWithoutLeakingIt() throws IOException
     {
         final Path file = directory.resolve("node.key");
         KeyFile.generate(file);

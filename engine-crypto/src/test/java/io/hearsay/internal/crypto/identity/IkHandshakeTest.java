@@ -18,21 +18,21 @@ class IkHandshakeTest
 {
     private static final byte[] PSK = new byte[32];
     private static final byte[] PROLOGUE = "prologue".getBytes(US_ASCII);
-    private static final byte[] QUESTION = "request".getBytes(US_ASCII);
-    private static final byte[] ANSWER = "response".getBytes(US_ASCII);
+    private static final byte[] REQUEST = "request".getBytes(US_ASCII);
+    private static final byte[] RESPONSE = "response".getBytes(US_ASCII);
 
     private final SplittableRandom random = new SplittableRandom(1);
     private final Identity alice = Identity.generate(random);
     private final Identity bob = Identity.generate(random);
-    private final IkHandshake asker = IkHandshake.initiator(alice, bob.publicKey(), PSK, PROLOGUE, random);
-    private final IkHandshake answerer = IkHandshake.responder(bob, PSK, PROLOGUE, random);
+    private final IkHandshake aliceHandshake = IkHandshake.initiator(alice, bob.publicKey(), PSK, PROLOGUE, random);
+    private final IkHandshake bobHandshake = IkHandshake.responder(bob, PSK, PROLOGUE, random);
 
     /**
      * Uses the first three messages of Noise_IKpsk2_25519_ChaChaPoly_SHA256 in vectors/cacophony.txt of
      * github.com/haskell-cryptography/cacophony.
      */
     @Test
-    void shouldGiveThePublishedMessages()
+    void shouldMatchNoiseTestVectors()
     {
         final byte[] prologue = hex("4a6f686e2047616c74");
         final byte[] psk = hex("54686973206973206d7920417573747269616e20706572737065637469766521");
@@ -73,20 +73,20 @@ class IkHandshakeTest
     }
 
     @Test
-    void shouldGoOnAfterMessagesThatAreNotAuthentic()
+    void shouldCompleteAfterForgedMessages()
     {
-        final byte[] first = asker.write(QUESTION);
-        assertEquals(QUESTION.length + IkHandshake.REQUEST_OVERHEAD, first.length);
-        assertNoVariantRead(answerer, first);
-        assertNull(answerer.remoteKey());
-        assertArrayEquals(QUESTION, answerer.read(first));
-        assertArrayEquals(alice.publicKey(), answerer.remoteKey());
+        final byte[] first = aliceHandshake.write(REQUEST);
+        assertEquals(REQUEST.length + IkHandshake.REQUEST_OVERHEAD, first.length);
+        assertNoVariantRead(bobHandshake, first);
+        assertNull(bobHandshake.remoteKey());
+        assertArrayEquals(REQUEST, bobHandshake.read(first));
+        assertArrayEquals(alice.publicKey(), bobHandshake.remoteKey());
 
-        final byte[] second = answerer.write(ANSWER);
-        assertEquals(ANSWER.length + IkHandshake.RESPONSE_OVERHEAD, second.length);
-        assertNoVariantRead(asker, second);
-        assertArrayEquals(ANSWER, asker.read(second));
-        assertArrayEquals(bob.publicKey(), asker.remoteKey());
+        final byte[] second = bobHandshake.write(RESPONSE);
+        assertEquals(RESPONSE.length + IkHandshake.RESPONSE_OVERHEAD, second.length);
+        assertNoVariantRead(aliceHandshake, second);
+        assertArrayEquals(RESPONSE, aliceHandshake.read(second));
+        assertArrayEquals(bob.publicKey(), aliceHandshake.remoteKey());
     }
 
     private static void assertNoVariantRead(final IkHandshake reader, final byte[] message)
@@ -104,9 +104,9 @@ class IkHandshakeTest
     }
 
     @Test
-    void shouldRefusePublicKeysOfSmallOrder()
+    void shouldRejectLowOrderPublicKeys()
     {
-        final byte[] first = asker.write(QUESTION);
+        final byte[] first = aliceHandshake.write(REQUEST);
         for (final String key : new String[]{
             "0000000000000000000000000000000000000000000000000000000000000000",
             "0100000000000000000000000000000000000000000000000000000000000000",
@@ -118,9 +118,9 @@ class IkHandshakeTest
         {
             final byte[] forged = first.clone();
             System.arraycopy(hex(key), 0, forged, 0, 32);
-            assertNull(answerer.read(forged));
+            assertNull(bobHandshake.read(forged));
             final IkHandshake handshake = IkHandshake.initiator(alice, hex(key), PSK, PROLOGUE, random);
-            assertThrows(IllegalArgumentException.class, () -> handshake.write(QUESTION), key);
+            assertThrows(IllegalArgumentException.class, () -> handshake.write(REQUEST), key);
         }
     }
 
@@ -129,29 +129,29 @@ class IkHandshakeTest
     {
         final byte[] otherPsk = PSK.clone();
         otherPsk[31] = 1;
-        final byte[] first = asker.write(QUESTION);
-        assertNull(IkHandshake.responder(bob, PSK, QUESTION, random).read(first));
+        final byte[] first = aliceHandshake.write(REQUEST);
+        assertNull(IkHandshake.responder(bob, PSK, REQUEST, random).read(first));
         assertNull(IkHandshake.responder(alice, PSK, PROLOGUE, random).read(first));
 
         final IkHandshake other = IkHandshake.responder(bob, otherPsk, PROLOGUE, random);
         assertNotNull(other.read(first), "the pre-shared key only affects the response");
-        assertNull(asker.read(other.write(ANSWER)));
+        assertNull(aliceHandshake.read(other.write(RESPONSE)));
     }
 
     @Test
-    void shouldRefuseCallsInAnotherOrder()
+    void shouldRejectOutOfOrderCalls()
     {
-        assertThrows(IllegalStateException.class, () -> answerer.write(ANSWER));
-        assertThrows(IllegalStateException.class, () -> asker.read(new byte[200]));
-        final byte[] first = asker.write(QUESTION);
-        assertThrows(IllegalStateException.class, () -> asker.write(QUESTION));
-        answerer.read(first);
-        assertThrows(IllegalStateException.class, () -> answerer.read(first));
-        final byte[] second = answerer.write(ANSWER);
-        assertThrows(IllegalStateException.class, () -> answerer.write(ANSWER));
+        assertThrows(IllegalStateException.class, () -> bobHandshake.write(RESPONSE));
+        assertThrows(IllegalStateException.class, () -> aliceHandshake.read(new byte[200]));
+        final byte[] first = aliceHandshake.write(REQUEST);
+        assertThrows(IllegalStateException.class, () -> aliceHandshake.write(REQUEST));
+        bobHandshake.read(first);
+        assertThrows(IllegalStateException.class, () -> bobHandshake.read(first));
+        final byte[] second = bobHandshake.write(RESPONSE);
+        assertThrows(IllegalStateException.class, () -> bobHandshake.write(RESPONSE));
 
-        asker.close();
-        assertThrows(IllegalStateException.class, () -> asker.read(second));
+        aliceHandshake.close();
+        assertThrows(IllegalStateException.class, () -> aliceHandshake.read(second));
     }
 
     private static byte[] hex(final String digits)

@@ -28,42 +28,42 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class ImpostorScenarioTest
 {
-    private static final String THIEF = "10.9.9.9:9";
+    private static final String ATTACKER = "10.9.9.9:9";
 
-    private final Identity stranger = Identity.generate(new Random(7));
-    private final OperatorKey strangersOperator = new OperatorKey(IdentityCluster.bytes(5));
+    private final Identity outsider = Identity.generate(new Random(7));
+    private final OperatorKey rogueOperator = new OperatorKey(IdentityCluster.bytes(5));
 
     @Test
-    void shouldNotHearANodeThatHasTheClustersKeyAlone()
+    void shouldRejectNodeWithOnlyClusterKey()
     {
         try (IdentityCluster cluster = new IdentityCluster(1, 3))
         {
             cluster.nodes.start(3).run(50 * MS_NS);
-            TrustList forged = TrustList.create(strangersOperator);
+            TrustList forged = TrustList.create(rogueOperator);
             for (int i = 0; i < 3; i++)
             {
-                forged = forged.add("node-" + i, cluster.identity(i).publicKey(), strangersOperator);
+                forged = forged.add("node-" + i, cluster.identity(i).publicKey(), rogueOperator);
             }
-            assertSilence(cluster, cluster.start(stranger, forged.add("me", stranger.publicKey(), strangersOperator)));
+            assertIsolated(cluster, cluster.start(outsider, forged.add("me", outsider.publicKey(), rogueOperator)));
         }
     }
 
     @Test
-    void shouldNotHearANodeThatClaimsTheNumberOfAnotherMember()
+    void shouldRejectNodeUsingAnotherMemberNumber()
     {
         try (IdentityCluster cluster = new IdentityCluster(2, 4))
         {
             cluster.nodes.start(3).run(50 * MS_NS);
-            final TrustList forged = TrustList.create(strangersOperator)
-                .add("node-0", cluster.identity(3).publicKey(), strangersOperator)
-                .add("node-1", cluster.identity(1).publicKey(), strangersOperator)
-                .add("node-2", cluster.identity(2).publicKey(), strangersOperator);
-            assertSilence(cluster, cluster.start(cluster.identity(3), forged));
+            final TrustList forged = TrustList.create(rogueOperator)
+                .add("node-0", cluster.identity(3).publicKey(), rogueOperator)
+                .add("node-1", cluster.identity(1).publicKey(), rogueOperator)
+                .add("node-2", cluster.identity(2).publicKey(), rogueOperator);
+            assertIsolated(cluster, cluster.start(cluster.identity(3), forged));
         }
     }
 
     /** Asserts that the impostor receives only handshake packets and does not affect the members. */
-    private static void assertSilence(final IdentityCluster cluster, final SimulatedNode impostor)
+    private static void assertIsolated(final IdentityCluster cluster, final SimulatedNode impostor)
     {
         final List<String> sentTo = new ArrayList<>();
         cluster.nodes.network().observer((nowNs, event, from, to, packet) ->
@@ -95,23 +95,23 @@ class ImpostorScenarioTest
     }
 
     @Test
-    void shouldTakeANewIdForAClonedMachine()
+    void shouldChangeIdWhenCloned()
     {
         try (IdentityCluster cluster = new IdentityCluster(3, 3))
         {
             cluster.nodes.start(3).run(50 * MS_NS);
             final long id = cluster.nodes.node(0).agent().nodeId();
-            final SimulatedNode twin = cluster.startTwin(0);
-            assertEquals(id, twin.agent().nodeId());
+            final SimulatedNode clone = cluster.startClone(0);
+            assertEquals(id, clone.agent().nodeId());
             cluster.nodes.runUntil(
-                () -> cluster.nodes.node(0).agent().nodeId() != twin.agent().nodeId() &&
+                () -> cluster.nodes.node(0).agent().nodeId() != clone.agent().nodeId() &&
                     cluster.nodes.sum(CounterDescriptor.PEERS_LIVE) >= 12, 20 * SECOND_NS);
             assertNotEquals(0, cluster.nodes.sum(CounterDescriptor.IDS_RENEWED));
         }
     }
 
     @Test
-    void shouldNotTakeBackAnOldList()
+    void shouldNotRollBackTrustList()
     {
         try (IdentityCluster cluster = new IdentityCluster(4, 4))
         {
@@ -132,22 +132,22 @@ class ImpostorScenarioTest
      * The attacker triggers a handshake request to the victim's ID and reflects it, to make the victim suspect a clone.
      */
     @Test
-    void shouldNotTakeItsOwnQuestionForThatOfAClone()
+    void shouldNotMistakeReflectedRequestForClone()
     {
         try (IdentityCluster cluster = new IdentityCluster(5, 2);
             ClusterKey key = ClusterKey.take(IdentityCluster.bytes(1));
-            PacketProtection thief = new ClusterProtection().key(key).build())
+            PacketProtection attacker = new ClusterProtection().key(key).build())
         {
             cluster.nodes.start(2).run(50 * MS_NS);
-            cluster.nodes.network().open(THIEF);
+            cluster.nodes.network().open(ATTACKER);
             final SimulatedNode victim = cluster.nodes.node(0);
             final long id = victim.agent().nodeId();
-            final List<byte[]> questions = new ArrayList<>();
+            final List<byte[]> requests = new ArrayList<>();
             cluster.nodes.network().observer((nowNs, event, from, to, packet) ->
             {
-                if (event == NetworkEvent.SENT && to.equals(THIEF))
+                if (event == NetworkEvent.SENT && to.equals(ATTACKER))
                 {
-                    questions.add(packet.clone());
+                    requests.add(packet.clone());
                 }
             });
             long packetNumber = 1_000_000;
@@ -155,20 +155,20 @@ class ImpostorScenarioTest
             {
                 final UnsafeBuffer packet = new UnsafeBuffer(new byte[PacketFlyweight.MAX_PACKET_LENGTH]);
                 KeyFlyweight.put(packet, PacketFlyweight.BODY_OFFSET, i + 1, 0, KeyFlyweight.OFFER, null);
-                inject(cluster, thief, victim, packet, packetNumber++);
-                for (final byte[] question : questions)
+                inject(cluster, attacker, victim, packet, packetNumber++);
+                for (final byte[] request : requests)
                 {
-                    packet.putBytes(0, question);
-                    thief.onCycle(0, SimulatedClock.START_US + cluster.nodes.network().nowNs() / 1_000);
-                    if (thief.open(packet, 0, question.length, true) > 0)
+                    packet.putBytes(0, request);
+                    attacker.onCycle(0, SimulatedClock.START_US + cluster.nodes.network().nowNs() / 1_000);
+                    if (attacker.open(packet, 0, request.length, true) > 0)
                     {
                         assertEquals(KeyFlyweight.ASK, KeyFlyweight.kind(packet, PacketFlyweight.BODY_OFFSET));
-                        inject(cluster, thief, victim, packet, packetNumber++);
+                        inject(cluster, attacker, victim, packet, packetNumber++);
                     }
                 }
             }
 
-            assertTrue(questions.size() >= 50, () -> "sent only " + questions.size() + " requests");
+            assertTrue(requests.size() >= 50, () -> "sent only " + requests.size() + " requests");
             assertEquals(id, victim.agent().nodeId());
             assertEquals(1, victim.counter(CounterDescriptor.PEERS_LIVE));
         }
@@ -176,18 +176,18 @@ class ImpostorScenarioTest
 
     private static void inject(
         final IdentityCluster cluster,
-        final PacketProtection thief,
+        final PacketProtection attacker,
         final SimulatedNode victim,
         final UnsafeBuffer packet,
         final long packetNumber)
     {
-        inject(cluster, thief, THIEF, victim.agent().nodeId(), victim, packet, packetNumber);
+        inject(cluster, attacker, ATTACKER, victim.agent().nodeId(), victim, packet, packetNumber);
         cluster.nodes.run(MS_NS);
     }
 
     private static void inject(
         final IdentityCluster cluster,
-        final PacketProtection thief,
+        final PacketProtection attacker,
         final String from,
         final long sender,
         final SimulatedNode victim,
@@ -197,21 +197,21 @@ class ImpostorScenarioTest
         PacketFlyweight.putHeader(
             packet, 0, PacketFlyweight.KEY_EXCHANGE, sender, packetNumber,
             SimulatedClock.START_US + cluster.nodes.network().nowNs() / 1_000);
-        final byte[] datagram = new byte[thief.seal(packet, 0, KeyFlyweight.LENGTH)];
+        final byte[] datagram = new byte[attacker.seal(packet, 0, KeyFlyweight.LENGTH)];
         packet.getBytes(0, datagram);
         cluster.nodes.network().inject(from, victim.address(), datagram);
     }
 
     /** Sends random handshake packets of all kinds, some with spoofed member IDs and addresses. */
     @Test
-    void shouldGoOnWhateverAThiefSends()
+    void shouldSurviveForgedHandshakes()
     {
         try (IdentityCluster cluster = new IdentityCluster(6, 4);
             ClusterKey key = ClusterKey.take(IdentityCluster.bytes(1));
-            PacketProtection thief = new ClusterProtection().key(key).build())
+            PacketProtection attacker = new ClusterProtection().key(key).build())
         {
             cluster.nodes.start(3).run(50 * MS_NS);
-            cluster.nodes.network().open(THIEF);
+            cluster.nodes.network().open(ATTACKER);
             final SplittableRandom random = new SplittableRandom(6);
             final byte[] body = new byte[KeyFlyweight.LENGTH];
             final UnsafeBuffer packet = new UnsafeBuffer(new byte[PacketFlyweight.MAX_PACKET_LENGTH]);
@@ -223,7 +223,7 @@ class ImpostorScenarioTest
                 final SimulatedNode other = cluster.nodes.node(random.nextInt(3));
                 final long sender = random.nextBoolean() ? other.agent().nodeId() : random.nextLong() & ~0xFCL;
                 inject(
-                    cluster, thief, random.nextBoolean() ? THIEF : other.address(), sender,
+                    cluster, attacker, random.nextBoolean() ? ATTACKER : other.address(), sender,
                     cluster.nodes.node(random.nextInt(3)), packet, 1_000_000 + i);
                 if (i % 10 == 0)
                 {

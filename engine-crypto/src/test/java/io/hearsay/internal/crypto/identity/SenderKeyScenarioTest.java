@@ -20,7 +20,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class SenderKeyScenarioTest
 {
     @Test
-    void shouldMeetWithinAFewRoundTrips()
+    void shouldConnectWithinFewRoundTrips()
     {
         try (IdentityCluster cluster = new IdentityCluster(1, 2))
         {
@@ -37,7 +37,7 @@ class SenderKeyScenarioTest
     }
 
     @Test
-    void shouldMeetWhenDatagramsAreLost()
+    void shouldConnectDespitePacketLoss()
     {
         for (int seed = 1; seed <= 20; seed++)
         {
@@ -57,7 +57,7 @@ class SenderKeyScenarioTest
      * datagrams are reordered.
      */
     @Test
-    void shouldMeetByOneHandshakeForEachPairWhenManyStartAtOnce()
+    void shouldUseOneHandshakePerPairOnConcurrentStart()
     {
         try (IdentityCluster cluster = new IdentityCluster(1, 32))
         {
@@ -74,7 +74,7 @@ class SenderKeyScenarioTest
     }
 
     @Test
-    void shouldChangeKeysEachHourUnnoticed()
+    void shouldRotateKeysHourlyWithoutLoss()
     {
         try (IdentityCluster cluster = new IdentityCluster(1, 3))
         {
@@ -99,7 +99,7 @@ class SenderKeyScenarioTest
     }
 
     @Test
-    void shouldRemoveAMemberUnnoticedByAllOthers()
+    void shouldRevokeMemberWithoutDisruptingOthers()
     {
         try (IdentityCluster cluster = new IdentityCluster(1, 5))
         {

@@ -34,14 +34,14 @@ class TrustListTest
         .add("ny-1", publicKey(10), operator).add("ny-2", publicKey(11), operator).remove("ny-1", operator);
 
     @Test
-    void shouldKeepItsFormat() throws ParseException
+    void shouldMatchGoldenFormat() throws ParseException
     {
         assertEquals(GOLDEN, new String(list.bytes(), US_ASCII));
         assertArrayEquals(list.bytes(), TrustList.parse(GOLDEN.getBytes(US_ASCII)).bytes());
     }
 
     @Test
-    void shouldKnowMembersAndThoseThatWereRemoved() throws ParseException
+    void shouldLookUpActiveAndRemovedMembers() throws ParseException
     {
         final TrustList parsed = TrustList.parse(list.bytes());
 
@@ -56,15 +56,15 @@ class TrustListTest
     }
 
     @Test
-    void shouldUseNoNumberAndNoKeyAgain()
+    void shouldNotReuseNumbersOrKeys()
     {
-        assertRefused("cannot be reused", () -> list.add("ny-3", publicKey(10), operator));
-        assertRefused("key of ny-2", () -> list.add("ny-3", publicKey(11), operator));
-        assertRefused("ny-2 already exists", () -> list.add("ny-2", publicKey(12), operator));
-        assertRefused("no member ny-1", () -> list.remove("ny-1", operator));
-        assertRefused("Invalid member name", () -> list.add("ny 3", publicKey(12), operator));
-        assertRefused("not a valid X25519 key", () -> list.add("ny-3", new byte[32], operator));
-        assertRefused("another operator", () -> list.add("ny-3", publicKey(12), new OperatorKey(key(2))));
+        assertRejected("cannot be reused", () -> list.add("ny-3", publicKey(10), operator));
+        assertRejected("key of ny-2", () -> list.add("ny-3", publicKey(11), operator));
+        assertRejected("ny-2 already exists", () -> list.add("ny-2", publicKey(12), operator));
+        assertRejected("no member ny-1", () -> list.remove("ny-1", operator));
+        assertRejected("Invalid member name", () -> list.add("ny 3", publicKey(12), operator));
+        assertRejected("not a valid X25519 key", () -> list.add("ny-3", new byte[32], operator));
+        assertRejected("another operator", () -> list.add("ny-3", publicKey(12), new OperatorKey(key(2))));
 
         assertEquals(2, list.add("ny-1", publicKey(12), operator).numberOf(publicKey(12)));
     }
@@ -84,7 +84,7 @@ class TrustListTest
 
         assertArrayEquals(full.bytes(), TrustList.parse(full.bytes()).bytes());
         assertTrue(full.bytes().length < TrustList.MAX_LENGTH);
-        assertRefused("full", () -> full.add("one-more", publicKey(300), operator));
+        assertRejected("full", () -> full.add("one-more", publicKey(300), operator));
         text.append("256 one-more ").append(TrustList.format(publicKey(300))).append('\n');
         assertUnreadable("exceeds the limit of 256", text + signature);
         assertUnreadable("exceeds the limit of 65536", " ".repeat(TrustList.MAX_LENGTH + 1));
@@ -94,17 +94,17 @@ class TrustListTest
     void shouldReplaceOlderListsOfTheSameOperator()
     {
         final TrustList next = list.remove("ny-2", operator);
-        final TrustList rival = list.add("ny-3", publicKey(12), operator);
+        final TrustList conflicting = list.add("ny-3", publicKey(12), operator);
 
         assertTrue(next.isNewerThan(list));
         assertFalse(list.isNewerThan(next));
         assertFalse(list.isNewerThan(list));
-        assertTrue(next.isNewerThan(rival) ^ rival.isNewerThan(next), "exactly one list must win a tie");
+        assertTrue(next.isNewerThan(conflicting) ^ conflicting.isNewerThan(next), "exactly one list must win a tie");
         assertFalse(TrustList.create(new OperatorKey(key(2))).isNewerThan(TrustList.create(operator)));
     }
 
     @Test
-    void shouldBeSignedAgainAfterAChangeByHand() throws ParseException
+    void shouldSignManuallyEditedList() throws ParseException
     {
         final byte[] renamed = new String(list.bytes(), US_ASCII).replace("1 ny-2 ", "1   ldn-2 ").getBytes(US_ASCII);
         final OperatorKey other = new OperatorKey(key(2));
@@ -118,7 +118,7 @@ class TrustListTest
     }
 
     @Test
-    void shouldNameTheLineThatIsWrong()
+    void shouldReportInvalidLineNumber()
     {
         final String text = new String(list.bytes(), US_ASCII);
         assertUnreadable("does not begin with", "");
@@ -136,7 +136,7 @@ class TrustListTest
 
     /** Modifying, truncating or extending a signed list at any position must make it invalid. */
     @Test
-    void shouldRefuseEveryChange()
+    void shouldRejectAnyModification()
     {
         final SplittableRandom random = new SplittableRandom(25);
         final byte[] text = list.bytes();
@@ -155,7 +155,7 @@ class TrustListTest
 
     /** Signing randomly edited text must either fail with a descriptive error or produce a valid list. */
     @Test
-    void shouldSignOrRefuseAnyText() throws ParseException
+    void shouldSignOrRejectAnyText() throws ParseException
     {
         final SplittableRandom random = new SplittableRandom(26);
         final List<String> words = List.of(new String(list.bytes(), US_ASCII).split("(?<=[ \n])"));
@@ -202,17 +202,17 @@ class TrustListTest
         }
     }
 
-    private static void assertRefused(final String part, final Executable change)
+    private static void assertRejected(final String expected, final Executable change)
     {
         final String message = assertThrows(IllegalArgumentException.class, change).getMessage();
-        assertTrue(message.contains(part), message);
+        assertTrue(message.contains(expected), message);
     }
 
-    private static void assertUnreadable(final String part, final String text)
+    private static void assertUnreadable(final String expected, final String text)
     {
         final String message =
             assertThrows(ParseException.class, () -> TrustList.parse(text.getBytes(ISO_8859_1))).getMessage();
-        assertTrue(message.contains(part), message);
+        assertTrue(message.contains(expected), message);
     }
 
     private static byte[] key(final int number)

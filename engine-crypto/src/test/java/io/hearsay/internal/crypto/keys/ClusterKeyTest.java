@@ -15,7 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class ClusterKeyTest
 {
     @Test
-    void shouldReadAnIdAsItIsWritten()
+    void shouldRoundTripKeyId()
     {
         for (final int id : new int[]{0, 1, -1, Integer.MIN_VALUE, 0xadca11ba})
         {
@@ -32,7 +32,7 @@ class ClusterKeyTest
     private static final String KEY = "00112233445566778899aabbccddeeff0123456789abcdeffedcba9876543210";
 
     @Test
-    void shouldTakeOverTheBytes()
+    void shouldCopyAndZeroSourceArray()
     {
         final byte[] given = Hex.bytes(KEY);
         try (ClusterKey key = ClusterKey.take(given))
@@ -43,7 +43,7 @@ class ClusterKeyTest
     }
 
     @Test
-    void shouldWipeOnCloseTwice()
+    void shouldWipeOnIdempotentClose()
     {
         final ClusterKey key = ClusterKey.take(Hex.bytes(KEY));
         final byte[] inside = key.bytes();
@@ -75,7 +75,7 @@ class ClusterKeyTest
         "prod, bd7b4919acb799d0769e5a1a2b732ea224fadef470ed600e38c5982e85dd2b15, 41a50d12",
         "K\u00f6ln, eb1f230b6f0f564f677a5e7a59bd3282433e21cd9394d641dee515e6ce06e10f, 18a3850a",
     })
-    void shouldGiveEachClusterAnotherKey(final String clusterName, final String expected, final String expectedId)
+    void shouldDeriveDistinctKeyPerClusterName(final String clusterName, final String expected, final String expectedId)
     {
         final byte[] bytes = Hex.bytes("000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f");
         assertEquals(expected, Hex.text(ReferenceDatagram.clusterKey(bytes, clusterName)), "reference implementation");
@@ -90,7 +90,7 @@ class ClusterKeyTest
     }
 
     @Test
-    void shouldLeaveTheKeyOfAPassphraseAsItIs()
+    void shouldNotRebindPassphraseKey()
     {
         try (ClusterKey key = Passphrase.deriveKey("correct horse battery staple".toCharArray(), "prod");
             ClusterKey named = key.forCluster("prod"))
@@ -100,7 +100,7 @@ class ClusterKeyTest
     }
 
     @Test
-    void shouldRefuseAnotherLength()
+    void shouldRejectInvalidLength()
     {
         assertThrows(IllegalArgumentException.class, () -> ClusterKey.take(new byte[31]));
         assertThrows(IllegalArgumentException.class, () -> ClusterKey.take(new byte[33]));

@@ -32,7 +32,8 @@ class KeyDerivationTest
         "0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b0b, '', '', " +
             "8da4e775a563c18f715f802a063c5a31b8a11f5c5ee1879ec3454e5f3c738d2d9d201395faa4b61a96c8",
     })
-    void shouldMatchHkdfSamples(final String keyMaterial, final String salt, final String info, final String expected)
+    void shouldMatchHkdfTestVectors(
+        final String keyMaterial, final String salt, final String info, final String expected)
     {
         final byte[] key = new byte[expected.length() / 2];
         try (HkdfSha256 hkdf = new HkdfSha256(Hex.bytes(keyMaterial), Hex.bytes(salt)))
@@ -46,7 +47,7 @@ class KeyDerivationTest
     }
 
     @Test
-    void shouldForgetHkdfKeyOnClose()
+    void shouldWipeHkdfKeyOnClose()
     {
         final byte[] key = new byte[32];
         final byte[] wiped = new byte[32];
@@ -63,7 +64,7 @@ class KeyDerivationTest
 
     /** Uses the test vector of RFC 9106, section 5.3. */
     @Test
-    void shouldMatchArgon2Sample()
+    void shouldMatchArgon2TestVector()
     {
         final Argon2Parameters parameters = new Argon2Parameters.Builder(Argon2Parameters.ARGON2_id)
             .withVersion(Argon2Parameters.ARGON2_VERSION_13)
@@ -100,7 +101,7 @@ class KeyDerivationTest
     }
 
     @Test
-    void shouldRefusePassphraseThatIsEmptyOrNoText()
+    void shouldRejectEmptyOrMalformedPassphrase()
     {
         final String empty = assertThrows(
             IllegalArgumentException.class, () -> Passphrase.deriveKey(new char[0], "")).getMessage();

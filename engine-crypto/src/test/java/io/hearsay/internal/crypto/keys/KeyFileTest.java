@@ -39,7 +39,7 @@ class KeyFileTest
     }
 
     @Test
-    void shouldReadWhatItGenerates() throws IOException
+    void shouldReadGeneratedKey() throws IOException
     {
         KeyFile.generate(file);
 
@@ -91,7 +91,7 @@ class KeyFileTest
 
     @ParameterizedTest
     @ValueSource(strings = {"rw-r-----", "rw----r--", "rw--w----", "rw-rw-rw-", "rw------x"})
-    void shouldRefuseFileThatOthersCanUse(final String permissions) throws IOException
+    void shouldRejectFileAccessibleToOtherUsers(final String permissions) throws IOException
     {
         write(DIGITS + "\n", permissions);
 
@@ -110,7 +110,7 @@ class KeyFileTest
         "00112233445566778899aabbccddeeff0123456789abcdefFEDCBA9876543210 ",
         "00112233445566778899aabbccddeeff0123456789abcdefFEDCBA987654321g\n",
         "0x112233445566778899aabbccddeeff0123456789abcdefFEDCBA9876543210\n"})
-    void shouldRefuseFileThatIsNoKey(final String text) throws IOException
+    void shouldRejectMalformedFile(final String text) throws IOException
     {
         write(text, "rw-------");
 
@@ -121,7 +121,7 @@ class KeyFileTest
     }
 
     @Test
-    void shouldRefuseWhatIsNotThereOrNoFile()
+    void shouldRejectMissingFileOrDirectory()
     {
         assertThrows(NoSuchFileException.class, () -> KeyFile.read(file));
         assertThrows(FileSystemException.class, () -> KeyFile.read(directory));

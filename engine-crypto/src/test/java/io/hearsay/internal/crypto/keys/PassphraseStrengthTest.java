@@ -22,18 +22,18 @@ class PassphraseStrengthTest
         "one horse or three books",
         "aaaa bcq rst uvw xkz 98 17",
     })
-    void shouldTakeWhatIsHardToGuess(final String passphrase)
+    void shouldAcceptStrongPassphrase(final String passphrase)
     {
-        assertNull(PassphraseStrength.objection(passphrase.toCharArray(), ""));
+        assertNull(PassphraseStrength.rejectionReason(passphrase.toCharArray(), ""));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {
         "password", "kJ7#mQ2!xV9", "                    ", "\n"
     })
-    void shouldRefuseWhatIsShortOrNothing(final String passphrase)
+    void shouldRejectShortOrBlankPassphrase(final String passphrase)
     {
-        assertNotNull(PassphraseStrength.objection(passphrase.toCharArray(), ""));
+        assertNotNull(PassphraseStrength.rejectionReason(passphrase.toCharArray(), ""));
     }
 
     @ParameterizedTest
@@ -52,24 +52,24 @@ class PassphraseStrengthTest
         "CorrectHorseBatteryStaple",
         "password password passw0rd p4ssword",
     })
-    void shouldRefuseWhatIsLongButGuessed(final String passphrase)
+    void shouldRejectPredictablePassphrase(final String passphrase)
     {
-        final String objection = PassphraseStrength.objection(passphrase.toCharArray(), "");
-        assertNotNull(objection);
-        assertTrue(objection.contains("most of it is repetition"), objection);
-        assertFalse(objection.contains(passphrase), objection);
+        final String reason = PassphraseStrength.rejectionReason(passphrase.toCharArray(), "");
+        assertNotNull(reason);
+        assertTrue(reason.contains("most of it is repetition"), reason);
+        assertFalse(reason.contains(passphrase), reason);
     }
 
     @Test
-    void shouldKnowTheNameOfTheCluster()
+    void shouldTreatClusterNameAsCommonWord()
     {
         final String passphrase = "Frankfurt-West 7x";
-        assertNull(PassphraseStrength.objection(passphrase.toCharArray(), "London"));
-        assertNotNull(PassphraseStrength.objection(passphrase.toCharArray(), "frankfurt-west"));
+        assertNull(PassphraseStrength.rejectionReason(passphrase.toCharArray(), "London"));
+        assertNotNull(PassphraseStrength.rejectionReason(passphrase.toCharArray(), "frankfurt-west"));
     }
 
     @Test
-    void shouldSayWhyAndLeaveThePassphraseAlone()
+    void shouldReportReasonWithoutModifyingPassphrase()
     {
         final char[] passphrase = "letmein".toCharArray();
         final String message = assertThrows(
@@ -77,7 +77,7 @@ class PassphraseStrengthTest
 
         assertTrue(message.contains("weak: it has fewer than 12 characters"), message);
         assertEquals("letmein", new String(passphrase));
-        final String empty = PassphraseStrength.objection(new char[0], "");
+        final String empty = PassphraseStrength.rejectionReason(new char[0], "");
         assertTrue(empty.contains("is empty"), empty);
     }
 }

@@ -60,23 +60,23 @@ class PathCheckTest
         "   0, 100444, 0077,  4,   4",  // A Kubernetes Secret is world-readable by default.
         "5001, 100644, 0022,  0,   0",  // Other users may read journal segments, but not write them.
         "5001, 100666, 0022, 22,   2"})
-    void shouldFindWhatOthersCanDo(
+    void shouldDetectForbiddenPermissions(
         final String owner, final String mode, final String forbidden, final String onHost, final String inPod)
     {
         final int[] numbers = {Integer.parseInt(owner), Integer.parseInt(mode, 8), Integer.parseInt(forbidden, 8)};
-        assertEquals(onHost, Integer.toOctalString(HOST.excess(numbers[0], numbers[1], numbers[2])));
-        assertEquals(inPod, Integer.toOctalString(POD.excess(numbers[0], numbers[1], numbers[2])));
+        assertEquals(onHost, Integer.toOctalString(HOST.violations(numbers[0], numbers[1], numbers[2])));
+        assertEquals(inPod, Integer.toOctalString(POD.violations(numbers[0], numbers[1], numbers[2])));
     }
 
     @Test
-    void shouldRefuseRootItsOwnSecretThatAGroupCanRead()
+    void shouldRejectGroupReadableSecretWhenRunningAsRoot()
     {
-        assertEquals(0040, new PathCheck(0, false).excess(0, 0100640, PathCheck.ANY_BY_OTHERS));
-        assertEquals(0, new PathCheck(0, true).excess(0, 0100440, PathCheck.ANY_BY_OTHERS));
+        assertEquals(0040, new PathCheck(0, false).violations(0, 0100640, PathCheck.ANY_BY_OTHERS));
+        assertEquals(0, new PathCheck(0, true).violations(0, 0100440, PathCheck.ANY_BY_OTHERS));
     }
 
     @Test
-    void shouldNameAUserWithoutANameByItsId()
+    void shouldFallBackToNumericUserId()
     {
         final String name = System.getProperty("user.name");
         try
@@ -92,7 +92,7 @@ class PathCheckTest
     }
 
     @Test
-    void shouldCreateDirectoriesForTheUserAlone() throws IOException
+    void shouldCreateOwnerOnlyDirectories() throws IOException
     {
         final Path path = directory.resolve("a").resolve("b");
         PathCheck.ofProcess().createDirectory(path);
@@ -103,11 +103,11 @@ class PathCheckTest
     }
 
     @Test
-    void shouldCreateNothingWhereOthersCanChangeIt() throws IOException
+    void shouldNotCreateDirectoryInWorldWritableParent() throws IOException
     {
         chmod(directory, "rwxrwxrwx");
 
-        assertRefused(
+        assertRejected(
             "is writable by other users (mode 777). Choose another location, or run 'chmod +t " + directory,
             () -> PathCheck.ofProcess().createDirectory(directory.resolve("a").resolve("b")));
         assertTrue(Files.notExists(directory.resolve("a")));
@@ -127,11 +127,11 @@ class PathCheckTest
             NotDirectoryException.class, () -> check.requireDirectory(Files.createFile(directory.resolve("file"))));
 
         chmod(directory, "rwxrwx---");
-        assertRefused("mode 770", () -> check.requireDirectory(parent.resolve("relative")));
+        assertRejected("mode 770", () -> check.requireDirectory(parent.resolve("relative")));
     }
 
     @Test
-    void shouldRefuseWhatLeadsThroughSomebodyElse() throws IOException
+    void shouldRejectPathComponentOwnedByAnotherUser() throws IOException
     {
         assumeRoot();
         final PathCheck root = new PathCheck(0, false);
@@ -140,20 +140,20 @@ class PathCheckTest
         root.requireDirectory(link.resolve("inner"));
 
         chown(link, MALLORY);
-        assertRefused(
+        assertRejected(
             "belongs to 5002, who could modify it. Choose another location, or run the command as 5002",
             () -> root.requireDirectory(link.resolve("inner")));
-        assertRefused("Choose another location, or run 'chown", () -> HOST.requireDirectory(link));
-        assertRefused("Set runAsUser: 5002", () -> POD.requireDirectory(link));
+        assertRejected("Choose another location, or run 'chown", () -> HOST.requireDirectory(link));
+        assertRejected("Set runAsUser: 5002", () -> POD.requireDirectory(link));
 
         chown(directory, MALLORY);
-        assertRefused("belongs to 5002", () -> root.requireDirectory(inner));
-        assertRefused("belongs to 5002", () -> root.createDirectory(directory.resolve("new")));
+        assertRejected("belongs to 5002", () -> root.requireDirectory(inner));
+        assertRejected("belongs to 5002", () -> root.createDirectory(directory.resolve("new")));
         assertTrue(Files.notExists(directory.resolve("new")));
     }
 
     @Test
-    void shouldReadTheSecretOfAPod() throws IOException
+    void shouldAcceptKubernetesSecret() throws IOException
     {
         assumeRoot();
         final Path version = Files.createDirectory(directory.resolve("..2026_12_21"));
@@ -167,20 +167,20 @@ class PathCheckTest
         HOST.requireSecret(file);
 
         chmod(secret, "r--r--r--");
-        assertRefused("(mode 444). Set defaultMode: 0440", () -> POD.requireSecret(file));
-        assertRefused("(mode 444). Run 'chmod 600 " + secret, () -> HOST.requireSecret(file));
+        assertRejected("(mode 444). Set defaultMode: 0440", () -> POD.requireSecret(file));
+        assertRejected("(mode 444). Run 'chmod 600 " + secret, () -> HOST.requireSecret(file));
     }
 
     @Test
-    void shouldUseTheRootOfAPodsVolume() throws IOException
+    void shouldAcceptWorldWritablePodVolume() throws IOException
     {
         assumeRoot();
         chmod(directory, "rwxrwxrwx");
 
         POD.createDirectory(directory);
         POD.createDirectory(directory.resolve("below"));
-        assertRefused("mode 777", () -> HOST.createDirectory(directory));
-        assertRefused("mode 777", () -> HOST.createDirectory(directory.resolve("below")));
+        assertRejected("mode 777", () -> HOST.createDirectory(directory));
+        assertRejected("mode 777", () -> HOST.createDirectory(directory.resolve("below")));
     }
 
     private void assumeRoot() throws IOException
@@ -188,7 +188,7 @@ class PathCheckTest
         assumeTrue(Files.getAttribute(parent, "unix:uid").equals(0), "only root can change file ownership");
     }
 
-    private static void assertRefused(final String message, final Executable check)
+    private static void assertRejected(final String message, final Executable check)
     {
         final Exception ex = assertThrows(FileSystemException.class, check);
         assertTrue(ex.getMessage().contains(message), ex.getMessage());

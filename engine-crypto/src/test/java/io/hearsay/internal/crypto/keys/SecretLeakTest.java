@@ -41,51 +41,51 @@ class SecretLeakTest
     @TempDir
     Path directory;
 
-    private final List<String> said = new ArrayList<>();
+    private final List<String> outputs = new ArrayList<>();
 
     @Test
-    void shouldFindASecretWhereThereIsOne()
+    void shouldDetectDeliberateLeak()
     {
-        said.add("key " + HEX.toUpperCase(Locale.ROOT));
+        outputs.add("key " + HEX.toUpperCase(Locale.ROOT));
         assertThrows(AssertionError.class, this::assertNothingSecret);
-        said.set(0, "key=" + Arrays.toString(KEY));
+        outputs.set(0, "key=" + Arrays.toString(KEY));
         assertThrows(AssertionError.class, this::assertNothingSecret);
-        said.set(0, PASSPHRASE.substring(0, 12));
+        outputs.set(0, PASSPHRASE.substring(0, 12));
         assertThrows(AssertionError.class, this::assertNothingSecret);
-        said.set(0, "nothing");
+        outputs.set(0, "nothing");
         assertNothingSecret();
     }
 
     @Test
-    void shouldSayNothingOfTheKey()
+    void shouldNotLeakKey()
     {
         final ClusterKey key = ClusterKey.take(KEY.clone());
         final ClusterProtection cluster = new ClusterProtection().key(key);
-        say(key, cluster, key.id());
+        capture(key, cluster, key.id());
         for (final Algorithm algorithm : TestProtection.keyedAlgorithms())
         {
             final PacketProtection protection = cluster.algorithm(algorithm).settings(new Settings()).build();
-            say(protection, protection.getClass(), algorithm);
+            capture(protection, protection.getClass(), algorithm);
             protection.onCycle(0, TestProtection.NOW_US);
-            say(new String(TestProtection.seal(protection, PUSH, 1, 1, 1, HEX.getBytes(ISO_8859_1)), ISO_8859_1));
-            fail(() -> TestProtection.seal(protection, PUSH, 1, 1, 1, KEY));
-            fail(() -> TestProtection.seal(protection, PUSH, 1, 2, 1, new byte[9_000]));
+            capture(new String(TestProtection.seal(protection, PUSH, 1, 1, 1, HEX.getBytes(ISO_8859_1)), ISO_8859_1));
+            captureFailure(() -> TestProtection.seal(protection, PUSH, 1, 1, 1, KEY));
+            captureFailure(() -> TestProtection.seal(protection, PUSH, 1, 2, 1, new byte[9_000]));
             protection.close();
-            fail(() -> TestProtection.seal(protection, PUSH, 1, 3, 1, KEY));
-            say(protection);
+            captureFailure(() -> TestProtection.seal(protection, PUSH, 1, 3, 1, KEY));
+            capture(protection);
         }
-        fail(() -> cluster.accept(Algorithm.NONE).build());
-        fail(() -> ClusterKey.take(Arrays.copyOf(KEY, 31)));
-        fail(() -> ClusterKey.take(Arrays.copyOf(KEY, 33)));
+        captureFailure(() -> cluster.accept(Algorithm.NONE).build());
+        captureFailure(() -> ClusterKey.take(Arrays.copyOf(KEY, 31)));
+        captureFailure(() -> ClusterKey.take(Arrays.copyOf(KEY, 33)));
         key.close();
-        fail(() -> cluster.accept().build());
-        say(key, cluster);
+        captureFailure(() -> cluster.accept().build());
+        capture(key, cluster);
 
         assertNothingSecret();
     }
 
     @Test
-    void shouldSayNothingOfAKeyFile() throws IOException
+    void shouldNotLeakKeyFileContents() throws IOException
     {
         final Path file = directory.resolve("key");
         for (final String content : new String[]{
@@ -95,56 +95,56 @@ class SecretLeakTest
             Files.deleteIfExists(file);
             Files.writeString(file, content);
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-            fail(() -> KeyFile.read(file).close());
+            captureFailure(() -> KeyFile.read(file).close());
         }
         Files.writeString(file, HEX + "\n");
         try (ClusterKey key = KeyFile.read(file))
         {
-            say(key);
+            capture(key);
         }
-        fail(() -> KeyFile.generate(file));
+        captureFailure(() -> KeyFile.generate(file));
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
-        fail(() -> KeyFile.read(file).close());
+        captureFailure(() -> KeyFile.read(file).close());
 
         assertNothingSecret();
     }
 
     @Test
-    void shouldSayNothingOfAPassphrase()
+    void shouldNotLeakPassphrase()
     {
         try (ClusterKey key = Passphrase.deriveKey(PASSPHRASE.toCharArray(), "cluster"))
         {
-            say(key);
+            capture(key);
         }
-        fail(() -> Passphrase.deriveKey((PASSPHRASE + "\ud800").toCharArray(), ""));
-        fail(() -> Passphrase.deriveKey(new char[0], ""));
-        fail(() -> Algorithm.named("no algorithm"));
+        captureFailure(() -> Passphrase.deriveKey((PASSPHRASE + "\ud800").toCharArray(), ""));
+        captureFailure(() -> Passphrase.deriveKey(new char[0], ""));
+        captureFailure(() -> Algorithm.named("no algorithm"));
 
         assertNothingSecret();
     }
 
-    private void say(final Object... objects)
+    private void capture(final Object... objects)
     {
         for (final Object object : objects)
         {
-            said.add(String.valueOf(object));
+            outputs.add(String.valueOf(object));
         }
     }
 
-    private void fail(final Executable call)
+    private void captureFailure(final Executable call)
     {
         final StringWriter text = new StringWriter();
         assertThrows(Exception.class, call).printStackTrace(new PrintWriter(text, true));
-        said.add(text.toString());
+        outputs.add(text.toString());
     }
 
     private void assertNothingSecret()
     {
-        assertFalse(said.isEmpty());
+        assertFalse(outputs.isEmpty());
         final String listed = Arrays.toString(KEY);
-        final String signs = new String(KEY, ISO_8859_1);
+        final String raw = new String(KEY, ISO_8859_1);
         final String base64 = Base64.getEncoder().encodeToString(KEY);
-        for (final String text : said)
+        for (final String text : outputs)
         {
             final String lower = text.toLowerCase(Locale.ROOT);
             for (int at = 0; at + 16 <= HEX.length(); at += 2)
@@ -152,13 +152,13 @@ class SecretLeakTest
                 assertFalse(lower.contains(HEX.substring(at, at + 16)), "leaked the key in hexadecimal");
             }
             assertFalse(text.contains(listed.substring(1, 30)), "leaked the key in decimal");
-            assertFalse(text.contains(signs.substring(0, 8)), "leaked the raw key");
+            assertFalse(text.contains(raw.substring(0, 8)), "leaked the raw key");
             assertFalse(text.contains(base64.substring(0, 10)), "leaked the key in base 64");
             for (final String word : PASSPHRASE.split(" "))
             {
                 assertFalse(word.length() > 4 && text.contains(word), "leaked the passphrase");
             }
         }
-        assertTrue(said.stream().noneMatch(String::isEmpty), "a captured output is empty");
+        assertTrue(outputs.stream().noneMatch(String::isEmpty), "a captured output is empty");
     }
 }

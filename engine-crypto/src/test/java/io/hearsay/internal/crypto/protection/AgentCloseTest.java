@@ -26,7 +26,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 class AgentCloseTest
 {
     @Test
-    void shouldWipeTheKeysThoughTheTransportCanNotBeClosed()
+    void shouldWipeKeysWhenTransportCloseFails()
     {
         final FakeTransport transport = new FakeTransport();
         transport.closeFailure(new IllegalStateException("broken"));

@@ -26,7 +26,7 @@ class AlgorithmScenarioTest
 {
     @ParameterizedTest(allowZeroInvocations = true)
     @MethodSource("pairs")
-    void shouldAnswerInItsOwnAlgorithm(final Algorithm ours, final Algorithm theirs)
+    void shouldRespondWithConfiguredAlgorithm(final Algorithm ours, final Algorithm theirs)
     {
         try (ProtectedCluster cluster = new ProtectedCluster(1))
         {
@@ -49,11 +49,11 @@ class AlgorithmScenarioTest
             assertEquals(20, peer.client().texts().size());
             assertEquals(20, node.client().texts().size());
             assertEquals(40, joiner.client().texts().size());
-            final List<ProtectedCluster.Heard> all = cluster.takeHeard();
+            final List<ProtectedCluster.Capture> all = cluster.takeCaptured();
             assertEquals(Set.of(ours.number()), algorithmsFrom(all, node));
             assertEquals(Set.of(theirs.number()), algorithmsFrom(all, peer));
-            final Set<Byte> types = all.stream().filter((heard) -> heard.from().equals(node.address()))
-                .map(ProtectedCluster.Heard::type).collect(Collectors.toSet());
+            final Set<Byte> types = all.stream().filter((captured) -> captured.from().equals(node.address()))
+                .map(ProtectedCluster.Capture::type).collect(Collectors.toSet());
             assertTrue(types.containsAll(Set.of(
                 PacketFlyweight.PUSH_MESSAGE, PacketFlyweight.PUSH_ACK, PacketFlyweight.PULL_SYNC)), types.toString());
         }
@@ -69,24 +69,24 @@ class AlgorithmScenarioTest
             final SimulatedNode node = cluster.node(0);
             for (int i = 0; i < 10; i++)
             {
-                cluster.inject(ProtectedCluster.STRANGER, node, TestProtection.seal(
+                cluster.inject(ProtectedCluster.ATTACKER, node, TestProtection.seal(
                     theirs, TestProtection.KEY, PacketFlyweight.PUSH_MESSAGE, 7, i, cluster.nowUs()));
             }
-            cluster.takeHeard();
+            cluster.takeCaptured();
             cluster.run(100 * MS_NS);
 
             assertEquals(10, node.counter(CounterDescriptor.REJECTED_ALGORITHM));
-            final List<ProtectedCluster.Heard> all = cluster.takeHeard();
-            assertTrue(all.stream().noneMatch((heard) -> heard.to().equals(ProtectedCluster.STRANGER)));
-            assertTrue(all.stream().allMatch((heard) -> heard.from().equals(ProtectedCluster.STRANGER) ||
-                heard.datagram()[PacketFlyweight.ALGORITHM_OFFSET] == ours.number()));
+            final List<ProtectedCluster.Capture> all = cluster.takeCaptured();
+            assertTrue(all.stream().noneMatch((captured) -> captured.to().equals(ProtectedCluster.ATTACKER)));
+            assertTrue(all.stream().allMatch((captured) -> captured.from().equals(ProtectedCluster.ATTACKER) ||
+                captured.datagram()[PacketFlyweight.ALGORITHM_OFFSET] == ours.number()));
         }
     }
 
-    private static Set<Byte> algorithmsFrom(final List<ProtectedCluster.Heard> all, final SimulatedNode node)
+    private static Set<Byte> algorithmsFrom(final List<ProtectedCluster.Capture> all, final SimulatedNode node)
     {
-        return all.stream().filter((heard) -> heard.from().equals(node.address()))
-            .map((heard) -> heard.datagram()[PacketFlyweight.ALGORITHM_OFFSET]).collect(Collectors.toSet());
+        return all.stream().filter((captured) -> captured.from().equals(node.address()))
+            .map((captured) -> captured.datagram()[PacketFlyweight.ALGORITHM_OFFSET]).collect(Collectors.toSet());
     }
 
     static List<Arguments> pairs()

@@ -58,15 +58,15 @@ class AllocationTest
 
     @ParameterizedTest
     @EnumSource
-    void shouldNotAllocateForRefusedPackets(final Algorithm algorithm)
+    void shouldNotAllocateForRejectedPackets(final Algorithm algorithm)
     {
         try (ClusterKey key = TestPacket.key(3); PacketProtection receiver = protection(algorithm, key))
         {
             exchange(new PacketProtection[]{protection(algorithm, key)}, receiver, 1);
-            refuse(receiver, WARM_UP_ROUNDS);
+            submitInvalid(receiver, WARM_UP_ROUNDS);
             final long limit = (long)LIMITS.getOrDefault(algorithm, 0) * BATCH_ROUNDS;
             Allocation.assertEndsAt(
-                limit, BATCHES, () -> assertEquals(BATCH_ROUNDS, refuse(receiver, BATCH_ROUNDS)));
+                limit, BATCHES, () -> assertEquals(BATCH_ROUNDS, submitInvalid(receiver, BATCH_ROUNDS)));
         }
     }
 
@@ -94,10 +94,10 @@ class AllocationTest
     }
 
     /** Submits replayed packets and, if the algorithm has a tag, forged packets. Returns the number rejected. */
-    private long refuse(final PacketProtection receiver, final int rounds)
+    private long submitInvalid(final PacketProtection receiver, final int rounds)
     {
         final boolean hasTag = receiver.overheadLength() > 0;
-        long refused = 0;
+        long rejected = 0;
         for (int round = 0; round < rounds; round++)
         {
             receiver.onCycle(round, TestPacket.NOW_US);
@@ -105,9 +105,9 @@ class AllocationTest
                 TestPacket.OFFSET + PacketFlyweight.PACKET_NUMBER_OFFSET,
                 hasTag && (round & 1) == 0 ? packetNumber : packetNumber - 1,
                 ByteOrder.BIG_ENDIAN);
-            refused += receiver.open(packet.buffer, TestPacket.OFFSET, packet.length, true) < 0 ? 1 : 0;
+            rejected += receiver.open(packet.buffer, TestPacket.OFFSET, packet.length, true) < 0 ? 1 : 0;
         }
-        return refused;
+        return rejected;
     }
 
     private void header(final int sender)

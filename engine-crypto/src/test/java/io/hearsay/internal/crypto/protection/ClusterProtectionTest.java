@@ -27,7 +27,7 @@ class ClusterProtectionTest
     }
 
     @Test
-    void shouldSpeakClearTextOnlyIfToldTo()
+    void shouldUsePlaintextOnlyWhenConfigured()
     {
         try (PacketProtection protection = new ClusterProtection().algorithm(Algorithm.NONE).clusterName("x").build())
         {
@@ -76,7 +76,7 @@ class ClusterProtectionTest
     }
 
     @Test
-    void shouldRefuseSettingsThatDoNotFit()
+    void shouldRejectInvalidSettings()
     {
         try (ClusterKey key = TestPacket.key(0))
         {

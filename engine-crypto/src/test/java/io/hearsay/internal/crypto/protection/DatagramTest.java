@@ -87,7 +87,7 @@ class DatagramTest
     }
 
     @Test
-    void shouldSealTheAcknowledgementThatTheProtocolShows()
+    void shouldMatchAckExampleInProtocolGuide()
     {
         final byte[] body = HexFormat.of().parseHex(
             "fedcba9876543210" + "0000000000000005" + "0001" + "0000000000000006" + "ffff");
@@ -103,19 +103,19 @@ class DatagramTest
     {
         final byte[] text = "The quick brown fox jumps over the lazy dog".getBytes(US_ASCII);
         receiver.close();
-        receiver = clear("K\u00f6ln");
-        try (SuiteProtection clear = clear("K\u00f6ln"))
+        receiver = plaintext("K\u00f6ln");
+        try (SuiteProtection plaintext = plaintext("K\u00f6ln"))
         {
             assertGolden(
                 "01000000004b0100000016dc6934fedcba9876543210000000000000004300060a24181e4000" +
                 "54686520717569636b2062726f776e20666f78206a756d7073206f76657220746865206c617a7920646f67",
-                TestPacket.sealed(clear, PUSH_MESSAGE, SENDER, 0x43, SENT_AT_US, text),
+                TestPacket.sealed(plaintext, PUSH_MESSAGE, SENDER, 0x43, SENT_AT_US, text),
                 text);
         }
     }
 
     @Test
-    void shouldCarryBodiesOfAllLengths()
+    void shouldRoundTripAllBodyLengths()
     {
         final int longest = MAX_PACKET_LENGTH - BODY_OFFSET - 16;
         for (int length = 0; length <= longest; length += length < 100 ? 1 : 131)
@@ -137,13 +137,13 @@ class DatagramTest
     }
 
     @Test
-    void shouldRefuseEveryFlippedBitOfUnknownSenderAndChangeNothing()
+    void shouldRejectEveryFlippedBitOfUnknownSenderAndChangeNothing()
     {
         final TestPacket packet = TestPacket.sealed(sender, SENDER, 77, SENT_AT_US);
         for (int bit = 0; bit < 8 * packet.length; bit++)
         {
             receiver.onCycle(0, SENT_AT_US);
-            assertRefusedUnchanged(packet.flipped(bit), "bit " + bit);
+            assertRejectedUnchanged(packet.flipped(bit), "bit " + bit);
             assertEquals(0, receiver.senderCount(), "bit " + bit);
         }
 
@@ -151,7 +151,7 @@ class DatagramTest
     }
 
     @Test
-    void shouldRefuseEveryFlippedBitOfKnownSenderAndChangeNothing()
+    void shouldRejectEveryFlippedBitOfKnownSenderAndChangeNothing()
     {
         final TestPacket first = TestPacket.sealed(sender, SENDER, 77, SENT_AT_US);
         final TestPacket second = TestPacket.sealed(sender, SENDER, 78, SENT_AT_US);
@@ -159,7 +159,7 @@ class DatagramTest
         for (int bit = 0; bit < 8 * second.length; bit++)
         {
             receiver.onCycle(0, SENT_AT_US);
-            assertRefusedUnchanged(second.flipped(bit), "bit " + bit);
+            assertRejectedUnchanged(second.flipped(bit), "bit " + bit);
         }
 
         assertEquals(1, receiver.senderCount());
@@ -173,7 +173,7 @@ class DatagramTest
     }
 
     @Test
-    void shouldRefuseTruncatedAndLengthenedDatagrams()
+    void shouldRejectTruncatedAndLengthenedDatagrams()
     {
         final TestPacket packet = TestPacket.sealed(sender, SENDER, 77, SENT_AT_US);
         for (int length = 0; length <= MAX_PACKET_LENGTH + 1; length += length < 200 ? 1 : 333)
@@ -196,17 +196,18 @@ class DatagramTest
     }
 
     @Test
-    void shouldRefuseAnotherKeyAndAnotherAlgorithm()
+    void shouldRejectWrongKeyOrAlgorithm()
     {
         final TestPacket packet = TestPacket.sealed(sender, SENDER, 77, SENT_AT_US);
-        try (SuiteProtection other = ocb(1); SuiteProtection clear = clear(""); SuiteProtection clearToo = clear("x"))
+        try (SuiteProtection other = ocb(1); SuiteProtection plaintext = plaintext(""); SuiteProtection clearToo =
+            plaintext("x"))
         {
             other.onCycle(0, SENT_AT_US);
-            clear.onCycle(0, SENT_AT_US);
+            plaintext.onCycle(0, SENT_AT_US);
             assertEquals(UNKNOWN_KEY, packet.open(other, true));
-            assertEquals(UNKNOWN_KEY, packet.open(clear, true));
-            assertEquals(UNKNOWN_KEY, TestPacket.sealed(clear, SENDER, 1, SENT_AT_US).open(receiver, true));
-            assertEquals(UNKNOWN_KEY, TestPacket.sealed(clearToo, SENDER, 1, SENT_AT_US).open(clear, true));
+            assertEquals(UNKNOWN_KEY, packet.open(plaintext, true));
+            assertEquals(UNKNOWN_KEY, TestPacket.sealed(plaintext, SENDER, 1, SENT_AT_US).open(receiver, true));
+            assertEquals(UNKNOWN_KEY, TestPacket.sealed(clearToo, SENDER, 1, SENT_AT_US).open(plaintext, true));
 
             // An attacker without the key can still copy the correct key ID into a packet.
             final TestPacket forged = TestPacket.sealed(other, SENDER, 77, SENT_AT_US);
@@ -267,7 +268,7 @@ class DatagramTest
         assertArrayEquals(body, received.bytes(BODY_OFFSET, body.length));
     }
 
-    private void assertRefusedUnchanged(final TestPacket packet, final String message)
+    private void assertRejectedUnchanged(final TestPacket packet, final String message)
     {
         final byte[] before = packet.bytes();
         assertTrue(packet.openInPlace(receiver, true) < 0, message);
@@ -285,8 +286,8 @@ class DatagramTest
         }
     }
 
-    private static SuiteProtection clear(final String clusterName)
+    private static SuiteProtection plaintext(final String clusterName)
     {
-        return new SuiteProtection(new Settings(), SuiteRing.clear(clusterName));
+        return new SuiteProtection(new Settings(), SuiteRing.plaintext(clusterName));
     }
 }

@@ -13,14 +13,14 @@ class DerivationBudgetTest
     private long nowNs = Long.MAX_VALUE - MS_NS;
 
     @Test
-    void shouldBoundACycle()
+    void shouldLimitDerivationsPerCycle()
     {
         assertEquals(DerivationBudget.LIMIT, takeInOneCycle(true));
-        assertEquals(DerivationBudget.STRANGERS_LIMIT, takeInOneCycle(false));
+        assertEquals(DerivationBudget.UNLISTED_LIMIT, takeInOneCycle(false));
     }
 
     @Test
-    void shouldBoundWhatIsInVainHoweverFastTheCyclesAre()
+    void shouldLimitFailedDerivationsRegardlessOfCycleRate()
     {
         assertEquals(DerivationBudget.CAPACITY, take(10_000, true));
         nowNs += 10 * MS_NS;
@@ -30,7 +30,7 @@ class DerivationBudgetTest
     }
 
     @Test
-    void shouldKeepHalfOfItForAddressesThatDiscoveryNames()
+    void shouldReserveHalfForListedAddresses()
     {
         assertEquals(DerivationBudget.CAPACITY / 2, take(10_000, false));
         assertEquals(DerivationBudget.CAPACITY / 2, take(10_000, true));
@@ -39,17 +39,17 @@ class DerivationBudgetTest
     }
 
     @Test
-    void shouldNotCountWhatVerified()
+    void shouldRefundAuthenticatedPackets()
     {
         for (int cycle = 0; cycle < 1_000; cycle++)
         {
             budget.onCycle(nowNs);
             for (int i = 0; i < DerivationBudget.LIMIT; i++)
             {
-                assertTrue(budget.tryTake(true));
+                assertTrue(budget.tryAcquire(true));
                 budget.onVerified();
             }
-            assertFalse(budget.tryTake(true));
+            assertFalse(budget.tryAcquire(true));
         }
     }
 
@@ -67,7 +67,7 @@ class DerivationBudgetTest
     {
         budget.onCycle(nowNs);
         int count = 0;
-        while (budget.tryTake(discovered))
+        while (budget.tryAcquire(discovered))
         {
             count++;
         }

@@ -32,7 +32,7 @@ class GoldenDatagramTest
     private static final int RECORDS_PER_ALGORITHM = 16;
 
     @Test
-    void shouldBeWhatReferenceImplementationMakes()
+    void shouldMatchReferenceImplementation()
     {
         assertEquals(GoldenDatagrams.text(), GoldenDatagrams.resource());
     }

@@ -37,15 +37,15 @@ class KeyRotationScenarioTest
 
     @ParameterizedTest
     @CsvSource({"5, 0.0, 1", "5, 0.05, 2", "12, 0.02, 3"})
-    void shouldLoseNothingWhileTheClusterChangesItsKey(final int nodes, final double loss, final long seed)
+    void shouldRotateKeyWithoutLoss(final int nodes, final double loss, final long seed)
     {
         start(nodes, loss, seed);
-        everywhere((ring) -> add(ring, KEY_B));
-        everywhere((ring) -> ring.useKey(idOf(KEY_B)));
+        onEveryNode((ring) -> add(ring, KEY_B));
+        onEveryNode((ring) -> ring.useKey(idOf(KEY_B)));
         final long openedBefore = openedUnder(idOf(KEY_A));
         cluster.run(STEP_NS);
         assertEquals(openedBefore, openedUnder(idOf(KEY_A)), "no node may still send with the old key");
-        everywhere((ring) -> ring.removeKey(idOf(KEY_A)));
+        onEveryNode((ring) -> ring.removeKey(idOf(KEY_A)));
 
         assertEverythingArrives();
         assertEquals(0, cluster.sum(CounterDescriptor.REJECTED_UNKNOWN_KEY));
@@ -60,11 +60,11 @@ class KeyRotationScenarioTest
     }
 
     @Test
-    void shouldNotHearWhoStayedBehindAndShouldHearHimOnceHeFollows()
+    void shouldRejectNodeWithOldKeyUntilItSwitches()
     {
         start(4, 0, 21);
-        final SimulatedNode behind = cluster.node(3);
-        everywhere((ring) -> add(ring, KEY_B));
+        final SimulatedNode lagging = cluster.node(3);
+        onEveryNode((ring) -> add(ring, KEY_B));
         for (int i = 0; i < 3; i++)
         {
             final SimulatedNode node = cluster.node(i);
@@ -80,7 +80,7 @@ class KeyRotationScenarioTest
         cluster.run(STEP_NS);
         assertTrue(cluster.sum(CounterDescriptor.REJECTED_UNKNOWN_KEY) > 0);
 
-        ring(behind).useKey(idOf(KEY_B));
+        ring(lagging).useKey(idOf(KEY_B));
         assertEverythingArrives();
     }
 
@@ -88,13 +88,13 @@ class KeyRotationScenarioTest
     void shouldLoseNothingWhenOneNodeUsesTheNewKeyTooEarly()
     {
         start(5, 0, 31);
-        final Keyring hasty = ring(cluster.node(0));
-        add(hasty, KEY_B);
-        hasty.useKey(idOf(KEY_B));
+        final Keyring early = ring(cluster.node(0));
+        add(early, KEY_B);
+        early.useKey(idOf(KEY_B));
         cluster.run(STEP_NS);
         assertTrue(cluster.sum(CounterDescriptor.REJECTED_UNKNOWN_KEY) > 0);
 
-        everywhere((ring) -> add(ring, KEY_B));
+        onEveryNode((ring) -> add(ring, KEY_B));
         assertEverythingArrives();
     }
 
@@ -134,7 +134,7 @@ class KeyRotationScenarioTest
     }
 
     /** Applies a keyring change to every node at a random time, as an operator would. */
-    private void everywhere(final Consumer<Keyring> change)
+    private void onEveryNode(final Consumer<Keyring> change)
     {
         for (final SimulatedNode node : cluster.nodes())
         {

@@ -52,7 +52,7 @@ class KeyWipeTest
     }
 
     @Test
-    void shouldLeaveNoKeyThatWasRemovedOrClosed() throws IOException
+    void shouldWipeRemovedAndClosedKeys() throws IOException
     {
         final List<Keyring> rings = new ArrayList<>();
         for (final Algorithm algorithm : KEYED)
@@ -92,7 +92,7 @@ class KeyWipeTest
 
     /** Forward secrecy requires that a replaced sender key does not remain in memory. */
     @Test
-    void shouldLeaveNoKeyThatANodeDoesNotUseAnyMore() throws IOException
+    void shouldWipeRetiredSenderKeys() throws IOException
     {
         final List<Keyring> rings = new ArrayList<>();
         final List<NodeKeys> keys = new ArrayList<>();
@@ -103,13 +103,13 @@ class KeyWipeTest
             rings.add(nodeRing(algorithm, keys));
             rings.add(nodeRing(algorithm, keys));
         }
-        give(keys);
+        distributeKeys(keys);
         exchange(rings, 1);
         assertFound(OLD, "the search must find active keys");
 
-        keys.forEach(NodeKeys::draw);
-        give(keys);
-        keys.forEach(NodeKeys::use);
+        keys.forEach(NodeKeys::generateKey);
+        distributeKeys(keys);
+        keys.forEach(NodeKeys::activateKey);
         for (int i = 1; i <= 3; i++)
         {
             exchange(rings, i * SWEEP_NS);
@@ -122,11 +122,11 @@ class KeyWipeTest
     }
 
     /** Copies the sender keys of the first node in each pair to the second node. */
-    private static void give(final List<NodeKeys> keys)
+    private static void distributeKeys(final List<NodeKeys> keys)
     {
         for (int i = 0; i < keys.size(); i += 2)
         {
-            keys.get(i + 1).put(TestPacket.SENDER, keys.get(i).ownKeys());
+            keys.get(i + 1).put(TestPacket.SENDER, keys.get(i).localKeys());
         }
     }
 

@@ -38,7 +38,7 @@ class KeyringTest
     }
 
     @Test
-    void shouldMoveFromOneKeyToAnother()
+    void shouldRotateKey()
     {
         assertEquals(LENGTH, send());
         add(receiver, B);
@@ -56,7 +56,7 @@ class KeyringTest
     }
 
     @Test
-    void shouldOpenPacketsOfBothKeysInAnyOrderDuringTheChange()
+    void shouldAcceptReorderedPacketsDuringRotation()
     {
         add(receiver, B);
         add(sender, B);
@@ -75,7 +75,7 @@ class KeyringTest
     }
 
     @Test
-    void shouldDeriveAPacketKeyOncePerSenderAndKeyDuringTheChange()
+    void shouldCacheBothPacketKeysDuringRotation()
     {
         add(receiver, B);
         add(sender, B);
@@ -88,7 +88,7 @@ class KeyringTest
     }
 
     @Test
-    void shouldRefuseThePacketsOfAKeyThatIsRemoved()
+    void shouldRejectPacketsWithRemovedKey()
     {
         assertEquals(LENGTH, send());
         add(receiver, B);
@@ -104,7 +104,7 @@ class KeyringTest
     }
 
     @Test
-    void shouldSayWhatIsInTheRingAndWhatArrivedUnderIt()
+    void shouldListKeysWithPacketCounts()
     {
         receiver.onCycle(0, NOW_US + 7);
         assertEquals(List.of(entry(A, true, 0, KeyringEntry.NEVER)), receiver.entries());
@@ -127,7 +127,7 @@ class KeyringTest
     }
 
     @Test
-    void shouldRefuseWhatMakesNoSenseAndChangeNothing()
+    void shouldRejectInvalidChangesWithoutEffect()
     {
         for (int i = 1; i < Keyring.MAX_KEYS; i++)
         {
@@ -135,24 +135,24 @@ class KeyringTest
         }
         final List<KeyringEntry> before = receiver.entries();
 
-        assertRefused(() -> add(receiver, 100), "8 keys");
-        assertRefused(() -> receiver.useKey(1), "no key 00000001");
-        assertRefused(() -> receiver.removeKey(1), "no key 00000001");
-        assertRefused(() -> receiver.removeKey(id(A)), "used for sending");
+        assertRejected(() -> add(receiver, 100), "8 keys");
+        assertRejected(() -> receiver.useKey(1), "no key 00000001");
+        assertRejected(() -> receiver.removeKey(1), "no key 00000001");
+        assertRejected(() -> receiver.removeKey(id(A)), "used for sending");
 
         assertEquals(before, receiver.entries());
         assertEquals(LENGTH, send());
     }
 
     @Test
-    void shouldRefuseAnotherKeyWithTheSameId()
+    void shouldRejectKeyIdCollision()
     {
         try (ClusterKey one = numbered(13378); ClusterKey other = numbered(15244))
         {
             assertEquals(one.id(), other.id());
             receiver.addKey(one);
             receiver.addKey(one);
-            assertRefused(() -> receiver.addKey(other), "different key in the keyring has the ID adca11ba");
+            assertRejected(() -> receiver.addKey(other), "different key in the keyring has the ID adca11ba");
             assertEquals(2, receiver.entries().size());
         }
     }
@@ -163,20 +163,20 @@ class KeyringTest
     }
 
     @Test
-    void shouldHaveNoRingInClearText()
+    void shouldRejectKeyChangesOnInsecureNode()
     {
-        try (Keyring clear = new ClusterProtection().algorithm(Algorithm.NONE).build())
+        try (Keyring plaintext = new ClusterProtection().algorithm(Algorithm.NONE).build())
         {
-            assertEquals(1, clear.entries().size());
-            assertTrue(clear.entries().get(0).isSending());
-            assertRefused(() -> add(clear, A), "sends plaintext");
-            assertRefused(() -> clear.useKey(0), "sends plaintext");
-            assertRefused(() -> clear.removeKey(clear.entries().get(0).keyId()), "sends plaintext");
+            assertEquals(1, plaintext.entries().size());
+            assertTrue(plaintext.entries().get(0).isSending());
+            assertRejected(() -> add(plaintext, A), "sends plaintext");
+            assertRejected(() -> plaintext.useKey(0), "sends plaintext");
+            assertRejected(() -> plaintext.removeKey(plaintext.entries().get(0).keyId()), "sends plaintext");
         }
     }
 
     @Test
-    void shouldNotChangeAfterTheClose()
+    void shouldRejectChangesAfterClose()
     {
         receiver.close();
         assertThrows(IllegalStateException.class, () -> add(receiver, B));
@@ -185,7 +185,7 @@ class KeyringTest
     }
 
     @Test
-    void shouldNotSealANumberAgainUnderAnotherKey()
+    void shouldNotReusePacketNumberAfterRotation()
     {
         add(sender, B);
         sealed();
@@ -226,7 +226,7 @@ class KeyringTest
         return new KeyringEntry(id(number), Algorithm.AES_256_OCB, isSending, packetsOpened, lastOpenedUs);
     }
 
-    private static void assertRefused(final Executable change, final String reason)
+    private static void assertRejected(final Executable change, final String reason)
     {
         final String message = assertThrows(IllegalArgumentException.class, change).getMessage();
         assertTrue(message.contains(reason), message);

@@ -68,9 +68,9 @@ class NodeProtectionTest
         return TestPacket.sealed(alice, sender, packetNumber++, TestPacket.NOW_US);
     }
 
-    private void giveKeys()
+    private void distributeKeys()
     {
-        bobsKeys.put(ALICE, alicesKeys.ownKeys());
+        bobsKeys.put(ALICE, alicesKeys.localKeys());
     }
 
     private void sweep()
@@ -80,29 +80,30 @@ class NodeProtectionTest
     }
 
     @Test
-    void shouldOpenWhatASenderSealedUnderTheKeyThatItGave()
+    void shouldAcceptOnlyKnownSenderKeys()
     {
         assertEquals(PacketProtection.UNKNOWN_KEY, sealed(ALICE).open(bob, true));
-        giveKeys();
+        distributeKeys();
         assertEquals(BODY_LENGTH, sealed(ALICE).open(bob, true));
         assertEquals(PacketProtection.UNKNOWN_KEY, sealed(BOB).open(bob, true), "spoofed sender ID");
-        bobsKeys.forget(id -> id == ALICE);
+        bobsKeys.revoke(id -> id == ALICE);
         assertEquals(PacketProtection.UNKNOWN_KEY, sealed(ALICE).open(bob, true), "revoked sender");
     }
 
     @Test
-    void shouldOpenNothingButKeyExchangesUnderTheClustersKey()
+    void shouldAcceptClusterKeyOnlyForHandshakes()
     {
-        giveKeys();
-        try (ClusterKey key = TestPacket.key(1); Keyring thief = new ClusterProtection().key(key).build())
+        distributeKeys();
+        try (ClusterKey key = TestPacket.key(1); Keyring attacker = new ClusterProtection().key(key).build())
         {
-            final TestPacket message = TestPacket.sealed(thief, ALICE, 1, TestPacket.NOW_US);
+            final TestPacket message = TestPacket.sealed(attacker, ALICE, 1, TestPacket.NOW_US);
             assertEquals(PacketProtection.UNKNOWN_KEY, message.open(bob, true));
             final String reason = bob.explain(PacketProtection.UNKNOWN_KEY, message.buffer, TestPacket.OFFSET);
             assertTrue(reason.contains("has no identity"), reason);
 
             final TestPacket exchange = TestPacket.sealed(
-                thief, PacketFlyweight.KEY_EXCHANGE, ALICE, Long.MAX_VALUE, TestPacket.NOW_US, new byte[BODY_LENGTH]);
+                attacker, PacketFlyweight.KEY_EXCHANGE, ALICE, Long.MAX_VALUE, TestPacket.NOW_US,
+                new byte[BODY_LENGTH]);
             assertEquals(BODY_LENGTH, exchange.open(bob, true));
             assertEquals(BODY_LENGTH, sealed(ALICE).open(bob, true), "handshakes must not advance the replay window");
             assertEquals(BODY_LENGTH, TestPacket.sealed(
@@ -112,12 +113,12 @@ class NodeProtectionTest
     }
 
     @Test
-    void shouldForgetAKeyOnceTheNextOneIsUsed()
+    void shouldRetirePreviousKeyOnceNextIsUsed()
     {
-        giveKeys();
+        distributeKeys();
         final int before = bobsKeys.keyId(ALICE);
-        alicesKeys.draw();
-        giveKeys();
+        alicesKeys.generateKey();
+        distributeKeys();
         assertNotEquals(before, bobsKeys.keyId(ALICE));
         for (int i = 0; i < 10; i++)
         {
@@ -127,7 +128,7 @@ class NodeProtectionTest
 
         final TestPacket late = sealed(ALICE);
         final TestPacket tooLate = sealed(ALICE);
-        alicesKeys.use();
+        alicesKeys.activateKey();
         assertEquals(BODY_LENGTH, sealed(ALICE).open(bob, true));
         assertEquals(BODY_LENGTH, late.open(bob, true));
         sweep();
@@ -137,25 +138,25 @@ class NodeProtectionTest
     }
 
     @Test
-    void shouldTakeTheNewestKeyWhateverCameLate()
+    void shouldRecoverFromReorderedKeyUpdates()
     {
-        final byte[] late = alicesKeys.ownKeys();
-        alicesKeys.draw();
-        alicesKeys.use();
-        giveKeys();
+        final byte[] late = alicesKeys.localKeys();
+        alicesKeys.generateKey();
+        alicesKeys.activateKey();
+        distributeKeys();
         bobsKeys.put(ALICE, late);
         assertEquals(BODY_LENGTH, sealed(ALICE).open(bob, true), "the displaced key must still be accepted");
-        giveKeys();
+        distributeKeys();
         assertEquals(alicesKeys.ownKeyId(), bobsKeys.keyId(ALICE));
         assertEquals(BODY_LENGTH, sealed(ALICE).open(bob, true));
     }
 
     @Test
-    void shouldNotKeepMoreThanAFewNodesOfAMember()
+    void shouldLimitIncarnationsPerMember()
     {
         for (int i = 0; i < 100; i++)
         {
-            bobsKeys.put(ALICE + (i << 8), alicesKeys.ownKeys());
+            bobsKeys.put(ALICE + (i << 8), alicesKeys.localKeys());
             sweep();
         }
 
@@ -171,7 +172,7 @@ class NodeProtectionTest
     @Test
     void shouldNotAllocate()
     {
-        giveKeys();
+        distributeKeys();
         final TestPacket packet = new TestPacket();
         Allocation.assertEndsAt(0, 10, () ->
         {

@@ -37,7 +37,7 @@ class ReplayWindowTest
 
     @ParameterizedTest
     @ValueSource(ints = {64, 512, 1_024, WIDTH})
-    void shouldReachBackExactlyItsWidth(final int width)
+    void shouldCoverExactlyItsWidth(final int width)
     {
         final ReplayWindow window = new ReplayWindow(width);
         final long highest = 1_000_000;
@@ -57,7 +57,7 @@ class ReplayWindowTest
 
     @ParameterizedTest
     @CsvSource({"16383", "16384", "16385", "511", "512", "513", "1099511627776"})
-    void shouldForgetNothingInsideAndEverythingBehindAfterJump(final long jump)
+    void shouldSlideAfterJump(final long jump)
     {
         final ReplayWindow window = new ReplayWindow(WIDTH);
         window.accept(100);
@@ -116,7 +116,7 @@ class ReplayWindowTest
 
     @ParameterizedTest
     @CsvSource({"64, 1", "512, 2", "1024, 3", "16384, 4", "16384, 5"})
-    void shouldAgreeWithSetOfAllNumbers(final int width, final int seed)
+    void shouldMatchReferenceModel(final int width, final int seed)
     {
         final Random random = new Random(seed);
         final ReplayWindow window = new ReplayWindow(width);

@@ -24,17 +24,17 @@ class SenderTableTest
     private static final long SKEW_NS = 1_000_000;
     private static final long SKEW_US = SKEW_NS / 1_000;
 
-    private final CipherSuite suite = CipherSuite.clear("");
+    private final CipherSuite suite = CipherSuite.plaintext("");
     private final SenderTable table = new SenderTable(3, 64, SKEW_NS);
     private int wiped;
 
     @Test
-    void shouldForgetInTheOrderOfSilenceAndWipe()
+    void shouldEvictAndWipeLeastRecentlySeenFirst()
     {
-        hear(1, 0);
-        hear(2, 10);
-        hear(3, 20);
-        hear(1, 30);
+        receiveFrom(1, 0);
+        receiveFrom(2, 10);
+        receiveFrom(3, 20);
+        receiveFrom(1, 30);
         assertTrue(table.isFull(true));
 
         table.onCycle(2 * SKEW_NS + 11, 3 * SKEW_US);
@@ -49,7 +49,7 @@ class SenderTableTest
         table.onCycle(2 * SKEW_NS + 31, 3 * SKEW_US);
         assertEquals(3, wiped);
         assertEquals(0, table.size());
-        hear(4, 0);
+        receiveFrom(4, 0);
         assertEquals(1, table.size());
     }
 
@@ -62,7 +62,7 @@ class SenderTableTest
 
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
-    void shouldCountAsMuchForASenderAsItTakesAtMost(final Algorithm algorithm)
+    void shouldStayWithinMemoryEstimatePerSender(final Algorithm algorithm)
     {
         final SuiteRing ring = SuiteRing.keyed(algorithm, Set.of(), TestPacket.key(1));
         final int count = 20;
@@ -77,8 +77,8 @@ class SenderTableTest
         for (int i = 0; i < count; i++)
         {
             senders[i] = new Sender(i, (int)EngineOption.REPLAY_WINDOW.defaultValue(), 0);
-            senders[i].keep(ring.sending(), 0, ring.sending().newOpener(i, 0));
-            senders[i].keep(ring.sending(), 1, ring.sending().newOpener(i, 1));
+            senders[i].cache(ring.sending(), 0, ring.sending().newOpener(i, 0));
+            senders[i].cache(ring.sending(), 1, ring.sending().newOpener(i, 1));
             senders[i].window.accept(1);
             senders[i].window.accept(10_000);
         }
@@ -87,22 +87,22 @@ class SenderTableTest
     }
 
     @Test
-    void shouldCountASenderAsAStrangerUntilDiscoveryNamesItsAddress()
+    void shouldCountSenderAsUnlistedUntilDiscovered()
     {
         final Sender sender = table.add(1, 0);
-        table.heard(sender, false, 0, 0);
+        table.onPacket(sender, false, 0, 0);
         assertTrue(table.isFull(false));
         assertFalse(table.isFull(true));
 
-        table.heard(sender, true, 0, 0);
+        table.onPacket(sender, true, 0, 0);
         assertFalse(table.isFull(false));
     }
 
     @Test
-    void shouldWipeAllOnCloseTwice()
+    void shouldWipeAllSendersOnIdempotentClose()
     {
-        hear(1, 0);
-        hear(2, 0);
+        receiveFrom(1, 0);
+        receiveFrom(2, 0);
 
         table.close();
         table.close();
@@ -121,42 +121,42 @@ class SenderTableTest
         {
             ciphers[epoch] = countingCipher();
             assertEquals(0, wiped);
-            sender.keep(suite, epoch, ciphers[epoch]);
+            sender.cache(suite, epoch, ciphers[epoch]);
         }
 
         assertEquals(1, wiped);
         assertNull(sender.cipher(suite, 0));
         assertSame(ciphers[1], sender.cipher(suite, 1));
         assertSame(ciphers[2], sender.cipher(suite, 2));
-        assertNull(sender.cipher(CipherSuite.clear("x"), 2));
+        assertNull(sender.cipher(CipherSuite.plaintext("x"), 2));
     }
 
     @Test
-    void shouldWipeTheKeysOfAClosedSuiteAFewSendersACycleWhoeverIsHeardMeanwhile()
+    void shouldWipeClosedSuiteIncrementallyDespiteTraffic()
     {
         final SenderTable large = new SenderTable(100, 64, SKEW_NS);
-        final CipherSuite other = CipherSuite.clear("other");
+        final CipherSuite other = CipherSuite.plaintext("other");
         for (int id = 1; id <= 20; id++)
         {
             final Sender sender = large.add(id, 0);
-            sender.keep(suite, 0, countingCipher());
-            sender.keep(other, 0, countingCipher());
-            large.heard(sender, true, 0, 0);
+            sender.cache(suite, 0, countingCipher());
+            sender.cache(other, 0, countingCipher());
+            large.onPacket(sender, true, 0, 0);
         }
 
         suite.close();
-        large.forgetClosedSuites();
+        large.wipeClosedSuites();
         assertEquals(0, wiped);
         large.onCycle(1, 0);
         assertEquals(4, wiped);
         for (int id = 1; id <= 20; id += 2)
         {
-            large.heard(large.get(id), true, 0, 1);
+            large.onPacket(large.get(id), true, 0, 1);
         }
         for (int id = 20; id > 0; id--)
         {
             large.onCycle(2, 0);
-            large.heard(large.get(id), true, 0, 2);
+            large.onPacket(large.get(id), true, 0, 2);
         }
 
         assertEquals(20, wiped);
@@ -169,15 +169,15 @@ class SenderTableTest
         assertEquals(40, wiped);
     }
 
-    private void hear(final long id, final long nowNs)
+    private void receiveFrom(final long id, final long nowNs)
     {
         Sender sender = table.get(id);
         if (sender == null)
         {
             sender = table.add(id, 0);
-            sender.keep(suite, 0, countingCipher());
+            sender.cache(suite, 0, countingCipher());
         }
-        table.heard(sender, true, 0, nowNs);
+        table.onPacket(sender, true, 0, nowNs);
     }
 
     /** Returns a stub cipher that counts how often it is wiped. */

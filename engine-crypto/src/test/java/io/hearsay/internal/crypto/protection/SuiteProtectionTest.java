@@ -45,7 +45,7 @@ class SuiteProtectionTest
 
     @ParameterizedTest
     @EnumSource
-    void shouldAcceptOnceAndRefuseReplay(final Algorithm algorithm)
+    void shouldRejectReplay(final Algorithm algorithm)
     {
         launch(algorithm);
         final TestPacket packet = packet(1, 5);
@@ -62,7 +62,7 @@ class SuiteProtectionTest
 
     @ParameterizedTest
     @EnumSource
-    void shouldKeepWindowsOfSendersApart(final Algorithm algorithm)
+    void shouldKeepSeparateWindowPerSender(final Algorithm algorithm)
     {
         launch(algorithm);
         for (int id = 1; id <= MAX_SENDERS; id++)
@@ -75,7 +75,7 @@ class SuiteProtectionTest
 
     @ParameterizedTest
     @EnumSource
-    void shouldRefuseStalePacketOfUnknownSenderAlone(final Algorithm algorithm)
+    void shouldRejectStalePacketFromUnknownSender(final Algorithm algorithm)
     {
         launch(algorithm);
         final long skewUs = 60 * SECOND_US;
@@ -94,7 +94,7 @@ class SuiteProtectionTest
     /** The receiver may already have accepted such a packet before a restart. */
     @ParameterizedTest
     @EnumSource
-    void shouldRefuseStalePacketThatMayBeFromBeforeItsSenderWasMet(final Algorithm algorithm)
+    void shouldRejectStalePacketThatMayPredateFirstContact(final Algorithm algorithm)
     {
         launch(algorithm);
         assertEquals(BODY_LENGTH, packet(1, 5, NOW_US - 50 * SECOND_US).open(receiver, true));
@@ -110,7 +110,7 @@ class SuiteProtectionTest
     }
 
     @Test
-    void shouldRefuseStalePacketOfAPlantedSenderHoweverOldItIs()
+    void shouldRejectStalePacketsAfterReplayIntroducedSender()
     {
         launch(Algorithm.AES_256_OCB);
         final TestPacket[] recorded = new TestPacket[6];
@@ -152,13 +152,13 @@ class SuiteProtectionTest
     {
         launch(Algorithm.AES_256_OCB);
         int id = 1;
-        for (int i = 0; i < DerivationBudget.STRANGERS_LIMIT; i++)
+        for (int i = 0; i < DerivationBudget.UNLISTED_LIMIT; i++)
         {
             assertEquals(NOT_AUTHENTIC, forged(id++, 1).open(receiver, false));
         }
         assertEquals(DERIVATIONS_EXHAUSTED, packet(id++, 1).open(receiver, false));
 
-        for (int i = 0; i < DerivationBudget.LIMIT - DerivationBudget.STRANGERS_LIMIT; i++)
+        for (int i = 0; i < DerivationBudget.LIMIT - DerivationBudget.UNLISTED_LIMIT; i++)
         {
             assertEquals(BODY_LENGTH, packet(id++, 1).open(receiver, true));
         }
@@ -222,7 +222,7 @@ class SuiteProtectionTest
     }
 
     @Test
-    void shouldMeetSenderInTheMiddleOfItsLifeAndOlderEpochAfterwards()
+    void shouldAcceptEarlierEpochAfterFirstContact()
     {
         launch(Algorithm.AES_256_OCB);
         assertEquals(BODY_LENGTH, packet(1, 7 * EPOCH + 3).open(receiver, true));
@@ -235,7 +235,7 @@ class SuiteProtectionTest
 
     @ParameterizedTest
     @EnumSource
-    void shouldRefuseNewSenderWhileTableIsFull(final Algorithm algorithm)
+    void shouldRejectNewSenderWhenTableIsFull(final Algorithm algorithm)
     {
         launch(algorithm);
         fillTable();
@@ -246,7 +246,7 @@ class SuiteProtectionTest
     }
 
     @Test
-    void shouldForgetSenderFromTheFarFutureAfterAnHour()
+    void shouldEvictSenderWithFutureTimestampAfterOneHour()
     {
         launch(Algorithm.AES_256_OCB);
         assertEquals(BODY_LENGTH, packet(1, 1).open(receiver, true));
@@ -265,7 +265,7 @@ class SuiteProtectionTest
 
     /** Future timestamps delay eviction, so a key holder could use them to fill the sender table for an hour. */
     @Test
-    void shouldRefuseWhatAStrangerSendsFromTheFuture()
+    void shouldRejectFutureTimestampFromUnlistedSender()
     {
         launch(Algorithm.AES_256_OCB);
         assertEquals(BODY_LENGTH, packet(1, 1).open(receiver, false));
@@ -273,7 +273,7 @@ class SuiteProtectionTest
     }
 
     @Test
-    void shouldExplainWhatAPersonCanMend()
+    void shouldExplainConfigurationMismatches()
     {
         launch(Algorithm.AES_256_OCB);
         assertExplained(
@@ -298,7 +298,7 @@ class SuiteProtectionTest
 
     @ParameterizedTest
     @EnumSource
-    void shouldForgetSenderOnlyWhenNothingOfItCouldBeReplayed(final Algorithm algorithm)
+    void shouldEvictSenderOnlyWhenReplayIsImpossible(final Algorithm algorithm)
     {
         launch(algorithm);
         final TestPacket recorded = packet(1, 1, NOW_US + 60 * SECOND_US);
@@ -314,7 +314,7 @@ class SuiteProtectionTest
     }
 
     @Test
-    void shouldCountSilenceFromTheLastAcceptedPacket()
+    void shouldMeasureIdleTimeFromLastAcceptedPacket()
     {
         launch(Algorithm.AES_256_OCB);
         fillTable();
@@ -336,7 +336,7 @@ class SuiteProtectionTest
     }
 
     @Test
-    void shouldRememberSenderWhoseClockRanAhead()
+    void shouldRetainSenderWhoseClockIsAhead()
     {
         launch(Algorithm.AES_256_OCB);
         assertEquals(BODY_LENGTH, packet(1, 1).open(receiver, true));
@@ -354,7 +354,7 @@ class SuiteProtectionTest
     }
 
     @Test
-    void shouldForgetBoundedNumberOfSendersInOneCycle()
+    void shouldLimitEvictionsPerCycle()
     {
         settings.set(EngineOption.MAX_SENDERS, 160);
         launch(Algorithm.NONE);
@@ -372,7 +372,7 @@ class SuiteProtectionTest
 
     @ParameterizedTest
     @EnumSource
-    void shouldRefuseToSealNumberTwice(final Algorithm algorithm)
+    void shouldRejectPacketNumberReuse(final Algorithm algorithm)
     {
         launch(algorithm);
         TestPacket.sealed(receiver, 1, 5, NOW_US);
@@ -385,7 +385,7 @@ class SuiteProtectionTest
 
     @ParameterizedTest
     @EnumSource
-    void shouldKnowNothingAfterClose(final Algorithm algorithm)
+    void shouldRejectAllPacketsAfterClose(final Algorithm algorithm)
     {
         launch(algorithm);
         final TestPacket packet = packet(1, 1);
@@ -413,7 +413,7 @@ class SuiteProtectionTest
     {
         if (!algorithm.isKeyed())
         {
-            return SuiteRing.clear("test");
+            return SuiteRing.plaintext("test");
         }
         try (ClusterKey key = TestPacket.key(9))
         {

@@ -30,10 +30,10 @@ public final class GoldenDatagrams
     private static final long[] PACKET_NUMBERS = {0, 1, 0xffff_ffffL, 0x1_0000_0000L};
     private static final int PUSH_MESSAGE = 1;
     private static final int PULL_SYNC = 3;
-    private static final int PART_HEADER_LENGTH = 12;
-    private static final int PART_LENGTH = 640;
-    private static final int GROUP_LENGTH = 32;
-    private static final int GROUP_FLAGS_AT = 17;
+    private static final int FRAGMENT_HEADER_LENGTH = 12;
+    private static final int FRAGMENT_LENGTH = 640;
+    private static final int BATCH_HEADER_LENGTH = 32;
+    private static final int BATCH_FLAGS_OFFSET = 17;
 
     private GoldenDatagrams()
     {
@@ -62,7 +62,7 @@ public final class GoldenDatagrams
                 append(text, algorithm, packetNumber, PUSH_MESSAGE, 0, message(0));
                 append(text, algorithm, packetNumber, PULL_SYNC, 0, sync());
             }
-            append(text, algorithm, 2, PUSH_MESSAGE, 0, parts());
+            append(text, algorithm, 2, PUSH_MESSAGE, 0, fragments());
             append(text, algorithm, 3, PUSH_MESSAGE, 0x0e, message(0x0f));
             append(text, algorithm, 4, PUSH_MESSAGE, 0x20, message(0));
             append(text, algorithm, 5, PUSH_MESSAGE, 0, message(0x20));
@@ -139,13 +139,13 @@ public final class GoldenDatagrams
             line(text, "packetKey", Hex.text(reference.packetKey));
             line(text, "nonce", Hex.text(reference.nonce));
         }
-        if (reference.vector.length > 0)
+        if (reference.iv.length > 0)
         {
-            line(text, "vector", Hex.text(reference.vector));
+            line(text, "vector", Hex.text(reference.iv));
         }
         line(text, "header", Hex.text(Arrays.copyOf(datagram, ReferenceDatagram.BODY_OFFSET)));
         line(text, "datagram", Hex.text(datagram));
-        if (flags == 0x20 || type == PUSH_MESSAGE && body.length > 0 && body[GROUP_FLAGS_AT] == 0x20)
+        if (flags == 0x20 || type == PUSH_MESSAGE && body.length > 0 && body[BATCH_FLAGS_OFFSET] == 0x20)
         {
             line(text, "dropped", "");
         }
@@ -160,7 +160,7 @@ public final class GoldenDatagrams
     private static byte[] message(final int flags)
     {
         final byte[] payload = "Hearsay".getBytes(US_ASCII);
-        return ByteBuffer.allocate(GROUP_LENGTH + payload.length)
+        return ByteBuffer.allocate(BATCH_HEADER_LENGTH + payload.length)
             .putLong(SENDER)
             .putLong(1)
             .putLong(1L << 56 | (long)flags << 48 | SENT_AT_US / 1_000)
@@ -172,9 +172,10 @@ public final class GoldenDatagrams
     }
 
     /** Returns two batches with the first two fragments of a 1,900-byte message, at sequence numbers 1 and 3. */
-    private static byte[] parts()
+    private static byte[] fragments()
     {
-        final ByteBuffer body = ByteBuffer.allocate(2 * (GROUP_LENGTH + PART_HEADER_LENGTH + PART_LENGTH));
+        final ByteBuffer body =
+            ByteBuffer.allocate(2 * (BATCH_HEADER_LENGTH + FRAGMENT_HEADER_LENGTH + FRAGMENT_LENGTH));
         for (int i = 0; i < 2; i++)
         {
             body.putLong(SENDER)
@@ -182,11 +183,11 @@ public final class GoldenDatagrams
                 .putLong(1L << 56 | SENT_AT_US / 1_000)
                 .putInt(7)
                 .putShort((short)1)
-                .putShort((short)(0x8000 | PART_HEADER_LENGTH + PART_LENGTH))
+                .putShort((short)(0x8000 | FRAGMENT_HEADER_LENGTH + FRAGMENT_LENGTH))
                 .putInt(2 * i)
-                .putInt(i * PART_LENGTH)
+                .putInt(i * FRAGMENT_LENGTH)
                 .putInt(1_900)
-                .put(TestPacket.body(PART_LENGTH));
+                .put(TestPacket.body(FRAGMENT_LENGTH));
         }
         return body.array();
     }

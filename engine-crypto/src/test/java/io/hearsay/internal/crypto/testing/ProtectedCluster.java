@@ -25,16 +25,16 @@ import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
  */
 public final class ProtectedCluster implements AutoCloseable
 {
-    public static final String STRANGER = "10.9.9.9:9";
+    public static final String ATTACKER = "10.9.9.9:9";
 
     private static final long DUTY_CYCLE_NS = 50_000;
 
     private final SimulatedCluster cluster;
     private final Settings settings = new Settings().set(EngineOption.LOG_LENGTH, 1024 * 1024);
-    private final List<Heard> heard = new ArrayList<>();
+    private final List<Capture> captured = new ArrayList<>();
 
     /** A datagram captured from the simulated network. */
-    public record Heard(String from, String to, byte[] datagram)
+    public record Capture(String from, String to, byte[] datagram)
     {
         public byte type()
         {
@@ -45,12 +45,12 @@ public final class ProtectedCluster implements AutoCloseable
     public ProtectedCluster(final long seed)
     {
         cluster = new SimulatedCluster(seed).link(SimulatedLink.LAN);
-        network().open(STRANGER);
+        network().open(ATTACKER);
         network().observer((nowNs, event, from, to, packet) ->
         {
             if (event == NetworkEvent.SENT)
             {
-                heard.add(new Heard(from, to, packet.clone()));
+                captured.add(new Capture(from, to, packet.clone()));
             }
         });
     }
@@ -107,10 +107,10 @@ public final class ProtectedCluster implements AutoCloseable
     }
 
     /** Returns the datagrams captured since the previous call. */
-    public List<Heard> takeHeard()
+    public List<Capture> takeCaptured()
     {
-        final List<Heard> result = new ArrayList<>(heard);
-        heard.clear();
+        final List<Capture> result = new ArrayList<>(captured);
+        captured.clear();
         return result;
     }
 
@@ -136,7 +136,7 @@ public final class ProtectedCluster implements AutoCloseable
     }
 
     /** Returns the total number of packets that a node rejected for any reason. */
-    public static long refusedCount(final SimulatedNode node)
+    public static long rejectedCount(final SimulatedNode node)
     {
         return CounterDescriptor.of(CounterScope.ENGINE).stream()
             .filter((counter) -> counter.label().startsWith("rejected-") || counter.label().startsWith("malformed-"))

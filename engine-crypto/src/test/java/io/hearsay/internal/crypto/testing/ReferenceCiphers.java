@@ -41,7 +41,7 @@ public final class ReferenceCiphers
             {
                 case 0 -> body.clone();
                 case 1 -> sealCbc(key, nonce, aad, body);
-                default -> run(aead(algorithm), true, key, nonce, aad, body);
+                default -> transform(aead(algorithm), true, key, nonce, aad, body);
             };
         }
         catch (final InvalidCipherTextException ex)
@@ -60,7 +60,7 @@ public final class ReferenceCiphers
             {
                 case 0 -> sealed.clone();
                 case 1 -> openCbc(key, nonce, aad, sealed);
-                default -> run(aead(algorithm), false, key, nonce, aad, sealed);
+                default -> transform(aead(algorithm), false, key, nonce, aad, sealed);
             };
         }
         catch (final InvalidCipherTextException ex)
@@ -70,22 +70,22 @@ public final class ReferenceCiphers
     }
 
     /** Returns the AES-256-CBC initialization vector for a nonce. */
-    public static byte[] vector(final byte[] key, final byte[] nonce)
+    public static byte[] iv(final byte[] key, final byte[] nonce)
     {
         final byte[] block = ByteBuffer.allocate(16).put(nonce).putInt(1).array();
-        final byte[] vector = new byte[16];
+        final byte[] iv = new byte[16];
         final BlockCipher aes = AESEngine.newInstance();
         aes.init(true, new KeyParameter(key, 64, 32));
-        aes.processBlock(block, 0, vector, 0);
-        return vector;
+        aes.processBlock(block, 0, iv, 0);
+        return iv;
     }
 
     /** Returns the HMAC-SHA-256 of the concatenated arrays. */
-    public static byte[] hmac(final byte[] key, final byte[]... parts)
+    public static byte[] hmac(final byte[] key, final byte[]... inputs)
     {
         final HMac mac = new HMac(new SHA256Digest());
         mac.init(new KeyParameter(key));
-        for (final byte[] part : parts)
+        for (final byte[] part : inputs)
         {
             mac.update(part, 0, part.length);
         }
@@ -105,7 +105,7 @@ public final class ReferenceCiphers
         };
     }
 
-    private static byte[] run(
+    private static byte[] transform(
         final AEADCipher cipher,
         final boolean encrypt,
         final byte[] key,
@@ -122,7 +122,7 @@ public final class ReferenceCiphers
     private static byte[] sealCbc(final byte[] key, final byte[] nonce, final byte[] aad, final byte[] body)
         throws InvalidCipherTextException
     {
-        final byte[] ciphertext = runCbc(true, key, nonce, body);
+        final byte[] ciphertext = transformCbc(true, key, nonce, body);
         final byte[] sealed = Arrays.copyOf(ciphertext, ciphertext.length + TAG_LENGTH);
         System.arraycopy(hmac(macKey(key), aad, ciphertext), 0, sealed, ciphertext.length, TAG_LENGTH);
         return sealed;
@@ -140,15 +140,15 @@ public final class ReferenceCiphers
         final byte[] ciphertext = Arrays.copyOf(sealed, tagAt);
         final byte[] tag = Arrays.copyOf(hmac(macKey(key), aad, ciphertext), TAG_LENGTH);
         return Arrays.equals(tag, Arrays.copyOfRange(sealed, tagAt, sealed.length)) ?
-            runCbc(false, key, nonce, ciphertext) : null;
+            transformCbc(false, key, nonce, ciphertext) : null;
     }
 
-    private static byte[] runCbc(final boolean encrypt, final byte[] key, final byte[] nonce, final byte[] input)
+    private static byte[] transformCbc(final boolean encrypt, final byte[] key, final byte[] nonce, final byte[] input)
         throws InvalidCipherTextException
     {
         final PaddedBufferedBlockCipher cipher = new PaddedBufferedBlockCipher(
             CBCBlockCipher.newInstance(AESEngine.newInstance()), new PKCS7Padding());
-        final CipherParameters parameters = new ParametersWithIV(new KeyParameter(key, 0, 32), vector(key, nonce));
+        final CipherParameters parameters = new ParametersWithIV(new KeyParameter(key, 0, 32), iv(key, nonce));
         cipher.init(encrypt, parameters);
         final byte[] output = new byte[cipher.getOutputSize(input.length)];
         final int length = cipher.processBytes(input, 0, input.length, output, 0);

@@ -26,7 +26,7 @@ public final class ReferenceDatagram
     public final byte[] nonce;
 
     /** The initialization vector for AES-256-CBC, or an empty array for other algorithms. */
-    public final byte[] vector;
+    public final byte[] iv;
 
     /**
      * Derives the key and nonce of one packet.
@@ -56,7 +56,7 @@ public final class ReferenceDatagram
                 .array();
             packetKey = hkdf(secret, info, algorithm == 1 ? 96 : 32);
         }
-        vector = algorithm == 1 ? ReferenceCiphers.vector(packetKey, nonce) : new byte[0];
+        iv = algorithm == 1 ? ReferenceCiphers.iv(packetKey, nonce) : new byte[0];
     }
 
     /** Derives the key of a named cluster from the bytes of a key file. */

@@ -44,7 +44,7 @@ public final class TestProtection
     }
 
     /** Creates an instance that sends with the given algorithm and accepts all compatible algorithms. */
-    public static PacketProtection open(final Algorithm algorithm, final int key, final Settings settings)
+    public static PacketProtection acceptingAll(final Algorithm algorithm, final int key, final Settings settings)
     {
         final Algorithm[] all = keyedAlgorithms().toArray(new Algorithm[0]);
         return build(algorithm, key, settings, algorithm.isKeyed() ? all : new Algorithm[0]);

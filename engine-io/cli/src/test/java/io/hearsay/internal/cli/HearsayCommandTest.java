@@ -148,7 +148,7 @@ class HearsayCommandTest
         err.getBuffer().setLength(0);
         assertEquals(1, run("keys", "id", directory.resolve("nowhere").toString()));
         assertEquals(
-            "hearsay: " + directory.resolve("nowhere") + ": there is no such key file\n", err.toString());
+            "hearsay: " + directory.resolve("nowhere") + ": The key file does not exist.\n", err.toString());
     }
 
     @Test
@@ -200,7 +200,7 @@ class HearsayCommandTest
             assertEquals(1, run("keys", "remove", second.toString(), "--dir", node));
             assertEquals(1, run("keys", "add", directory.resolve("third").toString(), "--dir", node));
             assertEquals(2, err.toString().lines().count(), err.toString());
-            assertTrue(err.toString().contains("third: there is no such key file"), err.toString());
+            assertTrue(err.toString().contains("third: The key file does not exist."), err.toString());
         }
     }
 

@@ -111,7 +111,7 @@ class TrustCommandTest
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-rw-"));
 
         trust(1, "list");
-        assertReported("can be changed by others");
+        assertReported("is writable by other users");
         Files.write(file, new byte[TrustList.MAX_LENGTH + 2]);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
         trust(1, "list");

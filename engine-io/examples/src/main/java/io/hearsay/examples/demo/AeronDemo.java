@@ -80,7 +80,7 @@ public final class AeronDemo
             .aeronDirectory(driver)
             .republish(OUT_TOPIC, CHANNEL, OUT_STREAM)
             .subscribe(CHANNEL, IN_STREAM, IN_TOPIC)
-            .awaitReaders(true)
+            .awaitSubscribers(true)
             .errorHandler(cluster::onError)));
         AgentRunner.startOnThread(cluster.closeLater(
             new AgentRunner(new BackoffIdleStrategy(), cluster::onError, null, bridge)));

@@ -30,7 +30,7 @@ class FloodScenarioTest
 
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
-    void shouldWorkAndLetADiscoveredNodeInDuringAFloodOfForgedStrangers(final Algorithm algorithm)
+    void shouldAdmitListedNodeDuringFlood(final Algorithm algorithm)
     {
         try (ProtectedCluster cluster = new ProtectedCluster(1).start(3, algorithm))
         {
@@ -61,15 +61,15 @@ class FloodScenarioTest
                 victim.counter(CounterDescriptor.REJECTED_DERIVATIONS));
             assertTrue(victim.counter(CounterDescriptor.REJECTED_DERIVATIONS) > 10_000);
             assertEquals(List.of(), victim.errors());
-            final List<ProtectedCluster.Heard> sent =
-                cluster.takeHeard().stream().filter((heard) -> heard.to().startsWith("10.8.")).toList();
+            final List<ProtectedCluster.Capture> sent =
+                cluster.takeCaptured().stream().filter((captured) -> captured.to().startsWith("10.8.")).toList();
             assertEquals(0, sent.size(), "the victim responded to forged packets");
         }
     }
 
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
-    void shouldHearAPeerDuringAFloodInItsName(final Algorithm algorithm)
+    void shouldAcceptPeerDuringFloodThatSpoofsIt(final Algorithm algorithm)
     {
         try (ProtectedCluster cluster = new ProtectedCluster(2).start(3, algorithm))
         {
@@ -102,7 +102,7 @@ class FloodScenarioTest
 
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
-    void shouldGoOnWithItsPeersWhenAHolderOfTheKeyFillsTheTableOfSenders(final Algorithm algorithm)
+    void shouldKeepPeersWhenKeyHolderFillsSenderTable(final Algorithm algorithm)
     {
         try (ProtectedCluster cluster = new ProtectedCluster(3).set(EngineOption.MAX_SENDERS, 16).start(3, algorithm))
         {

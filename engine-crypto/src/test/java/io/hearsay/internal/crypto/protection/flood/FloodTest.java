@@ -29,7 +29,7 @@ class FloodTest
     private static final int MAX_SENDERS = 64;
     private static final int FLOOD = 200;
     private static final int DERIVATIONS = 64;
-    private static final int STRANGERS_DERIVATIONS = 32;
+    private static final int UNLISTED_DERIVATIONS = 32;
     private static final int MAX_BYTES_PER_DERIVATION = 16 * 1024;
 
     private final SplittableRandom random = new SplittableRandom(1);
@@ -47,7 +47,7 @@ class FloodTest
 
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
-    void shouldBoundDerivationsOfACycleAndServeDiscoveredNodesMeanwhile(final Algorithm algorithm)
+    void shouldLimitDerivationsAndStillAcceptListedSenders(final Algorithm algorithm)
     {
         launch(algorithm);
         final Forgery forgery = new Forgery(algorithm, 20);
@@ -58,9 +58,9 @@ class FloodTest
             {
                 open(forgery.of(random.nextLong(), random.nextLong(), NOW_US), false);
             }
-            assertEquals(cycle * STRANGERS_DERIVATIONS, counts[-PacketProtection.NOT_AUTHENTIC]);
+            assertEquals(cycle * UNLISTED_DERIVATIONS, counts[-PacketProtection.NOT_AUTHENTIC]);
             assertEquals(
-                cycle * (FLOOD - STRANGERS_DERIVATIONS), counts[-PacketProtection.DERIVATIONS_EXHAUSTED]);
+                cycle * (FLOOD - UNLISTED_DERIVATIONS), counts[-PacketProtection.DERIVATIONS_EXHAUSTED]);
 
             // Forged senders are not added to the sender table, so genuine senders still fit.
             assertEquals(9, open(seal(algorithm, cycle, 1), true), "new sender at a listed address");
@@ -70,7 +70,7 @@ class FloodTest
 
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
-    void shouldBoundDerivationsOfACycleWhenTheSourceIsForgedToo(final Algorithm algorithm)
+    void shouldLimitDerivationsForSpoofedAddresses(final Algorithm algorithm)
     {
         launch(algorithm);
         assertEquals(9, open(seal(algorithm, 1, 1), true));
@@ -89,7 +89,7 @@ class FloodTest
 
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
-    void shouldLeaveTheSenderAloneInWhoseNameItIsForged(final Algorithm algorithm)
+    void shouldPreserveStateOfSpoofedSender(final Algorithm algorithm)
     {
         launch(algorithm);
         final Forgery forgery = new Forgery(algorithm, 20);
@@ -120,7 +120,7 @@ class FloodTest
     /** Half of the sender table is reserved for addresses that discovery lists. */
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
-    void shouldKeepRoomForDiscoveredSendersWhenAHolderOfTheKeyFillsTheTable(final Algorithm algorithm)
+    void shouldReserveCapacityForListedSenders(final Algorithm algorithm)
     {
         launch(algorithm);
         for (int id = 1; id <= 8; id++)

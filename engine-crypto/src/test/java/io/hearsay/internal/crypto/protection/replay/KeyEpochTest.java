@@ -40,7 +40,7 @@ class KeyEpochTest
 
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
-    void shouldGoOnAcrossTheBoundaryAndSealALateOneWithTheKeyBefore(final Algorithm algorithm)
+    void shouldSealLatePacketWithPreviousEpochKey(final Algorithm algorithm)
     {
         launch(algorithm);
         final byte[] before = seal(EPOCH - 1);
@@ -55,7 +55,7 @@ class KeyEpochTest
 
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
-    void shouldTakeWhatIsReorderedAcrossTheBoundaryOnce(final Algorithm algorithm)
+    void shouldAcceptPacketsReorderedAcrossEpochsOnce(final Algorithm algorithm)
     {
         launch(algorithm);
         for (final long boundary : new long[]{EPOCH, 2 * EPOCH, Long.MIN_VALUE, -EPOCH})
@@ -79,7 +79,7 @@ class KeyEpochTest
 
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
-    void shouldRefuseEpochsBeforeTheLastTwo(final Algorithm algorithm)
+    void shouldRejectOldEpochs(final Algorithm algorithm)
     {
         launch(algorithm);
         accept(seal(EPOCH - 1));
@@ -98,7 +98,7 @@ class KeyEpochTest
 
     @ParameterizedTest
     @EnumSource
-    void shouldRefuseToSealBeyondTheLastNumber(final Algorithm algorithm)
+    void shouldNotWrapPacketNumbers(final Algorithm algorithm)
     {
         launch(algorithm);
         final byte[] first = seal(LAST - 1);

@@ -27,7 +27,7 @@ class ReplayAfterRestartScenarioTest
      */
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
-    void shouldRefuseOldRecordingsAfterARestartThoughTheirSenderIsKnownAgain(final Algorithm algorithm)
+    void shouldRejectStaleReplayFromKnownSender(final Algorithm algorithm)
     {
         try (ProtectedCluster cluster = new ProtectedCluster(3).start(2, algorithm))
         {
@@ -35,22 +35,22 @@ class ReplayAfterRestartScenarioTest
             cluster.run(61 * SECOND_NS, MS_NS);
             cluster.crash(0);
 
-            final SimulatedNode reborn = cluster.restart(0);
+            final SimulatedNode restarted = cluster.restart(0);
             cluster.run(300 * MS_NS);
-            assertEquals(1, reborn.counter(CounterDescriptor.PEERS_LIVE), "the sender must be a live peer");
-            final long refusedBefore = ProtectedCluster.refusedCount(reborn);
-            cluster.inject(ProtectedCluster.STRANGER, reborn, recorded);
+            assertEquals(1, restarted.counter(CounterDescriptor.PEERS_LIVE), "the sender must be a live peer");
+            final long rejectedBefore = ProtectedCluster.rejectedCount(restarted);
+            cluster.inject(ProtectedCluster.ATTACKER, restarted, recorded);
             cluster.run(10 * MS_NS);
 
             assertEquals(
-                1, ProtectedCluster.refusedCount(reborn) - refusedBefore, "an old recording was accepted");
+                1, ProtectedCluster.rejectedCount(restarted) - rejectedBefore, "an old recording was accepted");
         }
     }
 
     /** A replay must not resurrect a message that every node has already evicted from its log. */
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
-    void shouldNotDeliverAfterARestartWhatNobodyRetains(final Algorithm algorithm)
+    void shouldNotDeliverEvictedMessageFromReplay(final Algorithm algorithm)
     {
         try (ProtectedCluster cluster =
             new ProtectedCluster(4).set(EngineOption.LOG_LENGTH, 64 * 1024).start(2, algorithm))
@@ -65,26 +65,26 @@ class ReplayAfterRestartScenarioTest
             cluster.run(61 * SECOND_NS, MS_NS);
             cluster.crash(0);
 
-            final SimulatedNode reborn = cluster.restart(0);
+            final SimulatedNode restarted = cluster.restart(0);
             cluster.run(300 * MS_NS);
-            cluster.inject(ProtectedCluster.STRANGER, reborn, recorded);
+            cluster.inject(ProtectedCluster.ATTACKER, restarted, recorded);
             cluster.run(SECOND_NS);
 
-            assertFalse(reborn.client().texts().isEmpty(), "retained messages must be delivered");
-            assertFalse(reborn.client().texts().contains("old"), "an evicted message was delivered");
+            assertFalse(restarted.client().texts().isEmpty(), "retained messages must be delivered");
+            assertFalse(restarted.client().texts().contains("old"), "an evicted message was delivered");
         }
     }
 
     /** Publishes a message and returns the datagram that carried it. */
     private static byte[] recordMessage(final ProtectedCluster cluster)
     {
-        cluster.takeHeard();
+        cluster.takeCaptured();
         cluster.node(1).client().offer("old");
         cluster.run(10 * MS_NS);
-        final List<byte[]> recorded = cluster.takeHeard().stream()
-            .filter((heard) -> heard.to().equals(cluster.node(0).address()))
-            .filter((heard) -> heard.type() == PacketFlyweight.PUSH_MESSAGE)
-            .map(ProtectedCluster.Heard::datagram).toList();
+        final List<byte[]> recorded = cluster.takeCaptured().stream()
+            .filter((captured) -> captured.to().equals(cluster.node(0).address()))
+            .filter((captured) -> captured.type() == PacketFlyweight.PUSH_MESSAGE)
+            .map(ProtectedCluster.Capture::datagram).toList();
         assertEquals(1, recorded.size());
         return recorded.get(0);
     }

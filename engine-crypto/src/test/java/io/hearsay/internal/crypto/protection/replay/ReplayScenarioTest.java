@@ -29,24 +29,24 @@ class ReplayScenarioTest
 
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
-    void shouldRefuseAReplayAtOnceLateAndBeyondTheWindow(final Algorithm algorithm)
+    void shouldRejectReplayInsideAndOutsideWindow(final Algorithm algorithm)
     {
         try (ProtectedCluster cluster =
             new ProtectedCluster(1).set(EngineOption.REPLAY_WINDOW, REPLAY_WINDOW).start(2, algorithm))
         {
             final SimulatedNode victim = cluster.node(0);
             final SimulatedNode peer = cluster.node(1);
-            cluster.takeHeard();
+            cluster.takeCaptured();
             peer.client().offer("replayed message");
             cluster.run(MS_NS);
             final byte[] recorded = toVictim(cluster, PacketFlyweight.PUSH_MESSAGE, victim).get(0);
             assertEquals(List.of("replayed message"), victim.client().texts());
 
-            expectRefused(cluster, recorded, CounterDescriptor.REJECTED_REPLAYED);
-            talk(cluster, REPLAY_WINDOW / 2);
-            expectRefused(cluster, recorded, CounterDescriptor.REJECTED_REPLAYED);
-            talk(cluster, 3 * REPLAY_WINDOW);
-            expectRefused(cluster, recorded, CounterDescriptor.REJECTED_TOO_OLD);
+            assertRejected(cluster, recorded, CounterDescriptor.REJECTED_REPLAYED);
+            generateTraffic(cluster, REPLAY_WINDOW / 2);
+            assertRejected(cluster, recorded, CounterDescriptor.REJECTED_REPLAYED);
+            generateTraffic(cluster, 3 * REPLAY_WINDOW);
+            assertRejected(cluster, recorded, CounterDescriptor.REJECTED_TOO_OLD);
 
             assertEquals(1, victim.client().texts().stream().filter((text) -> text.startsWith("replayed")).count());
         }
@@ -54,12 +54,12 @@ class ReplayScenarioTest
 
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
-    void shouldRefuseOldRecordingsAfterARestart(final Algorithm algorithm)
+    void shouldRejectStaleReplayAfterRestart(final Algorithm algorithm)
     {
         try (ProtectedCluster cluster = new ProtectedCluster(2).start(2, algorithm))
         {
             final SimulatedNode first = cluster.node(0);
-            cluster.takeHeard();
+            cluster.takeCaptured();
             for (int i = 0; i < 10; i++)
             {
                 cluster.node(1).client().offer("old " + i);
@@ -72,26 +72,26 @@ class ReplayScenarioTest
             cluster.run(61 * SECOND_NS, MS_NS);
             cluster.crash(0);
 
-            final SimulatedNode reborn = cluster.restart(0);
+            final SimulatedNode restarted = cluster.restart(0);
             cluster.run(10 * MS_NS);
-            recorded.forEach((datagram) -> cluster.inject(ProtectedCluster.STRANGER, reborn, datagram));
+            recorded.forEach((datagram) -> cluster.inject(ProtectedCluster.ATTACKER, restarted, datagram));
             cluster.run(10 * MS_NS);
 
-            assertEquals(recorded.size(), reborn.counter(CounterDescriptor.REJECTED_STALE));
-            assertEquals(List.of(), reborn.client().texts());
-            assertEquals(0, reborn.counter(CounterDescriptor.PEERS_LIVE));
+            assertEquals(recorded.size(), restarted.counter(CounterDescriptor.REJECTED_STALE));
+            assertEquals(List.of(), restarted.client().texts());
+            assertEquals(0, restarted.counter(CounterDescriptor.PEERS_LIVE));
         }
     }
 
     /** Recent packets replayed to a restarted node deliver only the messages that a late joiner receives, once each. */
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
-    void shouldGetNoMoreFromYoungRecordingsThanALateJoinerGets(final Algorithm algorithm)
+    void shouldDeliverNoExtraMessagesFromFreshReplay(final Algorithm algorithm)
     {
         try (ProtectedCluster cluster = new ProtectedCluster(4).start(3, algorithm))
         {
             final SimulatedNode first = cluster.node(0);
-            cluster.takeHeard();
+            cluster.takeCaptured();
             for (int i = 0; i < 20; i++)
             {
                 cluster.node(1 + i % 2).client().offer("message " + i);
@@ -101,10 +101,10 @@ class ReplayScenarioTest
             cluster.crash(0);
             cluster.run(SECOND_NS);
 
-            final SimulatedNode reborn = cluster.restart(0);
+            final SimulatedNode restarted = cluster.restart(0);
             for (int i = 0; i < 3; i++)
             {
-                recorded.forEach((datagram) -> cluster.inject(ProtectedCluster.STRANGER, reborn, datagram));
+                recorded.forEach((datagram) -> cluster.inject(ProtectedCluster.ATTACKER, restarted, datagram));
                 cluster.run(SECOND_NS);
             }
             final SimulatedNode joiner =
@@ -112,7 +112,7 @@ class ReplayScenarioTest
             cluster.run(5 * SECOND_NS, MS_NS);
 
             final List<String> expected = new ArrayList<>(joiner.client().texts());
-            final List<String> actual = new ArrayList<>(reborn.client().texts());
+            final List<String> actual = new ArrayList<>(restarted.client().texts());
             expected.sort(null);
             actual.sort(null);
             assertEquals(20, expected.size(), "messages delivered to a late joiner");
@@ -122,13 +122,13 @@ class ReplayScenarioTest
 
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
-    void shouldNotMoveAnAddressToWhereRecordingsComeFrom(final Algorithm algorithm)
+    void shouldNotMigratePeerToAttackerAddress(final Algorithm algorithm)
     {
         try (ProtectedCluster cluster = new ProtectedCluster(5).start(3, algorithm))
         {
             final SimulatedNode victim = cluster.node(0);
             final SimulatedNode peer = cluster.node(1);
-            cluster.takeHeard();
+            cluster.takeCaptured();
             // The attacker intercepts the peer's packets and forwards them, so the victim does not see them as
             // duplicates.
             cluster.network().filter(
@@ -141,7 +141,7 @@ class ReplayScenarioTest
                 for (final byte[] datagram : from(cluster, peer, victim))
                 {
                     diverted.add(datagram);
-                    cluster.inject(ProtectedCluster.STRANGER, victim, datagram);
+                    cluster.inject(ProtectedCluster.ATTACKER, victim, datagram);
                 }
             }
             cluster.run(20 * MS_NS);
@@ -150,22 +150,22 @@ class ReplayScenarioTest
             assertEquals(0, victim.counter(CounterDescriptor.PEERS_MOVED));
 
             cluster.network().filter(null);
-            cluster.takeHeard();
-            diverted.forEach((datagram) -> cluster.inject(ProtectedCluster.STRANGER, victim, datagram));
+            cluster.takeCaptured();
+            diverted.forEach((datagram) -> cluster.inject(ProtectedCluster.ATTACKER, victim, datagram));
             victim.client().offer("for the peer");
             cluster.run(200 * MS_NS);
 
-            final List<ProtectedCluster.Heard> sent =
-                cluster.takeHeard().stream().filter((heard) -> heard.from().equals(victim.address())).toList();
-            assertTrue(sent.stream().noneMatch((heard) -> heard.to().equals(ProtectedCluster.STRANGER)));
-            assertTrue(sent.stream().anyMatch((heard) -> heard.to().equals(peer.address())));
+            final List<ProtectedCluster.Capture> sent =
+                cluster.takeCaptured().stream().filter((captured) -> captured.from().equals(victim.address())).toList();
+            assertTrue(sent.stream().noneMatch((captured) -> captured.to().equals(ProtectedCluster.ATTACKER)));
+            assertTrue(sent.stream().anyMatch((captured) -> captured.to().equals(peer.address())));
             assertTrue(peer.client().texts().contains("for the peer"));
             assertEquals(0, victim.counter(CounterDescriptor.PEERS_MOVED));
             assertEquals(diverted.size(), victim.counter(CounterDescriptor.REJECTED_REPLAYED));
         }
     }
 
-    private static void talk(final ProtectedCluster cluster, final int packets)
+    private static void generateTraffic(final ProtectedCluster cluster, final int packets)
     {
         for (int i = 0; i < packets; i++)
         {
@@ -173,23 +173,23 @@ class ReplayScenarioTest
             cluster.run(100_000);
         }
         cluster.run(10 * MS_NS);
-        cluster.takeHeard();
+        cluster.takeCaptured();
     }
 
-    private static void expectRefused(
+    private static void assertRejected(
         final ProtectedCluster cluster, final byte[] datagram, final CounterDescriptor cause)
     {
         final SimulatedNode victim = cluster.node(0);
-        for (final String from : new String[]{ProtectedCluster.STRANGER, cluster.node(1).address()})
+        for (final String from : new String[]{ProtectedCluster.ATTACKER, cluster.node(1).address()})
         {
             final long causeBefore = victim.counter(cause);
-            final long refusedBefore = ProtectedCluster.refusedCount(victim);
+            final long rejectedBefore = ProtectedCluster.rejectedCount(victim);
             final int deliveredBefore = victim.client().texts().size();
             cluster.inject(from, victim, datagram);
             cluster.run(MS_NS);
 
             assertEquals(causeBefore + 1, victim.counter(cause), cause.label() + " from " + from);
-            assertEquals(refusedBefore + 1, ProtectedCluster.refusedCount(victim));
+            assertEquals(rejectedBefore + 1, ProtectedCluster.rejectedCount(victim));
             assertEquals(deliveredBefore, victim.client().texts().size());
         }
     }
@@ -197,19 +197,21 @@ class ReplayScenarioTest
     /** Returns the datagrams sent to the victim since the previous call, filtered by type unless the type is 0. */
     private static List<byte[]> toVictim(final ProtectedCluster cluster, final byte type, final SimulatedNode victim)
     {
-        return select(cluster, (heard) -> heard.to().equals(victim.address()) && (type == 0 || heard.type() == type));
+        return select(
+            cluster, (captured) -> captured.to().equals(victim.address()) && (type == 0 || captured.type() == type));
     }
 
     private static List<byte[]> from(
         final ProtectedCluster cluster, final SimulatedNode sender, final SimulatedNode receiver)
     {
         return select(
-            cluster, (heard) -> heard.from().equals(sender.address()) && heard.to().equals(receiver.address()));
+            cluster,
+            (captured) -> captured.from().equals(sender.address()) && captured.to().equals(receiver.address()));
     }
 
     private static List<byte[]> select(
-        final ProtectedCluster cluster, final Predicate<ProtectedCluster.Heard> predicate)
+        final ProtectedCluster cluster, final Predicate<ProtectedCluster.Capture> predicate)
     {
-        return cluster.takeHeard().stream().filter(predicate).map(ProtectedCluster.Heard::datagram).toList();
+        return cluster.takeCaptured().stream().filter(predicate).map(ProtectedCluster.Capture::datagram).toList();
     }
 }

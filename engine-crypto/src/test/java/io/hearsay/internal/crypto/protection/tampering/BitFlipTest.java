@@ -33,24 +33,24 @@ class BitFlipTest
 
     @ParameterizedTest
     @EnumSource
-    void shouldRefuseEveryFlippedBitOfUnknownSender(final Algorithm algorithm)
+    void shouldRejectEveryFlippedBitOfUnknownSender(final Algorithm algorithm)
     {
         launch(algorithm);
         final TestPacket packet = TestPacket.sealed(sender, SENDER, 77, NOW_US);
-        assertRefusedWithAnyBitFlipped(algorithm, packet);
+        assertRejectedWithAnyBitFlipped(algorithm, packet);
         assertEquals(BODY_LENGTH, packet.open(receiver, true));
     }
 
     @ParameterizedTest
     @EnumSource
-    void shouldRefuseEveryFlippedBitOfKnownSender(final Algorithm algorithm)
+    void shouldRejectEveryFlippedBitOfKnownSender(final Algorithm algorithm)
     {
         launch(algorithm);
         final TestPacket first = TestPacket.sealed(sender, SENDER, 77, NOW_US);
         final TestPacket second = TestPacket.sealed(sender, SENDER, 78, NOW_US);
         assertEquals(BODY_LENGTH, first.open(receiver, true));
 
-        assertRefusedWithAnyBitFlipped(algorithm, second);
+        assertRejectedWithAnyBitFlipped(algorithm, second);
 
         assertEquals(BODY_LENGTH, second.open(receiver, true));
         assertEquals(REPLAYED, first.open(receiver, true));
@@ -79,7 +79,7 @@ class BitFlipTest
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    void shouldRefuseTruncatedAndLengthenedDatagrams(final Algorithm algorithm)
+    void shouldRejectTruncatedAndLengthenedDatagrams(final Algorithm algorithm)
     {
         launch(algorithm);
         final TestPacket packet = TestPacket.sealed(sender, SENDER, 77, NOW_US);
@@ -112,7 +112,7 @@ class BitFlipTest
         }
     }
 
-    private void assertRefusedWithAnyBitFlipped(final Algorithm algorithm, final TestPacket packet)
+    private void assertRejectedWithAnyBitFlipped(final Algorithm algorithm, final TestPacket packet)
     {
         final int keyIdEnd = PacketFlyweight.KEY_ID_OFFSET + Integer.BYTES;
         for (int bit = 0; bit < 8 * packet.length; bit++)

@@ -35,7 +35,7 @@ final class BodyReader
                 return readRanges(body, RangeFlyweight.TO_LENGTH);
 
             default:
-                return readRuns(body);
+                return readBatches(body);
         }
     }
 
@@ -44,7 +44,7 @@ final class BodyReader
         return PacketValidator.isBodyValid(type, new UnsafeBuffer(bytes), 0, bytes.length);
     }
 
-    private static int readRuns(final DirectBuffer body)
+    private static int readBatches(final DirectBuffer body)
     {
         int at = 0;
         while (at < body.capacity())

@@ -30,8 +30,8 @@ final class DifferentialReceivers implements AutoCloseable
     private final GuardedDatagram hostile;
     private final GuardedDatagram genuine;
     private final PacketProtection attacked;
-    private final PacketProtection spared;
-    private long passedUs;
+    private final PacketProtection control;
+    private long elapsedUs;
     private int count;
 
     DifferentialReceivers(final Algorithm algorithm)
@@ -47,22 +47,22 @@ final class DifferentialReceivers implements AutoCloseable
         final Settings settings = new Settings()
             .set(EngineOption.REPLAY_WINDOW, REPLAY_WINDOW)
             .set(EngineOption.MAX_SENDERS, MAX_SENDERS);
-        attacked = TestProtection.open(algorithm, TestProtection.KEY, settings);
-        spared = TestProtection.open(algorithm, TestProtection.KEY, settings);
+        attacked = TestProtection.acceptingAll(algorithm, TestProtection.KEY, settings);
+        control = TestProtection.acceptingAll(algorithm, TestProtection.KEY, settings);
         advance(0);
     }
 
     /** Returns the simulated time in microseconds since the Unix epoch. */
     long nowUs()
     {
-        return TestProtection.NOW_US + passedUs;
+        return TestProtection.NOW_US + elapsedUs;
     }
 
     void advance(final long us)
     {
-        passedUs += us;
-        attacked.onCycle(START_NS + passedUs * 1_000, nowUs());
-        spared.onCycle(START_NS + passedUs * 1_000, nowUs());
+        elapsedUs += us;
+        attacked.onCycle(START_NS + elapsedUs * 1_000, nowUs());
+        control.onCycle(START_NS + elapsedUs * 1_000, nowUs());
     }
 
     /** Submits a malicious datagram and returns the attacked receiver's result. */
@@ -72,7 +72,7 @@ final class DifferentialReceivers implements AutoCloseable
         if (result >= 0)
         {
             advance(0);
-            assertEquals(result, genuine.open(spared, datagram, 0, discovered), "accepted by only one receiver");
+            assertEquals(result, genuine.open(control, datagram, 0, discovered), "accepted by only one receiver");
             assertArrayEquals(genuine.body(result), hostile.body(result));
             assertBodyIsReadable(datagram[PacketFlyweight.TYPE_OFFSET], hostile.body(result));
             assertEquals(PacketProtection.REPLAYED, hostile.open(attacked, datagram, 0, discovered), "accepted twice");
@@ -88,12 +88,12 @@ final class DifferentialReceivers implements AutoCloseable
     {
         advance(0);
         final int result = hostile.open(attacked, datagram, 0, true);
-        assertEquals(genuine.open(spared, datagram, 0, true), result, "a rejected datagram changed state");
+        assertEquals(genuine.open(control, datagram, 0, true), result, "a rejected datagram changed state");
         if (result >= 0)
         {
             assertArrayEquals(genuine.body(result), hostile.body(result));
             assertEquals(PacketProtection.REPLAYED, hostile.open(attacked, datagram, 0, true), "accepted twice");
-            assertEquals(PacketProtection.REPLAYED, genuine.open(spared, datagram, 0, true), "accepted twice");
+            assertEquals(PacketProtection.REPLAYED, genuine.open(control, datagram, 0, true), "accepted twice");
         }
         return result;
     }
@@ -108,7 +108,7 @@ final class DifferentialReceivers implements AutoCloseable
     public void close()
     {
         attacked.close();
-        spared.close();
+        control.close();
     }
 
     /** Asserts that a body that passes validation can be parsed exactly to its end. */

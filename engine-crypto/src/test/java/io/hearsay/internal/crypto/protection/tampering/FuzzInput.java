@@ -22,13 +22,13 @@ final class FuzzInput
     static final int SEALED = 1;
 
     /** Flag: the receiver has already accepted a packet from {@link #SENDER}. */
-    static final int MET = 2;
+    static final int KNOWN_SENDER = 2;
 
     /** Flag: the datagram arrives from an address that discovery lists. */
     static final int DISCOVERED = 4;
 
     /** Flag: one byte is modified after encryption. */
-    static final int SPOILT = 8;
+    static final int CORRUPTED = 8;
 
     /** Flag: the datagram is encrypted with the wrong key but carries the correct key ID. */
     static final int FORGED = 16;
@@ -89,7 +89,7 @@ final class FuzzInput
     /** Returns true if the datagram is forged or corrupted and must therefore be rejected. */
     boolean isForgery()
     {
-        return algorithm.isKeyed() && has(SEALED) && (has(FORGED) || has(SPOILT) && mask() != 0);
+        return algorithm.isKeyed() && has(SEALED) && (has(FORGED) || has(CORRUPTED) && mask() != 0);
     }
 
     byte[] datagram()
@@ -106,8 +106,8 @@ final class FuzzInput
     {
         final ByteBuffer fields = ByteBuffer.wrap(Arrays.copyOf(input, Math.max(input.length, 2 + FIELDS_LENGTH)));
         fields.position(HEADER_LENGTH);
-        final int position = has(SPOILT) ? fields.getShort() & 0xffff : 0;
-        final byte mask = has(SPOILT) ? fields.get() : 0;
+        final int position = has(CORRUPTED) ? fields.getShort() & 0xffff : 0;
+        final byte mask = has(CORRUPTED) ? fields.get() : 0;
         final byte type = fields.get();
         final long sender = fields.getLong();
         final long packetNumber = fields.getLong();

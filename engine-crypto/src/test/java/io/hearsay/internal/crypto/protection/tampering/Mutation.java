@@ -20,7 +20,7 @@ enum Mutation
     FLIP_ONE_BIT
     {
         @Override
-        byte[] spoil(final byte[] one, final byte[] other, final SplittableRandom random)
+        byte[] mutate(final byte[] one, final byte[] other, final SplittableRandom random)
         {
             return flip(one, random.nextInt(8 * one.length));
         }
@@ -29,7 +29,7 @@ enum Mutation
     FLIP_BITS_OF_THE_HEADER
     {
         @Override
-        byte[] spoil(final byte[] one, final byte[] other, final SplittableRandom random)
+        byte[] mutate(final byte[] one, final byte[] other, final SplittableRandom random)
         {
             byte[] result = one;
             for (int i = random.nextInt(1, 5); i > 0; i--)
@@ -40,19 +40,19 @@ enum Mutation
         }
     },
 
-    CUT
+    TRUNCATE
     {
         @Override
-        byte[] spoil(final byte[] one, final byte[] other, final SplittableRandom random)
+        byte[] mutate(final byte[] one, final byte[] other, final SplittableRandom random)
         {
             return Arrays.copyOf(one, random.nextInt(one.length));
         }
     },
 
-    CUT_AND_RELABEL
+    TRUNCATE_AND_FIX_SIZE
     {
         @Override
-        byte[] spoil(final byte[] one, final byte[] other, final SplittableRandom random)
+        byte[] mutate(final byte[] one, final byte[] other, final SplittableRandom random)
         {
             return sized(Arrays.copyOf(one, random.nextInt(one.length)));
         }
@@ -61,25 +61,25 @@ enum Mutation
     EXTEND
     {
         @Override
-        byte[] spoil(final byte[] one, final byte[] other, final SplittableRandom random)
+        byte[] mutate(final byte[] one, final byte[] other, final SplittableRandom random)
         {
             return Arrays.copyOf(one, random.nextInt(one.length + 1, 9_000));
         }
     },
 
-    EXTEND_AND_RELABEL
+    EXTEND_AND_FIX_SIZE
     {
         @Override
-        byte[] spoil(final byte[] one, final byte[] other, final SplittableRandom random)
+        byte[] mutate(final byte[] one, final byte[] other, final SplittableRandom random)
         {
             return sized(Arrays.copyOf(one, one.length + random.nextInt(1, 1 << random.nextInt(1, 13))));
         }
     },
 
-    TAKE_A_FIELD_OF_THE_OTHER
+    SPLICE_FIELD
     {
         @Override
-        byte[] spoil(final byte[] one, final byte[] other, final SplittableRandom random)
+        byte[] mutate(final byte[] one, final byte[] other, final SplittableRandom random)
         {
             final int[] fields = {
                 0, PacketFlyweight.ALGORITHM_OFFSET, SIZE_OFFSET, LABEL_LENGTH, PacketFlyweight.KEY_ID_OFFSET,
@@ -92,10 +92,10 @@ enum Mutation
         }
     },
 
-    TAKE_THE_BODY_OF_THE_OTHER
+    SPLICE_BODY
     {
         @Override
-        byte[] spoil(final byte[] one, final byte[] other, final SplittableRandom random)
+        byte[] mutate(final byte[] one, final byte[] other, final SplittableRandom random)
         {
             final byte[] result = other.clone();
             System.arraycopy(one, 0, result, 0, BODY_OFFSET);
@@ -103,10 +103,10 @@ enum Mutation
         }
     },
 
-    INVENT_A_FIELD
+    OVERWRITE_FIELD
     {
         @Override
-        byte[] spoil(final byte[] one, final byte[] other, final SplittableRandom random)
+        byte[] mutate(final byte[] one, final byte[] other, final SplittableRandom random)
         {
             final int[] fields = {
                 PacketFlyweight.SENDER_OFFSET, PacketFlyweight.PACKET_NUMBER_OFFSET, PacketFlyweight.SENT_AT_OFFSET};
@@ -122,7 +122,7 @@ enum Mutation
     RELABEL_AS_ANOTHER_ALGORITHM
     {
         @Override
-        byte[] spoil(final byte[] one, final byte[] other, final SplittableRandom random)
+        byte[] mutate(final byte[] one, final byte[] other, final SplittableRandom random)
         {
             final Algorithm[] all = Algorithm.values();
             final byte[] result = one.clone();
@@ -132,10 +132,10 @@ enum Mutation
         }
     },
 
-    NOISE_BEHIND_A_TRUE_HEADER
+    RANDOM_BODY
     {
         @Override
-        byte[] spoil(final byte[] one, final byte[] other, final SplittableRandom random)
+        byte[] mutate(final byte[] one, final byte[] other, final SplittableRandom random)
         {
             final byte[] noise = new byte[random.nextInt(BODY_OFFSET, 2_000)];
             random.nextBytes(noise);
@@ -144,10 +144,10 @@ enum Mutation
         }
     },
 
-    NOISE
+    RANDOM_DATAGRAM
     {
         @Override
-        byte[] spoil(final byte[] one, final byte[] other, final SplittableRandom random)
+        byte[] mutate(final byte[] one, final byte[] other, final SplittableRandom random)
         {
             final byte[] noise = new byte[random.nextInt(2_000)];
             random.nextBytes(noise);
@@ -163,7 +163,7 @@ enum Mutation
      * @param random the source of randomness.
      * @return the mutated datagram, which may happen to equal a genuine datagram.
      */
-    abstract byte[] spoil(byte[] one, byte[] other, SplittableRandom random);
+    abstract byte[] mutate(byte[] one, byte[] other, SplittableRandom random);
 
     private static byte[] flip(final byte[] datagram, final int bit)
     {

@@ -40,25 +40,26 @@ final class OpenCheck
     {
         final FuzzInput input = new FuzzInput(bytes);
         final List<byte[]> genuine = GENUINE.computeIfAbsent(input.algorithm(), OpenCheck::genuine);
-        try (DifferentialReceivers twins = new DifferentialReceivers(input.algorithm(), HOSTILE, COPY))
+        try (DifferentialReceivers receivers = new DifferentialReceivers(input.algorithm(), HOSTILE, COPY))
         {
-            if (input.has(FuzzInput.MET))
+            if (input.has(FuzzInput.KNOWN_SENDER))
             {
-                assertEquals(BODY.length, twins.receiveGenuine(genuine.get(0)));
+                assertEquals(BODY.length, receivers.receiveGenuine(genuine.get(0)));
             }
 
             final byte[] datagram = input.datagram();
-            final int result = twins.receiveHostile(datagram, input.has(FuzzInput.DISCOVERED));
+            final int result = receivers.receiveHostile(datagram, input.has(FuzzInput.DISCOVERED));
             assertFalse(result >= 0 && input.isForgery(), "a forgery was accepted");
             if (result >= 0 && input.algorithm().isKeyed())
             {
                 assertArrayEquals(
-                    sealedAgain(datagram, twins.lastBody(result)), datagram, "the accepted datagram is not authentic");
+                    sealedAgain(datagram, receivers.lastBody(result)), datagram,
+                    "the accepted datagram is not authentic");
             }
 
             for (final byte[] next : genuine)
             {
-                twins.receiveGenuine(next);
+                receivers.receiveGenuine(next);
             }
 
             return result;

@@ -34,14 +34,15 @@ final class OpenSeeds
                 seeds.add(FuzzInput.datagram(algorithm, 0, TestProtection.seal(
                     algorithm, TestProtection.KEY, type, FuzzInput.SENDER, 5, TestProtection.NOW_US, body)));
                 seeds.add(FuzzInput.sealed(
-                    algorithm, FuzzInput.MET, type, FuzzInput.SENDER, NEXT_NUMBER, TestProtection.NOW_US, body));
+                    algorithm, FuzzInput.KNOWN_SENDER, type, FuzzInput.SENDER, NEXT_NUMBER, TestProtection.NOW_US,
+                    body));
             }
-            seeds.addAll(refusedSeeds(algorithm));
+            seeds.addAll(rejectedSeeds(algorithm));
         }
         return seeds;
     }
 
-    private static List<byte[]> refusedSeeds(final Algorithm algorithm)
+    private static List<byte[]> rejectedSeeds(final Algorithm algorithm)
     {
         final byte push = PacketFlyweight.PUSH_MESSAGE;
         final byte[] whole = TestProtection.seal(
@@ -61,25 +62,26 @@ final class OpenSeeds
         for (final int length : new int[]{0, 1, 5, 6, 37, 38, 39, 53, 54, whole.length - 1})
         {
             final byte[] cut = Arrays.copyOf(whole, length);
-            seeds.add(FuzzInput.datagram(algorithm, FuzzInput.MET, cut));
+            seeds.add(FuzzInput.datagram(algorithm, FuzzInput.KNOWN_SENDER, cut));
             if (length >= PacketFlyweight.LABEL_LENGTH)
             {
                 final byte[] sized = cut.clone();
                 ByteBuffer.wrap(sized).putInt(PacketFlyweight.SIZE_OFFSET, length - PacketFlyweight.LABEL_LENGTH);
-                seeds.add(FuzzInput.datagram(algorithm, FuzzInput.MET, sized));
+                seeds.add(FuzzInput.datagram(algorithm, FuzzInput.KNOWN_SENDER, sized));
             }
         }
 
         final long nowUs = TestProtection.NOW_US;
-        final int met = FuzzInput.MET;
-        seeds.add(FuzzInput.sealed(algorithm, met, push, FuzzInput.SENDER, FuzzInput.FIRST_NUMBER, nowUs));
-        seeds.add(FuzzInput.sealed(algorithm, met, push, FuzzInput.SENDER, FuzzInput.FIRST_NUMBER + (1L << 32), nowUs));
-        seeds.add(FuzzInput.sealed(algorithm, met, push, FuzzInput.SENDER, -1, Long.MAX_VALUE));
-        seeds.add(FuzzInput.sealed(algorithm, met, push, FuzzInput.SENDER, 0, nowUs));
+        final int known = FuzzInput.KNOWN_SENDER;
+        seeds.add(FuzzInput.sealed(algorithm, known, push, FuzzInput.SENDER, FuzzInput.FIRST_NUMBER, nowUs));
+        seeds.add(
+            FuzzInput.sealed(algorithm, known, push, FuzzInput.SENDER, FuzzInput.FIRST_NUMBER + (1L << 32), nowUs));
+        seeds.add(FuzzInput.sealed(algorithm, known, push, FuzzInput.SENDER, -1, Long.MAX_VALUE));
+        seeds.add(FuzzInput.sealed(algorithm, known, push, FuzzInput.SENDER, 0, nowUs));
         seeds.add(FuzzInput.sealed(algorithm, 0, push, FuzzInput.SENDER, 1, nowUs - 60_000_001));
         seeds.add(FuzzInput.sealed(algorithm, 0, push, FuzzInput.SENDER, 1, Long.MIN_VALUE));
         seeds.add(FuzzInput.sealed(algorithm, FuzzInput.FORGED, push, FuzzInput.SENDER, 200_000, nowUs, BODY));
-        seeds.add(FuzzInput.sealed(algorithm, met | FuzzInput.FORGED, push, FuzzInput.SENDER, 200_000, nowUs, BODY));
+        seeds.add(FuzzInput.sealed(algorithm, known | FuzzInput.FORGED, push, FuzzInput.SENDER, 200_000, nowUs, BODY));
         return seeds;
     }
 }

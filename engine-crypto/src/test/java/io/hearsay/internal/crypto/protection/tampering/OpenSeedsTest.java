@@ -25,7 +25,7 @@ class OpenSeedsTest
     private static final String CORPUS = "OpenFuzzerInputs/shouldOpenAnything";
 
     @Test
-    void shouldReachAcceptanceAndEveryReasonToRefuse()
+    void shouldCoverAcceptanceAndEveryRejectionReason()
     {
         final Set<Integer> results = new TreeSet<>();
         for (final byte[] seed : OpenSeeds.all())

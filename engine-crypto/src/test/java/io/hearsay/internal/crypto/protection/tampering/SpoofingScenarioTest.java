@@ -31,25 +31,25 @@ class SpoofingScenarioTest
 
     @ParameterizedTest
     @EnumSource
-    void shouldSurviveItsOwnPacketsComingBack(final Algorithm algorithm)
+    void shouldIgnoreReflectedPackets(final Algorithm algorithm)
     {
         try (ProtectedCluster cluster = new ProtectedCluster(1).start(3, algorithm))
         {
             final SimulatedNode victim = cluster.node(0);
-            cluster.takeHeard();
+            cluster.takeCaptured();
             for (int i = 0; i < 10; i++)
             {
                 victim.client().offer("mine " + i);
                 cluster.run(MS_NS);
             }
-            final List<byte[]> own = cluster.takeHeard().stream()
-                .filter((heard) -> heard.from().equals(victim.address()))
-                .map(ProtectedCluster.Heard::datagram).distinct().toList();
-            final long sent = own.stream().map(SpoofingScenarioTest::number).distinct().count();
+            final List<byte[]> reflected = cluster.takeCaptured().stream()
+                .filter((captured) -> captured.from().equals(victim.address()))
+                .map(ProtectedCluster.Capture::datagram).distinct().toList();
+            final long sent = reflected.stream().map(SpoofingScenarioTest::number).distinct().count();
             assertTrue(sent >= 10, "too few packets: " + sent);
 
             final long before = victim.counter(CounterDescriptor.REFLECTED);
-            own.forEach((datagram) -> cluster.inject(ProtectedCluster.STRANGER, victim, datagram));
+            reflected.forEach((datagram) -> cluster.inject(ProtectedCluster.ATTACKER, victim, datagram));
             cluster.run(10 * MS_NS);
 
             assertEquals(sent, victim.counter(CounterDescriptor.REFLECTED) - before);
@@ -58,38 +58,38 @@ class SpoofingScenarioTest
             victim.client().offer("still running");
             cluster.run(10 * MS_NS);
             assertTrue(cluster.node(2).client().texts().contains("still running"));
-            assertTrue(cluster.takeHeard().stream()
-                .noneMatch((heard) -> heard.to().equals(ProtectedCluster.STRANGER)),
+            assertTrue(cluster.takeCaptured().stream()
+                .noneMatch((captured) -> captured.to().equals(ProtectedCluster.ATTACKER)),
                     "the victim responded to the attacker");
         }
     }
 
     @ParameterizedTest
     @EnumSource
-    void shouldTakeANewIdWhenAnotherUsesIts(final Algorithm algorithm)
+    void shouldChangeIdOnCollision(final Algorithm algorithm)
     {
         try (ProtectedCluster cluster = new ProtectedCluster(2).start(2, algorithm))
         {
             final SimulatedNode victim = cluster.node(0);
             final long id = victim.agent().nodeId();
-            cluster.inject(ProtectedCluster.STRANGER, victim, TestProtection.seal(
+            cluster.inject(ProtectedCluster.ATTACKER, victim, TestProtection.seal(
                 algorithm, TestProtection.KEY, PUSH, id, 1_000_000, cluster.nowUs()));
 
             cluster.run(10 * MS_NS);
             assertNotEquals(id, victim.agent().nodeId());
 
-            cluster.takeHeard();
+            cluster.takeCaptured();
             victim.client().offer("still running");
             cluster.run(10 * MS_NS);
             assertEquals(List.of("still running"), cluster.node(1).client().texts());
-            assertTrue(cluster.takeHeard().stream().filter((heard) -> heard.from().equals(victim.address()))
-                .noneMatch((heard) -> PacketFlyweight.sender(new UnsafeBuffer(heard.datagram()), 0) == id));
+            assertTrue(cluster.takeCaptured().stream().filter((captured) -> captured.from().equals(victim.address()))
+                .noneMatch((captured) -> PacketFlyweight.sender(new UnsafeBuffer(captured.datagram()), 0) == id));
         }
     }
 
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
-    void shouldNotStopForAForgedSecondHolderOfItsId(final Algorithm algorithm)
+    void shouldIgnoreForgedIdCollision(final Algorithm algorithm)
     {
         try (ProtectedCluster cluster = new ProtectedCluster(3).start(2, algorithm))
         {
@@ -100,7 +100,7 @@ class SpoofingScenarioTest
                 final byte[] forged = TestProtection.seal(
                     algorithm, TestProtection.KEY, PUSH, id, 1_000_000 + i, cluster.nowUs(), new byte[i]);
                 forged[forged.length - 1] ^= 1;
-                cluster.inject(ProtectedCluster.STRANGER, victim, forged);
+                cluster.inject(ProtectedCluster.ATTACKER, victim, forged);
                 cluster.run(MS_NS);
             }
 
@@ -114,7 +114,7 @@ class SpoofingScenarioTest
     /** The attacker captures genuine packets of an unknown node and resends them from a live peer's address. */
     @ParameterizedTest
     @EnumSource
-    void shouldNotDriveALivePeerOutOfItsAddress(final Algorithm algorithm)
+    void shouldNotDisplaceLivePeerFromItsAddress(final Algorithm algorithm)
     {
         try (ProtectedCluster cluster = new ProtectedCluster(6).start(2, algorithm))
         {
@@ -123,9 +123,9 @@ class SpoofingScenarioTest
             final long moved = victim.counter(CounterDescriptor.PEERS_MOVED);
             for (int i = 0; i < 50; i++)
             {
-                final byte[] caught = TestProtection.seal(
+                final byte[] intercepted = TestProtection.seal(
                     algorithm, TestProtection.KEY, PUSH, 78, i, cluster.nowUs() + 30_000_000);
-                cluster.inject(peer.address(), victim, caught);
+                cluster.inject(peer.address(), victim, intercepted);
                 cluster.run(20 * MS_NS);
                 victim.client().offer("to the peer " + i);
                 peer.client().offer("from the peer " + i);
@@ -148,23 +148,23 @@ class SpoofingScenarioTest
     /** An intercepted ACK that is resent from another peer's address must not count as that peer's ACK. */
     @ParameterizedTest
     @EnumSource
-    void shouldNotTakeAnAckOfOnePeerForThatOfAnother(final Algorithm algorithm)
+    void shouldNotAttributeAckToSpoofedAddress(final Algorithm algorithm)
     {
         try (ProtectedCluster cluster = new ProtectedCluster(5).start(3, algorithm))
         {
             final SimulatedNode victim = cluster.node(0);
             final SimulatedNode one = cluster.node(1);
             final SimulatedNode other = cluster.node(2);
-            cluster.takeHeard();
+            cluster.takeCaptured();
             final long before = victim.counter(CounterDescriptor.ACKS_RECEIVED);
             cluster.network().filter((from, to, packet) -> !to.equals(victim.address()) &&
                 !(from.equals(victim.address()) && to.equals(other.address())));
             victim.client().offer("for both");
             cluster.run(3 * MS_NS);
-            final List<byte[]> acks = cluster.takeHeard().stream()
-                .filter((heard) -> heard.from().equals(one.address()) && heard.to().equals(victim.address()))
-                .filter((heard) -> heard.type() == PacketFlyweight.PUSH_ACK)
-                .map(ProtectedCluster.Heard::datagram).toList();
+            final List<byte[]> acks = cluster.takeCaptured().stream()
+                .filter((captured) -> captured.from().equals(one.address()) && captured.to().equals(victim.address()))
+                .filter((captured) -> captured.type() == PacketFlyweight.PUSH_ACK)
+                .map(ProtectedCluster.Capture::datagram).toList();
             assertTrue(acks.size() > 0);
             assertEquals(List.of("for both"), one.client().texts());
 
@@ -180,7 +180,7 @@ class SpoofingScenarioTest
     /** A key holder sends truncated bodies. Even the valid records before the truncation must be ignored. */
     @ParameterizedTest
     @EnumSource
-    void shouldHandOnNothingOfAPacketWhoseClearTextIsMalformed(final Algorithm algorithm)
+    void shouldDiscardEntirePacketWithMalformedBody(final Algorithm algorithm)
     {
         try (ProtectedCluster cluster = new ProtectedCluster(4).start(2, algorithm))
         {
@@ -195,7 +195,7 @@ class SpoofingScenarioTest
                     final byte[] malformed = Arrays.copyOf(valid, cut);
                     if (!BodyReader.isValid(type, malformed))
                     {
-                        cluster.inject(ProtectedCluster.STRANGER, victim, TestProtection.seal(
+                        cluster.inject(ProtectedCluster.ATTACKER, victim, TestProtection.seal(
                             algorithm, TestProtection.KEY, type, id, number++, cluster.nowUs(), malformed));
                     }
                 }
@@ -211,7 +211,7 @@ class SpoofingScenarioTest
 
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
-    void shouldHandOnNothingOfAPacketThatDoesNotVerify(final Algorithm algorithm)
+    void shouldDiscardPacketWithInvalidTag(final Algorithm algorithm)
     {
         try (ProtectedCluster cluster = new ProtectedCluster(5).start(2, algorithm))
         {
@@ -243,7 +243,8 @@ class SpoofingScenarioTest
         assertEquals(0, victim.since(CounterDescriptor.REQUESTS_RECEIVED));
         assertEquals(0, victim.since(CounterDescriptor.LOG_USED));
         assertEquals(1, victim.counter(CounterDescriptor.PEERS_LIVE));
-        assertTrue(cluster.takeHeard().stream().noneMatch((heard) -> heard.to().equals(ProtectedCluster.STRANGER)));
+        assertTrue(
+            cluster.takeCaptured().stream().noneMatch((captured) -> captured.to().equals(ProtectedCluster.ATTACKER)));
         assertEquals(List.of(), victim.errors());
     }
 

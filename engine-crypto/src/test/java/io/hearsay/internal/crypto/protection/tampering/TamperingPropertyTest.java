@@ -34,19 +34,19 @@ class TamperingPropertyTest
     private static final int HOSTILE_PER_ROUND = 256;
     private static final int SENDERS = 4;
 
-    private final Map<Mutation, Set<Integer>> refusals = new EnumMap<>(Mutation.class);
+    private final Map<Mutation, Set<Integer>> rejections = new EnumMap<>(Mutation.class);
     private int acceptedCount;
     private int genuineCount;
 
     @ParameterizedTest
     @EnumSource
-    void shouldMakeNoDifference(final Algorithm algorithm)
+    void shouldIgnoreTamperedDatagrams(final Algorithm algorithm)
     {
         Seeded.run(SEEDS, (random) -> attack(algorithm, random));
 
         final Set<Integer> all = new TreeSet<>();
-        refusals.values().forEach(all::addAll);
-        assertEquals(Set.of(Mutation.values()), refusals.keySet());
+        rejections.values().forEach(all::addAll);
+        assertEquals(Set.of(Mutation.values()), rejections.keySet());
         if (algorithm.isKeyed())
         {
             assertEquals(0, acceptedCount);
@@ -62,53 +62,53 @@ class TamperingPropertyTest
     {
         final List<byte[]> recorded = new ArrayList<>();
         final Set<ByteBuffer> genuine = new HashSet<>();
-        try (DifferentialReceivers twins = new DifferentialReceivers(algorithm); GenuineTraffic traffic =
+        try (DifferentialReceivers receivers = new DifferentialReceivers(algorithm); GenuineTraffic traffic =
             new GenuineTraffic(algorithm))
         {
             for (int round = 0; round < ROUNDS; round++)
             {
-                twins.advance(random.nextLong(100_000));
-                final byte[] datagram = traffic.next(random, twins.nowUs());
+                receivers.advance(random.nextLong(100_000));
+                final byte[] datagram = traffic.next(random, receivers.nowUs());
                 recorded.add(datagram);
                 genuine.add(ByteBuffer.wrap(datagram));
                 for (int i = 0; i < HOSTILE_PER_ROUND; i++)
                 {
-                    attackOnce(algorithm, twins, recorded, genuine, random);
+                    attackOnce(algorithm, receivers, recorded, genuine, random);
                 }
                 if (random.nextInt(4) > 0)
                 {
-                    genuineCount += twins.receiveGenuine(datagram) >= 0 ? 1 : 0;
+                    genuineCount += receivers.receiveGenuine(datagram) >= 0 ? 1 : 0;
                 }
             }
             for (final byte[] datagram : recorded)
             {
-                twins.receiveGenuine(datagram);
+                receivers.receiveGenuine(datagram);
             }
         }
     }
 
     private void attackOnce(
         final Algorithm algorithm,
-        final DifferentialReceivers twins,
+        final DifferentialReceivers receivers,
         final List<byte[]> recorded,
         final Set<ByteBuffer> genuine,
         final SplittableRandom random)
     {
-        final Mutation spoiler = Mutation.values()[random.nextInt(Mutation.values().length)];
+        final Mutation mutation = Mutation.values()[random.nextInt(Mutation.values().length)];
         final byte[] one = recorded.get(random.nextInt(recorded.size()));
         final byte[] other = recorded.get(random.nextInt(recorded.size()));
-        final byte[] hostile = spoiler.spoil(one, other, random);
+        final byte[] hostile = mutation.mutate(one, other, random);
         if (!genuine.contains(ByteBuffer.wrap(hostile)))
         {
-            final int result = twins.receiveHostile(hostile, random.nextBoolean());
+            final int result = receivers.receiveHostile(hostile, random.nextBoolean());
             if (result < 0)
             {
-                refusals.computeIfAbsent(spoiler, (key) -> new TreeSet<>()).add(result);
+                rejections.computeIfAbsent(mutation, (key) -> new TreeSet<>()).add(result);
             }
             else
             {
                 acceptedCount++;
-                assertFalse(algorithm.isKeyed(), () -> "accepted a datagram mutated by " + spoiler);
+                assertFalse(algorithm.isKeyed(), () -> "accepted a datagram mutated by " + mutation);
             }
         }
     }
@@ -116,7 +116,7 @@ class TamperingPropertyTest
     /** Generates authentic datagrams from several senders, using a mix of accepted algorithms. */
     private static final class GenuineTraffic implements AutoCloseable
     {
-        private final List<PacketProtection> speakers = new ArrayList<>();
+        private final List<PacketProtection> senders = new ArrayList<>();
         private final long[] numbers = new long[SENDERS];
 
         GenuineTraffic(final Algorithm algorithm)
@@ -125,7 +125,7 @@ class TamperingPropertyTest
             for (int i = 0; i < SENDERS; i++)
             {
                 numbers[i] = i == 0 ? 0xffff_fff0L : 10L * i;
-                speakers.add(TestProtection.build(
+                senders.add(TestProtection.build(
                     algorithm.isKeyed() && i > 1 ? keyed.get(i % keyed.size()) : algorithm,
                     TestProtection.KEY,
                     new Settings()));
@@ -140,13 +140,13 @@ class TamperingPropertyTest
             // Occasionally jump far enough ahead that undelivered packets fall outside the replay window.
             numbers[sender] += random.nextInt(10) == 0 ? DifferentialReceivers.REPLAY_WINDOW : random.nextInt(1, 3);
             return TestProtection.seal(
-                speakers.get(sender), PacketFlyweight.PUSH_MESSAGE, 1 + sender, numbers[sender], nowUs, body);
+                senders.get(sender), PacketFlyweight.PUSH_MESSAGE, 1 + sender, numbers[sender], nowUs, body);
         }
 
         @Override
         public void close()
         {
-            speakers.forEach(PacketProtection::close);
+            senders.forEach(PacketProtection::close);
         }
     }
 }

@@ -10,12 +10,12 @@ import org.agrona.ErrorHandler;
 /**
  * An Aeron stream on which Hearsay topics are republished.
  */
-final class OutStream implements Registration.Kind<ExclusivePublication>
+final class OutboundStream implements Registration.Kind<ExclusivePublication>
 {
     private final StreamAddress address;
     final Registration<ExclusivePublication> registration;
 
-    OutStream(final StreamAddress address, final ErrorHandler errorHandler, final long intervalNs)
+    OutboundStream(final StreamAddress address, final ErrorHandler errorHandler, final long intervalNs)
     {
         this.address = address;
         registration = new Registration<>(this, errorHandler, intervalNs);

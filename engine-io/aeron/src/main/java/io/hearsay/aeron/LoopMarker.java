@@ -12,13 +12,13 @@ package io.hearsay.aeron;
  * The marker does not occur in Aeron's default value of 0, or in timestamps, small numbers or UTF-8 text. One in 65,536
  * random values matches the marker by accident.
  */
-final class GossipMark
+final class LoopMarker
 {
     private static final int ID_BITS = 48;
     private static final long ID_MASK = (1L << ID_BITS) - 1;
     private static final long MARK = 0xFDEAL << ID_BITS;
 
-    private GossipMark()
+    private LoopMarker()
     {
     }
 

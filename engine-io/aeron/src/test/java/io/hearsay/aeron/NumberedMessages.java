@@ -22,7 +22,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Sends numbered test messages through Hearsay or Aeron, and verifies and records the messages received.
  */
-final class Exchange
+final class NumberedMessages
 {
     static final int MIN_LENGTH = BitUtil.SIZE_OF_INT;
 
@@ -102,6 +102,6 @@ final class Exchange
     void assertMarked(final long nodeId)
     {
         assertEquals(numbers.size(), reservedValues.size());
-        assertTrue(reservedValues.stream().allMatch((value) -> GossipMark.isFrom(value, nodeId)));
+        assertTrue(reservedValues.stream().allMatch((value) -> LoopMarker.isFrom(value, nodeId)));
     }
 }

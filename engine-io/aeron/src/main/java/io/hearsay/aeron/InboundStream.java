@@ -12,7 +12,7 @@ import org.agrona.ErrorHandler;
 /**
  * Publishes the messages of one Aeron stream on a Hearsay topic. Under back pressure, messages remain in the stream.
  */
-final class InStream implements Registration.Kind<Subscription>, ControlledFragmentHandler
+final class InboundStream implements Registration.Kind<Subscription>, ControlledFragmentHandler
 {
     private final StreamAddress address;
     private final int topic;
@@ -21,7 +21,7 @@ final class InStream implements Registration.Kind<Subscription>, ControlledFragm
     final Registration<Subscription> registration;
     private final ControlledFragmentAssembler assembler = new ControlledFragmentAssembler(this);
 
-    InStream(
+    InboundStream(
         final StreamAddress address,
         final int topic,
         final GossipClient gossip,
@@ -45,7 +45,7 @@ final class InStream implements Registration.Kind<Subscription>, ControlledFragm
     @Override
     public Action onFragment(final DirectBuffer buffer, final int offset, final int length, final Header header)
     {
-        if (GossipMark.isMark(header.reservedValue()))
+        if (LoopMarker.isMark(header.reservedValue()))
         {
             counters.increment(AeronBridgeCounter.LOOPED_BACK);
             return Action.CONTINUE;
