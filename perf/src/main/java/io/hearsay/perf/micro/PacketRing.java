@@ -18,12 +18,15 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Packets of one sender in direct memory, and the protections that seal and open them. A packet number never repeats.
+ * A set of reusable packets in direct memory, with a sender that seals them and a receiver that opens them. Packet
+ * numbers never repeat.
  */
 @State(Scope.Thread)
 public class PacketRing
 {
-    /** Number of packets: few enough to stay in the processor's caches, as datagrams from a socket do. */
+    /**
+     * The number of packets. It is small so that the packets stay in the CPU caches, like freshly received datagrams.
+     */
     static final int PACKETS = 32;
 
     private static final long SENDER = 0x1234_5678_9abc_def0L;
@@ -31,13 +34,12 @@ public class PacketRing
     private static final int CACHE_LINE_LENGTH = 64;
 
     /**
-     * Length of the clear body in bytes. The longest that fits a datagram of 8 192 bytes under every algorithm is
-     * 8 122; 8 100 stands for it.
+     * The plaintext body length in bytes. 8,100 approximates the largest body that fits into an 8,192-byte datagram.
      */
     @Param({"64", "256", "1400", "8100"})
     public int bodyLength;
 
-    /** Without values JMH takes all of them. */
+    /** The cipher to measure. By default, JMH runs every enum constant. */
     @Param
     public Algorithm algorithm;
 
@@ -48,7 +50,7 @@ public class PacketRing
     private int packetLength;
     private long nextPacketNumber;
 
-    /** A ring of packets with a header and a clear body. */
+    /** Provides plaintext packets for the seal benchmark. */
     @State(Scope.Thread)
     public static class Clear
     {
@@ -60,7 +62,7 @@ public class PacketRing
             this.ring = ring;
         }
 
-        /** Give the packets new numbers. */
+        /** Writes headers with new packet numbers. */
         @Setup(Level.Invocation)
         public void layOut()
         {
@@ -73,7 +75,7 @@ public class PacketRing
         }
     }
 
-    /** A ring of sealed packets that are not opened yet. */
+    /** Provides freshly sealed packets for the open benchmark. */
     @State(Scope.Thread)
     public static class Sealed
     {
@@ -85,7 +87,7 @@ public class PacketRing
             this.ring = ring;
         }
 
-        /** Seal the packets with new numbers. */
+        /** Assigns new packet numbers and seals the packets. */
         @Setup(Level.Invocation)
         public void seal()
         {
@@ -99,20 +101,20 @@ public class PacketRing
         }
     }
 
-    /** Build both ends. */
+    /** Creates the sender, the receiver and the packet buffer. */
     @Setup
     public void setUp()
     {
         sender = newProtection();
         receiver = newProtection();
-        // An odd number of cache lines, so that the packets do not all fall into the same sets of a cache.
+        // The stride is an odd number of cache lines, so that the packets map to different cache sets.
         stride = BitUtil.align(
             PacketFlyweight.BODY_OFFSET + bodyLength + sender.overheadLength(), 2 * CACHE_LINE_LENGTH) +
             CACHE_LINE_LENGTH;
         packets = new UnsafeBuffer(ByteBuffer.allocateDirect(PACKETS * stride));
     }
 
-    /** Wipe both ends. */
+    /** Erases the keys of the sender and the receiver. */
     @TearDown
     public void tearDown()
     {
@@ -145,7 +147,7 @@ public class PacketRing
             final int length = receiver.open(packets, offset, packetLength, true);
             if (length != bodyLength)
             {
-                throw new IllegalStateException("refused: " + length);
+                throw new IllegalStateException("Opening the benchmark packet failed with result " + length);
             }
         }
         return bodyLength;
