@@ -35,7 +35,7 @@ final class BenchmarkPeers implements InMemoryTransport.Link
     private long nowUs;
     private long sentCopies;
     private long sentPushes;
-    private long sentRuns;
+    private long sentBatches;
     private long acknowledgedCount;
 
     BenchmarkPeers(final int peerCount, final long nodeId, final int messageLength)
@@ -123,7 +123,7 @@ final class BenchmarkPeers implements InMemoryTransport.Link
         final PacketBuilder datagram = PacketBuilder.of(PacketFlyweight.PUSH_MESSAGE, peers[peer].id, 0, 0);
         if (count > 0)
         {
-            datagram.run(0, 0, 1, new byte[count][entryLength - BatchFlyweight.ENTRY_HEADER_LENGTH]);
+            datagram.batch(0, 0, 1, new byte[count][entryLength - BatchFlyweight.ENTRY_HEADER_LENGTH]);
         }
         return new Push(peer, count, datagram.bytes());
     }
@@ -184,9 +184,9 @@ final class BenchmarkPeers implements InMemoryTransport.Link
     }
 
     /** Returns the number of message batches that the agent has sent. */
-    long sentRuns()
+    long sentBatches()
     {
-        return sentRuns;
+        return sentBatches;
     }
 
     /** Returns the number of pushes, including probes, that the peers have acknowledged. */
@@ -220,10 +220,10 @@ final class BenchmarkPeers implements InMemoryTransport.Link
             int at = offset + PacketFlyweight.BODY_OFFSET;
             while (at < end)
             {
-                final int runCount = BatchFlyweight.count(packet, at);
-                at += BatchFlyweight.HEADER_LENGTH + runCount * entryLength;
-                count += runCount;
-                sentRuns++;
+                final int batchSize = BatchFlyweight.count(packet, at);
+                at += BatchFlyweight.HEADER_LENGTH + batchSize * entryLength;
+                count += batchSize;
+                sentBatches++;
             }
             if (at != end)
             {

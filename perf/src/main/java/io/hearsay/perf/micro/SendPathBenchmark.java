@@ -45,7 +45,7 @@ public class SendPathBenchmark
         agent = new DrivenAgent(PEERS, new Settings());
         agent.fillLog(1, this::oneAlone);
         agent.fillLog(BURST, this::packed);
-        runsAtFirst = agent.wire().sentRuns();
+        runsAtFirst = agent.wire().sentBatches();
         pushesAtFirst = agent.wire().sentPushes();
     }
 
@@ -60,7 +60,7 @@ public class SendPathBenchmark
         agent.require(agent.wire().sentPushes(), CounterDescriptor.PUSHES_SENT);
         agent.require(agent.wire().acknowledgedCount(), CounterDescriptor.ACKS_RECEIVED);
         agent.require(PEERS * offered, agent.wire().sentCopies(), "copies that were sent");
-        final long runs = agent.wire().sentRuns() - runsAtFirst;
+        final long runs = agent.wire().sentBatches() - runsAtFirst;
         final long pushes = agent.wire().sentPushes() - pushesAtFirst;
         if (runs > pushes + pushes / 100 + PEERS)
         {

@@ -24,11 +24,11 @@ class AgentFuzzer
     private static final int MAX_STEPS = 400;
     private static final int CLIENTS = 3;
     private static final int[] LENGTHS = {4, 40, 400, 1_400, 4_000, 8_096};
-    private static final FuzzedClient[] OTHERS = {new FuzzedClient(), new FuzzedClient(), new FuzzedClient()};
+    private static final FuzzedClient[] EXTRA_CLIENTS = {new FuzzedClient(), new FuzzedClient(), new FuzzedClient()};
 
     private FuzzBytes bytes;
     private FuzzedWorld world;
-    private FuzzPacketDecoder speech;
+    private FuzzPacketDecoder decoder;
     private boolean[] isAttached;
     private long nextClientId;
 
@@ -38,7 +38,7 @@ class AgentFuzzer
     {
         bytes = new FuzzBytes(input);
         world = new FuzzedWorld();
-        speech = new FuzzPacketDecoder(world);
+        decoder = new FuzzPacketDecoder(world);
         isAttached = new boolean[CLIENTS];
         nextClientId = 100;
         try
@@ -46,10 +46,10 @@ class AgentFuzzer
             for (int i = 0; i < MAX_STEPS && !bytes.isEmpty(); i++)
             {
                 step(bytes.nextByte());
-                checkOthers();
+                checkExtraClients();
             }
-            world.finish();
-            checkOthers();
+            world.assertRecovers();
+            checkExtraClients();
         }
         finally
         {
@@ -63,23 +63,23 @@ class AgentFuzzer
         final int address = 1 + (choice >> 4 & 3);
         switch (choice & 15)
         {
-            case 1 -> world.receive(address, speech.noise(bytes));
-            case 2 -> world.receive(address, speech.body(bytes));
-            case 3, 4 -> world.receive(address, speech.messages(bytes, PacketFlyweight.PUSH_MESSAGE));
-            case 5 -> world.receive(address, speech.messages(bytes, PacketFlyweight.PULL_RESPONSE));
-            case 6 -> world.receive(address, speech.acks(bytes));
-            case 7, 8 -> world.receive(address, speech.ranges(bytes, PacketFlyweight.PULL_SYNC));
-            case 9 -> world.receive(address, speech.ranges(bytes, PacketFlyweight.PULL_REQUEST));
+            case 1 -> world.receive(address, decoder.noise(bytes));
+            case 2 -> world.receive(address, decoder.body(bytes));
+            case 3, 4 -> world.receive(address, decoder.messages(bytes, PacketFlyweight.PUSH_MESSAGE));
+            case 5 -> world.receive(address, decoder.messages(bytes, PacketFlyweight.PULL_RESPONSE));
+            case 6 -> world.receive(address, decoder.acks(bytes));
+            case 7, 8 -> world.receive(address, decoder.ranges(bytes, PacketFlyweight.PULL_SYNC));
+            case 9 -> world.receive(address, decoder.ranges(bytes, PacketFlyweight.PULL_REQUEST));
             case 10 -> offer(world.client);
             case 11 -> offer(world.honestClient);
-            case 12 -> useOther(choice >> 4);
+            case 12 -> operateExtraClient(choice >> 4);
             case 13 -> discover(bytes.nextByte());
-            case 14 -> disturb(choice >> 4);
-            default -> passTime(choice >> 4);
+            case 14 -> injectNetworkFault(choice >> 4);
+            default -> advanceTime(choice >> 4);
         }
     }
 
-    private void passTime(final int choice)
+    private void advanceTime(final int choice)
     {
         final long ns = FuzzedWorld.duration(choice == 0 ? bytes.nextByte() : choice);
         for (int i = choice & 3; i >= 0; i--)
@@ -100,35 +100,35 @@ class AgentFuzzer
         }
     }
 
-    private void useOther(final int choice)
+    private void operateExtraClient(final int choice)
     {
         final int index = choice % CLIENTS;
-        final FuzzedClient other = OTHERS[index];
+        final FuzzedClient client = EXTRA_CLIENTS[index];
         final int operation = bytes.nextByte();
-        if (!isAttached[index] || other.port().closedCount() > 0)
+        if (!isAttached[index] || client.port().closedCount() > 0)
         {
             isAttached[index] = true;
-            other.renew(nextClientId++, (operation & 1) != 0, (operation & 2) != 0, (operation & 4) != 0);
-            assertTrue(world.victim.agent.attach(other.port()));
+            client.reset(nextClientId++, (operation & 1) != 0, (operation & 2) != 0, (operation & 4) != 0);
+            assertTrue(world.victim.agent.attach(client.port()));
             return;
         }
 
         switch (operation & 7)
         {
-            case 0 -> world.victim.agent.detach(other.port().id());
-            case 1 -> world.victim.agent.abandon(other.port().id());
-            case 2, 3 -> offer(other);
-            default -> other.poll(1 + (operation >> 3));
+            case 0 -> world.victim.agent.detach(client.port().id());
+            case 1 -> world.victim.agent.abandon(client.port().id());
+            case 2, 3 -> offer(client);
+            default -> client.poll(1 + (operation >> 3));
         }
     }
 
-    private void discover(final int which)
+    private void discover(final int addressMask)
     {
         final List<String> addresses = new ArrayList<>();
         addresses.add("x:" + FuzzedWorld.HONEST_ADDRESS);
         for (int i = 0; i < 5; i++)
         {
-            if ((which >> i & 1) != 0)
+            if ((addressMask >> i & 1) != 0)
             {
                 addresses.add("x:" + (1 + i));
             }
@@ -136,7 +136,7 @@ class AgentFuzzer
         world.victim.agent.discovered(addresses.toArray(new String[0]));
     }
 
-    private void disturb(final int choice)
+    private void injectNetworkFault(final int choice)
     {
         switch (choice & 3)
         {
@@ -147,11 +147,11 @@ class AgentFuzzer
         }
     }
 
-    private void checkOthers()
+    private void checkExtraClients()
     {
         for (int i = 0; i < CLIENTS; i++)
         {
-            assertTrue(!isAttached[i] || OTHERS[i].port().closedCount() <= 1, "The client was closed twice");
+            assertTrue(!isAttached[i] || EXTRA_CLIENTS[i].port().closedCount() <= 1, "The client was closed twice");
         }
     }
 
@@ -159,11 +159,11 @@ class AgentFuzzer
     static List<byte[]> seeds()
     {
         final List<byte[]> seeds = new ArrayList<>();
-        final ByteArrayOutputStream all = new ByteArrayOutputStream();
+        final ByteArrayOutputStream allKinds = new ByteArrayOutputStream();
         seeds.add(new byte[0]);
         for (int kind = 0; kind < 16; kind++)
         {
-            final ByteArrayOutputStream one = new ByteArrayOutputStream();
+            final ByteArrayOutputStream singleKind = new ByteArrayOutputStream();
             for (int i = 0; i < 6; i++)
             {
                 final byte[] step = new byte[24];
@@ -172,13 +172,13 @@ class AgentFuzzer
                 {
                     step[j] = (byte)(i + j % 3);
                 }
-                one.writeBytes(step);
-                one.write(0x30);
-                all.writeBytes(step);
+                singleKind.writeBytes(step);
+                singleKind.write(0x30);
+                allKinds.writeBytes(step);
             }
-            seeds.add(one.toByteArray());
+            seeds.add(singleKind.toByteArray());
         }
-        seeds.add(all.toByteArray());
+        seeds.add(allKinds.toByteArray());
         return seeds;
     }
 }

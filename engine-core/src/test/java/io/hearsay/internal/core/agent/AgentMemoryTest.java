@@ -21,12 +21,12 @@ class AgentMemoryTest
 {
     private static final double MAX_PEER_LENGTH = 272;
     private static final double MAX_IDLE_ORIGIN_LENGTH = 400;
-    private static final double MAX_LENGTH_BEYOND_PAYLOAD = 16;
+    private static final double MAX_BATCHED_OVERHEAD = 16;
 
     /**
      * The overhead limit for an unbatched message, which cannot share its record and batch headers with other messages.
      */
-    private static final double MAX_LENGTH_BEYOND_PAYLOAD_ALONE = 64;
+    private static final double MAX_UNBATCHED_OVERHEAD = 64;
 
     private static final int GAP_MS = (int)(EngineOption.GAP_TIMEOUT.defaultValue() / 1_000_000) + 1_000;
 
@@ -42,28 +42,29 @@ class AgentMemoryTest
     void shouldUseAtMost400BytesPerIdleOriginIncludingTableSlot()
     {
         final MemoryGrowth origin = AgentMemory.ofIdleOrigins();
-        final MemoryGrowth room = AgentMemory.ofRoomForOrigins();
-        assertTrue(origin.typical() >= 100 && room.typical() >= 8, "The measured size is implausibly small");
+        final MemoryGrowth tableSlot = AgentMemory.ofRoomForOrigins();
+        assertTrue(origin.typical() >= 100 && tableSlot.typical() >= 8, "The measured size is implausibly small");
         assertTrue(
-            origin.most() + room.most() <= MAX_IDLE_ORIGIN_LENGTH,
-            origin.most() + " and " + room.most() + " bytes for each idle origin");
+            origin.most() + tableSlot.most() <= MAX_IDLE_ORIGIN_LENGTH,
+            origin.most() + " and " + tableSlot.most() + " bytes for each idle origin");
     }
 
     @ParameterizedTest
     @ValueSource(ints = {8, 20, 113})
-    void shouldAddAtMost16BytesPerBatchedMessage(final int runCount)
+    void shouldAddAtMost16BytesPerBatchedMessage(final int batchSize)
     {
-        final double most = AgentMemory.ofRetainedMessages(runCount).most();
-        assertTrue(most >= 4, "The measured size is implausibly small: " + most);
+        final double maxOverhead = AgentMemory.ofRetainedMessages(batchSize).most();
+        assertTrue(maxOverhead >= 4, "The measured size is implausibly small: " + maxOverhead);
         assertTrue(
-            most <= MAX_LENGTH_BEYOND_PAYLOAD, most + " bytes of overhead per message in batches of " + runCount);
+            maxOverhead <= MAX_BATCHED_OVERHEAD,
+            maxOverhead + " bytes of overhead per message in batches of " + batchSize);
     }
 
     @Test
     void shouldAddLittleMoreThanHeadersPerUnbatchedMessage()
     {
-        final double most = AgentMemory.ofRetainedMessages(1).most();
-        assertTrue(most <= MAX_LENGTH_BEYOND_PAYLOAD_ALONE, most + " bytes beyond the payload");
+        final double maxOverhead = AgentMemory.ofRetainedMessages(1).most();
+        assertTrue(maxOverhead <= MAX_UNBATCHED_OVERHEAD, maxOverhead + " bytes beyond the payload");
     }
 
     @Test

@@ -45,7 +45,7 @@ class ClientRingsFuzzer
             step(bytes.nextByte());
             assertTrue(port == null || port.closedCount() <= 1, "The client was closed twice");
         }
-        world.finish();
+        world.assertRecovers();
         assertTrue(port == null || port.closedCount() <= 1, "The client was closed twice");
         PUBLICATION.assertIntact();
         DELIVERY.assertIntact();
@@ -67,16 +67,16 @@ class ClientRingsFuzzer
         {
             case 1, 2 -> publish(ring.ring(), choice >> 4);
             case 3 -> poll(choice >> 4);
-            case 4 -> ring.buffer().putInt((int)ring.ring().consumerPosition() & CAPACITY - 8, number());
-            case 5 -> ring.buffer().putInt(((int)ring.ring().consumerPosition() & CAPACITY - 8) + 4, number());
-            case 6 -> position(ring, RingBufferDescriptor.TAIL_POSITION_OFFSET);
-            case 7 -> position(ring, RingBufferDescriptor.HEAD_POSITION_OFFSET);
-            case 8, 9 -> spoil(ring, choice >> 5);
+            case 4 -> ring.buffer().putInt((int)ring.ring().consumerPosition() & CAPACITY - 8, nextHeaderValue());
+            case 5 -> ring.buffer().putInt(((int)ring.ring().consumerPosition() & CAPACITY - 8) + 4, nextHeaderValue());
+            case 6 -> overwritePosition(ring, RingBufferDescriptor.TAIL_POSITION_OFFSET);
+            case 7 -> overwritePosition(ring, RingBufferDescriptor.HEAD_POSITION_OFFSET);
+            case 8, 9 -> corrupt(ring, choice >> 5);
             case 10 -> offer(world.client);
             case 11 -> offer(world.honestClient);
             case 12 -> claim(ring.ring(), choice >> 5);
             case 13 -> leave(choice);
-            default -> passTime(choice >> 4);
+            default -> advanceTime(choice >> 4);
         }
     }
 
@@ -90,11 +90,11 @@ class ClientRingsFuzzer
             .ordered((choice & 1) != 0).own(true).retained(true);
         if ((choice & 2) != 0)
         {
-            position((choice & 4) != 0 ? PUBLICATION : DELIVERY, RingBufferDescriptor.HEAD_POSITION_OFFSET);
+            overwritePosition((choice & 4) != 0 ? PUBLICATION : DELIVERY, RingBufferDescriptor.HEAD_POSITION_OFFSET);
         }
         if ((choice & 8) != 0)
         {
-            position((choice & 4) != 0 ? PUBLICATION : DELIVERY, RingBufferDescriptor.TAIL_POSITION_OFFSET);
+            overwritePosition((choice & 4) != 0 ? PUBLICATION : DELIVERY, RingBufferDescriptor.TAIL_POSITION_OFFSET);
         }
         if ((choice & 0x30) != 0)
         {
@@ -162,27 +162,27 @@ class ClientRingsFuzzer
         }
     }
 
-    private void spoil(final GuardedRing ring, final int choice)
+    private void corrupt(final GuardedRing ring, final int choice)
     {
-        final byte[] some = bytes.next(1 + choice * 4);
+        final byte[] garbage = bytes.next(1 + choice * 4);
         final int at = choice < 4 ? (int)ring.ring().consumerPosition() & CAPACITY - 8 : bytes.nextShort();
-        ring.buffer().putBytes(Math.min(at, ring.buffer().capacity() - some.length), some);
+        ring.buffer().putBytes(Math.min(at, ring.buffer().capacity() - garbage.length), garbage);
     }
 
-    private void position(final GuardedRing ring, final int offset)
+    private void overwritePosition(final GuardedRing ring, final int offset)
     {
         final int choice = bytes.nextByte();
         ring.buffer().putLong(CAPACITY + offset, choice < 128 ? ring.ring().consumerPosition() + 8 * (choice - 64) :
             choice < 160 ? ring.ring().producerPosition() + 512 * (choice - 144) : bytes.nextLong());
     }
 
-    private int number()
+    private int nextHeaderValue()
     {
         final int choice = bytes.nextByte();
         return choice < 128 ? choice - 64 : choice < 160 ? CAPACITY - 8 * (choice & 31) : bytes.nextInt();
     }
 
-    private void passTime(final int choice)
+    private void advanceTime(final int choice)
     {
         final long ns = FuzzedWorld.duration(choice == 0 ? bytes.nextByte() : choice);
         for (int i = choice & 3; i >= 0; i--)

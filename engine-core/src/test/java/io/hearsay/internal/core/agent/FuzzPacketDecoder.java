@@ -41,19 +41,19 @@ final class FuzzPacketDecoder
     byte[] messages(final FuzzBytes bytes, final byte type)
     {
         final PacketBuilder datagram = datagram(bytes, type);
-        int room = PacketFlyweight.MAX_PACKET_LENGTH - 200;
+        int remaining = PacketFlyweight.MAX_PACKET_LENGTH - 200;
         for (int i = bytes.below(4); i > 0; i--)
         {
             final byte[][] payloads = new byte[1 + bytes.below(5)][];
             for (int j = 0; j < payloads.length; j++)
             {
                 final int length = LENGTHS[bytes.below(LENGTHS.length)];
-                payloads[j] = new byte[length <= room ? length : 0];
-                room -= payloads[j].length + 30;
+                payloads[j] = new byte[length <= remaining ? length : 0];
+                remaining -= payloads[j].length + 30;
             }
             final long origin = origin(bytes);
             final long first = Math.min(sequence(bytes), Long.MAX_VALUE - payloads.length + 1);
-            datagram.run(origin, first, bytes.nextByte(), payloads);
+            datagram.batch(origin, first, bytes.nextByte(), payloads);
         }
         return datagram.bytes();
     }

@@ -32,20 +32,20 @@ final class FuzzedClient
     private final UnsafeBuffer deliveryMemory = memory();
     private final UnsafeBuffer payload = new UnsafeBuffer(new byte[1 << 14]);
     private final Map<Long, Set<Long>> received = new HashMap<>();
-    private final Map<Long, Long> last = new HashMap<>();
-    private final Map<Long, Integer> marks = new HashMap<>();
+    private final Map<Long, Long> lastSequences = new HashMap<>();
+    private final Map<Long, Integer> finalMessageCounts = new HashMap<>();
     private TestPort port;
 
     /** Resets this instance to a new client with empty ring buffers. */
-    FuzzedClient renew(final long id, final boolean isOrdered, final boolean isRetained, final boolean isOwn)
+    FuzzedClient reset(final long id, final boolean isOrdered, final boolean isRetained, final boolean deliversLocal)
     {
         publicationMemory.setMemory(0, publicationMemory.capacity(), (byte)0);
         deliveryMemory.setMemory(0, deliveryMemory.capacity(), (byte)0);
         port = new TestPort(new ManyToOneRingBuffer(publicationMemory), new ManyToOneRingBuffer(deliveryMemory))
-            .id(id).ordered(isOrdered).retained(isRetained).own(isOwn);
+            .id(id).ordered(isOrdered).retained(isRetained).own(deliversLocal);
         received.clear();
-        last.clear();
-        marks.clear();
+        lastSequences.clear();
+        finalMessageCounts.clear();
         return this;
     }
 
@@ -55,11 +55,11 @@ final class FuzzedClient
     }
 
     /** Offers a message whose payload starts with the given marker. Returns false if the publication ring is full. */
-    boolean offer(final int length, final int flags, final int mark)
+    boolean offer(final int length, final int flags, final int marker)
     {
         payload.putInt(PublicationDescriptor.TOPIC_OFFSET, 0);
         payload.putInt(PublicationDescriptor.FLAGS_OFFSET, flags);
-        payload.putInt(PublicationDescriptor.PAYLOAD_OFFSET, mark);
+        payload.putInt(PublicationDescriptor.PAYLOAD_OFFSET, marker);
         if (length > BatchFlyweight.MAX_PAYLOAD_LENGTH)
         {
             return Fragmenter.write(
@@ -78,7 +78,7 @@ final class FuzzedClient
     /** Returns the number of messages received from an origin during the final connectivity check. */
     int count(final long origin)
     {
-        return marks.getOrDefault(origin, 0);
+        return finalMessageCounts.getOrDefault(origin, 0);
     }
 
     private void onRecord(final int typeId, final MutableDirectBuffer buffer, final int index, final int length)
@@ -113,18 +113,18 @@ final class FuzzedClient
         }
     }
 
-    private void onMessage(final long origin, final long sequence, final int mark)
+    private void onMessage(final long origin, final long sequence, final int marker)
     {
         assertTrue(
             received.computeIfAbsent(origin, key -> new HashSet<>()).add(sequence),
             () -> "delivered twice: " + sequence + " of " + origin);
-        final Long before = last.put(origin, sequence);
+        final Long before = lastSequences.put(origin, sequence);
         assertTrue(
             !port.isOrdered() || before == null || before < sequence,
             "An ordered client received a message out of order");
-        if (mark >= FuzzedWorld.LAST_MARK)
+        if (marker >= FuzzedWorld.FINAL_MARKER)
         {
-            marks.merge(origin, 1, Integer::sum);
+            finalMessageCounts.merge(origin, 1, Integer::sum);
         }
     }
 

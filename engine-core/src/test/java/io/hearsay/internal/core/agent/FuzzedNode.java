@@ -33,10 +33,10 @@ final class FuzzedNode
     static final int MAX_PEERS = 10;
 
     /** Prefixes of the errors that an agent may legitimately log while it is under attack. */
-    private static final List<String> EXPECTED =
+    private static final List<String> EXPECTED_ERRORS =
         List.of("No other node ", "Rejected packet from ", "Node ID changed to");
 
-    private static final CounterDescriptor[] COPIES = {
+    private static final CounterDescriptor[] COPY_OUTCOMES = {
         CounterDescriptor.MESSAGES_BY_PUSH, CounterDescriptor.MESSAGES_BY_PULL, CounterDescriptor.DUPLICATES_DROPPED,
         CounterDescriptor.BELOW_BASE, CounterDescriptor.REJECTED_LOG_FULL, CounterDescriptor.REJECTED_BEYOND_WINDOW,
         CounterDescriptor.REJECTED_ORIGINS_FULL, CounterDescriptor.REJECTED_HOLES_FULL,
@@ -93,11 +93,11 @@ final class FuzzedNode
     }
 
     /** Asserts the invariants that must hold after every duty cycle. */
-    void check()
+    void assertInvariants()
     {
         for (final Throwable error : errors)
         {
-            final boolean isExpected = EXPECTED.stream().anyMatch(error.getMessage()::startsWith) ||
+            final boolean isExpected = EXPECTED_ERRORS.stream().anyMatch(error.getMessage()::startsWith) ||
                 expectsCorruptRings && error.getMessage().contains("corrupt ring buffer");
             if (!isExpected)
             {
@@ -111,7 +111,7 @@ final class FuzzedNode
             assertTrue(counters.get(counter) >= 0, () -> counter + " is negative: " + counters.get(counter));
         }
         long copies = 0;
-        for (final CounterDescriptor counter : COPIES)
+        for (final CounterDescriptor counter : COPY_OUTCOMES)
         {
             copies += counters.get(counter);
         }

@@ -19,15 +19,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 final class FuzzedWorld
 {
     /** The lowest payload marker of the messages sent in the final connectivity check. */
-    static final int LAST_MARK = 0x7FFF_0000;
+    static final int FINAL_MARKER = 0x7FFF_0000;
 
     static final long VICTIM = 1_000;
     static final long HONEST = 0x5EED_CAFE_F00D_1234L;
     static final int HONEST_ADDRESS = 9;
     static final int VICTIM_ADDRESS = 7;
 
-    private static final int LAST_MESSAGES = 3;
-    private static final int MAX_LAST_STEPS = 3_000;
+    private static final int FINAL_MESSAGES = 3;
+    private static final int MAX_RECOVERY_STEPS = 3_000;
     private static final UnsafeBuffer VICTIM_LOG = FuzzedNode.logMemory();
     private static final UnsafeBuffer HONEST_LOG = FuzzedNode.logMemory();
     private static final FuzzedClient VICTIM_CLIENT = new FuzzedClient();
@@ -48,8 +48,8 @@ final class FuzzedWorld
     {
         victim = new FuzzedNode(this, VICTIM, VICTIM_LOG);
         honest = new FuzzedNode(this, HONEST, HONEST_LOG);
-        client = VICTIM_CLIENT.renew(1, false, false, false);
-        honestClient = HONEST_CLIENT.renew(1, false, false, false);
+        client = VICTIM_CLIENT.reset(1, false, false, false);
+        honestClient = HONEST_CLIENT.reset(1, false, false, false);
         assertTrue(victim.agent.attach(client.port()));
         assertTrue(honest.agent.attach(honestClient.port()));
         victim.agent.discovered(new String[]{"x:" + HONEST_ADDRESS});
@@ -87,32 +87,32 @@ final class FuzzedWorld
         route(honest, HONEST, HONEST_ADDRESS, victim, VICTIM_ADDRESS);
         client.poll(Integer.MAX_VALUE);
         honestClient.poll(Integer.MAX_VALUE);
-        victim.check();
-        honest.check();
+        victim.assertInvariants();
+        honest.assertInvariants();
         assertEquals(
             0, client.port().closedCount() + honestClient.port().closedCount(),
             "A well-behaved client was disconnected");
     }
 
     /** Ends all network faults and asserts that new messages are delivered in both directions. */
-    void finish()
+    void assertRecovers()
     {
         lossCount = 0;
         victim.transport.sendResult(0);
-        for (int i = 0; i < MAX_LAST_STEPS && !isMet(); i++)
+        for (int i = 0; i < MAX_RECOVERY_STEPS && !isConnected(); i++)
         {
             step(MS_NS);
         }
-        assertTrue(isMet(), "The two nodes did not reconnect");
+        assertTrue(isConnected(), "The two nodes did not reconnect");
 
         int offered = 0;
         int honestOffered = 0;
-        for (int i = 0; i < MAX_LAST_STEPS; i++)
+        for (int i = 0; i < MAX_RECOVERY_STEPS; i++)
         {
-            offered += offered < LAST_MESSAGES && offer(client, offered) ? 1 : 0;
-            honestOffered += honestOffered < LAST_MESSAGES && offer(honestClient, honestOffered) ? 1 : 0;
+            offered += offered < FINAL_MESSAGES && offer(client, offered) ? 1 : 0;
+            honestOffered += honestOffered < FINAL_MESSAGES && offer(honestClient, honestOffered) ? 1 : 0;
             step(i < 100 ? MS_NS / 2 : 3 * MS_NS);
-            if (client.count(HONEST) == LAST_MESSAGES && honestClient.count(VICTIM) == LAST_MESSAGES)
+            if (client.count(HONEST) == FINAL_MESSAGES && honestClient.count(VICTIM) == FINAL_MESSAGES)
             {
                 return;
             }
@@ -121,13 +121,13 @@ final class FuzzedWorld
         throw new AssertionError(
             offered + " and " + honestOffered + " messages were offered, but the victim received " +
             client.count(HONEST) + " and the honest node received " + honestClient.count(VICTIM) + " of " +
-            LAST_MESSAGES);
+            FINAL_MESSAGES);
     }
 
     /**
      * Returns true if each node can send to the other. Until then, published messages are not kept for retransmission.
      */
-    private boolean isMet()
+    private boolean isConnected()
     {
         return victim.agent.state().peers.isCandidate(HONEST_ADDRESS) &&
             honest.agent.state().peers.isCandidate(VICTIM_ADDRESS);
@@ -135,7 +135,7 @@ final class FuzzedWorld
 
     private static boolean offer(final FuzzedClient from, final int number)
     {
-        return from.offer(8, PublicationDescriptor.RELIABLE, LAST_MARK + number);
+        return from.offer(8, PublicationDescriptor.RELIABLE, FINAL_MARKER + number);
     }
 
     private void route(

@@ -44,9 +44,9 @@ class GossipAgentTest
     @Test
     void shouldAcknowledgeProbe()
     {
-        meet();
+        connectPeer();
         receive(node.from(PEER, PUSH));
-        final UnsafeBuffer ack = only(ACK);
+        final UnsafeBuffer ack = onlySent(ACK);
         assertEquals(PEER, ack.getLong(BODY, ByteOrder.BIG_ENDIAN));
         assertEquals(1, AckFlyweight.packetNumber(ack, BODY + 8));
         assertEquals(AckFlyweight.PROBE, AckFlyweight.newCount(ack, BODY + 8));
@@ -56,13 +56,13 @@ class GossipAgentTest
     @Test
     void shouldAcknowledgePushWithNewMessageCount()
     {
-        meet();
-        receive(node.from(PEER, PUSH).run(9, 2, 1, payload(1), payload(2)));
-        assertNew(2, only(ACK));
+        connectPeer();
+        receive(node.from(PEER, PUSH).batch(9, 2, 1, payload(1), payload(2)));
+        assertNewCount(2, onlySent(ACK));
         receive(node.from(PEER, PUSH)
-            .run(9, 1, 1, payload(0), payload(1), payload(2), payload(3))
-            .run(8, 5, 1, payload(1)));
-        assertNew(3, only(ACK));
+            .batch(9, 1, 1, payload(0), payload(1), payload(2), payload(3))
+            .batch(8, 5, 1, payload(1)));
+        assertNewCount(3, onlySent(ACK));
         assertEquals(5, node.count(CounterDescriptor.MESSAGES_BY_PUSH));
         assertEquals(2, node.count(CounterDescriptor.DUPLICATES_DROPPED));
         assertEquals(7, node.count(CounterDescriptor.PAYLOAD_COPIES));
@@ -70,8 +70,8 @@ class GossipAgentTest
         node.advance(2 * SECOND_NS);
         agent.doWork();
         node.transport.takeSent();
-        receive(node.from(PEER, PUSH).run(8, 4, 1, payload(0), payload(1), payload(2)));
-        assertNew(1, only(ACK));
+        receive(node.from(PEER, PUSH).batch(8, 4, 1, payload(0), payload(1), payload(2)));
+        assertNewCount(1, onlySent(ACK));
         assertEquals(
             1, node.count(CounterDescriptor.BELOW_BASE),
             "The message below the start of the receive window should be dropped");
@@ -80,18 +80,18 @@ class GossipAgentTest
     @Test
     void shouldSignalBackPressureWhenAnyMessageIsRejected()
     {
-        meet();
-        receive(node.from(PEER, PUSH).run(9, 1, 1, payload(1)).run(8, Long.MAX_VALUE, 1, payload(1)));
-        assertNew(AckFlyweight.BACK_PRESSURE, only(ACK));
+        connectPeer();
+        receive(node.from(PEER, PUSH).batch(9, 1, 1, payload(1)).batch(8, Long.MAX_VALUE, 1, payload(1)));
+        assertNewCount(AckFlyweight.BACK_PRESSURE, onlySent(ACK));
         assertEquals(1, node.count(CounterDescriptor.REJECTED_BEYOND_WINDOW));
     }
 
     @Test
     void shouldRejectMessagesWithLocalNodeAsOrigin()
     {
-        meet();
-        receive(node.from(PEER, PUSH).run(NodeFixture.NODE_ID, 1, 1, payload(1)));
-        assertNew(0, only(ACK));
+        connectPeer();
+        receive(node.from(PEER, PUSH).batch(NodeFixture.NODE_ID, 1, 1, payload(1)));
+        assertNewCount(0, onlySent(ACK));
         assertEquals(1, node.count(CounterDescriptor.REJECTED_LOCAL_ORIGIN));
         assertEquals(0, node.count(CounterDescriptor.MESSAGES_BY_PUSH));
     }
@@ -102,85 +102,85 @@ class GossipAgentTest
         agent = new GossipAgent(node.context(new Settings().set(EngineOption.EAGER_HOPS, 255)), TestMembers.LOCAL);
         discover(ADDRESS, 4);
         receive(4, node.from(PEER + 1, PUSH).bytes());
-        receive(node.from(PEER, PUSH).run(9, 1, 254, payload(1)));
-        final UnsafeBuffer push = sent(PUSH, 4);
+        receive(node.from(PEER, PUSH).batch(9, 1, 254, payload(1)));
+        final UnsafeBuffer push = firstSent(PUSH, 4);
         assertEquals(255, BatchFlyweight.hops(push, BODY));
 
-        receive(node.from(PEER, PUSH).run(9, 2, 255, payload(2)));
+        receive(node.from(PEER, PUSH).batch(9, 2, 255, payload(2)));
         receive(node.from(PEER, REQUEST).to(NodeFixture.NODE_ID).range(9, 2, 2));
-        assertEquals(255, BatchFlyweight.hops(sent(RESPONSE, ADDRESS), BODY));
+        assertEquals(255, BatchFlyweight.hops(firstSent(RESPONSE, ADDRESS), BODY));
     }
 
     @Test
     void shouldDropMalformedPacketsWithoutSideEffects()
     {
-        final byte[] good = node.from(PEER, PUSH).run(9, 1, 1, payload(1)).bytes();
-        for (int length = 0; length < good.length; length++)
+        final byte[] valid = node.from(PEER, PUSH).batch(9, 1, 1, payload(1)).bytes();
+        for (int length = 0; length < valid.length; length++)
         {
             final byte[] truncated = new byte[length];
-            System.arraycopy(good, 0, truncated, 0, length);
+            System.arraycopy(valid, 0, truncated, 0, length);
             assertRejected(CounterDescriptor.MALFORMED_LENGTH, truncated);
         }
         assertRejected(CounterDescriptor.MALFORMED_LENGTH, new byte[PacketFlyweight.MAX_PACKET_LENGTH + 1]);
         for (int bit = 0; bit < 32; bit++)
         {
-            assertRejected(CounterDescriptor.MALFORMED_LENGTH, flip(good, PacketFlyweight.SIZE_OFFSET * 8 + bit));
+            assertRejected(CounterDescriptor.MALFORMED_LENGTH, flip(valid, PacketFlyweight.SIZE_OFFSET * 8 + bit));
         }
         for (int bit = 0; bit < 8; bit++)
         {
-            assertRejected(CounterDescriptor.MALFORMED_VERSION, flip(good, PacketFlyweight.VERSION_OFFSET * 8 + bit));
-            final byte[] flipped = flip(good, bit);
+            assertRejected(CounterDescriptor.MALFORMED_VERSION, flip(valid, PacketFlyweight.VERSION_OFFSET * 8 + bit));
+            final byte[] flipped = flip(valid, bit);
             if (flipped[0] != RESPONSE)
             {
                 assertRejected(flipped[0] == SYNC ? CounterDescriptor.MALFORMED_BODY :
                     CounterDescriptor.MALFORMED_TYPE, flipped);
             }
         }
-        assertRejected(CounterDescriptor.MALFORMED_BODY, node.from(PEER, PUSH).run(9, 0, 1, payload(1)).bytes());
-        assertRejected(CounterDescriptor.MALFORMED_BODY, node.from(PEER, PUSH).run(9, 1, 1).bytes());
+        assertRejected(CounterDescriptor.MALFORMED_BODY, node.from(PEER, PUSH).batch(9, 0, 1, payload(1)).bytes());
+        assertRejected(CounterDescriptor.MALFORMED_BODY, node.from(PEER, PUSH).batch(9, 1, 1).bytes());
         assertRejected(CounterDescriptor.MALFORMED_BODY, node.from(PEER, ACK).raw(new byte[7]).bytes());
         assertRejected(CounterDescriptor.MALFORMED_BODY, node.from(PEER, SYNC).range(9, 2, 1).bytes());
         assertRejected(CounterDescriptor.MALFORMED_BODY, node.from(PEER, REQUEST).to(1).raw(new byte[1]).bytes());
         assertRejected(CounterDescriptor.MALFORMED_BODY, node.from(PEER, RESPONSE).bytes());
         assertRejected(CounterDescriptor.MALFORMED_BODY,
-            node.from(PEER, RESPONSE).run(9, 1, 1, payload(1)).raw((byte)0).bytes());
+            node.from(PEER, RESPONSE).batch(9, 1, 1, payload(1)).raw((byte)0).bytes());
 
-        receive(ADDRESS, good);
+        receive(ADDRESS, valid);
         assertEquals(1, node.count(CounterDescriptor.MESSAGES_BY_PUSH), "The valid packet should be accepted");
     }
 
     @Test
     void shouldIgnoreUnknownLowFlagsAndRejectUnknownHighFlags()
     {
-        final byte[] good = node.from(PEER, PUSH).run(9, 1, 1, payload(1)).bytes();
+        final byte[] valid = node.from(PEER, PUSH).batch(9, 1, 1, payload(1)).bytes();
         for (int bit = 4; bit < 8; bit++)
         {
             assertRejected(
                 // Flag bit 4 announces trailing MACs, which this packet does not have.
                 bit == 4 ? CounterDescriptor.MALFORMED_BODY : CounterDescriptor.REJECTED_FLAGS,
-                flip(good, PacketFlyweight.FLAGS_OFFSET * 8 + bit));
+                flip(valid, PacketFlyweight.FLAGS_OFFSET * 8 + bit));
             assertRejected(
                 // Flag bit 4 announces an origin authenticator, which this batch does not have.
                 bit == 4 ? CounterDescriptor.MALFORMED_BODY : CounterDescriptor.REJECTED_FLAGS,
-                flip(good, (BODY + BatchFlyweight.FLAGS_OFFSET) * 8 + bit));
+                flip(valid, (BODY + BatchFlyweight.FLAGS_OFFSET) * 8 + bit));
         }
         assertEquals(1, node.errors.stream().map(Throwable::getMessage)
             .filter((message) -> message.endsWith("upgrade this node")).count());
 
         receive(ADDRESS, flip(
-            flip(good, PacketFlyweight.FLAGS_OFFSET * 8 + 3), (BODY + BatchFlyweight.FLAGS_OFFSET) * 8 + 3));
+            flip(valid, PacketFlyweight.FLAGS_OFFSET * 8 + 3), (BODY + BatchFlyweight.FLAGS_OFFSET) * 8 + 3));
         assertEquals(1, node.count(CounterDescriptor.MESSAGES_BY_PUSH));
         receive(node.from(PEER, REQUEST).to(NodeFixture.NODE_ID).range(9, 1, 1));
         assertEquals(
-            8, BatchFlyweight.flags(sent(RESPONSE, ADDRESS), BODY),
+            8, BatchFlyweight.flags(firstSent(RESPONSE, ADDRESS), BODY),
             "The unknown flag should be preserved when the batch is forwarded");
     }
 
     @Test
     void shouldCountProtectionFailuresByCauseWithoutSideEffects()
     {
-        final byte[] good = node.from(PEER, PUSH).run(9, 1, 1, payload(1)).bytes();
-        final int[] codes = {
+        final byte[] valid = node.from(PEER, PUSH).batch(9, 1, 1, payload(1)).bytes();
+        final int[] openResults = {
             PacketProtection.UNKNOWN_KEY, PacketProtection.ALGORITHM_NOT_ACCEPTED, PacketProtection.STALE,
             PacketProtection.REPLAYED, PacketProtection.TOO_OLD, PacketProtection.NOT_AUTHENTIC,
             PacketProtection.SENDERS_FULL, PacketProtection.DERIVATIONS_EXHAUSTED, PacketProtection.MALFORMED};
@@ -189,10 +189,10 @@ class GossipAgentTest
             CounterDescriptor.REJECTED_STALE, CounterDescriptor.REJECTED_REPLAYED, CounterDescriptor.REJECTED_TOO_OLD,
             CounterDescriptor.REJECTED_NOT_AUTHENTIC, CounterDescriptor.REJECTED_SENDERS_FULL,
             CounterDescriptor.REJECTED_DERIVATIONS, CounterDescriptor.MALFORMED_LENGTH};
-        for (int i = 0; i < codes.length; i++)
+        for (int i = 0; i < openResults.length; i++)
         {
-            node.protection.openResult(codes[i]);
-            assertRejected(causes[i], good);
+            node.protection.openResult(openResults[i]);
+            assertRejected(causes[i], valid);
         }
     }
 
@@ -207,7 +207,7 @@ class GossipAgentTest
         assertTrue(node.transport.takeSent().isEmpty());
 
         node.transport.receive(ADDRESS, PacketBuilder.of(PUSH, NodeFixture.NODE_ID, 1_000, node.nowUs).bytes());
-        node.transport.receive(ADDRESS, node.from(PEER, PUSH).run(9, 1, 1, payload(1)).bytes());
+        node.transport.receive(ADDRESS, node.from(PEER, PUSH).batch(9, 1, 1, payload(1)).bytes());
         agent.doWork();
         assertTrue(node.transport.takeSent().isEmpty(), "a nonce must never repeat");
         node.advance(100 * MS_NS);
@@ -223,8 +223,8 @@ class GossipAgentTest
     @Test
     void shouldIgnoreAcksAndRequestsAddressedToAnotherNode()
     {
-        meet();
-        receive(node.from(PEER, PUSH).run(9, 1, 1, payload(1)));
+        connectPeer();
+        receive(node.from(PEER, PUSH).batch(9, 1, 1, payload(1)));
         node.transport.takeSent();
         receive(node.from(PEER, ACK).to(NodeFixture.NODE_ID + 1).ack(0));
         assertEquals(1, node.count(CounterDescriptor.ACKS_MISDIRECTED));
@@ -238,12 +238,12 @@ class GossipAgentTest
     @Test
     void shouldRespondToRequestForEntireSequenceRange()
     {
-        meet();
+        connectPeer();
         final long first = 1L << 61;
-        receive(node.from(PEER, PUSH).run(9, first, 1, payload(1), payload(2)));
+        receive(node.from(PEER, PUSH).batch(9, first, 1, payload(1), payload(2)));
         node.transport.takeSent();
         receive(node.from(PEER, REQUEST).to(NodeFixture.NODE_ID).range(9, 1, Long.MAX_VALUE));
-        final UnsafeBuffer response = sent(RESPONSE, ADDRESS);
+        final UnsafeBuffer response = firstSent(RESPONSE, ADDRESS);
         assertEquals(first, BatchFlyweight.firstSequence(response, BODY));
         assertEquals(2, BatchFlyweight.count(response, BODY));
     }
@@ -265,10 +265,10 @@ class GossipAgentTest
         {
             payloads[i] = payload(i);
         }
-        node.transport.receive(10, node.from(PEER, PUSH).run(9, 1, 2, payloads).bytes());
+        node.transport.receive(10, node.from(PEER, PUSH).batch(9, 1, 2, payloads).bytes());
         agent.doWork();
         discover(10, 11); // Shrinking the cluster to two peers lowers the hop limit for pushes.
-        receive(11, node.from(OTHER, PUSH).run(8, 1, 0, payload(7)).bytes());
+        receive(11, node.from(OTHER, PUSH).batch(8, 1, 0, payload(7)).bytes());
         final List<Long> relayed = new ArrayList<>();
         boolean isOtherRelayed = false;
         for (int i = 0; i < 20; i++)
@@ -303,7 +303,7 @@ class GossipAgentTest
             final GossipAgent tested = new GossipAgent(other.context(new Settings()), TestMembers.LOCAL);
             tested.discovered(new String[] {"x:3", "x:4"});
             tested.doWork();
-            other.transport.receive(3, other.from(PEER, PUSH).run(9, 1, 200, payload(1)).bytes());
+            other.transport.receive(3, other.from(PEER, PUSH).batch(9, 1, 200, payload(1)).bytes());
             for (int i = 0; i < 500; i++)
             {
                 other.advance(MS_NS);
@@ -316,7 +316,7 @@ class GossipAgentTest
         }
     }
 
-    private void meet()
+    private void connectPeer()
     {
         discover(ADDRESS);
         receive(node.from(PEER, PUSH));
@@ -366,7 +366,7 @@ class GossipAgentTest
     }
 
     /** Asserts that exactly one packet of the given type was sent, and returns that packet. */
-    private UnsafeBuffer only(final byte type)
+    private UnsafeBuffer onlySent(final byte type)
     {
         final List<FakeTransport.Packet> packets =
             node.transport.takeSent().stream().filter((packet) -> packet.bytes()[0] == type).toList();
@@ -376,7 +376,7 @@ class GossipAgentTest
     }
 
     /** Returns the first non-empty packet of the given type that was sent to the address. */
-    private UnsafeBuffer sent(final byte type, final int address)
+    private UnsafeBuffer firstSent(final byte type, final int address)
     {
         for (final FakeTransport.Packet packet : node.transport.takeSent())
         {
@@ -389,7 +389,7 @@ class GossipAgentTest
         throw new AssertionError("no packet of type " + type + " to " + address);
     }
 
-    private static void assertNew(final int expected, final UnsafeBuffer ack)
+    private static void assertNewCount(final int expected, final UnsafeBuffer ack)
     {
         assertEquals(
             BODY + AckFlyweight.TO_LENGTH + AckFlyweight.LENGTH + PassThroughProtection.TAG_LENGTH, ack.capacity());

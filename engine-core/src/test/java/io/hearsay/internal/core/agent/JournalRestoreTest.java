@@ -151,13 +151,13 @@ class JournalRestoreTest
     private NodeComponents restore()
     {
         final Settings settings = new Settings().set(EngineOption.MAX_ORIGINS, MAX_ORIGINS);
-        final NodeComponents node = new NodeComponents(fixture.context(settings, new Ranges()));
+        final NodeComponents node = new NodeComponents(fixture.context(settings, new RangeJournal()));
         new JournalRestore(node.localNode, node.store, node.settings, node.counters).restore();
         return node;
     }
 
     /** A journal that restores the test's ranges and still stores the messages of every origin except one. */
-    private final class Ranges extends AcceptingJournal
+    private final class RangeJournal extends AcceptingJournal
     {
         @Override
         public void restore(final RangeHandler handler)

@@ -27,7 +27,7 @@ class NumberExhaustionTest
     @Test
     void shouldContinuePacketNumbersAcrossKeyEpochs()
     {
-        meet();
+        connectPeer();
         fixture.agent.state().sender.nextPacketNumber(EPOCH - 1);
 
         probe();
@@ -39,7 +39,7 @@ class NumberExhaustionTest
     @Test
     void shouldRenewIdBeforePacketNumbersWrap()
     {
-        meet();
+        connectPeer();
         fixture.agent.state().sender.nextPacketNumber(-3);
 
         probe();
@@ -56,11 +56,11 @@ class NumberExhaustionTest
     @Test
     void shouldRenewIdBeforeSequencesAreExhausted()
     {
-        meet();
-        final Origin own = fixture.agent.state().localNode.origin();
+        connectPeer();
+        final Origin localOrigin = fixture.agent.state().localNode.origin();
         fixture.run(MS_NS);
         final long last = Origin.MAX_SEQUENCE - (1L << 31) + 1;
-        own.accept(last, last, fixture.node.nowNs);
+        localOrigin.accept(last, last, fixture.node.nowNs);
 
         fixture.run(MS_NS);
 
@@ -70,7 +70,7 @@ class NumberExhaustionTest
             "Only the member entry should have been published under the new ID");
     }
 
-    private void meet()
+    private void connectPeer()
     {
         fixture.discover(ADDRESS);
         probe();

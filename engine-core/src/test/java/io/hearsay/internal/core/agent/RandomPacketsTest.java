@@ -84,24 +84,24 @@ class RandomPacketsTest
         switch (type)
         {
             case PacketFlyweight.PUSH_ACK:
-                acks(datagram);
+                addAcks(datagram);
                 break;
 
             case PacketFlyweight.PULL_SYNC:
-                ranges(datagram, random.nextInt(20));
+                addRanges(datagram, random.nextInt(20));
                 break;
 
             case PacketFlyweight.PULL_REQUEST:
                 datagram.to(random.nextInt(5) == 0 ? 1 : NodeFixture.NODE_ID);
-                ranges(datagram, random.nextInt(5));
+                addRanges(datagram, random.nextInt(5));
                 break;
 
             case PacketFlyweight.PULL_RESPONSE:
-                runs(datagram, 1 + random.nextInt(3));
+                addBatches(datagram, 1 + random.nextInt(3));
                 break;
 
             default:
-                runs(datagram, random.nextInt(4));
+                addBatches(datagram, random.nextInt(4));
                 break;
         }
         if (random.nextInt(3_000) == 0)
@@ -123,7 +123,7 @@ class RandomPacketsTest
         }
     }
 
-    private void acks(final PacketBuilder datagram)
+    private void addAcks(final PacketBuilder datagram)
     {
         datagram.to(random.nextInt(5) == 0 ? 1 : NodeFixture.NODE_ID);
         for (int i = random.nextInt(6); i > 0; i--)
@@ -132,7 +132,7 @@ class RandomPacketsTest
         }
     }
 
-    private void ranges(final PacketBuilder datagram, final int count)
+    private void addRanges(final PacketBuilder datagram, final int count)
     {
         for (int i = 0; i < count; i++)
         {
@@ -143,7 +143,7 @@ class RandomPacketsTest
         }
     }
 
-    private void runs(final PacketBuilder datagram, final int count)
+    private void addBatches(final PacketBuilder datagram, final int count)
     {
         for (int i = 0; i < count; i++)
         {
@@ -153,7 +153,7 @@ class RandomPacketsTest
                 payloads[j] = new byte[random.nextInt(1 << random.nextInt(9))];
             }
             final long first = Math.min(sequence(), Long.MAX_VALUE - payloads.length + 1);
-            datagram.run(origin(), first, random.nextInt(256), payloads);
+            datagram.batch(origin(), first, random.nextInt(256), payloads);
         }
     }
 

@@ -66,9 +66,9 @@ class AddressMemoryTest
     {
         final MeasuredNode node = newNode();
         run(node, MeasuredNode.addresses(100), 1);
-        final String[] some = Arrays.copyOfRange(MeasuredNode.addresses(1_000), 50, 1_000);
-        some[10] = some[500]; // Include one duplicate address.
-        run(node, some, 1);
+        final String[] updatedAddresses = Arrays.copyOfRange(MeasuredNode.addresses(1_000), 50, 1_000);
+        updatedAddresses[10] = updatedAddresses[500]; // Include one duplicate address.
+        run(node, updatedAddresses, 1);
 
         assertEquals(949, node.agent().state().peers.candidateCount());
         assertEquals(51, node.releasedCount());

@@ -32,8 +32,8 @@ class ContestedAddressTest
     private static final int BODY = PacketFlyweight.BODY_OFFSET;
     private static final int PROBE_LENGTH = BODY + PassThroughProtection.TAG_LENGTH;
     private static final int ADDRESS = 3;
-    private static final long OLD = 77;
-    private static final long NEXT = 78;
+    private static final long OLD_ID = 77;
+    private static final long NEW_ID = 78;
 
     private final AgentFixture fixture = new AgentFixture(new Settings().set(EngineOption.MAX_PEERS, 10));
 
@@ -41,22 +41,22 @@ class ContestedAddressTest
     void shouldRespondOnlyToProbesFromUnverifiedIncarnation()
     {
         addPeer(true);
-        fixture.receive(ADDRESS, fixture.node.from(NEXT, PUSH));
+        fixture.receive(ADDRESS, fixture.node.from(NEW_ID, PUSH));
         final List<FakeTransport.Packet> sent = fixture.node.transport.takeSent();
         assertEquals(2, sent.size(), "Expected an ACK and a verification probe");
         final UnsafeBuffer ack = new UnsafeBuffer(sent.get(0).bytes());
         assertEquals(ADDRESS, sent.get(0).address());
         assertEquals(ACK, sent.get(0).bytes()[0]);
-        assertEquals(NEXT, ack.getLong(BODY, ByteOrder.BIG_ENDIAN));
+        assertEquals(NEW_ID, ack.getLong(BODY, ByteOrder.BIG_ENDIAN));
         assertEquals(0, AckFlyweight.packetNumber(ack, BODY + AckFlyweight.TO_LENGTH));
         assertEquals(AckFlyweight.PROBE, AckFlyweight.newCount(ack, BODY + AckFlyweight.TO_LENGTH));
         assertEquals(BODY + 8 + AckFlyweight.LENGTH + PassThroughProtection.TAG_LENGTH, ack.capacity());
         assertEquals(PUSH, sent.get(1).bytes()[0]);
         assertEquals(PROBE_LENGTH, sent.get(1).bytes().length);
 
-        fixture.receive(ADDRESS, fixture.node.from(NEXT, PUSH).run(NEXT, 1, 1, new byte[8]));
-        fixture.receive(ADDRESS, fixture.node.from(NEXT, SYNC).range(NEXT, 1, 1));
-        fixture.receive(ADDRESS, fixture.node.from(NEXT, REQUEST).to(NodeFixture.NODE_ID).range(NEXT, 1, 1));
+        fixture.receive(ADDRESS, fixture.node.from(NEW_ID, PUSH).batch(NEW_ID, 1, 1, new byte[8]));
+        fixture.receive(ADDRESS, fixture.node.from(NEW_ID, SYNC).range(NEW_ID, 1, 1));
+        fixture.receive(ADDRESS, fixture.node.from(NEW_ID, REQUEST).to(NodeFixture.NODE_ID).range(NEW_ID, 1, 1));
         assertEquals(List.of(), fixture.node.transport.takeSent());
         assertEquals(1, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH), "The message is still accepted");
         assertEquals(4, fixture.count(CounterDescriptor.PEERS_CONTESTED));
@@ -68,13 +68,13 @@ class ContestedAddressTest
         addPeer(true);
         for (int i = 0; i < 100; i++)
         {
-            fixture.receive(ADDRESS, fixture.node.from(NEXT + i, PUSH));
+            fixture.receive(ADDRESS, fixture.node.from(NEW_ID + i, PUSH));
         }
         fixture.node.transport.takeSent();
-        fixture.receive(ADDRESS, fixture.node.from(OLD, PUSH).run(OLD, 1, 1, new byte[8]));
+        fixture.receive(ADDRESS, fixture.node.from(OLD_ID, PUSH).batch(OLD_ID, 1, 1, new byte[8]));
         final List<FakeTransport.Packet> acks = fixture.takeSent(ACK);
         assertEquals(1, acks.size());
-        assertEquals(OLD, new UnsafeBuffer(acks.get(0).bytes()).getLong(BODY, ByteOrder.BIG_ENDIAN));
+        assertEquals(OLD_ID, new UnsafeBuffer(acks.get(0).bytes()).getLong(BODY, ByteOrder.BIG_ENDIAN));
         assertEquals(1, fixture.count(CounterDescriptor.PEERS_LIVE));
         assertEquals(0, fixture.count(CounterDescriptor.ACKS_UNSOLICITED));
     }
@@ -83,30 +83,30 @@ class ContestedAddressTest
     void shouldAcceptNewIncarnationAfterItAcknowledgesProbe()
     {
         addPeer(true);
-        fixture.receive(ADDRESS, fixture.node.from(NEXT, PUSH));
+        fixture.receive(ADDRESS, fixture.node.from(NEW_ID, PUSH));
         final UnsafeBuffer probe = new UnsafeBuffer(fixture.takeSent(PUSH).get(0).bytes());
-        fixture.receive(ADDRESS, fixture.node.from(NEXT, ACK)
+        fixture.receive(ADDRESS, fixture.node.from(NEW_ID, ACK)
             .to(NodeFixture.NODE_ID).ack(PacketFlyweight.packetNumber(probe, 0)));
-        fixture.receive(ADDRESS, fixture.node.from(NEXT, PUSH).run(NEXT, 1, 1, new byte[8]));
+        fixture.receive(ADDRESS, fixture.node.from(NEW_ID, PUSH).batch(NEW_ID, 1, 1, new byte[8]));
         assertEquals(1, fixture.takeSent(ACK).size());
-        fixture.receive(ADDRESS, fixture.node.from(OLD, PUSH));
+        fixture.receive(ADDRESS, fixture.node.from(OLD_ID, PUSH));
         final List<FakeTransport.Packet> acks = fixture.takeSent(ACK);
         assertEquals(1, acks.size());
-        assertEquals(OLD, new UnsafeBuffer(acks.get(0).bytes()).getLong(BODY, ByteOrder.BIG_ENDIAN));
-        fixture.receive(ADDRESS, fixture.node.from(NEXT, PUSH).run(NEXT, 2, 1, new byte[8]));
+        assertEquals(OLD_ID, new UnsafeBuffer(acks.get(0).bytes()).getLong(BODY, ByteOrder.BIG_ENDIAN));
+        fixture.receive(ADDRESS, fixture.node.from(NEW_ID, PUSH).batch(NEW_ID, 2, 1, new byte[8]));
         assertEquals(1, fixture.takeSent(ACK).size(), "A delayed probe from the old incarnation should have no effect");
-        assertEquals(NEXT, fixture.agent.state().peers.at(ADDRESS).id());
+        assertEquals(NEW_ID, fixture.agent.state().peers.at(ADDRESS).id());
     }
 
     @Test
     void shouldNotRespondAtUnverifiedAddress()
     {
         addPeer(false);
-        fixture.receive(ADDRESS, fixture.node.from(NEXT, PUSH).run(NEXT, 1, 1, new byte[500]));
-        fixture.receive(ADDRESS, fixture.node.from(NEXT, PUSH));
+        fixture.receive(ADDRESS, fixture.node.from(NEW_ID, PUSH).batch(NEW_ID, 1, 1, new byte[500]));
+        fixture.receive(ADDRESS, fixture.node.from(NEW_ID, PUSH));
         assertEquals(List.of(), fixture.takeSent(ACK));
 
-        fixture.receive(11, fixture.node.from(NEXT, PUSH));
+        fixture.receive(11, fixture.node.from(NEW_ID, PUSH));
         assertEquals(List.of(), fixture.node.transport.takeSent(), "The peer table is full");
         assertEquals(1, fixture.count(CounterDescriptor.REJECTED_PEERS_FULL));
     }
@@ -116,9 +116,9 @@ class ContestedAddressTest
     {
         addPeer(true);
         fixture.node.transport.sendResult(PacketTransport.BACK_PRESSURED);
-        fixture.receive(ADDRESS, fixture.node.from(OLD, PUSH));
+        fixture.receive(ADDRESS, fixture.node.from(OLD_ID, PUSH));
         final long before = fixture.count(CounterDescriptor.ACKS_DROPPED);
-        fixture.receive(ADDRESS, fixture.node.from(NEXT, PUSH));
+        fixture.receive(ADDRESS, fixture.node.from(NEW_ID, PUSH));
         assertEquals(before + 1, fixture.count(CounterDescriptor.ACKS_DROPPED));
     }
 
@@ -128,7 +128,7 @@ class ContestedAddressTest
         {
             fixture.discover(ADDRESS);
         }
-        fixture.receive(ADDRESS, fixture.node.from(OLD, PUSH));
+        fixture.receive(ADDRESS, fixture.node.from(OLD_ID, PUSH));
         fixture.run(10 * MS_NS);
         fixture.node.transport.takeSent();
     }

@@ -40,7 +40,7 @@ class HotOriginsTest
         {
             sequence++;
             fixture.node.transport.receive(
-                3, fixture.node.from(PEER, PacketFlyweight.PUSH_MESSAGE).run(9, sequence, 2, new byte[8]).bytes());
+                3, fixture.node.from(PEER, PacketFlyweight.PUSH_MESSAGE).batch(9, sequence, 2, new byte[8]).bytes());
             fixture.agent.doWork();
         }
 

@@ -32,22 +32,22 @@ class OriginLifecycleTest
             .set(EngineOption.LOG_LENGTH, 64 * 1024)
             .set(EngineOption.ORIGIN_LINGER, 10 * MS_NS));
         fixture.discover(3);
-        fixture.receive(3, fixture.node.from(PEER, PUSH).run(ORIGIN, 1, 1, new byte[10], new byte[10]));
+        fixture.receive(3, fixture.node.from(PEER, PUSH).batch(ORIGIN, 1, 1, new byte[10], new byte[10]));
         fixture.run(2 * SECOND_NS);
         for (int i = 1; i <= 100; i++)
         {
-            fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, i, 1, new byte[1_000]));
+            fixture.receive(3, fixture.node.from(PEER, PUSH).batch(PEER, i, 1, new byte[1_000]));
         }
         fixture.run(SECOND_NS);
         assertEquals(1, fixture.count(CounterDescriptor.ORIGINS_EVICTED));
         final long before = fixture.count(CounterDescriptor.MESSAGES_BY_PUSH);
 
-        fixture.receive(3, fixture.node.from(PEER, PUSH).run(ORIGIN, 5, 1, new byte[10]));
-        fixture.receive(3, fixture.node.from(PEER, PUSH).run(ORIGIN, 3, 1, new byte[10], new byte[10]));
+        fixture.receive(3, fixture.node.from(PEER, PUSH).batch(ORIGIN, 5, 1, new byte[10]));
+        fixture.receive(3, fixture.node.from(PEER, PUSH).batch(ORIGIN, 3, 1, new byte[10], new byte[10]));
         assertEquals(before + 3, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH));
         assertEquals(0, fixture.count(CounterDescriptor.BELOW_BASE));
 
-        fixture.receive(3, fixture.node.from(PEER, PUSH).run(ORIGIN, 1, 1, new byte[10], new byte[10]));
+        fixture.receive(3, fixture.node.from(PEER, PUSH).batch(ORIGIN, 1, 1, new byte[10], new byte[10]));
         assertEquals(before + 3, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH), "duplicates are ignored");
         assertEquals(2, fixture.count(CounterDescriptor.BELOW_BASE));
         fixture.run(20 * SECOND_NS);
@@ -61,16 +61,16 @@ class OriginLifecycleTest
         final AgentFixture fixture = narrowWindow();
         for (int first = 101; first <= 1_500; first += 100)
         {
-            fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, first, 1, new byte[100][1]));
+            fixture.receive(3, fixture.node.from(PEER, PUSH).batch(PEER, first, 1, new byte[100][1]));
         }
-        fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 1, 1, new byte[1]));
+        fixture.receive(3, fixture.node.from(PEER, PUSH).batch(PEER, 1, 1, new byte[1]));
         assertEquals(1_401, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH));
-        fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 1_501, 1, new byte[1]));
+        fixture.receive(3, fixture.node.from(PEER, PUSH).batch(PEER, 1_501, 1, new byte[1]));
         assertEquals(
             1, fixture.count(CounterDescriptor.REJECTED_BEYOND_WINDOW), "the window starts at the first hole");
 
-        fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 2, 1, new byte[99][1]));
-        fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 1_501, 1, new byte[1]));
+        fixture.receive(3, fixture.node.from(PEER, PUSH).batch(PEER, 2, 1, new byte[99][1]));
+        fixture.receive(3, fixture.node.from(PEER, PUSH).batch(PEER, 1_501, 1, new byte[1]));
         assertEquals(1_501, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH));
         assertEquals(0, fixture.count(CounterDescriptor.BELOW_BASE));
     }
@@ -79,9 +79,9 @@ class OriginLifecycleTest
     void shouldAcceptStartOfBurstAfterItsEnd()
     {
         final AgentFixture fixture = narrowWindow();
-        fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 5_000, 1, new byte[1]));
+        fixture.receive(3, fixture.node.from(PEER, PUSH).batch(PEER, 5_000, 1, new byte[1]));
         fixture.receive(3, fixture.node.from(PEER, SYNC).range(PEER, 1, 5_000));
-        fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 1, 1, new byte[1]));
+        fixture.receive(3, fixture.node.from(PEER, PUSH).batch(PEER, 1, 1, new byte[1]));
         assertEquals(2, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH));
     }
 
@@ -89,9 +89,9 @@ class OriginLifecycleTest
     void shouldIgnoreMessagesFarBelowFirstReceivedSequence()
     {
         final AgentFixture fixture = narrowWindow();
-        fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 2_000_000, 1, new byte[1]));
-        fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 1, 1, new byte[1]));
-        fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 2_000_000 - (1 << 18), 1, new byte[1]));
+        fixture.receive(3, fixture.node.from(PEER, PUSH).batch(PEER, 2_000_000, 1, new byte[1]));
+        fixture.receive(3, fixture.node.from(PEER, PUSH).batch(PEER, 1, 1, new byte[1]));
+        fixture.receive(3, fixture.node.from(PEER, PUSH).batch(PEER, 2_000_000 - (1 << 18), 1, new byte[1]));
         assertEquals(2, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH));
         assertEquals(1, fixture.count(CounterDescriptor.BELOW_BASE));
     }
@@ -100,7 +100,7 @@ class OriginLifecycleTest
     void shouldCountSkippedHistory()
     {
         final AgentFixture fixture = narrowWindow();
-        fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 50, 1, new byte[1]));
+        fixture.receive(3, fixture.node.from(PEER, PUSH).batch(PEER, 50, 1, new byte[1]));
         fixture.run(2 * SECOND_NS);
         assertEquals(
             0, fixture.count(CounterDescriptor.HISTORY_SKIPPED), "no peer has reported the history as unavailable");
@@ -108,7 +108,7 @@ class OriginLifecycleTest
         fixture.receive(3, fixture.node.from(PEER, SYNC).range(PEER, 42, 50));
         fixture.run(2 * MS_NS);
         assertEquals(41, fixture.count(CounterDescriptor.HISTORY_SKIPPED));
-        fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 51, 1, new byte[1]));
+        fixture.receive(3, fixture.node.from(PEER, PUSH).batch(PEER, 51, 1, new byte[1]));
         fixture.run(2 * SECOND_NS);
         assertEquals(41, fixture.count(CounterDescriptor.HISTORY_SKIPPED), "history is counted once");
     }
@@ -119,7 +119,8 @@ class OriginLifecycleTest
         final AgentFixture fixture =
             new AgentFixture(new Settings().set(EngineOption.GAP_TIMEOUT, 3_600 * SECOND_NS));
         fixture.discover(3, 4, 5);
-        fixture.receive(3, fixture.node.from(PEER, PUSH).run(ORIGIN, 1, 1, new byte[1]).run(ORIGIN, 3, 1, new byte[1]));
+        fixture.receive(
+            3, fixture.node.from(PEER, PUSH).batch(ORIGIN, 1, 1, new byte[1]).batch(ORIGIN, 3, 1, new byte[1]));
         fixture.receive(4, fixture.node.from(PEER + 1, SYNC).range(ORIGIN, 3, 3));
         fixture.receive(5, fixture.node.from(PEER + 2, SYNC).range(ORIGIN, 3, 3));
         for (int i = 0; i < 10; i++)
@@ -141,7 +142,7 @@ class OriginLifecycleTest
         final AgentFixture fixture = new AgentFixture(new Settings().set(EngineOption.JOIN_HISTORY, 0));
         fixture.discover(3);
         fixture.receive(3, fixture.node.from(PEER, SYNC).range(ORIGIN, 1, 90));
-        fixture.receive(3, fixture.node.from(PEER, RESPONSE).run(ORIGIN, 90, 1, new byte[1]));
+        fixture.receive(3, fixture.node.from(PEER, RESPONSE).batch(ORIGIN, 90, 1, new byte[1]));
         fixture.run(2 * SECOND_NS);
 
         assertEquals(List.of(), fixture.takeSent(REQUEST));
@@ -158,9 +159,9 @@ class OriginLifecycleTest
         final AgentFixture fixture = new AgentFixture(new Settings().set(EngineOption.JOIN_HISTORY, 0));
         fixture.discover(3);
         fixture.receive(3, fixture.node.from(PEER, SYNC).range(ORIGIN, 1, 90));
-        fixture.receive(3, fixture.node.from(PEER, PUSH).run(ORIGIN, 89, 1, new byte[1]));
-        fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 52, 1, new byte[1]));
-        fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 51, 1, new byte[1]));
+        fixture.receive(3, fixture.node.from(PEER, PUSH).batch(ORIGIN, 89, 1, new byte[1]));
+        fixture.receive(3, fixture.node.from(PEER, PUSH).batch(PEER, 52, 1, new byte[1]));
+        fixture.receive(3, fixture.node.from(PEER, PUSH).batch(PEER, 51, 1, new byte[1]));
         assertEquals(3, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH));
         assertEquals(0, fixture.count(CounterDescriptor.BELOW_BASE));
 
@@ -178,10 +179,11 @@ class OriginLifecycleTest
         fixture.discover(3, 4);
         fixture.receive(3, fixture.node.from(PEER, SYNC).range(ORIGIN, 1L << 40, 1L << 41));
         fixture.receive(3, fixture.node.from(PEER, SYNC).range(PEER, 1L << 40, 1L << 41));
-        fixture.receive(3, fixture.node.from(PEER, PUSH).run(ORIGIN, 7, 1, new byte[1]));
+        fixture.receive(3, fixture.node.from(PEER, PUSH).batch(ORIGIN, 7, 1, new byte[1]));
         fixture.run(3 * SECOND_NS);
-        fixture.receive(3, fixture.node.from(PEER, PUSH).run(ORIGIN, 8, 1, new byte[1]).run(PEER, 31, 1, new byte[1]));
-        fixture.receive(3, fixture.node.from(PEER, PUSH).run(PEER, 30, 1, new byte[1]));
+        fixture.receive(
+            3, fixture.node.from(PEER, PUSH).batch(ORIGIN, 8, 1, new byte[1]).batch(PEER, 31, 1, new byte[1]));
+        fixture.receive(3, fixture.node.from(PEER, PUSH).batch(PEER, 30, 1, new byte[1]));
 
         assertEquals(4, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH));
 
@@ -206,7 +208,7 @@ class OriginLifecycleTest
         fixture.receive(4, fixture.node.from(PEER + 1, SYNC).range(ORIGIN, 5, 9));
 
         assertEquals(1, fixture.takeSent(REQUEST).size());
-        fixture.receive(4, fixture.node.from(PEER + 1, RESPONSE).run(ORIGIN, 5, 1, new byte[1]));
+        fixture.receive(4, fixture.node.from(PEER + 1, RESPONSE).batch(ORIGIN, 5, 1, new byte[1]));
         assertEquals(1, fixture.count(CounterDescriptor.MESSAGES_BY_PULL));
 
         fixture.receive(3, fixture.node.from(PEER, SYNC).range(ORIGIN, 5, 5));
@@ -236,7 +238,7 @@ class OriginLifecycleTest
         final AgentFixture fixture = withAdvertisedHoles();
         for (int sequence = 2; sequence < 50; sequence++)
         {
-            fixture.receive(3, fixture.node.from(PEER, RESPONSE).run(ORIGIN, sequence, 1, new byte[1]));
+            fixture.receive(3, fixture.node.from(PEER, RESPONSE).batch(ORIGIN, sequence, 1, new byte[1]));
             fixture.run(GAP_TIMEOUT_NS / 8);
         }
         assertEquals(0, fixture.count(CounterDescriptor.GAPS_DECLARED), "sequence 101 is still advertised");
@@ -251,7 +253,7 @@ class OriginLifecycleTest
         final AgentFixture fixture = withAdvertisedHoles();
         for (int sequence = 2; sequence < 50; sequence++)
         {
-            fixture.receive(3, fixture.node.from(PEER, RESPONSE).run(ORIGIN, sequence, 1, new byte[1]));
+            fixture.receive(3, fixture.node.from(PEER, RESPONSE).batch(ORIGIN, sequence, 1, new byte[1]));
             fixture.receive(
                 3, fixture.node.from(PEER, SYNC).range(ORIGIN, 1, 1).range(ORIGIN, 2, 100).range(ORIGIN, 102, 102));
             fixture.run(GAP_TIMEOUT_NS / 8);
@@ -263,10 +265,10 @@ class OriginLifecycleTest
     {
         final AgentFixture fixture = new AgentFixture(new Settings().set(EngineOption.GAP_TIMEOUT, GAP_TIMEOUT_NS));
         fixture.discover(3);
-        fixture.receive(3, fixture.node.from(PEER, PUSH).run(ORIGIN, 1, 1, new byte[1]));
+        fixture.receive(3, fixture.node.from(PEER, PUSH).batch(ORIGIN, 1, 1, new byte[1]));
         fixture.run(2 * SECOND_NS);
         fixture.receive(
-            3, fixture.node.from(PEER, PUSH).run(ORIGIN, 100, 1, new byte[1]).run(ORIGIN, 102, 1, new byte[1]));
+            3, fixture.node.from(PEER, PUSH).batch(ORIGIN, 100, 1, new byte[1]).batch(ORIGIN, 102, 1, new byte[1]));
         fixture.receive(3, fixture.node.from(PEER, SYNC).range(ORIGIN, 1, 102));
         return fixture;
     }

@@ -158,7 +158,8 @@ class UnavailableVotesTest
             fixture.receive(address, fixture.node.from(idOf(address), PUSH));
         }
         fixture.receive(
-            FIRST, fixture.node.from(idOf(FIRST), PUSH).run(ORIGIN, 1, 1, new byte[1]).run(ORIGIN, 3, 1, new byte[1]));
+            FIRST,
+            fixture.node.from(idOf(FIRST), PUSH).batch(ORIGIN, 1, 1, new byte[1]).batch(ORIGIN, 3, 1, new byte[1]));
         assertEquals(count, fixture.agent.state().peers.provenCount());
     }
 
@@ -224,9 +225,9 @@ class UnavailableVotesTest
         return result;
     }
 
-    private void assertGaps(final long expected, final String why)
+    private void assertGaps(final long expected, final String message)
     {
-        assertEquals(expected, fixture.count(CounterDescriptor.GAPS_DECLARED), why);
+        assertEquals(expected, fixture.count(CounterDescriptor.GAPS_DECLARED), message);
     }
 
     private static long idOf(final int address)

@@ -49,7 +49,7 @@ class PusherTest
         {
             payloads[i] = payload(i + 1);
         }
-        fixture.receive(10, fixture.node.from(PEER, PUSH).run(ORIGIN, 1, 2, payloads));
+        fixture.receive(10, fixture.node.from(PEER, PUSH).batch(ORIGIN, 1, 2, payloads));
         takePushes();
         assertTrue(relayed.size() > 1 && relayed.size() < RELAYED_COUNT, "initially relayed: " + relayed.size());
 

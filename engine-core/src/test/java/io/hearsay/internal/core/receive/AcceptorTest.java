@@ -56,6 +56,6 @@ class AcceptorTest
 
     private void push(final long origin, final long sequence)
     {
-        fixture.receive(ADDRESS, fixture.node.from(PEER, PUSH).run(origin, sequence, 1, new byte[1]));
+        fixture.receive(ADDRESS, fixture.node.from(PEER, PUSH).batch(origin, sequence, 1, new byte[1]));
     }
 }

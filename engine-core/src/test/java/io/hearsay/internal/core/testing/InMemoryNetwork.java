@@ -17,13 +17,13 @@ public final class InMemoryNetwork
 {
     private static final int SLOTS = 512;
     private static final int SLOT_LENGTH = 2_048;
-    private static final int BATCH_LENGTH = 1_408;
+    private static final int MAX_DATAGRAM_LENGTH = 1_408;
     private static final int PER_MILLE = 1_000;
 
     private final SplittableRandom random;
     private final int lostPerMille;
-    private final int strangePerMille;
-    private final End[] ends;
+    private final int faultsPerMille;
+    private final Endpoint[] endpoints;
 
     /**
      * Creates a network with the given fault rates.
@@ -31,55 +31,56 @@ public final class InMemoryNetwork
      * @param count the number of endpoints.
      * @param random the source of randomness for the faults.
      * @param lostPerMille the number of datagrams per thousand to drop.
-     * @param strangePerMille the number of datagrams per thousand to duplicate. The same number is corrupted.
+     * @param faultsPerMille the number of datagrams per thousand to duplicate. The same number is corrupted.
      */
     public InMemoryNetwork(
-        final int count, final SplittableRandom random, final int lostPerMille, final int strangePerMille)
+        final int count, final SplittableRandom random, final int lostPerMille, final int faultsPerMille)
     {
         this.random = random;
         this.lostPerMille = lostPerMille;
-        this.strangePerMille = strangePerMille;
-        ends = new End[count];
+        this.faultsPerMille = faultsPerMille;
+        endpoints = new Endpoint[count];
         for (int i = 0; i < count; i++)
         {
-            ends[i] = new End(i);
+            endpoints[i] = new Endpoint(i);
         }
     }
 
-    public PacketTransport end(final int index)
+    public PacketTransport transport(final int index)
     {
-        return ends[index].transport;
+        return endpoints[index].transport;
     }
 
-    private void carry(final int from, final End to, final DirectBuffer packet, final int offset, final int length)
+    private void forward(
+        final int from, final Endpoint to, final DirectBuffer packet, final int offset, final int length)
     {
-        final int fate = random.nextInt(PER_MILLE);
-        if (fate >= lostPerMille)
+        final int roll = random.nextInt(PER_MILLE);
+        if (roll >= lostPerMille)
         {
             to.receive(from, packet, offset, length);
-            if (fate < lostPerMille + strangePerMille)
+            if (roll < lostPerMille + faultsPerMille)
             {
                 to.receive(from, packet, offset, length);
             }
-            else if (fate < lostPerMille + 2 * strangePerMille)
+            else if (roll < lostPerMille + 2 * faultsPerMille)
             {
-                to.spoilLast(random.nextInt(length));
+                to.corruptLast(random.nextInt(length));
             }
         }
     }
 
-    private final class End
+    private final class Endpoint
     {
         private final UnsafeBuffer[] slots = new UnsafeBuffer[SLOTS];
         private final InMemoryTransport transport;
         private int lastSlot;
 
-        private End(final int index)
+        private Endpoint(final int index)
         {
             Arrays.setAll(slots, (i) -> new UnsafeBuffer(BufferUtil.allocateDirectAligned(SLOT_LENGTH, 64)));
             transport = new InMemoryTransport(
-                SLOTS, BATCH_LENGTH,
-                (address, packet, offset, length) -> carry(index, ends[address], packet, offset, length));
+                SLOTS, MAX_DATAGRAM_LENGTH,
+                (address, packet, offset, length) -> forward(index, endpoints[address], packet, offset, length));
         }
 
         private void receive(final int from, final DirectBuffer packet, final int offset, final int length)
@@ -92,7 +93,7 @@ public final class InMemoryNetwork
             }
         }
 
-        private void spoilLast(final int offset)
+        private void corruptLast(final int offset)
         {
             slots[lastSlot].putByte(offset, (byte)~slots[lastSlot].getByte(offset));
         }

@@ -142,7 +142,7 @@ public final class MeasuredNode implements PacketTransport
     {
         final byte[][] payloads = new byte[count][length];
         receive(0, PacketBuilder.of(PacketFlyweight.PUSH_MESSAGE, FIRST_PEER, packetNumber++, START_US + nowNs / 1_000)
-            .run(origin, first, 1, payloads));
+            .batch(origin, first, 1, payloads));
     }
 
     /** Attaches an ordered client whose deliveries are discarded after every duty cycle. */

@@ -47,7 +47,7 @@ public final class PacketBuilder
     }
 
     /** Appends a batch of messages with consecutive sequence numbers, starting at <code>first</code>. */
-    public PacketBuilder run(final long origin, final long first, final int hops, final byte[]... payloads)
+    public PacketBuilder batch(final long origin, final long first, final int hops, final byte[]... payloads)
     {
         BatchFlyweight.putHeader(buffer, length, origin, first, 0, hops, payloads.length);
         length += BatchFlyweight.HEADER_LENGTH;

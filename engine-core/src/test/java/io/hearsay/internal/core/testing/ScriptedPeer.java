@@ -79,7 +79,7 @@ public final class ScriptedPeer
         {
             payloads[i] = payload(first + i);
         }
-        return packet(type).run(origin, first, 1, payloads);
+        return packet(type).batch(origin, first, 1, payloads);
     }
 
     /** Seals a packet without sending it, so that a test can deliver the datagram later. */
@@ -103,7 +103,7 @@ public final class ScriptedPeer
     public void push(final String toAddress, final long origin, final long sequence, final String text)
     {
         final byte[] payload = text.getBytes(StandardCharsets.UTF_8);
-        send(toAddress, packet(PacketFlyweight.PUSH_MESSAGE).run(origin, sequence, 1, payload));
+        send(toAddress, packet(PacketFlyweight.PUSH_MESSAGE).batch(origin, sequence, 1, payload));
     }
 
     /** Sends a PullSync that advertises an inclusive range of an origin's messages. */

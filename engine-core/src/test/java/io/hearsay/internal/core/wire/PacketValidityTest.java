@@ -19,8 +19,8 @@ class PacketValidityTest
     @Test
     void shouldRejectTruncatedPackets()
     {
-        truncate(of(PacketFlyweight.PUSH_MESSAGE).run(1, 1, 0, new byte[40]));
-        truncate(of(PacketFlyweight.PULL_RESPONSE).run(1, 1, 0, new byte[4], new byte[40]));
+        truncate(of(PacketFlyweight.PUSH_MESSAGE).batch(1, 1, 0, new byte[40]));
+        truncate(of(PacketFlyweight.PULL_RESPONSE).batch(1, 1, 0, new byte[4], new byte[40]));
         truncate(of(PacketFlyweight.PUSH_ACK).to(5).ack(1, 65));
         truncate(of(PacketFlyweight.PULL_SYNC).range(1, 1, 1));
         truncate(of(PacketFlyweight.PULL_REQUEST).to(5).range(1, 1, 1));

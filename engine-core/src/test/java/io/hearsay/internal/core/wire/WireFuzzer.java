@@ -153,13 +153,14 @@ class WireFuzzer
         final List<byte[]> seeds = new ArrayList<>();
         seeds.add(new byte[0]);
         seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PUSH_MESSAGE, 1, 2, 3)));
-        seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PUSH_MESSAGE, 1, 2, 3).run(7, 1, 0, new byte[5], new byte[0])
-            .run(8, Long.MAX_VALUE, 255, new byte[3])));
+        seeds.add(
+            seed(0, PacketBuilder.of(PacketFlyweight.PUSH_MESSAGE, 1, 2, 3).batch(7, 1, 0, new byte[5], new byte[0])
+            .batch(8, Long.MAX_VALUE, 255, new byte[3])));
         seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PUSH_ACK, 1, 2, 3).to(9).ack(4, 9).ack(5)));
         seeds.add(
             seed(0, PacketBuilder.of(PacketFlyweight.PULL_SYNC, 1, 2, 3).range(7, 1, 5).range(8, 2, Long.MAX_VALUE)));
         seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PULL_REQUEST, 1, 2, 3).to(9).range(7, 1, 5)));
-        seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PULL_RESPONSE, 1, 2, 3).run(7, 1, 3, new byte[5])));
+        seeds.add(seed(0, PacketBuilder.of(PacketFlyweight.PULL_RESPONSE, 1, 2, 3).batch(7, 1, 3, new byte[5])));
         // These payloads are at the maximum length and one byte above it.
         seeds.add(seed(1_050, PacketBuilder.of(PacketFlyweight.PUSH_MESSAGE, 1, 2, 3)
             .raw(new byte[15]).raw((byte)1).raw(new byte[13]).raw((byte)1, (byte)0x04, (byte)0x1A)));

@@ -29,12 +29,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 final class AllocationFreeCluster
 {
-    private final InMemoryNetwork lossySwitch;
+    private final InMemoryNetwork network;
     private final GossipAgent[] agents;
     private final TestPort[] ports;
     private final EngineCounters[] counters;
     private final UnsafeBuffer message = new UnsafeBuffer(BufferUtil.allocateDirectAligned(1_024, 64));
-    private final UnsafeBuffer directed = new UnsafeBuffer(BufferUtil.allocateDirectAligned(1_024, 64));
+    private final UnsafeBuffer pointToPointMessage = new UnsafeBuffer(BufferUtil.allocateDirectAligned(1_024, 64));
     private SimulatedAuthenticator.Members members;
     private long nowNs = 1;
     private long receivedCount;
@@ -44,16 +44,16 @@ final class AllocationFreeCluster
             buffer.getLong(index + DeliveryDescriptor.GAP_LAST_OFFSET) -
                 buffer.getLong(index + DeliveryDescriptor.GAP_FIRST_OFFSET) + 1;
 
-    AllocationFreeCluster(final InMemoryNetwork lossySwitch, final int count)
+    AllocationFreeCluster(final InMemoryNetwork network, final int count)
     {
-        this.lossySwitch = lossySwitch;
+        this.network = network;
         agents = new GossipAgent[count];
         ports = new TestPort[count];
         counters = new EngineCounters[count];
     }
 
     /** Enables origin authentication for the nodes that are started afterward. */
-    void proofs()
+    void enableOriginAuthentication()
     {
         members = new SimulatedAuthenticator.Members(agents.length);
     }
@@ -63,7 +63,7 @@ final class AllocationFreeCluster
         counters[i] = TestCounters.create(2 * agents.length);
         agents[i] = new GossipAgent(new GossipContext(
             SimulatedAuthenticator.nodeId(256, i),
-            lossySwitch.end(i),
+            network.transport(i),
             new ClearProtection(1, Long.MAX_VALUE),
             () -> nowNs,
             () -> nowNs / 1_000,
@@ -75,11 +75,11 @@ final class AllocationFreeCluster
             null,
             journal,
             members == null ? null : new SimulatedAuthenticator(i, members)),
-            TestMembers.entry("node-" + i, lossySwitch.end(i).describe(i)));
+            TestMembers.entry("node-" + i, network.transport(i).describe(i)));
         final String[] addresses = new String[agents.length];
         for (int j = 0; j < addresses.length; j++)
         {
-            addresses[j] = lossySwitch.end(i).describe(j);
+            addresses[j] = network.transport(i).describe(j);
         }
         agents[i].discovered(addresses);
         ports[i] = port;
@@ -96,11 +96,11 @@ final class AllocationFreeCluster
     /** Offers a point-to-point message on a node. Returns false if the client's publication ring is full. */
     boolean offerTo(final int i, final int to, final int length)
     {
-        directed.putInt(PublicationDescriptor.FLAGS_OFFSET, PublicationDescriptor.POINT_TO_POINT);
-        directed.putLong(PublicationDescriptor.PAYLOAD_OFFSET, agents[to].nodeId());
+        pointToPointMessage.putInt(PublicationDescriptor.FLAGS_OFFSET, PublicationDescriptor.POINT_TO_POINT);
+        pointToPointMessage.putLong(PublicationDescriptor.PAYLOAD_OFFSET, agents[to].nodeId());
         return ports[i].publication().write(
             PublicationDescriptor.MESSAGE_TYPE_ID,
-            directed,
+            pointToPointMessage,
             0,
             PublicationDescriptor.PAYLOAD_OFFSET + PublicationDescriptor.TO_LENGTH + length);
     }
@@ -133,9 +133,9 @@ final class AllocationFreeCluster
     long sum(final CounterDescriptor counter)
     {
         long result = 0;
-        for (final EngineCounters each : counters)
+        for (final EngineCounters nodeCounters : counters)
         {
-            result += each.get(counter);
+            result += nodeCounters.get(counter);
         }
         return result;
     }

@@ -29,7 +29,7 @@ class LossRecoveryAllocationTest
     private static final int MAX_BATCHES = 60;
     private static final int SLOW_PERIOD = 400;
     private static final long CYCLE_NS = 50_000;
-    private static final List<CounterDescriptor> WAYS = List.of(
+    private static final List<CounterDescriptor> COVERED_COUNTERS = List.of(
         CounterDescriptor.MESSAGES_BY_PULL,
         CounterDescriptor.DUPLICATES_DROPPED,
         CounterDescriptor.PUSHES_ACKNOWLEDGED,
@@ -70,9 +70,9 @@ class LossRecoveryAllocationTest
         exchange();
         Allocation.assertEndsAtZero(MAX_BATCHES - 1, this::exchange);
 
-        for (final CounterDescriptor way : WAYS)
+        for (final CounterDescriptor counter : COVERED_COUNTERS)
         {
-            assertTrue(nodes.sum(way) > 0, "The test never exercised the code path counted by " + way);
+            assertTrue(nodes.sum(counter) > 0, "The test never exercised the code path counted by " + counter);
         }
         assertEquals(0, nodes.sum(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
     }

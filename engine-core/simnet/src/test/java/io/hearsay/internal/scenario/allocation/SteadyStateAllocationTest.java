@@ -24,7 +24,7 @@ class SteadyStateAllocationTest
     private static final int MESSAGE_COUNT = 100_000;
     private static final int MAX_BATCHES = 12;
     private static final long CYCLE_NS = 20_000;
-    private static final int NOBODY = -1;
+    private static final int NO_STALLED_CLIENT = -1;
 
     private final AllocationFreeCluster nodes =
         new AllocationFreeCluster(new InMemoryNetwork(2, new SplittableRandom(1), 0, 0), 2);
@@ -32,11 +32,11 @@ class SteadyStateAllocationTest
     @ParameterizedTest
     @CsvSource({"false, false, false", "true, false, false", "false, true, false", "false, false, true"})
     void shouldNotAllocateForBroadcastMessagesAfterWarmUp(
-        final boolean isOrdered, final boolean isJournaled, final boolean isProven)
+        final boolean isOrdered, final boolean isJournaled, final boolean authenticatesOrigins)
     {
-        if (isProven)
+        if (authenticatesOrigins)
         {
-            nodes.proofs();
+            nodes.enableOriginAuthentication();
         }
         for (int i = 0; i < 2; i++)
         {
@@ -76,11 +76,11 @@ class SteadyStateAllocationTest
         }
         while (nodes.sum(CounterDescriptor.PEERS_LIVE) < 2)
         {
-            nodes.cycle(CYCLE_NS, NOBODY);
+            nodes.cycle(CYCLE_NS, NO_STALLED_CLIENT);
         }
 
-        exchangeDirected();
-        Allocation.assertEndsAtZero(MAX_BATCHES - 1, this::exchangeDirected);
+        exchangePointToPoint();
+        Allocation.assertEndsAtZero(MAX_BATCHES - 1, this::exchangePointToPoint);
 
         assertEquals(
             2, nodes.sum(CounterDescriptor.MESSAGES_PUBLISHED),
@@ -88,7 +88,7 @@ class SteadyStateAllocationTest
         assertEquals(0, nodes.sum(CounterDescriptor.MESSAGES_UNDELIVERABLE));
     }
 
-    private void exchangeDirected()
+    private void exchangePointToPoint()
     {
         final long end = nodes.receivedCount() + MESSAGE_COUNT;
         int offered = 0;
@@ -100,7 +100,7 @@ class SteadyStateAllocationTest
                 final int from = offered & 1;
                 offered += nodes.offerTo(from, 1 - from, offered & 63) ? 1 : 0;
             }
-            nodes.cycle(CYCLE_NS, NOBODY);
+            nodes.cycle(CYCLE_NS, NO_STALLED_CLIENT);
         }
     }
 
@@ -117,7 +117,7 @@ class SteadyStateAllocationTest
             {
                 offered++;
             }
-            nodes.cycle(CYCLE_NS, NOBODY);
+            nodes.cycle(CYCLE_NS, NO_STALLED_CLIENT);
         }
     }
 }

@@ -28,7 +28,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class ClientLifecycleScenarioTest
 {
-    private static final int SMALLEST = 64 * 1024;
+    private static final int MIN_BUFFER_LENGTH = 64 * 1024;
 
     @Test
     void shouldPublishMessagesOfferedBeforeDetach()
@@ -77,15 +77,15 @@ class ClientLifecycleScenarioTest
         final SimulatedCluster cluster = cluster(3);
         final SimulatedNode node = cluster.node(1);
         final Traffic traffic = new Traffic(cluster).lengths(50, 150).fromAll(1_500);
-        final List<SimulatedClient> gone = new ArrayList<>();
+        final List<SimulatedClient> detached = new ArrayList<>();
         for (int i = 0; i < 20; i++)
         {
-            final SimulatedClient guest = node.attach(
+            final SimulatedClient temporaryClient = node.attach(
                 new SimulatedClient().ordered(i % 2 == 0).own(i % 3 == 0).retained(i % 5 == 0).rate(5_000));
-            gone.add(guest);
+            detached.add(temporaryClient);
             cluster.run(2 * MS_NS);
-            assertTrue(guest.offer("from " + i));
-            node.agent().detach(guest.id());
+            assertTrue(temporaryClient.offer("from " + i));
+            node.agent().detach(temporaryClient.id());
         }
 
         cluster.runUntil(
@@ -93,10 +93,10 @@ class ClientLifecycleScenarioTest
         cluster.runUntil(() -> node.client().messages().size() == 1_500, SECOND_NS);
 
         cluster.run(5 * MS_NS);
-        for (final SimulatedClient guest : gone)
+        for (final SimulatedClient temporaryClient : detached)
         {
-            assertEquals(1, guest.closedCount());
-            assertEquals(ClientPort.CLOSED_BY_CLIENT, guest.closedReason());
+            assertEquals(1, temporaryClient.closedCount());
+            assertEquals(ClientPort.CLOSED_BY_CLIENT, temporaryClient.closedReason());
         }
         assertEquals(1, node.counter(CounterDescriptor.CLIENTS));
         cluster.assertNoErrors();
@@ -174,13 +174,13 @@ class ClientLifecycleScenarioTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(7)
             .transports((transport) -> transport.maxDatagramLength(8_192));
-        final int[] lengths = {SMALLEST, 1 << 20};
+        final int[] lengths = {MIN_BUFFER_LENGTH, 1 << 20};
         for (int i = 0; i < 2; i++)
         {
             final SimulatedNode node = cluster.add();
-            node.attach(new SimulatedClient().rings(SMALLEST, lengths[i]).own(true));
+            node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, lengths[i]).own(true));
             // This client's delivery ring limits a record to 4 KiB, which is smaller than a datagram.
-            node.attach(new SimulatedClient().rings(SMALLEST, SMALLEST / 2).own(true).ordered(true));
+            node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH / 2).own(true).ordered(true));
         }
         cluster.discoverAll();
         cluster.run(10 * MS_NS);
@@ -201,20 +201,21 @@ class ClientLifecycleScenarioTest
     {
         final SimulatedCluster cluster = cluster(8);
         final SimulatedNode node = cluster.node(0);
-        final SimulatedClient own = node.attach(new SimulatedClient().own(true));
+        final SimulatedClient localSubscriber = node.attach(new SimulatedClient().own(true));
         final SimulatedClient ordered = node.attach(new SimulatedClient().own(true).ordered(true));
         final SimulatedClient other = node.attach(new SimulatedClient());
-        final Traffic traffic = new Traffic(cluster).from(node.client(), 500).from(other, 500).from(own, 500);
+        final Traffic traffic =
+            new Traffic(cluster).from(node.client(), 500).from(other, 500).from(localSubscriber, 500);
 
         cluster.runUntil(traffic::isComplete, SECOND_NS);
 
-        assertEquals(1_500, own.messages().size());
+        assertEquals(1_500, localSubscriber.messages().size());
         assertEquals(1_500, ordered.messages().size());
         assertEquals(0, other.messages().size());
         assertEquals(0, node.client().messages().size());
-        for (final SimulatedClient publisher : List.of(node.client(), other, own))
+        for (final SimulatedClient publisher : List.of(node.client(), other, localSubscriber))
         {
-            assertOrderOf(publisher, own.messages());
+            assertOrderOf(publisher, localSubscriber.messages());
             assertOrderOf(publisher, cluster.node(1).client().messages());
         }
     }

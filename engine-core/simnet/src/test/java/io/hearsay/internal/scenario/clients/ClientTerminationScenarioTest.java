@@ -32,19 +32,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class ClientTerminationScenarioTest
 {
-    private static final int SMALLEST = 64 * 1024;
+    private static final int MIN_BUFFER_LENGTH = 64 * 1024;
     private static final long TIMEOUT_NS = 500 * MS_NS;
 
     @Test
     void shouldDrainDetachedClientDespiteProlongedBackPressure()
     {
-        publishInSpiteOfNoRoom(false);
+        assertDrainsDespiteBackPressure(false);
     }
 
     @Test
     void shouldDrainCrashedClientDespiteProlongedBackPressure()
     {
-        publishInSpiteOfNoRoom(true);
+        assertDrainsDespiteBackPressure(true);
     }
 
     @Test
@@ -54,28 +54,29 @@ class ClientTerminationScenarioTest
         final TestPort port = new TestPort();
         assertTrue(fixture.agent.attach(port.whenClosing(() -> assertTrue(port.offer(new byte[8])))));
         assertTrue(port.offer(new byte[8]));
-        final int lengthOfOne = port.publication().size();
+        final int recordLength = port.publication().size();
 
         fixture.agent.onClose();
 
-        assertEquals(2 * lengthOfOne, fixture.count(CounterDescriptor.PUBLICATIONS_ABANDONED));
+        assertEquals(2 * recordLength, fixture.count(CounterDescriptor.PUBLICATIONS_ABANDONED));
     }
 
-    private static void publishInSpiteOfNoRoom(final boolean isDead)
+    private static void assertDrainsDespiteBackPressure(final boolean isDead)
     {
         final SimulatedCluster cluster = new SimulatedCluster(1)
-            .set(EngineOption.LOG_LENGTH, SMALLEST)
+            .set(EngineOption.LOG_LENGTH, MIN_BUFFER_LENGTH)
             .set(EngineOption.CLIENT_LIVENESS_TIMEOUT, TIMEOUT_NS);
         final SimulatedNode node = cluster.add();
-        final SimulatedClient leaving = node.attach(new SimulatedClient().rings(SMALLEST, SMALLEST));
+        final SimulatedClient leaving = node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH));
         cluster.set(EngineOption.CLIENT_LIVENESS_TIMEOUT, 60 * SECOND_NS);
         final SimulatedNode full = cluster.add();
-        final SimulatedClient stuck = full.attach(new SimulatedClient().rings(SMALLEST, SMALLEST).rate(0));
+        final SimulatedClient stalled =
+            full.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).rate(0));
         cluster.discoverAll();
         cluster.run(50 * MS_NS);
         int offered = 0;
         while (node.counter(CounterDescriptor.BACK_PRESSURE_RECEIVED) < 5 ||
-            leaving.publication().size() < SMALLEST - 512)
+            leaving.publication().size() < MIN_BUFFER_LENGTH - 512)
         {
             assertTrue(offered < 5_000, "The publication ring never filled up");
             offered += offer(leaving, offered) ? 1 : 0;
@@ -86,10 +87,10 @@ class ClientTerminationScenarioTest
         cluster.run(6 * TIMEOUT_NS);
 
         assertFalse(leaving.isClosed(), "The client was closed before its messages were published");
-        assertTrue(stuck.messages().isEmpty() && !stuck.isClosed());
-        stuck.rate(SimulatedClient.UNLIMITED);
-        final int all = offered;
-        cluster.runUntil(() -> leaving.isClosed() && stuck.messages().size() == all, 20 * SECOND_NS);
+        assertTrue(stalled.messages().isEmpty() && !stalled.isClosed());
+        stalled.rate(SimulatedClient.UNLIMITED);
+        final int offeredCount = offered;
+        cluster.runUntil(() -> leaving.isClosed() && stalled.messages().size() == offeredCount, 20 * SECOND_NS);
         assertEquals(isDead ? ClientPort.CLOSED_TIMED_OUT : ClientPort.CLOSED_BY_CLIENT, leaving.closedReason());
         assertEquals(0, node.counter(CounterDescriptor.PUBLICATIONS_ABANDONED));
         cluster.assertNoErrors();
@@ -106,7 +107,7 @@ class ClientTerminationScenarioTest
         final SimulatedCluster cluster = cluster(2);
         final SimulatedNode node = cluster.node(0);
         final SimulatedClient dead = node.attach(new SimulatedClient());
-        final int open = openClaims(dead);
+        final int uncommittedLength = openClaims(dead);
         cluster.run(4 * TIMEOUT_NS);
         assertEquals(List.of("before"), texts(cluster));
         assertFalse(dead.isClosed(), "The client should stay open until it is reported as crashed");
@@ -118,7 +119,7 @@ class ClientTerminationScenarioTest
         assertEquals(List.of("before", "after a claim", "after a hole"), texts(cluster));
         assertClosed(node, dead, ClientPort.CLOSED_TIMED_OUT);
         assertEquals(1, node.counter(CounterDescriptor.CLIENT_TIMEOUTS));
-        assertEquals(open, node.counter(CounterDescriptor.PUBLICATIONS_ABANDONED));
+        assertEquals(uncommittedLength, node.counter(CounterDescriptor.PUBLICATIONS_ABANDONED));
         assertFalse(node.agent().abandon(dead.id()));
         cluster.assertNoErrors();
     }
@@ -139,14 +140,14 @@ class ClientTerminationScenarioTest
                 expected.add("alive " + i);
                 cluster.run(MS_NS / 10);
             }
-            long open = 0;
+            long uncommittedLength = 0;
             for (int i = 0; dead.publication().size() < 800 && i < 30; i++)
             {
                 final int length = random.nextInt(100);
                 switch (random.nextInt(6))
                 {
-                    case 0 -> open += claim(dead, length) ? 8 + length + 7 & ~7 : 0;
-                    case 1 -> open += leaveHole(dead, 8 + length & ~7);
+                    case 0 -> uncommittedLength += claim(dead, length) ? 8 + length + 7 & ~7 : 0;
+                    case 1 -> uncommittedLength += leaveHole(dead, 8 + length & ~7);
                     case 2 -> dead.publication().abort(Math.max(8, dead.publication().tryClaim(1, length)));
                     default ->
                     {
@@ -164,7 +165,7 @@ class ClientTerminationScenarioTest
 
             assertEquals(expected, texts(cluster));
             assertClosed(node, dead, ClientPort.CLOSED_TIMED_OUT);
-            assertEquals(open, node.counter(CounterDescriptor.PUBLICATIONS_ABANDONED));
+            assertEquals(uncommittedLength, node.counter(CounterDescriptor.PUBLICATIONS_ABANDONED));
         });
     }
 
@@ -174,7 +175,7 @@ class ClientTerminationScenarioTest
         final SimulatedCluster cluster = cluster(3);
         final SimulatedNode node = cluster.node(0);
         final SimulatedClient leaving = node.attach(new SimulatedClient());
-        final int open = openClaims(leaving);
+        final int uncommittedLength = openClaims(leaving);
         assertTrue(node.agent().detach(leaving.id()));
 
         cluster.run(TIMEOUT_NS - 10 * MS_NS);
@@ -185,7 +186,7 @@ class ClientTerminationScenarioTest
         assertEquals(List.of("before", "after a claim", "after a hole"), texts(cluster));
         assertClosed(node, leaving, ClientPort.CLOSED_BY_CLIENT);
         assertEquals(0, node.counter(CounterDescriptor.CLIENT_TIMEOUTS));
-        assertEquals(open, node.counter(CounterDescriptor.PUBLICATIONS_ABANDONED));
+        assertEquals(uncommittedLength, node.counter(CounterDescriptor.PUBLICATIONS_ABANDONED));
     }
 
     @Test
@@ -233,16 +234,16 @@ class ClientTerminationScenarioTest
     {
         final SimulatedCluster cluster = cluster(6);
         final SimulatedNode node = cluster.node(0);
-        final SimulatedClient undead = node.attach(new SimulatedClient());
-        leaveHole(undead, 64);
-        node.agent().abandon(undead.id());
+        final SimulatedClient abandoned = node.attach(new SimulatedClient());
+        leaveHole(abandoned, 64);
+        node.agent().abandon(abandoned.id());
         for (int i = 0; i < 10; i++)
         {
             node.agent().doWork();
-            leaveHole(undead, 64); // The client reserves more space before the engine can observe an empty ring.
+            leaveHole(abandoned, 64); // The client reserves more space before the engine can observe an empty ring.
         }
 
-        assertClosed(node, undead, ClientPort.CLOSED_TIMED_OUT);
+        assertClosed(node, abandoned, ClientPort.CLOSED_TIMED_OUT);
         assertTrue(node.counter(CounterDescriptor.PUBLICATIONS_ABANDONED) <= 5 * 64);
     }
 

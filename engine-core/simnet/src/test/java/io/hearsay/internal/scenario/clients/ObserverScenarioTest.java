@@ -26,7 +26,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class ObserverScenarioTest
 {
-    private static final int SMALLEST = 64 * 1024;
+    private static final int MIN_BUFFER_LENGTH = 64 * 1024;
     private static final int MESSAGES = 6_000;
     private static final int LENGTH = 200;
 
@@ -39,9 +39,9 @@ class ObserverScenarioTest
         final SimulatedNode node = cluster.node(2);
         final SimulatedClient observer = node.clients().get(1);
 
-        final long tookNs = publish(cluster);
+        final long elapsedNs = publish(cluster);
 
-        assertEquals(undisturbedNs, tookNs);
+        assertEquals(undisturbedNs, elapsedNs);
         assertEquals(0, cluster.sum(CounterDescriptor.REJECTED_LOG_FULL));
         final long missed = node.counter(CounterDescriptor.OBSERVERS_MISSED);
         assertTrue(missed > MESSAGES / 2, "Too few messages were missed: " + missed);
@@ -83,7 +83,8 @@ class ObserverScenarioTest
     {
         final SimulatedCluster cluster = cluster(false, SimulatedClient.UNLIMITED);
         final SimulatedClient observer = cluster.node(2)
-            .attach(new SimulatedClient().rings(SMALLEST, SMALLEST).observer(true).onlyTopics(7).rate(0));
+            .attach(
+                new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).observer(true).onlyTopics(7).rate(0));
 
         publish(cluster);
 
@@ -102,13 +103,13 @@ class ObserverScenarioTest
     /** Starts three nodes with one client each, and attaches an additional observer to the last node. */
     private static SimulatedCluster cluster(final boolean isOrdered, final double rate)
     {
-        final SimulatedCluster cluster = new SimulatedCluster(1).set(EngineOption.LOG_LENGTH, SMALLEST);
+        final SimulatedCluster cluster = new SimulatedCluster(1).set(EngineOption.LOG_LENGTH, MIN_BUFFER_LENGTH);
         for (int i = 0; i < 3; i++)
         {
-            cluster.add().attach(new SimulatedClient().rings(SMALLEST, 8 * SMALLEST));
+            cluster.add().attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, 8 * MIN_BUFFER_LENGTH));
         }
         cluster.node(2).attach(new SimulatedClient()
-            .rings(SMALLEST, SMALLEST).observer(true).ordered(isOrdered).rate(rate));
+            .rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).observer(true).ordered(isOrdered).rate(rate));
         cluster.discoverAll();
         cluster.run(SECOND_NS);
         cluster.node(0).client().offer("first");

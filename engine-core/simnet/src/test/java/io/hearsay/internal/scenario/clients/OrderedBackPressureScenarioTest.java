@@ -34,15 +34,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class OrderedBackPressureScenarioTest
 {
-    private static final int SMALLEST = 64 * 1024;
+    private static final int MIN_BUFFER_LENGTH = 64 * 1024;
     private static final int MESSAGES = 800;
-    private static final double SLOW = 6_000;
+    private static final double SLOW_RATE = 6_000;
 
     @ParameterizedTest
     @CsvSource({"1, 0", "2, 0", "3, 0", "4, 0", "5, 0", "6, 0", "11, 0.05", "12, 0.05", "13, 0.05", "14, 0.05"})
     void shouldDeliverInOrderOrReportGapsWhileLogsAreFull(final long seed, final double loss)
     {
-        final SimulatedCluster cluster = started(seed);
+        final SimulatedCluster cluster = startCluster(seed);
         cluster.link(SimulatedLink.LAN.withLoss(loss).withReordering(4 * loss, 2 * MS_NS));
         new Traffic(cluster).lengths(200, 600).fromAll(MESSAGES - 1);
 
@@ -57,15 +57,15 @@ class OrderedBackPressureScenarioTest
         {
             final long origin = cluster.node(1 - node.index()).nodeId();
             final SimulatedClient ordered = node.clients().get(0);
-            final TreeSet<Long> told = new TreeSet<>(sequences(ordered, origin));
-            assertEquals(told.size(), ordered.messages().size());
+            final TreeSet<Long> accountedFor = new TreeSet<>(sequences(ordered, origin));
+            assertEquals(accountedFor.size(), ordered.messages().size());
             for (final ReceivedGap gap : ordered.gaps())
             {
                 assertEquals(DeliveryDescriptor.GAP_CAUSE_ORDER, gap.cause());
-                LongStream.rangeClosed(gap.first(), gap.last()).forEach((lost) -> assertTrue(told.add(lost)));
+                LongStream.rangeClosed(gap.first(), gap.last()).forEach((lost) -> assertTrue(accountedFor.add(lost)));
                 skipped += gap.last() - gap.first() + 1;
             }
-            assertEquals(LongStream.rangeClosed(2, MESSAGES + 1).boxed().toList(), List.copyOf(told));
+            assertEquals(LongStream.rangeClosed(2, MESSAGES + 1).boxed().toList(), List.copyOf(accountedFor));
             assertEquals(List.of(), node.clients().get(1).gaps(), "The unordered client should see no gaps");
         }
         assertTrue(loss > 0 || skipped == 0, skipped + " skipped though the network lost nothing");
@@ -73,14 +73,14 @@ class OrderedBackPressureScenarioTest
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         assertEquals(0, cluster.sum(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
         cluster.link(SimulatedLink.LAN);
-        QuiescenceCheck.assertAtRest(cluster, 2);
+        QuiescenceCheck.assertQuiescent(cluster, 2);
     }
 
     @ParameterizedTest
     @CsvSource({"21, 0", "22, 0", "23, 0.05", "24, 0.05"})
     void shouldNotWaitForEvictedBestEffortMessages(final long seed, final double loss)
     {
-        final SimulatedCluster cluster = started(seed);
+        final SimulatedCluster cluster = startCluster(seed);
         cluster.link(SimulatedLink.LAN.withLoss(loss));
         final Traffic traffic = new Traffic(cluster).lengths(200, 600).flags(PublicationDescriptor.BEST_EFFORT)
             .fromAll(4 * MESSAGES);
@@ -100,7 +100,7 @@ class OrderedBackPressureScenarioTest
         }
         assertEquals(0, cluster.sum(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
         cluster.link(SimulatedLink.LAN);
-        QuiescenceCheck.assertAtRest(cluster, 2);
+        QuiescenceCheck.assertQuiescent(cluster, 2);
     }
 
     @ParameterizedTest
@@ -109,7 +109,7 @@ class OrderedBackPressureScenarioTest
     {
         final int length = 8_000;
         final int count = 200;
-        final SimulatedCluster cluster = started(seed);
+        final SimulatedCluster cluster = startCluster(seed);
         cluster.link(SimulatedLink.LAN.withLoss(loss));
         new Traffic(cluster).lengths(length, length).fromAll(count);
 
@@ -126,14 +126,15 @@ class OrderedBackPressureScenarioTest
      * Starts two nodes, each with an ordered and an unordered client, and publishes one message per node to start its
      * stream.
      */
-    private static SimulatedCluster started(final long seed)
+    private static SimulatedCluster startCluster(final long seed)
     {
-        final SimulatedCluster cluster = new SimulatedCluster(seed).set(EngineOption.LOG_LENGTH, SMALLEST);
+        final SimulatedCluster cluster = new SimulatedCluster(seed).set(EngineOption.LOG_LENGTH, MIN_BUFFER_LENGTH);
         for (int i = 0; i < 2; i++)
         {
             final SimulatedNode node = cluster.add();
-            node.attach(new SimulatedClient().rings(SMALLEST, SMALLEST).ordered(true).rate(SLOW));
-            node.attach(new SimulatedClient().rings(SMALLEST, SMALLEST).rate(SLOW));
+            node.attach(
+                new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).ordered(true).rate(SLOW_RATE));
+            node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).rate(SLOW_RATE));
         }
         cluster.discoverAll();
         cluster.run(50 * MS_NS);

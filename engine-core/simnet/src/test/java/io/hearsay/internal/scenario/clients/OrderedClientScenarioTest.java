@@ -28,8 +28,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class OrderedClientScenarioTest
 {
-    private static final int SMALLEST = 64 * 1024;
-    private static final int LONG_MESSAGE = 1_000;
+    private static final int MIN_BUFFER_LENGTH = 64 * 1024;
+    private static final int MESSAGE_LENGTH = 1_000;
 
     @Test
     void shouldPreserveOriginOrderUnderLossAndReordering()
@@ -59,7 +59,7 @@ class OrderedClientScenarioTest
     @Test
     void shouldStartAtFirstSequenceAdvertisedByOrigin()
     {
-        final SimulatedCluster cluster = single(2);
+        final SimulatedCluster cluster = startSingleNode(2);
         final SimulatedNode node = cluster.node(0);
         final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
         final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
@@ -82,9 +82,9 @@ class OrderedClientScenarioTest
     @Test
     void shouldDeliverDeclaredGapsInOrder()
     {
-        final SimulatedCluster cluster = single(3).set(EngineOption.GAP_TIMEOUT, 2 * SECOND_NS);
+        final SimulatedCluster cluster = startSingleNode(3).set(EngineOption.GAP_TIMEOUT, 2 * SECOND_NS);
         final SimulatedNode node = cluster.add();
-        final SimulatedClient arrival = node.attach(new SimulatedClient());
+        final SimulatedClient unordered = node.attach(new SimulatedClient());
         final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
         final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
         ScriptedPeers.publish(cluster, peer, node, 1, 2, 10);
@@ -95,27 +95,27 @@ class OrderedClientScenarioTest
         cluster.run(SECOND_NS);
 
         assertEquals(List.of(1L, 2L, 5L), sequences(ordered));
-        assertEquals(List.of(1L, 2L, 5L), sequences(arrival));
+        assertEquals(List.of(1L, 2L, 5L), sequences(unordered));
         assertGap(ordered, 3, 4, DeliveryDescriptor.GAP_CAUSE_LOST);
-        assertGap(arrival, 3, 4, DeliveryDescriptor.GAP_CAUSE_LOST);
+        assertGap(unordered, 3, 4, DeliveryDescriptor.GAP_CAUSE_LOST);
         ScriptedPeers.publish(cluster, peer, node, 3, 1, 10);
         assertEquals(3, ordered.messages().size());
-        assertEquals(3, arrival.messages().size());
+        assertEquals(3, unordered.messages().size());
     }
 
     @Test
     void shouldReportLossBeforeFirstReceivedMessage()
     {
-        final SimulatedCluster cluster = single(9).set(EngineOption.GAP_TIMEOUT, SECOND_NS / 2);
+        final SimulatedCluster cluster = startSingleNode(9).set(EngineOption.GAP_TIMEOUT, SECOND_NS / 2);
         final SimulatedNode node = cluster.add();
-        final SimulatedClient arrival = node.attach(new SimulatedClient());
+        final SimulatedClient unordered = node.attach(new SimulatedClient());
         final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
         final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
         peer.advertise(node.address(), peer.nodeId(), 1, 2);
         cluster.run(ScriptedPeers.ARRIVAL_NS);
         ScriptedPeers.publish(cluster, peer, node, 3, 1, 10);
         cluster.run(600 * MS_NS);
-        assertGap(arrival, 1, 2, DeliveryDescriptor.GAP_CAUSE_LOST);
+        assertGap(unordered, 1, 2, DeliveryDescriptor.GAP_CAUSE_LOST);
         assertGap(ordered, 1, 2, DeliveryDescriptor.GAP_CAUSE_LOST);
         assertEquals(List.of(3L), sequences(ordered));
     }
@@ -123,14 +123,14 @@ class OrderedClientScenarioTest
     @Test
     void shouldReportGapForMessagesBelowStartForcedByFullLog()
     {
-        final SimulatedCluster cluster = single(10);
+        final SimulatedCluster cluster = startSingleNode(10);
         final SimulatedNode node = cluster.node(0);
         final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
         final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
         for (long next = 3; ordered.messages().isEmpty(); next++)
         {
             assertTrue(next < 200, "Ordered delivery never started");
-            ScriptedPeers.publish(cluster, peer, node, next, 1, LONG_MESSAGE);
+            ScriptedPeers.publish(cluster, peer, node, next, 1, MESSAGE_LENGTH);
         }
         assertEquals(List.of(), ordered.gaps());
 
@@ -145,21 +145,21 @@ class OrderedClientScenarioTest
     @Test
     void shouldReserveLogSpaceForMissingMessages()
     {
-        final SimulatedCluster cluster = single(7);
+        final SimulatedCluster cluster = startSingleNode(7);
         final SimulatedNode node = cluster.node(0);
         final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
         final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
-        ScriptedPeers.publish(cluster, peer, node, 1, 1, LONG_MESSAGE);
+        ScriptedPeers.publish(cluster, peer, node, 1, 1, MESSAGE_LENGTH);
         cluster.run(1_100 * MS_NS);
         long next = 4;
         for (; node.counter(CounterDescriptor.REJECTED_LOG_FULL) == 0; next++)
         {
             assertTrue(next < 100, "The log never filled up");
-            ScriptedPeers.publish(cluster, peer, node, next, 1, LONG_MESSAGE);
+            ScriptedPeers.publish(cluster, peer, node, next, 1, MESSAGE_LENGTH);
         }
         assertTrue(next > 20, "The log filled up after only " + next + " messages");
 
-        ScriptedPeers.publish(cluster, peer, node, 2, 2, LONG_MESSAGE);
+        ScriptedPeers.publish(cluster, peer, node, 2, 2, MESSAGE_LENGTH);
 
         assertEquals(LongStream.rangeClosed(1, next - 2).boxed().toList(), sequences(ordered));
         assertEquals(List.of(), ordered.gaps());
@@ -169,56 +169,57 @@ class OrderedClientScenarioTest
     @Test
     void shouldAcceptRejectedMessageBeforeItsSuccessors()
     {
-        final SimulatedCluster cluster = single(8);
+        final SimulatedCluster cluster = startSingleNode(8);
         final SimulatedNode node = cluster.node(0);
-        final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true).rings(SMALLEST, SMALLEST));
+        final SimulatedClient ordered =
+            node.attach(new SimulatedClient().ordered(true).rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH));
         final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
-        ScriptedPeers.publish(cluster, peer, node, 1, 1, LONG_MESSAGE);
+        ScriptedPeers.publish(cluster, peer, node, 1, 1, MESSAGE_LENGTH);
         cluster.run(1_100 * MS_NS);
         ordered.rate(0);
-        long refused = 1;
+        long rejected = 1;
         while (node.counter(CounterDescriptor.REJECTED_LOG_FULL) == 0)
         {
-            assertTrue(refused < 200, "The log never filled up");
-            ScriptedPeers.publish(cluster, peer, node, ++refused, 1, LONG_MESSAGE);
+            assertTrue(rejected < 200, "The log never filled up");
+            ScriptedPeers.publish(cluster, peer, node, ++rejected, 1, MESSAGE_LENGTH);
         }
         ordered.rate(SimulatedClient.UNLIMITED);
         cluster.run(10 * MS_NS);
-        assertEquals(refused - 1, ordered.messages().size());
+        assertEquals(rejected - 1, ordered.messages().size());
 
-        ScriptedPeers.publish(cluster, peer, node, refused + 1, 1, LONG_MESSAGE);
+        ScriptedPeers.publish(cluster, peer, node, rejected + 1, 1, MESSAGE_LENGTH);
         assertEquals(2, node.counter(CounterDescriptor.REJECTED_LOG_FULL));
-        ScriptedPeers.publish(cluster, peer, node, refused, 3, LONG_MESSAGE);
+        ScriptedPeers.publish(cluster, peer, node, rejected, 3, MESSAGE_LENGTH);
 
-        assertEquals(LongStream.rangeClosed(1, refused + 2).boxed().toList(), sequences(ordered));
+        assertEquals(LongStream.rangeClosed(1, rejected + 2).boxed().toList(), sequences(ordered));
         assertEquals(2, node.counter(CounterDescriptor.REJECTED_LOG_FULL));
     }
 
     @Test
     void shouldSkipUnavailableMessagesWhenSuccessorsFillLog()
     {
-        final SimulatedCluster cluster = single(4);
+        final SimulatedCluster cluster = startSingleNode(4);
         final SimulatedNode node = cluster.node(0);
         final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
         final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
-        ScriptedPeers.publish(cluster, peer, node, 1, 1, LONG_MESSAGE);
+        ScriptedPeers.publish(cluster, peer, node, 1, 1, MESSAGE_LENGTH);
         cluster.run(1_100 * MS_NS);
-        ScriptedPeers.publish(cluster, peer, node, 4, 1, LONG_MESSAGE);
+        ScriptedPeers.publish(cluster, peer, node, 4, 1, MESSAGE_LENGTH);
         long next = 5;
         while (node.counter(CounterDescriptor.REJECTED_LOG_FULL) == 0)
         {
             assertTrue(next < 100, "The log never filled up");
-            ScriptedPeers.publish(cluster, peer, node, next++, 1, LONG_MESSAGE);
+            ScriptedPeers.publish(cluster, peer, node, next++, 1, MESSAGE_LENGTH);
         }
         cluster.run(200 * MS_NS);
-        ScriptedPeers.publish(cluster, peer, node, next - 1, 1, LONG_MESSAGE);
+        ScriptedPeers.publish(cluster, peer, node, next - 1, 1, MESSAGE_LENGTH);
         assertEquals(List.of(), ordered.gaps());
         cluster.run(400 * MS_NS);
-        final long refused = --next;
+        final long rejected = --next;
         for (; ordered.gaps().isEmpty(); next++)
         {
             assertTrue(next < 100, "The missing messages were never skipped");
-            ScriptedPeers.publish(cluster, peer, node, next, 1, LONG_MESSAGE);
+            ScriptedPeers.publish(cluster, peer, node, next, 1, MESSAGE_LENGTH);
         }
 
         assertGap(ordered, 2, 3, DeliveryDescriptor.GAP_CAUSE_ORDER);
@@ -226,11 +227,11 @@ class OrderedClientScenarioTest
         assertEquals(0, node.counter(CounterDescriptor.GAPS_DECLARED));
 
         // The node still accepts the late message, but the ordered client has already skipped it.
-        ScriptedPeers.publish(cluster, peer, node, 2, 1, LONG_MESSAGE);
+        ScriptedPeers.publish(cluster, peer, node, 2, 1, MESSAGE_LENGTH);
         cluster.run(600 * MS_NS); // The late arrival restarts the wait for the other missing message.
-        for (long again = refused; again <= next; again++)
+        for (long sequence = rejected; sequence <= next; sequence++)
         {
-            ScriptedPeers.publish(cluster, peer, node, again, 1, LONG_MESSAGE);
+            ScriptedPeers.publish(cluster, peer, node, sequence, 1, MESSAGE_LENGTH);
         }
         assertEquals(LongStream.rangeClosed(1, next).filter((s) -> s < 2 || s > 3).boxed().toList(),
             sequences(ordered));
@@ -241,19 +242,19 @@ class OrderedClientScenarioTest
     @Test
     void shouldNotSkipMessagesAlreadyReceived()
     {
-        final SimulatedCluster cluster = single(5);
+        final SimulatedCluster cluster = startSingleNode(5);
         final SimulatedNode node = cluster.node(0);
         final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
         final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
-        ScriptedPeers.publish(cluster, peer, node, 1, 1, LONG_MESSAGE);
+        ScriptedPeers.publish(cluster, peer, node, 1, 1, MESSAGE_LENGTH);
         cluster.run(1_100 * MS_NS);
-        ScriptedPeers.publish(cluster, peer, node, 9, 1, LONG_MESSAGE);
-        ScriptedPeers.publish(cluster, peer, node, 4, 2, LONG_MESSAGE);
+        ScriptedPeers.publish(cluster, peer, node, 9, 1, MESSAGE_LENGTH);
+        ScriptedPeers.publish(cluster, peer, node, 4, 2, MESSAGE_LENGTH);
         for (long next = 10; ordered.gaps().size() < 2; next++)
         {
             assertTrue(next < 100, "The missing messages were never skipped");
             cluster.run(20 * MS_NS); // Advance the time so that the node eventually skips the missing messages.
-            ScriptedPeers.publish(cluster, peer, node, next, 1, LONG_MESSAGE);
+            ScriptedPeers.publish(cluster, peer, node, next, 1, MESSAGE_LENGTH);
         }
 
         assertEquals(List.of(1L, 4L, 5L, 9L, 10L), sequences(ordered).subList(0, 5));
@@ -267,18 +268,18 @@ class OrderedClientScenarioTest
     {
         // A full log forces the ordered client to start at sequence 5, but unordered clients still receive earlier
         // messages.
-        final SimulatedCluster cluster = single(6);
+        final SimulatedCluster cluster = startSingleNode(6);
         final SimulatedNode node = cluster.node(0);
         final SimulatedClient ordered = node.attach(new SimulatedClient().ordered(true));
         final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
         for (long next = 5; ordered.messages().isEmpty(); next++)
         {
             assertTrue(next < 100, "Ordered delivery never started");
-            ScriptedPeers.publish(cluster, peer, node, next, 1, LONG_MESSAGE);
+            ScriptedPeers.publish(cluster, peer, node, next, 1, MESSAGE_LENGTH);
         }
         assertTrue(cluster.network().nowNs() < SECOND_NS);
 
-        ScriptedPeers.publish(cluster, peer, node, 4, 1, LONG_MESSAGE);
+        ScriptedPeers.publish(cluster, peer, node, 4, 1, MESSAGE_LENGTH);
 
         assertTrue(sequences(node.client()).contains(4L));
         assertEquals(5L, sequences(ordered).get(0));
@@ -294,25 +295,25 @@ class OrderedClientScenarioTest
         assertTrue(cluster.isComplete());
 
         final SimulatedNode node = cluster.node(0);
-        final SimulatedClient late = node.attach(new SimulatedClient().ordered(true).own(true));
+        final SimulatedClient newOnly = node.attach(new SimulatedClient().ordered(true).own(true));
         final SimulatedClient all = node.attach(new SimulatedClient().ordered(true).own(true).retained(true));
         final SimulatedClient remote = node.attach(new SimulatedClient().ordered(true).retained(true));
-        final SimulatedClient arrival = node.attach(new SimulatedClient().own(true).retained(true));
+        final SimulatedClient unordered = node.attach(new SimulatedClient().own(true).retained(true));
         new Traffic(cluster).fromAll(10);
         cluster.run(SECOND_NS);
 
-        assertEquals(20, late.messages().size());
+        assertEquals(20, newOnly.messages().size());
         assertEquals(220, all.messages().size());
         assertEquals(110, remote.messages().size());
-        assertEquals(220, arrival.messages().size());
+        assertEquals(220, unordered.messages().size());
         assertEquals(110, all.messages().stream().filter((message) -> message.origin() == node.nodeId()).count());
-        assertTrue(late.gaps().isEmpty() && all.gaps().isEmpty() && remote.gaps().isEmpty());
+        assertTrue(newOnly.gaps().isEmpty() && all.gaps().isEmpty() && remote.gaps().isEmpty());
     }
 
-    private static SimulatedCluster single(final long seed)
+    private static SimulatedCluster startSingleNode(final long seed)
     {
         final SimulatedCluster cluster =
-            new SimulatedCluster(seed).set(EngineOption.LOG_LENGTH, SMALLEST);
+            new SimulatedCluster(seed).set(EngineOption.LOG_LENGTH, MIN_BUFFER_LENGTH);
         cluster.add().attach(new SimulatedClient());
         return cluster;
     }

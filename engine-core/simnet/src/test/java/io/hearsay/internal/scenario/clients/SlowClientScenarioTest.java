@@ -20,7 +20,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class SlowClientScenarioTest
 {
-    private static final int SMALLEST = 64 * 1024;
+    private static final int MIN_BUFFER_LENGTH = 64 * 1024;
     private static final long TIMEOUT_NS = 500 * MS_NS;
 
     @Test
@@ -28,20 +28,20 @@ class SlowClientScenarioTest
     {
         final SimulatedCluster cluster = cluster(1);
         final SimulatedNode node = cluster.node(1);
-        final SimulatedClient stuck = node.client().rate(0);
-        final SimulatedClient lively = node.attach(new SimulatedClient().rings(SMALLEST, SMALLEST));
+        final SimulatedClient stalled = node.client().rate(0);
+        final SimulatedClient healthy = node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH));
         final Traffic traffic = new Traffic(cluster).lengths(100, 300).from(cluster.node(0).client(), 3_000);
         cluster.runUntil(() -> node.counter(CounterDescriptor.REJECTED_LOG_FULL) > 0, SECOND_NS);
-        assertFalse(stuck.isClosed());
+        assertFalse(stalled.isClosed());
 
-        final long stalledNs = cluster.runUntil(stuck::isClosed, 10 * SECOND_NS);
+        final long stalledNs = cluster.runUntil(stalled::isClosed, 10 * SECOND_NS);
 
         assertTrue(stalledNs >= TIMEOUT_NS - 10 * MS_NS && stalledNs <= TIMEOUT_NS + 10 * MS_NS, "" + stalledNs);
-        assertEquals(ClientPort.CLOSED_TOO_SLOW, stuck.closedReason());
-        assertEquals(1, stuck.closedCount());
+        assertEquals(ClientPort.CLOSED_TOO_SLOW, stalled.closedReason());
+        assertEquals(1, stalled.closedCount());
         assertEquals(1, node.counter(CounterDescriptor.SLOW_CLIENTS_DISCONNECTED));
         cluster.runUntil(traffic::isComplete, 5 * SECOND_NS);
-        assertEquals(3_000, lively.messages().size());
+        assertEquals(3_000, healthy.messages().size());
         assertEquals(1, node.counter(CounterDescriptor.CLIENTS));
         cluster.assertNoErrors();
     }
@@ -51,15 +51,15 @@ class SlowClientScenarioTest
     {
         final SimulatedCluster cluster = cluster(2);
         final SimulatedClient slow = cluster.node(1).client().rate(20);
-        final SimulatedClient lively =
-            cluster.node(1).attach(new SimulatedClient().rings(SMALLEST, SMALLEST));
+        final SimulatedClient healthy =
+            cluster.node(1).attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH));
         final Traffic traffic = new Traffic(cluster).lengths(250, 250).from(cluster.node(0).client(), 1_500);
 
         cluster.runUntil(traffic::isComplete, 10 * SECOND_NS);
 
         assertEquals(ClientPort.CLOSED_TOO_SLOW, slow.closedReason());
         assertTrue(slow.messages().size() > 0, "The slow client received no messages at all");
-        assertEquals(1_500, lively.messages().size());
+        assertEquals(1_500, healthy.messages().size());
     }
 
     @Test
@@ -101,13 +101,13 @@ class SlowClientScenarioTest
     {
         final SimulatedCluster cluster = cluster(5);
         final SimulatedNode node = cluster.node(1);
-        final SimulatedClient stuck =
-            node.attach(new SimulatedClient().rings(SMALLEST, SMALLEST).ordered(true).rate(0));
+        final SimulatedClient stalled =
+            node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).ordered(true).rate(0));
         final Traffic traffic = new Traffic(cluster).lengths(100, 300).from(cluster.node(0).client(), 3_000);
 
         cluster.runUntil(traffic::isComplete, 10 * SECOND_NS);
 
-        assertEquals(ClientPort.CLOSED_TOO_SLOW, stuck.closedReason());
+        assertEquals(ClientPort.CLOSED_TOO_SLOW, stalled.closedReason());
         assertEquals(3_000, node.client().messages().size());
     }
 
@@ -115,30 +115,31 @@ class SlowClientScenarioTest
     void shouldDisconnectStalledClientThatReceivesOnlyLocalMessages()
     {
         final SimulatedCluster cluster = new SimulatedCluster(6)
-            .set(EngineOption.LOG_LENGTH, SMALLEST)
+            .set(EngineOption.LOG_LENGTH, MIN_BUFFER_LENGTH)
             .set(EngineOption.CLIENT_LIVENESS_TIMEOUT, TIMEOUT_NS);
-        final SimulatedNode alone = cluster.add();
-        final SimulatedClient publisher = alone.attach(new SimulatedClient().rings(SMALLEST, SMALLEST));
-        final SimulatedClient stuck =
-            alone.attach(new SimulatedClient().rings(SMALLEST, SMALLEST).own(true).rate(0));
+        final SimulatedNode node = cluster.add();
+        final SimulatedClient publisher =
+            node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH));
+        final SimulatedClient stalled =
+            node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).own(true).rate(0));
         cluster.discoverAll(); // Discovery lists no other node, so messages are not retained for future peers.
         cluster.run(MS_NS);
         final Traffic traffic = new Traffic(cluster).lengths(200, 200).from(publisher, 2_000);
 
         cluster.runUntil(traffic::isOffered, 10 * SECOND_NS);
 
-        assertEquals(ClientPort.CLOSED_TOO_SLOW, stuck.closedReason());
+        assertEquals(ClientPort.CLOSED_TOO_SLOW, stalled.closedReason());
         assertFalse(publisher.isClosed());
     }
 
     private static SimulatedCluster cluster(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed)
-            .set(EngineOption.LOG_LENGTH, SMALLEST)
+            .set(EngineOption.LOG_LENGTH, MIN_BUFFER_LENGTH)
             .set(EngineOption.CLIENT_LIVENESS_TIMEOUT, TIMEOUT_NS);
         for (int i = 0; i < 2; i++)
         {
-            cluster.add().attach(new SimulatedClient().rings(SMALLEST, SMALLEST));
+            cluster.add().attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH));
         }
         cluster.discoverAll();
         cluster.run(50 * MS_NS);

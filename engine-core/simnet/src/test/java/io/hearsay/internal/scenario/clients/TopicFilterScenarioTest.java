@@ -28,7 +28,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class TopicFilterScenarioTest
 {
-    private static final int SMALLEST = 64 * 1024;
+    private static final int MIN_BUFFER_LENGTH = 64 * 1024;
     private static final long TIMEOUT_NS = 500 * MS_NS;
 
     @Test
@@ -73,12 +73,12 @@ class TopicFilterScenarioTest
     void shouldReportGapsRegardlessOfSubscribedTopics()
     {
         final SimulatedCluster cluster = new SimulatedCluster(2)
-            .set(EngineOption.LOG_LENGTH, SMALLEST)
+            .set(EngineOption.LOG_LENGTH, MIN_BUFFER_LENGTH)
             .set(EngineOption.GAP_TIMEOUT, 2 * SECOND_NS);
         final SimulatedNode node = cluster.add();
-        final SimulatedClient arrival = node.attach(new SimulatedClient().onlyTopics(5));
+        final SimulatedClient unordered = node.attach(new SimulatedClient().onlyTopics(5));
         final SimulatedClient ordered = node.attach(new SimulatedClient().onlyTopics(5).ordered(true));
-        final SimulatedClient wanting = node.attach(new SimulatedClient().onlyTopics(5, 0).ordered(true));
+        final SimulatedClient subscribed = node.attach(new SimulatedClient().onlyTopics(5, 0).ordered(true));
         final SimulatedClient publisher = node.attach(new SimulatedClient().onlyTopics());
         final SimulatedClient orderedPublisher = node.attach(new SimulatedClient().onlyTopics().ordered(true));
         final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
@@ -87,14 +87,14 @@ class TopicFilterScenarioTest
 
         cluster.run(3 * SECOND_NS);
 
-        for (final SimulatedClient client : List.of(arrival, ordered, wanting))
+        for (final SimulatedClient client : List.of(unordered, ordered, subscribed))
         {
             assertEquals(1, client.gaps().size());
             assertEquals(3, client.gaps().get(0).first());
             assertEquals(4, client.gaps().get(0).last());
         }
-        assertEquals(3, wanting.messages().size());
-        assertEquals(0, arrival.messages().size() + ordered.messages().size());
+        assertEquals(3, subscribed.messages().size());
+        assertEquals(0, unordered.messages().size() + ordered.messages().size());
         assertEquals(0, publisher.gaps().size() + orderedPublisher.gaps().size());
         assertEquals(0, publisher.delivery().producerPosition() + orderedPublisher.delivery().producerPosition());
     }
@@ -103,14 +103,17 @@ class TopicFilterScenarioTest
     void shouldNotBlockLogForUnsubscribedTopics()
     {
         final SimulatedCluster cluster = new SimulatedCluster(3)
-            .set(EngineOption.LOG_LENGTH, SMALLEST)
+            .set(EngineOption.LOG_LENGTH, MIN_BUFFER_LENGTH)
             .set(EngineOption.CLIENT_LIVENESS_TIMEOUT, TIMEOUT_NS);
         for (int i = 0; i < 2; i++)
         {
             final SimulatedNode node = cluster.add();
-            node.attach(new SimulatedClient().rings(SMALLEST, SMALLEST));
-            node.attach(new SimulatedClient().rings(SMALLEST, SMALLEST).onlyTopics(7).own(true).rate(0));
-            node.attach(new SimulatedClient().rings(SMALLEST, SMALLEST).onlyTopics(7).own(true).ordered(true).rate(0));
+            node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH));
+            node.attach(
+                new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).onlyTopics(7).own(true).rate(0));
+            node.attach(
+                new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).onlyTopics(7).own(true).ordered(true)
+                    .rate(0));
         }
         cluster.discoverAll();
         cluster.run(50 * MS_NS);
@@ -126,14 +129,16 @@ class TopicFilterScenarioTest
     void shouldNotApplyBackPressureForPublishOnlyClient()
     {
         final SimulatedCluster cluster = new SimulatedCluster(4)
-            .set(EngineOption.LOG_LENGTH, SMALLEST)
+            .set(EngineOption.LOG_LENGTH, MIN_BUFFER_LENGTH)
             .set(EngineOption.CLIENT_LIVENESS_TIMEOUT, TIMEOUT_NS);
         for (int i = 0; i < 2; i++)
         {
             final SimulatedNode node = cluster.add();
-            node.attach(new SimulatedClient().rings(SMALLEST, SMALLEST));
-            node.attach(new SimulatedClient().rings(SMALLEST, 1 << 10).onlyTopics().own(true).retained(true).rate(0));
-            node.attach(new SimulatedClient().rings(SMALLEST, 1 << 10).onlyTopics().ordered(true).own(true).rate(0));
+            node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH));
+            node.attach(
+                new SimulatedClient().rings(MIN_BUFFER_LENGTH, 1 << 10).onlyTopics().own(true).retained(true).rate(0));
+            node.attach(
+                new SimulatedClient().rings(MIN_BUFFER_LENGTH, 1 << 10).onlyTopics().ordered(true).own(true).rate(0));
         }
         cluster.discoverAll();
         cluster.run(50 * MS_NS);

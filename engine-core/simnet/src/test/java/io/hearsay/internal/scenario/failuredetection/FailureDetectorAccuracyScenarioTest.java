@@ -42,12 +42,12 @@ class FailureDetectorAccuracyScenarioTest
     void shouldNotFailPeerUnderPacketLossAndPauses(final long seed)
     {
         final SimulatedCluster cluster = cluster(seed);
-        final String weak = cluster.node(0).address();
-        final SimulatedLink weakLink = SimulatedLink.LAN.withLoss(0.3);
+        final String lossyAddress = cluster.node(0).address();
+        final SimulatedLink lossyLink = SimulatedLink.LAN.withLoss(0.3);
         for (int i = 1; i < NODES; i++)
         {
-            cluster.network().link(weak, cluster.node(i).address(), weakLink);
-            cluster.network().link(cluster.node(i).address(), weak, weakLink);
+            cluster.network().link(lossyAddress, cluster.node(i).address(), lossyLink);
+            cluster.network().link(cluster.node(i).address(), lossyAddress, lossyLink);
         }
         runWithPauses(cluster, 10 * SECOND_NS, 2 * MINUTE_NS);
     }
@@ -133,7 +133,7 @@ class FailureDetectorAccuracyScenarioTest
     void shouldDetectCrashWithinFiveSeconds(final boolean isBusy)
     {
         final int seeds = 200;
-        int late = 0;
+        int lateCount = 0;
         for (int seed = 1; seed <= seeds; seed++)
         {
             final SimulatedCluster cluster = new SimulatedCluster(seed).dutyCycle(MS_NS)
@@ -146,10 +146,10 @@ class FailureDetectorAccuracyScenarioTest
                 cluster.run(MS_NS);
             }
             cluster.crash(1);
-            late += cluster.runUntil(
+            lateCount += cluster.runUntil(
                 () -> cluster.node(0).counter(CounterDescriptor.PEERS_LIVE) == 0, 10 * SECOND_NS) > 5 * SECOND_NS ?
                 1 : 0;
         }
-        assertTrue(late <= seeds / 100, late + " of " + seeds + " crashes took more than 5 s to detect");
+        assertTrue(lateCount <= seeds / 100, lateCount + " of " + seeds + " crashes took more than 5 s to detect");
     }
 }

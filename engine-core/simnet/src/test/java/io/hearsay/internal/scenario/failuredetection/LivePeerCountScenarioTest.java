@@ -84,12 +84,12 @@ class LivePeerCountScenarioTest
     @Test
     void shouldSendOnlyProbesToUnverifiedDiscoveredAddress()
     {
-        final String named = "10.9.9.9:7400";
+        final String unverifiedAddress = "10.9.9.9:7400";
         cluster.start(3).run(SECOND_NS);
         final WireTap tap = WireTap.on(cluster);
         for (int i = 0; i < 3; i++)
         {
-            cluster.discoverOthers(named);
+            cluster.discoverOthers(unverifiedAddress);
             final Traffic traffic = new Traffic(cluster).fromAll(500);
             cluster.run(SECOND_NS);
             assertTrue(traffic.isComplete());
@@ -97,7 +97,7 @@ class LivePeerCountScenarioTest
             cluster.run(100 * MS_NS);
         }
 
-        final List<WireTap.Packet> sent = tap.select((packet) -> packet.to().equals(named));
+        final List<WireTap.Packet> sent = tap.select((packet) -> packet.to().equals(unverifiedAddress));
         assertTrue(sent.size() >= 9 && sent.size() < 30, sent.size() + " datagrams");
         assertTrue(tap.probes().containsAll(sent));
     }
@@ -109,7 +109,7 @@ class LivePeerCountScenarioTest
     {
         cluster.set(EngineOption.LOG_LENGTH, 1 << 20).start(nodeCount);
         assertTrue(cluster.node(0).client().offer("first"));
-        final long tookNs = cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
-        assertTrue(tookNs < 50 * MS_NS, tookNs + " ns");
+        final long elapsedNs = cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
+        assertTrue(elapsedNs < 50 * MS_NS, elapsedNs + " ns");
     }
 }

@@ -42,15 +42,15 @@ class MassFailureScenarioTest
         assertEquals(SURVIVORS - 1, node.counter(CounterDescriptor.PEERS_LIVE));
         final WireTap tap = WireTap.on(cluster);
 
-        final SimulatedNode late = cluster.add();
+        final SimulatedNode joiner = cluster.add();
         final List<String> addresses = new ArrayList<>(cluster.nodes().stream().map(SimulatedNode::address).toList());
         node.agent().discovered(addresses.toArray(String[]::new));
         cluster.run(1_500 * MS_NS);
         assertEquals(SURVIVORS, node.counter(CounterDescriptor.PEERS_LIVE), "The new node should be live");
 
         cluster.crash(1);
-        cluster.network().block(node.address(), late.address());
-        cluster.network().block(late.address(), node.address());
+        cluster.network().block(node.address(), joiner.address());
+        cluster.network().block(joiner.address(), node.address());
         cluster.rest(7 * SECOND_NS);
         assertEquals(
             SURVIVORS - 2, node.counter(CounterDescriptor.PEERS_LIVE),

@@ -30,10 +30,10 @@ class UnreachableSeedsScenarioTest
 
     @ParameterizedTest
     @CsvSource({"1, 1", "2, 10", "3, 10", "4, 40"})
-    void shouldNotDelayLiveNodes(final long seed, final int ghostCount)
+    void shouldNotDelayLiveNodes(final long seed, final int unreachableCount)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed);
-        final List<String> ghosts = discoverWithGhosts(cluster, ghostCount);
+        final List<String> unreachableSeeds = startWithUnreachableSeeds(cluster, unreachableCount);
         cluster.rest(5 * SECOND_NS);
         assertEquals(NODES * (NODES - 1), cluster.sum(CounterDescriptor.PEERS_LIVE));
         final WireTap tap = WireTap.on(cluster);
@@ -41,8 +41,8 @@ class UnreachableSeedsScenarioTest
         for (int i = 0; i < MESSAGES; i++)
         {
             assertTrue(cluster.node(i % NODES).client().offer("message " + i));
-            final long tookNs = cluster.runUntil(cluster::isComplete, MS_NS);
-            assertTrue(tookNs < ROUND_TRIP_NS, "Elapsed time: " + tookNs);
+            final long elapsedNs = cluster.runUntil(cluster::isComplete, MS_NS);
+            assertTrue(elapsedNs < ROUND_TRIP_NS, "Elapsed time: " + elapsedNs);
             cluster.run(2 * MS_NS);
         }
 
@@ -51,33 +51,33 @@ class UnreachableSeedsScenarioTest
         assertEquals(MESSAGES, cluster.messages(CounterDescriptor.MESSAGES_CONFIRMED));
         cluster.rest(10 * SECOND_NS);
         final long seconds = (cluster.network().nowNs() - fromNs) / SECOND_NS + 1;
-        for (final String ghost : ghosts)
+        for (final String seedAddress : unreachableSeeds)
         {
-            final List<WireTap.Packet> sent = tap.select((packet) -> packet.to().equals(ghost));
-            assertEquals(tap.probes().stream().filter((packet) -> packet.to().equals(ghost)).toList(), sent);
+            final List<WireTap.Packet> sent = tap.select((packet) -> packet.to().equals(seedAddress));
+            assertEquals(tap.probes().stream().filter((packet) -> packet.to().equals(seedAddress)).toList(), sent);
             assertTrue(sent.size() >= NODES * 8 && sent.size() <= NODES * seconds, sent.size() + " probes");
         }
         assertEquals(NODES * (NODES - 1), cluster.sum(CounterDescriptor.PEERS_LIVE));
-        QuiescenceCheck.assertAtRest(cluster, 2);
+        QuiescenceCheck.assertQuiescent(cluster, 2);
     }
 
     @ParameterizedTest
     @CsvSource({"11, 1", "12, 10", "13, 40"})
-    void shouldNotDelayLiveNodesBeforeSeedsTimeOut(final long seed, final int ghostCount)
+    void shouldNotDelayLiveNodesBeforeSeedsTimeOut(final long seed, final int unreachableCount)
     {
         // Publish before the unreachable addresses time out. The live nodes have already acknowledged their first
         // probe.
         final SimulatedCluster cluster = new SimulatedCluster(seed);
-        discoverWithGhosts(cluster, ghostCount);
+        startWithUnreachableSeeds(cluster, unreachableCount);
         cluster.run(MS_NS);
         for (final SimulatedNode node : cluster.nodes())
         {
             assertTrue(node.client().offer("of " + node.index()));
         }
 
-        final long tookNs = cluster.runUntil(cluster::isComplete, 4 * SECOND_NS);
+        final long elapsedNs = cluster.runUntil(cluster::isComplete, 4 * SECOND_NS);
 
-        assertTrue(tookNs < ROUND_TRIP_NS, "Elapsed time: " + tookNs);
+        assertTrue(elapsedNs < ROUND_TRIP_NS, "Elapsed time: " + elapsedNs);
         cluster.rest(5 * SECOND_NS);
 
         assertEquals(0, cluster.sum(CounterDescriptor.DELIVERY_TIMEOUTS));
@@ -85,20 +85,20 @@ class UnreachableSeedsScenarioTest
         cluster.assertNoErrors();
     }
 
-    private static List<String> discoverWithGhosts(final SimulatedCluster cluster, final int ghostCount)
+    private static List<String> startWithUnreachableSeeds(final SimulatedCluster cluster, final int unreachableCount)
     {
         final List<String> addresses = new ArrayList<>();
         for (int i = 0; i < NODES; i++)
         {
             addresses.add(cluster.add().attach(new SimulatedClient()).node().address());
         }
-        final List<String> ghosts = new ArrayList<>();
-        for (int i = 0; i < ghostCount; i++)
+        final List<String> unreachableSeeds = new ArrayList<>();
+        for (int i = 0; i < unreachableCount; i++)
         {
-            ghosts.add("10.9.9." + i + ":7400");
+            unreachableSeeds.add("10.9.9." + i + ":7400");
         }
-        addresses.addAll(ghosts);
+        addresses.addAll(unreachableSeeds);
         cluster.nodes().forEach((node) -> node.agent().discovered(addresses.toArray(new String[0])));
-        return ghosts;
+        return unreachableSeeds;
     }
 }

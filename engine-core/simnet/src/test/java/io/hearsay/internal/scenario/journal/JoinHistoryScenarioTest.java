@@ -34,16 +34,16 @@ class JoinHistoryScenarioTest
     void shouldReceiveOnlyNewMessagesWhenHistoryIsDisabled(final long seed, final int nodeCount, final double loss)
     {
         final SimulatedCluster cluster = clusterWithDeadOrigin(seed, nodeCount, loss);
-        final SimulatedNode late = join(cluster, 0);
+        final SimulatedNode joiner = join(cluster, 0);
         cluster.rest(20 * SECOND_NS);
-        assertEquals(0, late.client().receivedCount());
-        assertEquals(2 * COUNT, late.messages(CounterDescriptor.HISTORY_SKIPPED));
+        assertEquals(0, joiner.client().receivedCount());
+        assertEquals(2 * COUNT, joiner.messages(CounterDescriptor.HISTORY_SKIPPED));
 
         publish(cluster, 0, COUNT);
 
-        cluster.runUntil(() -> late.client().receivedCount() == COUNT, 20 * SECOND_NS);
-        assertToldNoGap(cluster, late);
-        assertEquals(2 * COUNT, late.messages(CounterDescriptor.HISTORY_SKIPPED));
+        cluster.runUntil(() -> joiner.client().receivedCount() == COUNT, 20 * SECOND_NS);
+        assertNoGaps(cluster, joiner);
+        assertEquals(2 * COUNT, joiner.messages(CounterDescriptor.HISTORY_SKIPPED));
     }
 
     /** The node joins during a stream, and may also receive a few messages that were in flight when it joined. */
@@ -52,17 +52,18 @@ class JoinHistoryScenarioTest
     void shouldReceiveRemainderOfStreamInProgress(final long seed)
     {
         final SimulatedCluster cluster = clusterWithDeadOrigin(seed, 3, 0.1);
-        final SimulatedNode late = join(cluster, 0);
+        final SimulatedNode joiner = join(cluster, 0);
 
         publish(cluster, 0, COUNT);
 
         cluster.rest(20 * SECOND_NS);
-        assertEquals(3 * COUNT, late.client().receivedCount() + late.messages(CounterDescriptor.HISTORY_SKIPPED));
+        assertEquals(3 * COUNT, joiner.client().receivedCount() + joiner.messages(CounterDescriptor.HISTORY_SKIPPED));
         assertTrue(
-            late.client().receivedCount() > COUNT - 100,
-            "Too few messages were received: " + late.client().receivedCount());
-        assertTrue(late.client().receivedCount() <= COUNT + 64, "Messages received: " + late.client().receivedCount());
-        assertToldNoGap(cluster, late);
+            joiner.client().receivedCount() > COUNT - 100,
+            "Too few messages were received: " + joiner.client().receivedCount());
+        assertTrue(
+            joiner.client().receivedCount() <= COUNT + 64, "Messages received: " + joiner.client().receivedCount());
+        assertNoGaps(cluster, joiner);
     }
 
     @ParameterizedTest
@@ -71,13 +72,13 @@ class JoinHistoryScenarioTest
     {
         final SimulatedCluster cluster = clusterWithDeadOrigin(seed, nodeCount, loss);
 
-        final SimulatedNode late = join(cluster, 300);
+        final SimulatedNode joiner = join(cluster, 300);
 
-        cluster.runUntil(() -> late.client().receivedCount() == 600, 20 * SECOND_NS);
+        cluster.runUntil(() -> joiner.client().receivedCount() == 600, 20 * SECOND_NS);
         cluster.rest(20 * SECOND_NS);
-        assertEquals(600, late.client().receivedCount());
-        assertEquals(2 * COUNT - 600, late.messages(CounterDescriptor.HISTORY_SKIPPED));
-        assertToldNoGap(cluster, late);
+        assertEquals(600, joiner.client().receivedCount());
+        assertEquals(2 * COUNT - 600, joiner.messages(CounterDescriptor.HISTORY_SKIPPED));
+        assertNoGaps(cluster, joiner);
     }
 
     @Test
@@ -85,11 +86,11 @@ class JoinHistoryScenarioTest
     {
         final SimulatedCluster cluster = clusterWithDeadOrigin(31, 3, 0);
 
-        final SimulatedNode late = join(cluster, EngineOption.JOIN_HISTORY.defaultValue());
+        final SimulatedNode joiner = join(cluster, EngineOption.JOIN_HISTORY.defaultValue());
 
-        cluster.runUntil(() -> late.client().receivedCount() == 2 * COUNT, 20 * SECOND_NS);
-        assertToldNoGap(cluster, late);
-        assertEquals(0, late.messages(CounterDescriptor.HISTORY_SKIPPED));
+        cluster.runUntil(() -> joiner.client().receivedCount() == 2 * COUNT, 20 * SECOND_NS);
+        assertNoGaps(cluster, joiner);
+        assertEquals(0, joiner.messages(CounterDescriptor.HISTORY_SKIPPED));
     }
 
     /** Fetching history must not cause new messages to be rejected, even if the receive window is small. */
@@ -102,15 +103,15 @@ class JoinHistoryScenarioTest
         cluster.journal(2).answerAfter(20 * MS_NS);
         cluster.set(EngineOption.RECEIVE_WINDOW, 1_024);
 
-        final SimulatedNode late = join(cluster, 10 * COUNT);
-        cluster.runUntil(() -> late.client().receivedCount() > COUNT, 10 * SECOND_NS);
+        final SimulatedNode joiner = join(cluster, 10 * COUNT);
+        cluster.runUntil(() -> joiner.client().receivedCount() > COUNT, 10 * SECOND_NS);
         publish(cluster, 0, 100);
 
         assertTrue(
-            late.client().receivedCount() < 3 * COUNT, "The catch-up finished too quickly to exercise this case");
-        cluster.runUntil(() -> late.client().receivedCount() == 4 * COUNT + 100, 20 * SECOND_NS);
-        assertEquals(0, late.counter(CounterDescriptor.REJECTED_BEYOND_WINDOW));
-        assertToldNoGap(cluster, late);
+            joiner.client().receivedCount() < 3 * COUNT, "The catch-up finished too quickly to exercise this case");
+        cluster.runUntil(() -> joiner.client().receivedCount() == 4 * COUNT + 100, 20 * SECOND_NS);
+        assertEquals(0, joiner.counter(CounterDescriptor.REJECTED_BEYOND_WINDOW));
+        assertNoGaps(cluster, joiner);
     }
 
     /** History that a node skipped when it first joined must remain skipped after restarts. */
@@ -118,18 +119,18 @@ class JoinHistoryScenarioTest
     void shouldNotFetchMoreHistoryAfterRestart()
     {
         final SimulatedCluster cluster = clusterWithDeadOrigin(33, 3, 0);
-        final SimulatedNode late = join(cluster, 300);
-        cluster.runUntil(() -> late.client().receivedCount() == 600, 20 * SECOND_NS);
+        final SimulatedNode joiner = join(cluster, 300);
+        cluster.runUntil(() -> joiner.client().receivedCount() == 600, 20 * SECOND_NS);
         cluster.rest(10 * SECOND_NS);
-        final int index = cluster.nodes().indexOf(late);
+        final int index = cluster.nodes().indexOf(joiner);
         for (int i = 0; i < 2; i++)
         {
             cluster.crash(index);
-            final SimulatedNode back = cluster.restart(index);
+            final SimulatedNode restarted = cluster.restart(index);
             cluster.rest(20 * SECOND_NS);
-            assertEquals(600, back.messages(CounterDescriptor.JOURNAL_RESTORED));
-            assertEquals(0, back.client().receivedCount());
-            assertEquals(2 * COUNT - 600, back.messages(CounterDescriptor.HISTORY_SKIPPED));
+            assertEquals(600, restarted.messages(CounterDescriptor.JOURNAL_RESTORED));
+            assertEquals(0, restarted.client().receivedCount());
+            assertEquals(2 * COUNT - 600, restarted.messages(CounterDescriptor.HISTORY_SKIPPED));
         }
     }
 
@@ -146,13 +147,13 @@ class JoinHistoryScenarioTest
         cluster.restart(1);
         publish(cluster, 1, COUNT);
         cluster.runUntil(() -> cluster.node(0).client().receivedCount() == COUNT, 10 * SECOND_NS);
-        final SimulatedNode back = cluster.restart(2);
-        assertEquals(10, back.messages(CounterDescriptor.JOURNAL_RESTORED));
+        final SimulatedNode restarted = cluster.restart(2);
+        assertEquals(10, restarted.messages(CounterDescriptor.JOURNAL_RESTORED));
 
-        cluster.runUntil(() -> back.client().receivedCount() == 2 * COUNT, 30 * SECOND_NS);
+        cluster.runUntil(() -> restarted.client().receivedCount() == 2 * COUNT, 30 * SECOND_NS);
 
-        assertEquals(0, back.messages(CounterDescriptor.HISTORY_SKIPPED));
-        assertToldNoGap(cluster, back);
+        assertEquals(0, restarted.messages(CounterDescriptor.HISTORY_SKIPPED));
+        assertNoGaps(cluster, restarted);
     }
 
     /** The history limit does not apply to messages that an established member missed during a partition. */
@@ -161,18 +162,18 @@ class JoinHistoryScenarioTest
     {
         final SimulatedCluster cluster = start(new SimulatedCluster(42).set(EngineOption.JOIN_HISTORY, 0), 3, 0);
         cluster.rest(61 * SECOND_NS);
-        final SimulatedNode cutOff = cluster.node(2);
-        cluster.network().block(cluster.node(0).address(), cutOff.address());
-        cluster.network().block(cluster.node(1).address(), cutOff.address());
+        final SimulatedNode partitioned = cluster.node(2);
+        cluster.network().block(cluster.node(0).address(), partitioned.address());
+        cluster.network().block(cluster.node(1).address(), partitioned.address());
         publish(cluster, 0, COUNT);
         cluster.run(SECOND_NS);
-        assertEquals(0, cutOff.client().receivedCount());
+        assertEquals(0, partitioned.client().receivedCount());
         cluster.network().heal();
 
-        cluster.runUntil(() -> cutOff.client().receivedCount() == COUNT, 20 * SECOND_NS);
+        cluster.runUntil(() -> partitioned.client().receivedCount() == COUNT, 20 * SECOND_NS);
 
-        assertEquals(0, cutOff.messages(CounterDescriptor.HISTORY_SKIPPED));
-        assertToldNoGap(cluster, cutOff);
+        assertEquals(0, partitioned.messages(CounterDescriptor.HISTORY_SKIPPED));
+        assertNoGaps(cluster, partitioned);
     }
 
     /** Starts a cluster whose journals contain messages from node 0 and node 1, and then crashes node 1. */
@@ -190,10 +191,10 @@ class JoinHistoryScenarioTest
     private static SimulatedNode join(final SimulatedCluster cluster, final long history)
     {
         cluster.set(EngineOption.JOIN_HISTORY, history);
-        final SimulatedNode late = cluster.add();
-        late.attach(new SimulatedClient());
+        final SimulatedNode joiner = cluster.add();
+        joiner.attach(new SimulatedClient());
         cluster.discoverAll();
-        return late;
+        return joiner;
     }
 
     private static SimulatedCluster start(final SimulatedCluster cluster, final int nodeCount, final double loss)
@@ -217,7 +218,7 @@ class JoinHistoryScenarioTest
         }
     }
 
-    private static void assertToldNoGap(final SimulatedCluster cluster, final SimulatedNode node)
+    private static void assertNoGaps(final SimulatedCluster cluster, final SimulatedNode node)
     {
         assertEquals(List.of(), node.client().gaps());
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));

@@ -32,7 +32,7 @@ class JournalCatchUpScenarioTest
 {
     private static final int LOG_LENGTH = 64 * 1024;
     private static final int LENGTH = 200;
-    private static final int LAP = LOG_LENGTH / 250;
+    private static final int MESSAGES_PER_LOG = LOG_LENGTH / 250;
 
     @ParameterizedTest
     @CsvSource({"1, 3, 0", "2, 3, 0.05", "3, 3, 0.2", "4, 20, 0.05", "5, 20, 0"})
@@ -42,20 +42,20 @@ class JournalCatchUpScenarioTest
         publish(cluster, 0, 100);
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
         cluster.crash(2);
-        publish(cluster, 0, 10 * LAP);
-        publish(cluster, 1, 10 * LAP);
-        final SimulatedNode back = cluster.restart(2);
-        assertEquals(100, back.messages(CounterDescriptor.JOURNAL_RESTORED));
+        publish(cluster, 0, 10 * MESSAGES_PER_LOG);
+        publish(cluster, 1, 10 * MESSAGES_PER_LOG);
+        final SimulatedNode restarted = cluster.restart(2);
+        assertEquals(100, restarted.messages(CounterDescriptor.JOURNAL_RESTORED));
 
-        final long tookNs = cluster.runUntil(cluster::isComplete, 60 * SECOND_NS);
+        final long elapsedNs = cluster.runUntil(cluster::isComplete, 60 * SECOND_NS);
 
-        assertEquals(20 * LAP, back.client().receivedCount());
-        assertEquals(List.of(), back.client().gaps());
+        assertEquals(20 * MESSAGES_PER_LOG, restarted.client().receivedCount());
+        assertEquals(List.of(), restarted.client().gaps());
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         assertTrue(
-            cluster.sum(CounterDescriptor.JOURNAL_MESSAGES_SENT) >= 18 * LAP,
+            cluster.sum(CounterDescriptor.JOURNAL_MESSAGES_SENT) >= 18 * MESSAGES_PER_LOG,
             "Too few messages were served from journals");
-        assertTrue(tookNs < 30 * SECOND_NS, "Elapsed time: " + tookNs / MS_NS + " ms");
+        assertTrue(elapsedNs < 30 * SECOND_NS, "Elapsed time: " + elapsedNs / MS_NS + " ms");
         cluster.settle(20 * SECOND_NS);
         cluster.assertNoErrors();
     }
@@ -69,15 +69,15 @@ class JournalCatchUpScenarioTest
         publish(cluster, 1, 100);
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
         cluster.crash(2);
-        publish(cluster, 0, 10 * LAP);
-        final SimulatedNode back = cluster.restart(2);
-        final SimulatedClient ordered = back.attach(new SimulatedClient().ordered(true).rings(1 << 16, 1 << 18));
+        publish(cluster, 0, 10 * MESSAGES_PER_LOG);
+        final SimulatedNode restarted = cluster.restart(2);
+        final SimulatedClient ordered = restarted.attach(new SimulatedClient().ordered(true).rings(1 << 16, 1 << 18));
 
-        publish(cluster, 0, 2 * LAP);
-        publish(cluster, 1, 2 * LAP);
+        publish(cluster, 0, 2 * MESSAGES_PER_LOG);
+        publish(cluster, 1, 2 * MESSAGES_PER_LOG);
 
         cluster.runUntil(cluster::isComplete, 60 * SECOND_NS);
-        assertEquals(14 * LAP, ordered.receivedCount());
+        assertEquals(14 * MESSAGES_PER_LOG, ordered.receivedCount());
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_ORDER));
         cluster.settle(20 * SECOND_NS);
@@ -93,20 +93,20 @@ class JournalCatchUpScenarioTest
         publish(cluster, 0, 100);
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
         cluster.crash(2);
-        publish(cluster, 0, 40 * LAP);
+        publish(cluster, 0, 40 * MESSAGES_PER_LOG);
         cluster.journal(0).answerAfter(5 * MS_NS);
         cluster.journal(1).answerAfter(5 * MS_NS);
-        final SimulatedNode back = cluster.restart(2);
+        final SimulatedNode restarted = cluster.restart(2);
 
-        publish(cluster, 0, 2 * LAP);
+        publish(cluster, 0, 2 * MESSAGES_PER_LOG);
 
         assertFalse(cluster.isComplete(), "The catch-up finished too quickly to exercise this case");
         assertEquals(
-            0, back.counter(CounterDescriptor.REJECTED_BEYOND_WINDOW),
+            0, restarted.counter(CounterDescriptor.REJECTED_BEYOND_WINDOW),
             "A node that is catching up should not reject new messages");
         cluster.runUntil(cluster::isComplete, 60 * SECOND_NS);
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
-        assertEquals(List.of(), back.client().gaps());
+        assertEquals(List.of(), restarted.client().gaps());
         cluster.settle(20 * SECOND_NS);
     }
 
@@ -120,16 +120,16 @@ class JournalCatchUpScenarioTest
         publish(cluster, 0, 100);
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
         cluster.crash(2);
-        publish(cluster, 0, 30 * LAP);
+        publish(cluster, 0, 30 * MESSAGES_PER_LOG);
         cluster.journal(0).answerAfter(30 * MS_NS);
         cluster.journal(1).answerAfter(30 * MS_NS);
-        final SimulatedNode back = cluster.restart(2);
+        final SimulatedNode restarted = cluster.restart(2);
 
-        publish(cluster, 0, 4 * LAP);
+        publish(cluster, 0, 4 * MESSAGES_PER_LOG);
 
-        final long tookNs = cluster.runUntil(cluster::isComplete, 60 * SECOND_NS);
-        assertTrue(tookNs > SECOND_NS, "The catch-up finished too quickly to exercise this case (ns): " + tookNs);
-        assertEquals(List.of(), back.client().gaps());
+        final long elapsedNs = cluster.runUntil(cluster::isComplete, 60 * SECOND_NS);
+        assertTrue(elapsedNs > SECOND_NS, "The catch-up finished too quickly to exercise this case (ns): " + elapsedNs);
+        assertEquals(List.of(), restarted.client().gaps());
         cluster.settle(20 * SECOND_NS);
     }
 
@@ -147,13 +147,13 @@ class JournalCatchUpScenarioTest
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
         cluster.crash(2);
         cluster.journal(2).full(false);
-        final SimulatedNode back = cluster.restart(2);
+        final SimulatedNode restarted = cluster.restart(2);
 
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
 
-        assertEquals(60, back.client().receivedCount());
-        assertEquals(50, back.messages(CounterDescriptor.JOURNAL_RESTORED));
-        assertEquals(0, back.counter(CounterDescriptor.GAPS_DECLARED));
+        assertEquals(60, restarted.client().receivedCount());
+        assertEquals(50, restarted.messages(CounterDescriptor.JOURNAL_RESTORED));
+        assertEquals(0, restarted.counter(CounterDescriptor.GAPS_DECLARED));
         cluster.settle(20 * SECOND_NS);
         assertEquals(110, cluster.journal(2).appendedCount());
     }
@@ -167,16 +167,16 @@ class JournalCatchUpScenarioTest
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
         cluster.crash(2);
         publish(cluster, 0, 50);
-        appendRun(cluster.journal(2), cluster.node(0).nodeId(), 61, 10);
+        appendBatch(cluster.journal(2), cluster.node(0).nodeId(), 61, 10);
         cluster.nodes().forEach((node) -> cluster.network().block(node.address(), cluster.node(2).address()));
-        final SimulatedNode back = cluster.restart(2);
+        final SimulatedNode restarted = cluster.restart(2);
         cluster.rest(30 * SECOND_NS);
-        assertEquals(60, back.messages(CounterDescriptor.JOURNAL_RESTORED));
+        assertEquals(60, restarted.messages(CounterDescriptor.JOURNAL_RESTORED));
         cluster.network().heal();
 
-        cluster.runUntil(() -> back.client().receivedCount() == 40, 20 * SECOND_NS);
+        cluster.runUntil(() -> restarted.client().receivedCount() == 40, 20 * SECOND_NS);
 
-        assertEquals(List.of(), back.client().gaps());
+        assertEquals(List.of(), restarted.client().gaps());
         cluster.settle(20 * SECOND_NS);
     }
 
@@ -191,21 +191,21 @@ class JournalCatchUpScenarioTest
         cluster.crash(2); // Crash the node before it journals the publisher's member entry.
         cluster.run(SECOND_NS);
         publish(cluster, 0, 50);
-        appendRun(cluster.journal(2), cluster.node(0).nodeId(), 22, 10);
+        appendBatch(cluster.journal(2), cluster.node(0).nodeId(), 22, 10);
         cluster.nodes().forEach((node) -> cluster.network().block(node.address(), cluster.node(2).address()));
-        final SimulatedNode back = cluster.restart(2);
+        final SimulatedNode restarted = cluster.restart(2);
         cluster.rest(30 * SECOND_NS);
         assertEquals(
-            skipped, back.messages(CounterDescriptor.HISTORY_SKIPPED),
+            skipped, restarted.messages(CounterDescriptor.HISTORY_SKIPPED),
             "Only messages beyond the history limit should be skipped");
         cluster.network().heal();
 
-        cluster.runUntil(() -> back.client().receivedCount() == received, 20 * SECOND_NS);
+        cluster.runUntil(() -> restarted.client().receivedCount() == received, 20 * SECOND_NS);
         cluster.rest(5 * SECOND_NS);
 
-        assertEquals(received, back.client().receivedCount());
-        assertEquals(List.of(), back.client().gaps());
-        assertEquals(skipped, back.messages(CounterDescriptor.HISTORY_SKIPPED));
+        assertEquals(received, restarted.client().receivedCount());
+        assertEquals(List.of(), restarted.client().gaps());
+        assertEquals(skipped, restarted.messages(CounterDescriptor.HISTORY_SKIPPED));
     }
 
     /** The publisher crashes while it is partitioned, so its journal holds the only copy of its last messages. */
@@ -215,7 +215,7 @@ class JournalCatchUpScenarioTest
         final SimulatedCluster cluster = cluster(21, 3, 0);
         publish(cluster, 0, 10);
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
-        final long earlier = cluster.node(0).nodeId();
+        final long previousId = cluster.node(0).nodeId();
         cluster.network().block(cluster.node(0).address(), cluster.node(1).address());
         cluster.network().block(cluster.node(0).address(), cluster.node(2).address());
         publish(cluster, 0, 20);
@@ -224,13 +224,13 @@ class JournalCatchUpScenarioTest
         cluster.network().heal();
         cluster.rest(20 * SECOND_NS);
 
-        final SimulatedNode back = cluster.restart(0);
+        final SimulatedNode restarted = cluster.restart(0);
         assertEquals(
             1 + 30, cluster.journal(0).ownCount(), "The journal should hold 30 local messages and the member entry");
 
-        cluster.runUntil(() -> received(cluster, 1, earlier) == 30 && received(cluster, 2, earlier) == 30,
+        cluster.runUntil(() -> received(cluster, 1, previousId) == 30 && received(cluster, 2, previousId) == 30,
             10 * SECOND_NS);
-        assertEquals(0, back.client().receivedCount(), "Journaled messages should not be delivered again");
+        assertEquals(0, restarted.client().receivedCount(), "Journaled messages should not be delivered again");
         publish(cluster, 0, 10);
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
@@ -242,18 +242,18 @@ class JournalCatchUpScenarioTest
     void shouldConvergeAfterFullClusterOutage(final long seed)
     {
         final SimulatedCluster cluster = cluster(seed, 3, 0.05);
-        publish(cluster, 0, 4 * LAP);
+        publish(cluster, 0, 4 * MESSAGES_PER_LOG);
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
         final long dead = cluster.node(0).nodeId();
         cluster.crash(1);
-        publish(cluster, 0, 4 * LAP);
-        cluster.runUntil(() -> received(cluster, 2, dead) == 8 * LAP, 10 * SECOND_NS);
+        publish(cluster, 0, 4 * MESSAGES_PER_LOG);
+        cluster.runUntil(() -> received(cluster, 2, dead) == 8 * MESSAGES_PER_LOG, 10 * SECOND_NS);
         cluster.crash(0);
         cluster.crash(2);
         cluster.restart(1);
         cluster.restart(2);
 
-        cluster.runUntil(() -> received(cluster, 1, dead) == 4 * LAP, 20 * SECOND_NS);
+        cluster.runUntil(() -> received(cluster, 1, dead) == 4 * MESSAGES_PER_LOG, 20 * SECOND_NS);
 
         assertEquals(0, received(cluster, 2, dead));
         cluster.rest(15 * SECOND_NS);
@@ -276,10 +276,10 @@ class JournalCatchUpScenarioTest
         publish(cluster, 0, 50);
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
         journal.full(true);
-        publish(cluster, 0, 6 * LAP);
+        publish(cluster, 0, 6 * MESSAGES_PER_LOG);
         cluster.runUntil(() -> full.counter(CounterDescriptor.JOURNAL_TIMEOUTS) == 1, 5 * SECOND_NS);
         final long startNs = cluster.network().nowNs();
-        publish(cluster, 0, 6 * LAP);
+        publish(cluster, 0, 6 * MESSAGES_PER_LOG);
         assertTrue(
             cluster.network().nowNs() - startNs < 5 * SECOND_NS,
             "The full journal still delays the other nodes after its timeout");
@@ -294,8 +294,8 @@ class JournalCatchUpScenarioTest
 
         final long skipped = full.counter(CounterDescriptor.JOURNAL_SKIPPED);
         assertEquals(List.of(skipped), journal.gaps());
-        assertEquals(100 + 12 * LAP, journal.appendedCount() + skipped);
-        assertTrue(skipped > 10 * LAP, "Too few messages were skipped: " + skipped);
+        assertEquals(100 + 12 * MESSAGES_PER_LOG, journal.appendedCount() + skipped);
+        assertTrue(skipped > 10 * MESSAGES_PER_LOG, "Too few messages were skipped: " + skipped);
         cluster.settle(20 * SECOND_NS);
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
     }
@@ -355,18 +355,18 @@ class JournalCatchUpScenarioTest
         cluster.crash(2);
         cluster.journal(0).full(true);
         cluster.journal(1).full(true);
-        publish(cluster, 0, 6 * LAP);
+        publish(cluster, 0, 6 * MESSAGES_PER_LOG);
         cluster.journal(0).full(false);
         cluster.journal(1).full(false);
-        publish(cluster, 0, 6 * LAP);
+        publish(cluster, 0, 6 * MESSAGES_PER_LOG);
         cluster.run(SECOND_NS);
-        final SimulatedNode back = cluster.restart(2);
+        final SimulatedNode restarted = cluster.restart(2);
 
         cluster.settle(60 * SECOND_NS);
 
-        final long lost = lostCount(back);
-        assertTrue(lost > 2 * LAP, "Too few messages were lost: " + lost);
-        assertEquals(12 * LAP, back.client().receivedCount() + lost);
+        final long lost = lostCount(restarted);
+        assertTrue(lost > 2 * MESSAGES_PER_LOG, "Too few messages were lost: " + lost);
+        assertEquals(12 * MESSAGES_PER_LOG, restarted.client().receivedCount() + lost);
         assertEquals(
             0, cluster.sum(CounterDescriptor.JOURNAL_READ_MISSES),
             "A node advertised messages that are not in its journal");
@@ -376,26 +376,26 @@ class JournalCatchUpScenarioTest
     /** The journals respond more slowly than the request timeout and accept only one read at a time. */
     @ParameterizedTest
     @CsvSource({"61, 3, 50", "62, 3, 250", "63, 3, 700", "65, 20, 50"})
-    void shouldCatchUpFromSlowJournal(final long seed, final int nodeCount, final long answerMs)
+    void shouldCatchUpFromSlowJournal(final long seed, final int nodeCount, final long readDelayMs)
     {
         final SimulatedCluster cluster = cluster(seed, nodeCount, 0.01);
         publish(cluster, 0, 10);
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
         cluster.crash(2);
-        publish(cluster, 0, 10 * LAP);
+        publish(cluster, 0, 10 * MESSAGES_PER_LOG);
         for (int i = 0; i < nodeCount; i++)
         {
-            cluster.journal(i).answerAfter(answerMs * MS_NS);
+            cluster.journal(i).answerAfter(readDelayMs * MS_NS);
             cluster.journal(i).maxQuestions(1);
         }
-        final SimulatedNode back = cluster.restart(2);
-        final long copies = back.counter(CounterDescriptor.PAYLOAD_COPIES);
+        final SimulatedNode restarted = cluster.restart(2);
+        final long copies = restarted.counter(CounterDescriptor.PAYLOAD_COPIES);
 
         cluster.runUntil(cluster::isComplete, 60 * SECOND_NS);
 
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
-        final long copied = back.counter(CounterDescriptor.PAYLOAD_COPIES) - copies;
-        assertTrue(copied < 25 * LAP, "Copies of " + 10 * LAP + " messages: " + copied);
+        final long copied = restarted.counter(CounterDescriptor.PAYLOAD_COPIES) - copies;
+        assertTrue(copied < 25 * MESSAGES_PER_LOG, "Copies of " + 10 * MESSAGES_PER_LOG + " messages: " + copied);
         cluster.settle(20 * SECOND_NS);
     }
 
@@ -405,12 +405,12 @@ class JournalCatchUpScenarioTest
         final SimulatedCluster cluster = cluster(71, 3, 0);
         publish(cluster, 0, 10);
         cluster.crash(2);
-        publish(cluster, 0, 10 * LAP);
+        publish(cluster, 0, 10 * MESSAGES_PER_LOG);
         cluster.journal(0).maxQuestions(0);
         cluster.journal(1).maxQuestions(0);
-        final SimulatedNode back = cluster.restart(2);
+        final SimulatedNode restarted = cluster.restart(2);
         cluster.run(SECOND_NS);
-        assertTrue(back.client().receivedCount() < 3 * LAP);
+        assertTrue(restarted.client().receivedCount() < 3 * MESSAGES_PER_LOG);
         assertTrue(cluster.sum(CounterDescriptor.JOURNAL_READS_REJECTED) > 0);
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         cluster.journal(0).maxQuestions(1);
@@ -428,12 +428,12 @@ class JournalCatchUpScenarioTest
         final SimulatedCluster cluster = cluster(seed, 3, 0.01);
         publish(cluster, 0, 10);
         cluster.crash(2);
-        publish(cluster, 0, 10 * LAP);
+        publish(cluster, 0, 10 * MESSAGES_PER_LOG);
         for (int i = 0; i < 2; i++)
         {
             cluster.journal(i).answerAfter(5 * MS_NS);
         }
-        final SimulatedNode back = cluster.restart(2);
+        final SimulatedNode restarted = cluster.restart(2);
         for (int i = 0; i < 3; i++)
         {
             cluster.runUntil(
@@ -444,7 +444,7 @@ class JournalCatchUpScenarioTest
 
         assertTrue(cluster.sum(CounterDescriptor.JOURNAL_READS_EXPIRED) > 0);
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
-        assertEquals(List.of(), back.client().gaps());
+        assertEquals(List.of(), restarted.client().gaps());
         cluster.settle(20 * SECOND_NS);
     }
 
@@ -459,12 +459,12 @@ class JournalCatchUpScenarioTest
         publish(cluster, 0, 10);
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
         cluster.crash(2);
-        publish(cluster, 0, 10 * LAP);
+        publish(cluster, 0, 10 * MESSAGES_PER_LOG);
         cluster.journal(0).answerAfter(20 * MS_NS);
         cluster.journal(1).answerAfter(20 * MS_NS);
-        final SimulatedNode back = cluster.restart(2);
-        cluster.runUntil(() -> back.client().receivedCount() > 0, 10 * SECOND_NS);
-        assertTrue(back.client().receivedCount() < 5 * LAP);
+        final SimulatedNode restarted = cluster.restart(2);
+        cluster.runUntil(() -> restarted.client().receivedCount() > 0, 10 * SECOND_NS);
+        assertTrue(restarted.client().receivedCount() < 5 * MESSAGES_PER_LOG);
 
         cluster.journal(0).retain(2 * LOG_LENGTH);
         cluster.journal(1).retain(2 * LOG_LENGTH);
@@ -472,9 +472,9 @@ class JournalCatchUpScenarioTest
         cluster.rest(6 * SECOND_NS);
 
         cluster.settle(20 * SECOND_NS);
-        assertEquals(10 * LAP + 1, back.client().receivedCount() + lostCount(back));
-        assertTrue(lostCount(back) > LAP, "Too few messages were lost: " + lostCount(back));
-        assertTrue(back.client().receivedCount() > 2 * LAP);
+        assertEquals(10 * MESSAGES_PER_LOG + 1, restarted.client().receivedCount() + lostCount(restarted));
+        assertTrue(lostCount(restarted) > MESSAGES_PER_LOG, "Too few messages were lost: " + lostCount(restarted));
+        assertTrue(restarted.client().receivedCount() > 2 * MESSAGES_PER_LOG);
         assertEquals(0, cluster.node(0).counter(CounterDescriptor.GAPS_DECLARED));
     }
 
@@ -485,13 +485,13 @@ class JournalCatchUpScenarioTest
         final SimulatedCluster cluster = new SimulatedCluster(91).set(EngineOption.LOG_LENGTH, LOG_LENGTH)
             .rings(1 << 16, 1 << 18).forgetful().journals().start(2).withoutJournals().start(1);
         cluster.run(300 * MS_NS);
-        publish(cluster, 0, 4 * LAP);
+        publish(cluster, 0, 4 * MESSAGES_PER_LOG);
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
-        final SimulatedNode late = cluster.add();
-        late.attach(new SimulatedClient());
+        final SimulatedNode joiner = cluster.add();
+        joiner.attach(new SimulatedClient());
         cluster.discoverAll();
 
-        cluster.runUntil(() -> late.client().receivedCount() == 4 * LAP, 10 * SECOND_NS);
+        cluster.runUntil(() -> joiner.client().receivedCount() == 4 * MESSAGES_PER_LOG, 10 * SECOND_NS);
 
         assertEquals(0, cluster.node(2).messages(CounterDescriptor.JOURNAL_APPENDED));
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
@@ -504,7 +504,7 @@ class JournalCatchUpScenarioTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(92).set(EngineOption.MAX_ORIGINS, 8);
         start(cluster, 3, 0);
-        for (int life = 0; life < 10; life++)
+        for (int incarnation = 0; incarnation < 10; incarnation++)
         {
             publish(cluster, 0, 5);
             publish(cluster, 1, 5);
@@ -541,17 +541,17 @@ class JournalCatchUpScenarioTest
         return cluster;
     }
 
-    private static void appendRun(
+    private static void appendBatch(
         final SimulatedJournal journal, final long origin, final long first, final int count)
     {
         final int entryLength = BatchFlyweight.ENTRY_HEADER_LENGTH + LENGTH;
-        final UnsafeBuffer run = new UnsafeBuffer(new byte[BatchFlyweight.HEADER_LENGTH + count * entryLength]);
-        BatchFlyweight.putHeader(run, 0, origin, first, 0, 1, count);
+        final UnsafeBuffer batch = new UnsafeBuffer(new byte[BatchFlyweight.HEADER_LENGTH + count * entryLength]);
+        BatchFlyweight.putHeader(batch, 0, origin, first, 0, 1, count);
         for (int i = 0; i < count; i++)
         {
-            BatchFlyweight.entryLength(run, BatchFlyweight.HEADER_LENGTH + i * entryLength, LENGTH);
+            BatchFlyweight.entryLength(batch, BatchFlyweight.HEADER_LENGTH + i * entryLength, LENGTH);
         }
-        assertTrue(journal.append(run, 0, run.capacity(), false, 0) > 0);
+        assertTrue(journal.append(batch, 0, batch.capacity(), false, 0) > 0);
     }
 
     /** Publishes messages at intervals of 100 microseconds, waiting whenever the node applies back pressure. */

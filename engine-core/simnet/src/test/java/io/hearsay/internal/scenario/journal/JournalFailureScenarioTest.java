@@ -40,10 +40,10 @@ class JournalFailureScenarioTest
         cluster.settle(10 * SECOND_NS);
 
         cluster.crash(2);
-        final SimulatedNode back = cluster.restart(2);
+        final SimulatedNode restarted = cluster.restart(2);
         cluster.runUntil(cluster::isComplete, 20 * SECOND_NS);
-        assertEquals(100, back.messages(CounterDescriptor.JOURNAL_RESTORED));
-        assertEquals(MESSAGES, back.client().receivedCount());
+        assertEquals(100, restarted.messages(CounterDescriptor.JOURNAL_RESTORED));
+        assertEquals(MESSAGES, restarted.client().receivedCount());
         assertEquals(100 + MESSAGES, cluster.journal(2).appendedCount());
         cluster.settle(10 * SECOND_NS);
         cluster.assertNoErrors();

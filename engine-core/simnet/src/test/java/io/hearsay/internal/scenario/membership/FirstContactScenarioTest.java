@@ -39,12 +39,12 @@ class FirstContactScenarioTest
 
     @ParameterizedTest
     @CsvSource({"1, 2", "2, 2", "3, 2", "4, 2", "5, 5", "6, 7"})
-    void shouldCreateOnePeerOnSimultaneousFirstContact(final long seed, final int n)
+    void shouldCreateOnePeerOnSimultaneousFirstContact(final long seed, final int nodeCount)
     {
         // All nodes read discovery in the same cycle and the link delay is constant, so their first packets cross in
         // flight.
         final SimulatedCluster cluster = new SimulatedCluster(seed).link(SimulatedLink.LAN.withDelay(50_000, 50_000));
-        for (int i = 0; i < n; i++)
+        for (int i = 0; i < nodeCount; i++)
         {
             cluster.add().attach(new SimulatedClient());
         }
@@ -54,18 +54,18 @@ class FirstContactScenarioTest
         cluster.run(1); // The nodes have now discovered each other but have not received any packets.
         new Traffic(cluster).fromAll(MESSAGES);
 
-        cluster.runUntil(() -> receivedCount(cluster) == n * (n - 1) * MESSAGES, 2 * SECOND_NS);
+        cluster.runUntil(() -> receivedCount(cluster) == nodeCount * (nodeCount - 1) * MESSAGES, 2 * SECOND_NS);
 
         final long firstNs = tap.packets().get(0).atNs();
-        assertEquals(n, tap.select((packet) -> packet.atNs() - firstNs < 100).stream()
+        assertEquals(nodeCount, tap.select((packet) -> packet.atNs() - firstNs < 100).stream()
             .map(WireTap.Packet::from).distinct().count(),
                 "All nodes should have sent their first packet simultaneously");
         cluster.run(SECOND_NS);
         for (final SimulatedNode node : cluster.nodes())
         {
-            assertEquals(n - 1, node.counter(CounterDescriptor.PEERS_LIVE));
+            assertEquals(nodeCount - 1, node.counter(CounterDescriptor.PEERS_LIVE));
             assertEquals(
-                n, node.transport().retainedCount(),
+                nodeCount, node.transport().retainedCount(),
                 "The transport should retain one address per peer and the local address");
             assertEquals(List.of(), node.client().gaps());
         }
@@ -101,7 +101,7 @@ class FirstContactScenarioTest
         cluster.runUntil(cluster::isComplete, SECOND_NS);
         cluster.nodes().forEach((node) -> assertEquals(List.of(), node.client().gaps()));
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
-        QuiescenceCheck.assertAtRest(cluster, 3);
+        QuiescenceCheck.assertQuiescent(cluster, 3);
     }
 
     @ParameterizedTest
@@ -125,9 +125,9 @@ class FirstContactScenarioTest
 
         for (final SimulatedClient client : late.clients())
         {
-            final TreeSet<Long> told = new TreeSet<>();
-            client.messages().forEach((message) -> assertTrue(told.add(message.sequence())));
-            final long first = told.first();
+            final TreeSet<Long> accountedFor = new TreeSet<>();
+            client.messages().forEach((message) -> assertTrue(accountedFor.add(message.sequence())));
+            final long first = accountedFor.first();
             assertTrue(
                 first > 1 && first <= joinedAt,
                 "The node joined at sequence " + joinedAt + ", but its first message is " + first);
@@ -136,13 +136,13 @@ class FirstContactScenarioTest
                 // A gap is valid only for earlier messages that were evicted between their advertisement and the pull
                 // request.
                 assertTrue(gap.last() <= joinedAt, "a false gap: " + gap);
-                LongStream.rangeClosed(gap.first(), gap.last()).forEach((lost) -> assertTrue(told.add(lost)));
+                LongStream.rangeClosed(gap.first(), gap.last()).forEach((lost) -> assertTrue(accountedFor.add(lost)));
             }
             assertEquals(
-                LongStream.rangeClosed(told.first(), offered).boxed().toList(), List.copyOf(told));
+                LongStream.rangeClosed(accountedFor.first(), offered).boxed().toList(), List.copyOf(accountedFor));
         }
         cluster.nodes().subList(0, 3).forEach((node) -> assertEquals(List.of(), node.client().gaps()));
-        QuiescenceCheck.assertAtRest(cluster, 3);
+        QuiescenceCheck.assertQuiescent(cluster, 3);
     }
 
     /**
@@ -228,16 +228,16 @@ class FirstContactScenarioTest
 
     @ParameterizedTest
     @CsvSource({"41, 2", "42, 5"})
-    void shouldDeliverFirstMessageOfNewNodeToOrderedClientImmediately(final long seed, final int n)
+    void shouldDeliverFirstMessageOfNewNodeToOrderedClientImmediately(final long seed, final int nodeCount)
     {
-        final SimulatedCluster cluster = new SimulatedCluster(seed).start(n);
+        final SimulatedCluster cluster = new SimulatedCluster(seed).start(nodeCount);
         final SimulatedClient ordered = cluster.node(1).attach(new SimulatedClient().ordered(true));
-        for (int life = 0; life < 3; life++)
+        for (int incarnation = 0; incarnation < 3; incarnation++)
         {
             cluster.run(2 * SECOND_NS);
-            assertTrue(cluster.node(0).client().offer("first of boot " + life));
+            assertTrue(cluster.node(0).client().offer("first of boot " + incarnation));
             cluster.run(MS_NS);
-            assertEquals(life + 1, ordered.messages().size());
+            assertEquals(incarnation + 1, ordered.messages().size());
             cluster.crash(0);
             cluster.restart(0).attach(new SimulatedClient());
         }

@@ -25,7 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class IdRenewalScenarioTest
 {
-    private static final String STRANGER = "10.9.9.9:7400";
+    private static final String ATTACKER_ADDRESS = "10.9.9.9:7400";
     private static final int NODES = 4;
 
     @ParameterizedTest
@@ -40,10 +40,10 @@ class IdRenewalScenarioTest
             forge(cluster, victim, (1 << 30) + i);
         }
 
-        assertGoesOn(cluster, victim);
+        assertContinuesWithNewId(cluster, victim);
         assertEquals(1, victim.counter(CounterDescriptor.IDS_RENEWED));
         final String message = victim.errors().get(0).getMessage();
-        assertTrue(message.contains(STRANGER) && message.contains("cloned"), message);
+        assertTrue(message.contains(ATTACKER_ADDRESS) && message.contains("cloned"), message);
     }
 
     @ParameterizedTest
@@ -55,7 +55,7 @@ class IdRenewalScenarioTest
 
         victim.clock().jumpUs(stepUs);
 
-        assertGoesOn(cluster, victim);
+        assertContinuesWithNewId(cluster, victim);
     }
 
     @Test
@@ -72,7 +72,7 @@ class IdRenewalScenarioTest
 
         victim.clock().jumpUs(2_000_000);
 
-        assertGoesOn(cluster, victim);
+        assertContinuesWithNewId(cluster, victim);
     }
 
     @Test
@@ -104,7 +104,7 @@ class IdRenewalScenarioTest
             3, victim.counter(CounterDescriptor.IDS_RENEWED),
             "The ID should be renewed immediately and then every 10 s");
         assertTrue(victim.counter(CounterDescriptor.ID_CONFLICTS) > seconds * 900);
-        assertGoesOn(cluster, victim);
+        assertContinuesWithNewId(cluster, victim);
     }
 
     private static SimulatedCluster start(final long seed)
@@ -133,10 +133,10 @@ class IdRenewalScenarioTest
 
     private static void forge(final SimulatedCluster cluster, final SimulatedNode victim, final long packetNumber)
     {
-        ScriptedPeers.spoof(cluster, STRANGER, victim.agent().nodeId(), packetNumber).probe(victim.address());
+        ScriptedPeers.spoof(cluster, ATTACKER_ADDRESS, victim.agent().nodeId(), packetNumber).probe(victim.address());
     }
 
-    private static void assertGoesOn(final SimulatedCluster cluster, final SimulatedNode victim)
+    private static void assertContinuesWithNewId(final SimulatedCluster cluster, final SimulatedNode victim)
     {
         cluster.run(MS_NS / 10);
         assertNotEquals(victim.nodeId(), victim.agent().nodeId());

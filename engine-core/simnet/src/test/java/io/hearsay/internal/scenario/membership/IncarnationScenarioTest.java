@@ -43,7 +43,7 @@ class IncarnationScenarioTest
         "7, true, true"})
     void shouldResumeAfterRestartUnderLoad(final long seed, final boolean restartsA, final boolean restartsB)
     {
-        final SimulatedCluster cluster = conversation(seed, SimulatedLink.LAN);
+        final SimulatedCluster cluster = startUnderLoad(seed, SimulatedLink.LAN);
         final long[] before = {cluster.node(0).nodeId(), cluster.node(1).nodeId()};
         final SimulatedClient[] old = {cluster.node(0).client(), cluster.node(1).client()};
         crash(cluster, restartsA, restartsB);
@@ -66,15 +66,15 @@ class IncarnationScenarioTest
         }
         cluster.rest(12 * SECOND_NS);
         assertEquals(0, cluster.sum(CounterDescriptor.DELIVERY_TIMEOUTS));
-        final long repeated = cluster.sum(CounterDescriptor.RETRANSMITS);
-        assertTrue(repeated < MESSAGES / 4, "Too many retransmissions after the restart: " + repeated);
+        final long retransmits = cluster.sum(CounterDescriptor.RETRANSMITS);
+        assertTrue(retransmits < MESSAGES / 4, "Too many retransmissions after the restart: " + retransmits);
         for (final SimulatedNode node : cluster.nodes())
         {
             assertPrefix(node.client(), cluster.node(1 - node.index()).nodeId());
             assertEquals(1, node.counter(CounterDescriptor.PEERS_LIVE));
         }
         cluster.assertNoErrors();
-        QuiescenceCheck.assertAtRest(cluster, 3);
+        QuiescenceCheck.assertQuiescent(cluster, 3);
     }
 
     @ParameterizedTest
@@ -86,31 +86,31 @@ class IncarnationScenarioTest
         cluster.run(300 * MS_NS);
         final SimulatedNode listener = cluster.node(0);
         final SimulatedNode old = cluster.node(1);
-        final List<byte[]> late = new ArrayList<>();
-        cluster.network().filter((from, to, packet) -> isOnTime(from, to, packet, old, late));
+        final List<byte[]> delayed = new ArrayList<>();
+        cluster.network().filter((from, to, packet) -> isOnTime(from, to, packet, old, delayed));
         final Traffic traffic = new Traffic(cluster).lengths(50, 300).from(old.client(), MESSAGES);
         cluster.runUntil(traffic::isOffered, SECOND_NS);
         cluster.run(2 * MS_NS);
         final long early = cluster.ledger().receivedCount(listener.client(), old.nodeId());
         assertTrue(early > 0 && early < MESSAGES, early + " messages arrived before the restart");
-        assertTrue(late.size() > 3, late.size() + " packets are late");
+        assertTrue(delayed.size() > 3, delayed.size() + " packets are late");
 
         cluster.crash(1);
-        final SimulatedNode reborn = cluster.restart(1);
+        final SimulatedNode restarted = cluster.restart(1);
         cluster.network().filter(null);
         cluster.runUntil(() -> listener.counter(CounterDescriptor.PEERS_LIVE) == 1 &&
-            reborn.counter(CounterDescriptor.PEERS_LIVE) == 1, SECOND_NS);
+            restarted.counter(CounterDescriptor.PEERS_LIVE) == 1, SECOND_NS);
         final Traffic next = new Traffic(cluster).lengths(50, 300).fromAll(MESSAGES);
-        for (final byte[] packet : late)
+        for (final byte[] packet : delayed)
         {
-            cluster.network().inject(reborn.address(), listener.address(), packet);
+            cluster.network().inject(restarted.address(), listener.address(), packet);
             cluster.run(MS_NS / 5);
         }
         cluster.runUntil(next::isComplete, 3 * SECOND_NS);
 
         assertEquals(MESSAGES, cluster.ledger().receivedCount(listener.client(), old.nodeId()));
-        assertEquals(MESSAGES, cluster.ledger().receivedCount(listener.client(), reborn.nodeId()));
-        assertEquals(MESSAGES, cluster.ledger().receivedCount(reborn.client(), listener.nodeId()));
+        assertEquals(MESSAGES, cluster.ledger().receivedCount(listener.client(), restarted.nodeId()));
+        assertEquals(MESSAGES, cluster.ledger().receivedCount(restarted.client(), listener.nodeId()));
         assertEquals(List.of(), listener.client().gaps());
         assertEquals(1, listener.counter(CounterDescriptor.PEERS_LIVE));
         assertEquals(MESSAGES, listener.messages(CounterDescriptor.MESSAGES_CONFIRMED));
@@ -120,9 +120,9 @@ class IncarnationScenarioTest
         cluster.runUntil(cluster::isComplete, MS_NS);
         assertEquals(1, tap.pushes().size());
         cluster.runUntil(
-            () -> cluster.ledger().receivedCount(reborn.client(), old.nodeId()) == MESSAGES, 3 * SECOND_NS);
+            () -> cluster.ledger().receivedCount(restarted.client(), old.nodeId()) == MESSAGES, 3 * SECOND_NS);
         cluster.assertNoErrors();
-        QuiescenceCheck.assertAtRest(cluster, 3);
+        QuiescenceCheck.assertQuiescent(cluster, 3);
     }
 
     @ParameterizedTest
@@ -131,18 +131,18 @@ class IncarnationScenarioTest
     {
         // The high latency keeps many ACKs and requests in flight when their destination crashes.
         final SimulatedLink link = SimulatedLink.LAN.withDelay(20 * MS_NS, 25 * MS_NS).withLoss(0.05);
-        final SimulatedCluster cluster = conversation(seed, link);
+        final SimulatedCluster cluster = startUnderLoad(seed, link);
         final SimulatedNode dead = cluster.node(1);
         cluster.crash(1);
-        final SimulatedNode reborn = cluster.restart(1);
+        final SimulatedNode restarted = cluster.restart(1);
         // Let the node discover its peer, so that it retains new messages until they are acknowledged.
         cluster.run(MS_NS);
-        final long[] strayed = new long[PacketFlyweight.PULL_RESPONSE + 1];
+        final long[] misaddressedByType = new long[PacketFlyweight.PULL_RESPONSE + 1];
         cluster.network().observer((nowNs, event, from, to, packet) ->
         {
-            if (event == NetworkEvent.ARRIVED && to.equals(reborn.address()) && isFor(packet, dead.nodeId()))
+            if (event == NetworkEvent.ARRIVED && to.equals(restarted.address()) && isFor(packet, dead.nodeId()))
             {
-                strayed[WireTap.type(packet)]++;
+                misaddressedByType[WireTap.type(packet)]++;
             }
         });
         cluster.link(link.withLoss(0));
@@ -151,24 +151,27 @@ class IncarnationScenarioTest
         cluster.runUntil(() -> isOfferedAndComplete(cluster), 5 * SECOND_NS);
         cluster.run(SECOND_NS);
 
-        assertTrue(strayed[PacketFlyweight.PUSH_ACK] > 0, "No ACK for the previous incarnation arrived");
-        assertEquals(strayed[PacketFlyweight.PUSH_ACK], reborn.counter(CounterDescriptor.ACKS_MISDIRECTED));
-        assertEquals(strayed[PacketFlyweight.PULL_REQUEST], reborn.counter(CounterDescriptor.REQUESTS_MISDIRECTED));
-        assertEquals(MESSAGES, cluster.ledger().receivedCount(cluster.node(0).client(), reborn.nodeId()));
-        assertEquals(MESSAGES, reborn.messages(CounterDescriptor.MESSAGES_CONFIRMED));
-        assertEquals(0, reborn.counter(CounterDescriptor.ACKS_UNSOLICITED));
-        assertPrefix(reborn.client(), cluster.node(0).nodeId());
+        assertTrue(misaddressedByType[PacketFlyweight.PUSH_ACK] > 0, "No ACK for the previous incarnation arrived");
+        assertEquals(
+            misaddressedByType[PacketFlyweight.PUSH_ACK], restarted.counter(CounterDescriptor.ACKS_MISDIRECTED));
+        assertEquals(
+            misaddressedByType[PacketFlyweight.PULL_REQUEST],
+            restarted.counter(CounterDescriptor.REQUESTS_MISDIRECTED));
+        assertEquals(MESSAGES, cluster.ledger().receivedCount(cluster.node(0).client(), restarted.nodeId()));
+        assertEquals(MESSAGES, restarted.messages(CounterDescriptor.MESSAGES_CONFIRMED));
+        assertEquals(0, restarted.counter(CounterDescriptor.ACKS_UNSOLICITED));
+        assertPrefix(restarted.client(), cluster.node(0).nodeId());
         cluster.assertNoErrors();
     }
 
     private static boolean isOnTime(
-        final String from, final String to, final byte[] packet, final SimulatedNode old, final List<byte[]> late)
+        final String from, final String to, final byte[] packet, final SimulatedNode old, final List<byte[]> delayed)
     {
         final boolean isLate = from.equals(old.address()) && !to.equals(from) && packet[packet.length - 1] % 2 == 0 &&
             PacketFlyweight.sender(new UnsafeBuffer(packet), 0) == old.nodeId();
         if (isLate)
         {
-            late.add(packet.clone());
+            delayed.add(packet.clone());
         }
 
         return !isLate;
@@ -182,7 +185,7 @@ class IncarnationScenarioTest
     }
 
     /** Starts two nodes and returns while they are still exchanging messages. */
-    private static SimulatedCluster conversation(final long seed, final SimulatedLink link)
+    private static SimulatedCluster startUnderLoad(final long seed, final SimulatedLink link)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).link(link).start(2);
         cluster.run(500 * MS_NS);
@@ -233,12 +236,12 @@ class IncarnationScenarioTest
             cluster.isComplete();
     }
 
-    private static long last(final SimulatedClient client, final long origin, final long atLeast)
+    private static long last(final SimulatedClient client, final long origin, final long limit)
     {
         final long last = client.messages().stream().filter((message) -> message.origin() == origin)
             // Subtract one because sequence 1 is the publisher's member entry.
             .mapToLong(ReceivedMessage::sequence).max().orElse(1) - 1;
-        return Math.min(last, atLeast);
+        return Math.min(last, limit);
     }
 
     /** Asserts that the client has received a contiguous prefix of the origin's messages. */

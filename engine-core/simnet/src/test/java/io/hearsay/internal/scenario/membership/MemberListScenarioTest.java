@@ -84,9 +84,9 @@ class MemberListScenarioTest
     {
         final SimulatedCluster cluster = newCluster(2).start(3);
         cluster.runUntil(() -> hasMembers(cluster, 3), SECOND_NS);
-        final SimulatedNode comer = cluster.add();
+        final SimulatedNode joiner = cluster.add();
         cluster.discoverAll();
-        final SimulatedClient publisher = comer.attach(new SimulatedClient());
+        final SimulatedClient publisher = joiner.attach(new SimulatedClient());
         final SimulatedClient client = cluster.node(0).attach(new SimulatedClient().ordered(true));
 
         cluster.runUntil(() -> hasMembers(cluster, 4), SECOND_NS);
@@ -100,8 +100,8 @@ class MemberListScenarioTest
 
         assertEquals(
             List.of(
-                new MemberEvent(comer.nodeId(), DeliveryDescriptor.MEMBER_JOINED, 0),
-                new MemberEvent(comer.nodeId(), DeliveryDescriptor.MEMBER_LEFT, 100)),
+                new MemberEvent(joiner.nodeId(), DeliveryDescriptor.MEMBER_JOINED, 0),
+                new MemberEvent(joiner.nodeId(), DeliveryDescriptor.MEMBER_LEFT, 100)),
             client.memberEvents().stream().skip(3).toList());
         assertEquals(List.of(), client.gaps());
     }
@@ -136,7 +136,7 @@ class MemberListScenarioTest
         cluster.run(500 * MS_NS);
         cluster.restart(3);
 
-        cluster.runUntil(() -> told(cluster.node(0)).equals(List.of(
+        cluster.runUntil(() -> eventsAfterStartup(cluster.node(0)).equals(List.of(
             DeliveryDescriptor.MEMBER_FAILED, DeliveryDescriptor.MEMBER_JOINED)), SECOND_NS);
         cluster.run(SECOND_NS);
 
@@ -178,14 +178,14 @@ class MemberListScenarioTest
 
         cluster.run(11 * SECOND_NS);
 
-        assertEquals(List.of("node-0: node-1", "node-1: node-0", "node-2: "), unheard(cluster.node(2)));
+        assertEquals(List.of("node-0: node-1", "node-1: node-0", "node-2: "), unreachableMembers(cluster.node(2)));
         cluster.network().heal();
         cluster.run(5 * SECOND_NS);
-        assertEquals(List.of("node-0: ", "node-1: ", "node-2: "), unheard(cluster.node(2)));
+        assertEquals(List.of("node-0: ", "node-1: ", "node-2: "), unreachableMembers(cluster.node(2)));
     }
 
     /** Returns the list of unreachable members that each member reports, as replicated to the given node. */
-    private static List<String> unheard(final SimulatedNode node)
+    private static List<String> unreachableMembers(final SimulatedNode node)
     {
         final List<String> all = new ArrayList<>();
         node.agent().state().table.forEach((buffer, offset, length) ->
@@ -231,7 +231,7 @@ class MemberListScenarioTest
         assertEquals(2, cluster.node(2).errors().size());
     }
 
-    private static List<Integer> told(final SimulatedNode node)
+    private static List<Integer> eventsAfterStartup(final SimulatedNode node)
     {
         return node.client().memberEvents().stream().skip(4).map(MemberEvent::event).toList();
     }

@@ -33,14 +33,14 @@ class MultihomedMemberScenarioTest
     @Test
     void shouldConfirmWhenTheOnlySeedIsTheSecondAddressOfThisNode()
     {
-        final SimulatedCluster alone = new SimulatedCluster(1).dutyCycle(MS_NS).start(1);
-        SecondAddress.assign(alone.node(0));
-        alone.node(0).discover(SecondAddress.ADDRESS);
+        final SimulatedCluster singleNode = new SimulatedCluster(1).dutyCycle(MS_NS).start(1);
+        SecondAddress.assign(singleNode.node(0));
+        singleNode.node(0).discover(SecondAddress.ADDRESS);
 
-        alone.node(0).client().offer("alone");
-        alone.run(SECOND_NS);
+        singleNode.node(0).client().offer("alone");
+        singleNode.run(SECOND_NS);
 
-        assertTrue(alone.node(0).client().isConfirmed());
+        assertTrue(singleNode.node(0).client().isConfirmed());
     }
 
     @Test

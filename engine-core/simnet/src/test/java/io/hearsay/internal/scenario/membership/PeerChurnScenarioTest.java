@@ -42,44 +42,44 @@ class PeerChurnScenarioTest
             cluster.run(20 * MS_NS);
         }
         cluster.run(100 * MS_NS);
-        final long hot = cluster.sum(CounterDescriptor.HOT_SYNCS_SENT);
+        final long hotSyncs = cluster.sum(CounterDescriptor.HOT_SYNCS_SENT);
         final long missed = cluster.node(0).counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY);
         assertEquals(3, missed);
 
         for (int i = 0; i < 50; i++)
         {
             cluster.node(0).client().offer("no ACK is expected " + i);
-            final long tookNs = cluster.runUntil(cluster::isComplete, MS_NS);
-            assertTrue(tookNs < ROUND_TRIP_NS, "Elapsed time: " + tookNs);
+            final long elapsedNs = cluster.runUntil(cluster::isComplete, MS_NS);
+            assertTrue(elapsedNs < ROUND_TRIP_NS, "Elapsed time: " + elapsedNs);
             cluster.run(MS_NS);
         }
 
         assertEquals(missed, cluster.node(0).counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
-        assertEquals(hot, cluster.sum(CounterDescriptor.HOT_SYNCS_SENT));
+        assertEquals(hotSyncs, cluster.sum(CounterDescriptor.HOT_SYNCS_SENT));
     }
 
     @Test
     void shouldOnlyProbePeerThatNeverStarted()
     {
         final SimulatedCluster cluster = new SimulatedCluster(2).start(3);
-        final String ghost = "10.9.9.9:7400";
+        final String unusedAddress = "10.9.9.9:7400";
         for (final SimulatedNode node : cluster.nodes())
         {
             node.agent().discovered(new String[] {
-                cluster.node(0).address(), cluster.node(1).address(), cluster.node(2).address(), ghost});
+                cluster.node(0).address(), cluster.node(1).address(), cluster.node(2).address(), unusedAddress});
         }
         cluster.run(4 * SECOND_NS);
         assertEquals(6, cluster.sum(CounterDescriptor.PEERS_LIVE));
 
         final WireTap tap = WireTap.on(cluster);
         cluster.node(0).client().offer("ignores the unused seed");
-        final long tookNs = cluster.runUntil(cluster::isComplete, MS_NS);
+        final long elapsedNs = cluster.runUntil(cluster::isComplete, MS_NS);
         cluster.rest(10 * SECOND_NS);
 
-        assertTrue(tookNs < ROUND_TRIP_NS, "Elapsed time: " + tookNs);
+        assertTrue(elapsedNs < ROUND_TRIP_NS, "Elapsed time: " + elapsedNs);
         assertEquals(0, cluster.sum(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
-        final int sent = tap.select((packet) -> packet.to().equals(ghost)).size();
-        assertEquals(tap.probes().stream().filter((probe) -> probe.to().equals(ghost)).count(), sent);
+        final int sent = tap.select((packet) -> packet.to().equals(unusedAddress)).size();
+        assertEquals(tap.probes().stream().filter((probe) -> probe.to().equals(unusedAddress)).count(), sent);
         assertTrue(sent >= 27 && sent <= 33, "Expected one probe per node and second, but the total was " + sent);
     }
 
@@ -191,19 +191,19 @@ class PeerChurnScenarioTest
         cluster.run(SECOND_NS);
         final SimulatedNode old = cluster.node(1);
         final ScriptedPeer oldIncarnation = ScriptedPeers.impersonate(cluster, old);
-        final byte[] late = oldIncarnation.seal(oldIncarnation.packet(PacketFlyweight.PUSH_MESSAGE)
-            .run(old.nodeId(), 1, 1, "late".getBytes(StandardCharsets.UTF_8)));
+        final byte[] delayedPacket = oldIncarnation.seal(oldIncarnation.packet(PacketFlyweight.PUSH_MESSAGE)
+            .batch(old.nodeId(), 1, 1, "late".getBytes(StandardCharsets.UTF_8)));
         cluster.ledger().onOfferedElsewhere(old.nodeId(), "late");
         cluster.crash(1);
-        final SimulatedNode reborn = cluster.restart(1);
+        final SimulatedNode restarted = cluster.restart(1);
         cluster.run(100 * MS_NS);
 
-        cluster.network().inject(reborn.address(), cluster.node(0).address(), late);
+        cluster.network().inject(restarted.address(), cluster.node(0).address(), delayedPacket);
         cluster.run(MS_NS);
         cluster.node(0).client().offer("after a restart");
         cluster.run(MS_NS);
 
-        assertEquals(1, reborn.client().messages().stream()
+        assertEquals(1, restarted.client().messages().stream()
             .filter((message) -> message.origin() == cluster.node(0).nodeId()).count());
         assertEquals(2, cluster.node(0).counter(CounterDescriptor.PEERS_LIVE));
         assertEquals(0, cluster.node(0).counter(CounterDescriptor.ACKS_UNSOLICITED));
@@ -216,10 +216,10 @@ class PeerChurnScenarioTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(8).start(3);
         cluster.run(SECOND_NS);
-        final String[] rest = {cluster.node(0).address(), cluster.node(1).address()};
+        final String[] remaining = {cluster.node(0).address(), cluster.node(1).address()};
         cluster.stop(2);
-        cluster.node(0).agent().discovered(rest);
-        cluster.node(1).agent().discovered(rest);
+        cluster.node(0).agent().discovered(remaining);
+        cluster.node(1).agent().discovered(remaining);
         cluster.rest(12 * SECOND_NS);
         assertEquals(1, cluster.node(0).counter(CounterDescriptor.PEERS_LIVE));
         assertEquals(1, cluster.node(0).counter(CounterDescriptor.PEERS_EVICTED));
@@ -277,7 +277,7 @@ class PeerChurnScenarioTest
         cluster.run(200_000);
         final String other = cluster.node(0).address();
         assertTrue(tap.select((packet) -> packet.from().equals(other) && packet.to().equals(moved)).stream()
-            .allMatch((packet) -> packet.parts().isEmpty()), "Only probes should be sent to an unverified address");
+            .allMatch((packet) -> packet.ranges().isEmpty()), "Only probes should be sent to an unverified address");
         cluster.network().filter(null);
 
         offerAll(cluster);
@@ -344,7 +344,7 @@ class PeerChurnScenarioTest
 
         assertEquals(count * probesAtStart, contacts.values().stream().mapToInt(Integer::intValue).sum());
         assertEquals(count, contacts.size());
-        final int most = contacts.values().stream().mapToInt(Integer::intValue).max().orElse(0);
-        assertTrue(most < 2 * probesAtStart, "Probes of one address: " + most);
+        final int maxProbes = contacts.values().stream().mapToInt(Integer::intValue).max().orElse(0);
+        assertTrue(maxProbes < 2 * probesAtStart, "Probes of one address: " + maxProbes);
     }
 }

@@ -28,14 +28,14 @@ class BelowMinimumMtuScenarioTest
     private static final long INTERVAL_NS = 50 * MS_NS;
 
     private final SimulatedCluster cluster = new SimulatedCluster(18).link(LINK).start(HEALTHY + 1);
-    private final SimulatedNode narrow = cluster.node(HEALTHY);
-    private final SimulatedClient ordered = narrow.attach(new SimulatedClient().ordered(true));
+    private final SimulatedNode lowMtuNode = cluster.node(HEALTHY);
+    private final SimulatedClient ordered = lowMtuNode.attach(new SimulatedClient().ordered(true));
     private long slowestNs;
 
     @Test
     void shouldNotSlowDownHealthyNodes()
     {
-        startNarrow();
+        startWithLowMtu();
 
         publish(EACH, LONG, LONG);
 
@@ -47,15 +47,15 @@ class BelowMinimumMtuScenarioTest
     @Test
     void shouldNotSlowDownHealthyNodesWhenOnlySomeMessagesExceedMtu()
     {
-        startNarrow();
+        startWithLowMtu();
 
         publish(EACH, LONG, SHORT);
 
         assertEquals(HEALTHY * EACH, cluster.messages(CounterDescriptor.MESSAGES_PUBLISHED));
         assertTrue(slowestNs < MS_NS, "The slowest delivery between healthy nodes took " + slowestNs + " ns");
-        assertEquals(HEALTHY * EACH / 2, narrow.client().receivedCount());
+        assertEquals(HEALTHY * EACH / 2, lowMtuNode.client().receivedCount());
         cluster.rest(12 * SECOND_NS);
-        assertEquals(HEALTHY * EACH / 2, lost(narrow.client()));
+        assertEquals(HEALTHY * EACH / 2, lost(lowMtuNode.client()));
         assertEquals(HEALTHY * EACH / 2, lost(ordered));
         cluster.assertNoErrors();
     }
@@ -63,21 +63,21 @@ class BelowMinimumMtuScenarioTest
     @Test
     void shouldReportGapsForMessagesThatExceedMtu()
     {
-        startNarrow();
+        startWithLowMtu();
         publish(EACH, LONG, LONG);
         final long endNs = cluster.network().nowNs();
 
-        cluster.runUntil(() -> lost(narrow.client()) == HEALTHY * EACH, 12 * SECOND_NS);
+        cluster.runUntil(() -> lost(lowMtuNode.client()) == HEALTHY * EACH, 12 * SECOND_NS);
 
         cluster.run(MS_NS);
         assertEquals(HEALTHY * EACH, lost(ordered));
-        assertEquals(0, narrow.client().receivedCount());
-        final long firstNs = narrow.client().gaps().get(0).atNs();
+        assertEquals(0, lowMtuNode.client().receivedCount());
+        final long firstNs = lowMtuNode.client().gaps().get(0).atNs();
         assertTrue(firstNs < endNs + SECOND_NS, "The first gap was reported too late, at time (ns) " + firstNs);
 
-        linkToNarrow(LINK);
+        setLinksToLowMtuNode(LINK);
         publish(10, LONG, LONG);
-        assertEquals(HEALTHY * 10, narrow.client().receivedCount());
+        assertEquals(HEALTHY * 10, lowMtuNode.client().receivedCount());
         assertEquals(HEALTHY * 10, ordered.receivedCount());
         assertTrue(slowestNs < MS_NS, "The slowest delivery between healthy nodes took " + slowestNs + " ns");
         cluster.assertNoErrors();
@@ -86,18 +86,18 @@ class BelowMinimumMtuScenarioTest
     /**
      * Gives the low-MTU host a high initial RTT, as during process startup, and then a normal RTT with the size limit.
      */
-    private void startNarrow()
+    private void startWithLowMtu()
     {
-        linkToNarrow(LINK.withDelay(100 * MS_NS, 102 * MS_NS));
+        setLinksToLowMtuNode(LINK.withDelay(100 * MS_NS, 102 * MS_NS));
         cluster.run(SECOND_NS);
-        linkToNarrow(LINK.withMaxLength(972));
+        setLinksToLowMtuNode(LINK.withMaxLength(972));
     }
 
-    private void linkToNarrow(final SimulatedLink link)
+    private void setLinksToLowMtuNode(final SimulatedLink link)
     {
         for (int i = 0; i < HEALTHY; i++)
         {
-            cluster.network().link(cluster.node(i).address(), narrow.address(), link);
+            cluster.network().link(cluster.node(i).address(), lowMtuNode.address(), link);
         }
     }
 
@@ -113,9 +113,9 @@ class BelowMinimumMtuScenarioTest
                 assertTrue(client.offer(0, PublicationDescriptor.RELIABLE,
                     Traffic.payload(client, i, i % 2 == 0 ? evenLength : oddLength)));
             }
-            final long tookNs = cluster.runUntil(() -> received() == expected, SECOND_NS);
-            slowestNs = Math.max(slowestNs, tookNs);
-            cluster.run(INTERVAL_NS - tookNs);
+            final long elapsedNs = cluster.runUntil(() -> received() == expected, SECOND_NS);
+            slowestNs = Math.max(slowestNs, elapsedNs);
+            cluster.run(INTERVAL_NS - elapsedNs);
         }
     }
 

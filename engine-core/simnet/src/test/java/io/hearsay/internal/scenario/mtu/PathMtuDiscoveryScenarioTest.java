@@ -22,21 +22,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class PathMtuDiscoveryScenarioTest
 {
-    private static final int INTERFACE_LENGTH = 1_472;
-    private static final int PATH_LENGTH = 1_372;
-    private static final SimulatedLink THIN = SimulatedLink.LAN.withMaxLength(PATH_LENGTH);
+    private static final int INTERFACE_MTU = 1_472;
+    private static final int PATH_MTU = 1_372;
+    private static final SimulatedLink LOW_MTU_LINK = SimulatedLink.LAN.withMaxLength(PATH_MTU);
 
     @ParameterizedTest
     @CsvSource({"2, 1003", "4, 1003", "40, 200"})
     void shouldDeliverWhenAllPathMtusAreBelowInterfaceMtu(final int nodes, final int messageCount)
     {
-        final SimulatedCluster cluster = start(nodes).link(THIN);
+        final SimulatedCluster cluster = start(nodes).link(LOW_MTU_LINK);
 
         offer(cluster, messageCount, 100);
 
         cluster.runUntil(cluster::isComplete, SECOND_NS);
         cluster.run(200 * MS_NS);
-        assertEquals(PATH_LENGTH, sender(cluster).sharedLength());
+        assertEquals(PATH_MTU, sender(cluster).sharedLength());
         assertNothingWasLost(cluster);
     }
 
@@ -44,25 +44,25 @@ class PathMtuDiscoveryScenarioTest
     void shouldShrinkDatagramsToLowestPathMtuAndRecover()
     {
         final SimulatedCluster cluster = start(4);
-        link(cluster, 3, THIN);
+        link(cluster, 3, LOW_MTU_LINK);
         offer(cluster, 1_003, 100);
         cluster.runUntil(cluster::isComplete, SECOND_NS);
         cluster.run(100 * MS_NS);
-        assertEquals(PATH_LENGTH, sender(cluster).sharedLength());
-        assertEquals(PATH_LENGTH, pathLength(cluster, 3));
-        assertEquals(INTERFACE_LENGTH, pathLength(cluster, 1));
+        assertEquals(PATH_MTU, sender(cluster).sharedLength());
+        assertEquals(PATH_MTU, pathMtu(cluster, 3));
+        assertEquals(INTERFACE_MTU, pathMtu(cluster, 1));
 
-        final long unanswered = cluster.node(0).counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY);
+        final long failedPushes = cluster.node(0).counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY);
         offer(cluster, 1_003, 100);
         cluster.runUntil(cluster::isComplete, SECOND_NS);
         assertEquals(
-            unanswered, cluster.node(0).counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY),
+            failedPushes, cluster.node(0).counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY),
             "No push should be lost once the path MTU is known");
 
         link(cluster, 3, SimulatedLink.LAN);
         cluster.rest(11 * SECOND_NS);
-        assertEquals(INTERFACE_LENGTH, sender(cluster).sharedLength());
-        assertEquals(INTERFACE_LENGTH, pathLength(cluster, 3));
+        assertEquals(INTERFACE_MTU, sender(cluster).sharedLength());
+        assertEquals(INTERFACE_MTU, pathMtu(cluster, 3));
         assertNothingWasLost(cluster);
     }
 
@@ -76,8 +76,8 @@ class PathMtuDiscoveryScenarioTest
 
         cluster.runUntil(cluster::isComplete, 5 * SECOND_NS);
         cluster.run(100 * MS_NS);
-        assertEquals(972, pathLength(cluster, 3));
-        assertEquals(INTERFACE_LENGTH, sender(cluster).sharedLength());
+        assertEquals(972, pathMtu(cluster, 3));
+        assertEquals(INTERFACE_MTU, sender(cluster).sharedLength());
         assertNothingWasLost(cluster);
     }
 
@@ -116,7 +116,7 @@ class PathMtuDiscoveryScenarioTest
     private static SimulatedCluster start(final int nodes)
     {
         final SimulatedCluster cluster = new SimulatedCluster(21)
-            .transports((transport) -> transport.maxDatagramLength(INTERFACE_LENGTH)).start(nodes);
+            .transports((transport) -> transport.maxDatagramLength(INTERFACE_MTU)).start(nodes);
         cluster.run(500 * MS_NS);
         return cluster;
     }
@@ -146,7 +146,7 @@ class PathMtuDiscoveryScenarioTest
         return cluster.node(0).agent().state().sender;
     }
 
-    private static int pathLength(final SimulatedCluster cluster, final int index)
+    private static int pathMtu(final SimulatedCluster cluster, final int index)
     {
         return sender(cluster).pathLength(
             cluster.node(0).agent().state().peers.find(cluster.node(index).nodeId()));

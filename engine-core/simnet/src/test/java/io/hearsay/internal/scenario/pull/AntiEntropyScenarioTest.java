@@ -35,11 +35,11 @@ class AntiEntropyScenarioTest
         cluster.network().filter((from, to, packet) -> WireTap.isProbe(packet));
         cluster.node(3).client().offer("push is dropped");
         cluster.run(SECOND_NS);
-        final long hot = cluster.sum(CounterDescriptor.HOT_SYNCS_SENT);
+        final long hotSyncs = cluster.sum(CounterDescriptor.HOT_SYNCS_SENT);
         assertEquals(0, cluster.sum(CounterDescriptor.MESSAGES_DELIVERED));
         cluster.run(100 * MS_NS);
         assertEquals(
-            hot, cluster.sum(CounterDescriptor.HOT_SYNCS_SENT),
+            hotSyncs, cluster.sum(CounterDescriptor.HOT_SYNCS_SENT),
             "Syncs triggered by the new message should have stopped");
 
         cluster.network().filter(null);
@@ -73,7 +73,7 @@ class AntiEntropyScenarioTest
 
         assertTrue(cluster.sum(CounterDescriptor.PERIODIC_SYNCS_SENT) - idle >= 140);
         assertEquals(List.of(), tap.select((packet) -> packet.type() != PacketFlyweight.PULL_SYNC &&
-            packet.type() != PacketFlyweight.PUSH_ACK && !packet.parts().isEmpty()));
+            packet.type() != PacketFlyweight.PUSH_ACK && !packet.ranges().isEmpty()));
         assertEquals(0, tap.ofType(PacketFlyweight.PULL_REQUEST).size());
         final int syncs = tap.ofType(PacketFlyweight.PULL_SYNC).size();
         assertTrue(syncs <= 310, "Too many periodic syncs and replies: " + syncs);
@@ -89,8 +89,8 @@ class AntiEntropyScenarioTest
         cluster.node(0).client().offer("before");
         cluster.runUntil(cluster::isComplete, SECOND_NS);
         cluster.run(2 * SECOND_NS);
-        final List<String> left = List.of(cluster.node(2).address());
-        cluster.network().partition(left, List.of(cluster.node(0).address(), cluster.node(1).address()));
+        final List<String> isolated = List.of(cluster.node(2).address());
+        cluster.network().partition(isolated, List.of(cluster.node(0).address(), cluster.node(1).address()));
         for (int i = 0; i < 5_000; i++)
         {
             assertTrue(cluster.node(0).client().offer("during the partition, and then some more " + i));

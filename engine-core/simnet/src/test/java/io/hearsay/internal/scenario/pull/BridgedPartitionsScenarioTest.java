@@ -26,57 +26,57 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class BridgedPartitionsScenarioTest
 {
     private static final int ISLANDS = 3;
-    private static final int ISLANDERS = 3;
-    private static final int CONNECTOR = ISLANDS * ISLANDERS;
+    private static final int NODES_PER_ISLAND = 3;
+    private static final int BRIDGE = ISLANDS * NODES_PER_ISLAND;
     private static final int ROUNDS = 20;
 
     @ParameterizedTest
     @CsvSource({"1, 2", "2, 2", "3, 15", "4, 15"})
     void shouldConvergeAfterBridgeNodeRestarts(final long seed, final int absenceSeconds)
     {
-        final SimulatedCluster cluster = new SimulatedCluster(seed).start(CONNECTOR + 1);
-        separate(cluster);
+        final SimulatedCluster cluster = new SimulatedCluster(seed).start(BRIDGE + 1);
+        partition(cluster);
         cluster.run(SECOND_NS);
         offerAll(cluster, "before");
         cluster.runUntil(cluster::isComplete, 20 * SECOND_NS);
-        QuiescenceCheck.assertAtRest(cluster, 2);
+        QuiescenceCheck.assertQuiescent(cluster, 2);
 
-        final SimulatedNode dead = cluster.node(CONNECTOR);
-        cluster.crash(CONNECTOR);
+        final SimulatedNode dead = cluster.node(BRIDGE);
+        cluster.crash(BRIDGE);
         offerAll(cluster, "alone");
         cluster.rest(absenceSeconds * SECOND_NS);
-        for (int i = 0; i < CONNECTOR; i++)
+        for (int i = 0; i < BRIDGE; i++)
         {
             final SimulatedClient client = cluster.node(i).client();
-            for (int j = 0; j < CONNECTOR; j++)
+            for (int j = 0; j < BRIDGE; j++)
             {
-                final long expected = i == j ? 0 : i / ISLANDERS == j / ISLANDERS ? 2 * ROUNDS : ROUNDS;
+                final long expected = i == j ? 0 : i / NODES_PER_ISLAND == j / NODES_PER_ISLAND ? 2 * ROUNDS : ROUNDS;
                 assertEquals(expected, cluster.ledger().receivedCount(client, cluster.node(j).nodeId()));
             }
         }
 
-        final SimulatedNode connector = cluster.restart(CONNECTOR);
-        separate(cluster);
+        final SimulatedNode bridge = cluster.restart(BRIDGE);
+        partition(cluster);
         offerAll(cluster, "after");
         cluster.runUntil(cluster::isComplete, 20 * SECOND_NS);
 
         cluster.rest(12 * SECOND_NS);
-        for (final SimulatedNode node : cluster.nodes().subList(0, CONNECTOR))
+        for (final SimulatedNode node : cluster.nodes().subList(0, BRIDGE))
         {
             assertEquals(List.of(), node.client().gaps());
             assertEquals(ROUNDS, cluster.ledger().receivedCount(node.client(), dead.nodeId()));
             assertEquals(
-                ISLANDERS, node.counter(CounterDescriptor.PEERS_LIVE),
+                NODES_PER_ISLAND, node.counter(CounterDescriptor.PEERS_LIVE),
                 "Only the peers on the same island and the bridge should be live");
         }
-        assertEquals(CONNECTOR, connector.counter(CounterDescriptor.PEERS_LIVE));
+        assertEquals(BRIDGE, bridge.counter(CounterDescriptor.PEERS_LIVE));
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         cluster.assertNoErrors();
-        QuiescenceCheck.assertAtRest(cluster, 3);
+        QuiescenceCheck.assertQuiescent(cluster, 3);
     }
 
     /** Blocks all traffic between islands, and limits each node's discovery result to its island and the bridge. */
-    private static void separate(final SimulatedCluster cluster)
+    private static void partition(final SimulatedCluster cluster)
     {
         for (final SimulatedNode node : cluster.nodes())
         {
@@ -98,7 +98,7 @@ class BridgedPartitionsScenarioTest
 
     private static boolean isReachable(final int from, final int to)
     {
-        return from == CONNECTOR || to == CONNECTOR || from / ISLANDERS == to / ISLANDERS;
+        return from == BRIDGE || to == BRIDGE || from / NODES_PER_ISLAND == to / NODES_PER_ISLAND;
     }
 
     private static void offerAll(final SimulatedCluster cluster, final String text)

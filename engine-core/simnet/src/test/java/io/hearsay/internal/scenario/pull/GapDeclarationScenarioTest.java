@@ -29,7 +29,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class GapDeclarationScenarioTest
 {
-    private static final long GHOST = 0x6057L;
+    private static final long FAKE_ORIGIN = 0x6057L;
 
     @Test
     void shouldDeclareGapForMessagesLostWithCrashedOrigin()
@@ -38,13 +38,13 @@ class GapDeclarationScenarioTest
         cluster.node(1).attach(new SimulatedClient().ordered(true));
         cluster.run(300 * MS_NS);
         final long origin = cluster.node(0).nodeId();
-        offerAlone(cluster, "first");
+        offerUnbatched(cluster, "first");
         cluster.run(10 * MS_NS);
         cluster.network().filter((from, to, packet) -> !from.equals(cluster.node(0).address()));
-        offerAlone(cluster, "lost");
-        offerAlone(cluster, "lost too");
+        offerUnbatched(cluster, "lost");
+        offerUnbatched(cluster, "lost too");
         cluster.network().filter((from, to, packet) -> WireTap.type(packet) != PacketFlyweight.PULL_SYNC);
-        offerAlone(cluster, "last");
+        offerUnbatched(cluster, "last");
         cluster.run(200_000);
         cluster.crash(0);
         cluster.network().filter(null);
@@ -114,13 +114,13 @@ class GapDeclarationScenarioTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(9).start(4);
         cluster.run(300 * MS_NS);
-        offerAlone(cluster, "first");
-        offerAlone(cluster, "second");
+        offerUnbatched(cluster, "first");
+        offerUnbatched(cluster, "second");
         cluster.run(10 * MS_NS);
         cluster.network().filter((from, to, packet) -> !from.equals(cluster.node(0).address()));
-        offerAlone(cluster, "lost");
+        offerUnbatched(cluster, "lost");
         cluster.network().filter((from, to, packet) -> WireTap.type(packet) != PacketFlyweight.PULL_SYNC);
-        offerAlone(cluster, "last");
+        offerUnbatched(cluster, "last");
         cluster.run(200_000);
         cluster.crash(0);
         cluster.network().filter(null);
@@ -209,23 +209,23 @@ class GapDeclarationScenarioTest
         cluster.run(300 * MS_NS);
         for (int i = 0; i < 5; i++)
         {
-            cluster.ledger().onOfferedElsewhere(GHOST, "ghost");
+            cluster.ledger().onOfferedElsewhere(FAKE_ORIGIN, "ghost");
         }
-        ghostPush(cluster, 1, 5, 1);
+        pushFromFakeOrigin(cluster, 1, 5, 1);
         // A peer keeps advertising the missing messages but never sends them, so only the timeout can declare the gap.
         cluster.network().filter((from, to, packet) -> WireTap.type(packet) != PacketFlyweight.PULL_RESPONSE &&
             (WireTap.type(packet) != PacketFlyweight.PULL_SYNC || from.startsWith("10.8")));
-        ghostSync(cluster, 1, 2, 1, 5);
+        advertiseFromFakeOrigin(cluster, 1, 2, 1, 5);
         final long missingNs = cluster.network().nowNs();
         for (int i = 0; i < 30; i++)
         {
             cluster.run(100 * MS_NS);
-            ghostSync(cluster, 1, 100 + i, 1, 5);
+            advertiseFromFakeOrigin(cluster, 1, 100 + i, 1, 5);
         }
 
         final List<ReceivedGap> gaps = cluster.node(1).client().gaps();
         assertEquals(1, gaps.size());
-        assertGap(gaps.get(0), GHOST, 1, 4);
+        assertGap(gaps.get(0), FAKE_ORIGIN, 1, 4);
         final long afterNs = gaps.get(0).atNs() - missingNs;
         assertTrue(
             afterNs >= 2 * SECOND_NS - 200 * MS_NS && afterNs <= 2 * SECOND_NS + 50 * MS_NS,
@@ -242,8 +242,8 @@ class GapDeclarationScenarioTest
         cluster.network().filter((from, to, packet) ->
             !to.equals(victim) || WireTap.type(packet) != PacketFlyweight.PULL_RESPONSE &&
             (WireTap.type(packet) != PacketFlyweight.PUSH_MESSAGE || WireTap.isProbe(packet)));
-        offerAlone(cluster, "one");
-        offerAlone(cluster, "two");
+        offerUnbatched(cluster, "one");
+        offerUnbatched(cluster, "two");
         cluster.rest(8 * SECOND_NS);
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
 
@@ -285,14 +285,14 @@ class GapDeclarationScenarioTest
             from.startsWith("10.8") || WireTap.type(packet) == PacketFlyweight.PUSH_ACK || WireTap.isProbe(packet));
         for (final String text : new String[] {"a", "b", "c"})
         {
-            cluster.ledger().onOfferedElsewhere(GHOST, text);
+            cluster.ledger().onOfferedElsewhere(FAKE_ORIGIN, text);
         }
         // Sequence 2 is missing. The only peer first omits it from a sync and then advertises it, but never sends it.
-        sendUnfiltered(cluster, () -> peer.push(victim.address(), GHOST, 1, "a"));
-        sendUnfiltered(cluster, () -> peer.push(victim.address(), GHOST, 3, "c"));
-        sendUnfiltered(cluster, () -> peer.advertise(victim.address(), GHOST, 3, 3));
+        sendUnfiltered(cluster, () -> peer.push(victim.address(), FAKE_ORIGIN, 1, "a"));
+        sendUnfiltered(cluster, () -> peer.push(victim.address(), FAKE_ORIGIN, 3, "c"));
+        sendUnfiltered(cluster, () -> peer.advertise(victim.address(), FAKE_ORIGIN, 3, 3));
         cluster.run(10 * MS_NS);
-        sendUnfiltered(cluster, () -> peer.advertise(victim.address(), GHOST, 1, 3));
+        sendUnfiltered(cluster, () -> peer.advertise(victim.address(), FAKE_ORIGIN, 1, 3));
         cluster.rest(5 * SECOND_NS);
 
         assertEquals(1, victim.counter(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
@@ -301,7 +301,7 @@ class GapDeclarationScenarioTest
             "No gap should be declared, because the peer's latest sync advertised the message");
     }
 
-    private static void offerAlone(final SimulatedCluster cluster, final String text)
+    private static void offerUnbatched(final SimulatedCluster cluster, final String text)
     {
         assertTrue(cluster.node(0).client().offer(text));
         cluster.run(20_000);
@@ -316,19 +316,19 @@ class GapDeclarationScenarioTest
         cluster.run(MS_NS);
     }
 
-    private static void ghostPush(
+    private static void pushFromFakeOrigin(
         final SimulatedCluster cluster, final int target, final long sequence, final long number)
     {
-        cluster.ledger().onOfferedElsewhere(GHOST, "ghost");
-        ScriptedPeers.spoof(cluster, "10.8.0.1:1", GHOST, number)
-            .push(cluster.node(target).address(), GHOST, sequence, "ghost");
+        cluster.ledger().onOfferedElsewhere(FAKE_ORIGIN, "ghost");
+        ScriptedPeers.spoof(cluster, "10.8.0.1:1", FAKE_ORIGIN, number)
+            .push(cluster.node(target).address(), FAKE_ORIGIN, sequence, "ghost");
     }
 
-    private static void ghostSync(
+    private static void advertiseFromFakeOrigin(
         final SimulatedCluster cluster, final int target, final long number, final long first, final long last)
     {
-        ScriptedPeers.spoof(cluster, "10.8.0.1:1", GHOST, number)
-            .advertise(cluster.node(target).address(), GHOST, first, last);
+        ScriptedPeers.spoof(cluster, "10.8.0.1:1", FAKE_ORIGIN, number)
+            .advertise(cluster.node(target).address(), FAKE_ORIGIN, first, last);
     }
 
     private static void assertGap(final ReceivedGap gap, final long origin, final long first, final long last)

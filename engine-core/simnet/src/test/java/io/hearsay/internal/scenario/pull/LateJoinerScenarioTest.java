@@ -38,11 +38,11 @@ class LateJoinerScenarioTest
         offer(cluster, 40);
         cluster.runUntil(cluster::isComplete, SECOND_NS);
 
-        final SimulatedNode late = join(cluster);
+        final SimulatedNode joiner = join(cluster);
 
-        cluster.runUntil(() -> late.client().messages().size() == 200, 2 * SECOND_NS);
+        cluster.runUntil(() -> joiner.client().messages().size() == 200, 2 * SECOND_NS);
         cluster.rest(12 * SECOND_NS);
-        assertEquals(200, late.client().messages().size());
+        assertEquals(200, joiner.client().messages().size());
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         cluster.assertNoErrors();
     }
@@ -54,31 +54,32 @@ class LateJoinerScenarioTest
         cluster.run(300 * MS_NS);
         offer(cluster, 10);
         cluster.runUntil(cluster::isComplete, SECOND_NS);
-        final SimulatedNode late = cluster.add();
-        late.attach(new SimulatedClient().ordered(true));
+        final SimulatedNode joiner = cluster.add();
+        joiner.attach(new SimulatedClient().ordered(true));
         cluster.discoverAll();
         cluster.run(MS_NS);
         cluster.node(0).client().offer("first push after the join.");
 
-        cluster.runUntil(() -> late.client().messages().size() == 41, 3 * SECOND_NS);
+        cluster.runUntil(() -> joiner.client().messages().size() == 41, 3 * SECOND_NS);
 
-        assertEquals(0, late.client().gaps().size());
+        assertEquals(0, joiner.client().gaps().size());
     }
 
     @Test
     void shouldNotReportGapForMessagesEvictedBeforeJoin()
     {
         final SimulatedCluster cluster = new SimulatedCluster(3);
-        final SimulatedNode late = joinBehindFullLogs(cluster, SimulatedLink.LAN);
+        final SimulatedNode joiner = joinAfterLogsWrapped(cluster, SimulatedLink.LAN);
 
-        final List<ReceivedGap> gaps = late.client().gaps();
+        final List<ReceivedGap> gaps = joiner.client().gaps();
         final long lost = gaps.stream().mapToLong((gap) -> gap.last() - gap.first() + 1).sum();
         assertTrue(
             oldestAtJoin > 300, "The logs should have evicted all early messages, but the oldest is " + oldestAtJoin);
         assertTrue(gaps.stream().allMatch((gap) -> gap.first() >= oldestAtJoin), gaps::toString);
-        assertEquals(1 + 400, newest(late));
+        assertEquals(1 + 400, newest(joiner));
         assertEquals(lost, cluster.sum(CounterDescriptor.GAPS_DECLARED));
-        assertEquals(400, late.client().messages().size() + lost + late.messages(CounterDescriptor.HISTORY_SKIPPED));
+        assertEquals(
+            400, joiner.client().messages().size() + lost + joiner.messages(CounterDescriptor.HISTORY_SKIPPED));
     }
 
     /**
@@ -118,14 +119,14 @@ class LateJoinerScenarioTest
     void shouldReportGapsWithinRetainedHistory(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed);
-        final SimulatedNode late = joinBehindFullLogs(cluster, SimulatedLink.LAN.withLoss(0.5));
+        final SimulatedNode joiner = joinAfterLogsWrapped(cluster, SimulatedLink.LAN.withLoss(0.5));
 
-        final SimulatedClient client = late.client();
-        final long oldest = late.agent().state().store.origins().find(cluster.node(0).nodeId()).window.base() + 1;
+        final SimulatedClient client = joiner.client();
+        final long oldest = joiner.agent().state().store.origins().find(cluster.node(0).nodeId()).window.base() + 1;
         final long lost = client.gaps().stream().mapToLong((gap) -> gap.last() - gap.first() + 1).sum();
         assertTrue(lost > 0, "The scenario produced no gaps");
         assertTrue(client.gaps().stream().allMatch((gap) -> gap.first() >= oldestAtJoin), client.gaps()::toString);
-        assertEquals(1 + 400, newest(late));
+        assertEquals(1 + 400, newest(joiner));
         assertEquals(401 - oldest + 1, client.messages().size() + lost);
         assertEquals(lost, cluster.sum(CounterDescriptor.GAPS_DECLARED), "Only the late joiner should declare gaps");
     }
@@ -137,30 +138,30 @@ class LateJoinerScenarioTest
             .set(EngineOption.ORIGIN_LINGER, SECOND_NS).start(2);
         cluster.run(300 * MS_NS);
         final SimulatedNode victim = cluster.node(1);
-        final long ghost = 0x6057L;
+        final long fakeOrigin = 0x6057L;
         for (int sequence = 1; sequence <= 3; sequence++)
         {
-            ghostPush(cluster, ghost, sequence, sequence);
+            pushFromFakeOrigin(cluster, fakeOrigin, sequence, sequence);
         }
         cluster.run(2 * SECOND_NS);
         fillLogs(cluster);
         cluster.run(3 * SECOND_NS);
         assertEquals(1, victim.counter(CounterDescriptor.ORIGINS_EVICTED));
-        final long before = victim.client().messages().stream().filter((m) -> m.origin() == ghost).count();
+        final long before = victim.client().messages().stream().filter((m) -> m.origin() == fakeOrigin).count();
         assertEquals(3, before);
 
-        ghostPush(cluster, ghost, 2, 12);
-        ScriptedPeers.spoof(cluster, "10.8.0.1:1", ghost, 13)
-            .advertise(victim.address(), ghost, 1, 3);
+        pushFromFakeOrigin(cluster, fakeOrigin, 2, 12);
+        ScriptedPeers.spoof(cluster, "10.8.0.1:1", fakeOrigin, 13)
+            .advertise(victim.address(), fakeOrigin, 1, 3);
         cluster.run(SECOND_NS);
         assertEquals(1, victim.counter(CounterDescriptor.BELOW_BASE));
-        assertEquals(3, ghostMessages(victim, ghost));
+        assertEquals(3, receivedCount(victim, fakeOrigin));
 
-        ghostPush(cluster, ghost, 4, 14);
-        ScriptedPeers.spoof(cluster, "10.8.0.1:1", ghost, 15)
-            .advertise(victim.address(), ghost, 1, 4);
+        pushFromFakeOrigin(cluster, fakeOrigin, 4, 14);
+        ScriptedPeers.spoof(cluster, "10.8.0.1:1", fakeOrigin, 15)
+            .advertise(victim.address(), fakeOrigin, 1, 4);
         cluster.run(SECOND_NS);
-        assertEquals(4, ghostMessages(victim, ghost), "Only the new message should be delivered");
+        assertEquals(4, receivedCount(victim, fakeOrigin), "Only the new message should be delivered");
         assertEquals(0, victim.client().gaps().size());
     }
 
@@ -172,21 +173,21 @@ class LateJoinerScenarioTest
         final SimulatedNode victim = cluster.node(1);
         final SimulatedClient ordered = victim.attach(new SimulatedClient().ordered(true));
         cluster.run(300 * MS_NS);
-        final long ghost = 0x6057L;
-        ghostPush(cluster, ghost, 1, 1);
+        final long fakeOrigin = 0x6057L;
+        pushFromFakeOrigin(cluster, fakeOrigin, 1, 1);
         cluster.run(2 * SECOND_NS);
         fillLogs(cluster);
         cluster.run(3 * SECOND_NS);
         assertEquals(1, victim.counter(CounterDescriptor.ORIGINS_EVICTED));
 
-        cluster.ledger().onOfferedElsewhere(ghost, "ghost");
-        cluster.ledger().onOfferedElsewhere(ghost, "ghost");
-        ghostPush(cluster, ghost, 4, 12);
+        cluster.ledger().onOfferedElsewhere(fakeOrigin, "ghost");
+        cluster.ledger().onOfferedElsewhere(fakeOrigin, "ghost");
+        pushFromFakeOrigin(cluster, fakeOrigin, 4, 12);
         cluster.run(3 * SECOND_NS);
 
         for (final SimulatedClient client : List.of(victim.client(), ordered))
         {
-            assertEquals(List.of(1L, 4L), client.messages().stream().filter((message) -> message.origin() == ghost)
+            assertEquals(List.of(1L, 4L), client.messages().stream().filter((message) -> message.origin() == fakeOrigin)
                 .map(ReceivedMessage::sequence).toList());
             assertEquals(1, client.gaps().size());
             assertEquals(2, client.gaps().get(0).first());
@@ -194,28 +195,28 @@ class LateJoinerScenarioTest
         }
     }
 
-    private static void ghostPush(
-        final SimulatedCluster cluster, final long ghost, final long sequence, final long number)
+    private static void pushFromFakeOrigin(
+        final SimulatedCluster cluster, final long fakeOrigin, final long sequence, final long number)
     {
-        cluster.ledger().onOfferedElsewhere(ghost, "ghost");
-        ScriptedPeers.spoof(cluster, "10.8.0.1:1", ghost, number)
-            .push(cluster.node(1).address(), ghost, sequence, "ghost");
+        cluster.ledger().onOfferedElsewhere(fakeOrigin, "ghost");
+        ScriptedPeers.spoof(cluster, "10.8.0.1:1", fakeOrigin, number)
+            .push(cluster.node(1).address(), fakeOrigin, sequence, "ghost");
     }
 
-    private static long ghostMessages(final SimulatedNode node, final long ghost)
+    private static long receivedCount(final SimulatedNode node, final long fakeOrigin)
     {
-        return node.client().messages().stream().filter((message) -> message.origin() == ghost).count();
+        return node.client().messages().stream().filter((message) -> message.origin() == fakeOrigin).count();
     }
 
     private static SimulatedNode join(final SimulatedCluster cluster)
     {
-        final SimulatedNode late = cluster.add();
-        late.attach(new SimulatedClient());
+        final SimulatedNode joiner = cluster.add();
+        joiner.attach(new SimulatedClient());
         cluster.discoverAll();
-        return late;
+        return joiner;
     }
 
-    private SimulatedNode joinBehindFullLogs(final SimulatedCluster cluster, final SimulatedLink linkBefore)
+    private SimulatedNode joinAfterLogsWrapped(final SimulatedCluster cluster, final SimulatedLink linkBefore)
     {
         cluster.set(EngineOption.LOG_LENGTH, 65_536).start(4);
         cluster.run(300 * MS_NS);
@@ -233,12 +234,12 @@ class LateJoinerScenarioTest
         oldestAtJoin = cluster.nodes().stream()
             .mapToLong((node) -> node.agent().state().store.origins().find(cluster.node(0).nodeId()).lowestRetained())
             .min().orElseThrow();
-        final SimulatedNode late = join(cluster);
+        final SimulatedNode joiner = join(cluster);
         cluster.rest(15 * SECOND_NS);
 
-        final int received = late.client().messages().size();
+        final int received = joiner.client().messages().size();
         assertTrue(received > 50 && received < 400, "Received " + received);
-        return late;
+        return joiner;
     }
 
     private static long newest(final SimulatedNode node)

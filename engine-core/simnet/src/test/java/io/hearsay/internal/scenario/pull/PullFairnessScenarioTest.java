@@ -32,22 +32,22 @@ class PullFairnessScenarioTest
 {
     private static final int MESSAGE_COUNT = 9_000;
     private static final int GREEDY_COUNT = 80;
-    private static final long ASK_INTERVAL_NS = 5 * MS_NS;
+    private static final long REQUEST_INTERVAL_NS = 5 * MS_NS;
 
-    private long bytesToStrangers;
-    private long askedForNs;
+    private long bytesToGreedyPeers;
+    private long requestDurationNs;
 
     @Test
     void shouldServeLateJoinerWhileUnlistedPeersRequestContinuously()
     {
-        final long aloneNs = joinBeside(0);
-        final long besideNs = joinBeside(GREEDY_COUNT);
+        final long baselineNs = measureCatchUpNs(0);
+        final long contendedNs = measureCatchUpNs(GREEDY_COUNT);
 
         assertTrue(
-            besideNs < 2 * aloneNs,
-            besideNs + " ns to catch up with greedy peers present, " + aloneNs + " without them");
-        assertTrue(bytesToStrangers < 20_000_000 * askedForNs / SECOND_NS + 1_000_000,
-            bytesToStrangers + " bytes were sent to unlisted peers in " + askedForNs + " ns");
+            contendedNs < 2 * baselineNs,
+            contendedNs + " ns to catch up with greedy peers present, " + baselineNs + " without them");
+        assertTrue(bytesToGreedyPeers < 20_000_000 * requestDurationNs / SECOND_NS + 1_000_000,
+            bytesToGreedyPeers + " bytes were sent to unlisted peers in " + requestDurationNs + " ns");
     }
 
     /**
@@ -63,20 +63,20 @@ class PullFairnessScenarioTest
         cluster.crash(1);
     }
 
-    private long joinBeside(final int greedyCount)
+    private long measureCatchUpNs(final int greedyCount)
     {
         final SimulatedCluster cluster =
             new SimulatedCluster(1).set(EngineOption.SYNC_INTERVAL, MS_NS);
         publish(cluster, MESSAGE_COUNT, 100);
         final List<ScriptedPeer> greedy = IntStream.range(0, greedyCount)
             .mapToObj((i) -> ScriptedPeers.add(cluster, "10.9.9." + i + ":1", 0xBAD00 + i)).toList();
-        meet(cluster, greedy);
-        bytesToStrangers = 0;
+        verifyAddresses(cluster, greedy);
+        bytesToGreedyPeers = 0;
         final long startNs = cluster.network().nowNs();
-        final Set<String> strangers = greedy.stream().map(ScriptedPeer::address).collect(Collectors.toSet());
+        final Set<String> greedyAddresses = greedy.stream().map(ScriptedPeer::address).collect(Collectors.toSet());
         cluster.network().observer((nowNs, event, from, to, packet) ->
-            bytesToStrangers += event == NetworkEvent.SENT && strangers.contains(to) ? packet.length : 0);
-        askForEver(cluster, greedy);
+            bytesToGreedyPeers += event == NetworkEvent.SENT && greedyAddresses.contains(to) ? packet.length : 0);
+        requestContinuously(cluster, greedy);
         cluster.run(20 * MS_NS);
 
         final SimulatedNode late = cluster.add();
@@ -84,15 +84,15 @@ class PullFairnessScenarioTest
         cluster.discoverAll();
 
         cluster.runUntil(() -> late.client().receivedCount() > 0, SECOND_NS / 2);
-        final long tookNs = cluster.runUntil(() -> late.client().receivedCount() == MESSAGE_COUNT, SECOND_NS / 2);
-        askedForNs = cluster.network().nowNs() - startNs;
-        return tookNs;
+        final long elapsedNs = cluster.runUntil(() -> late.client().receivedCount() == MESSAGE_COUNT, SECOND_NS / 2);
+        requestDurationNs = cluster.network().nowNs() - startNs;
+        return elapsedNs;
     }
 
     /**
      * Makes the scripted peers acknowledge the address verification probes, which lifts the anti-amplification limit.
      */
-    private static void meet(final SimulatedCluster cluster, final List<ScriptedPeer> peers)
+    private static void verifyAddresses(final SimulatedCluster cluster, final List<ScriptedPeer> peers)
     {
         final SimulatedNode node = cluster.node(0);
         final WireTap tap = WireTap.on(cluster);
@@ -107,14 +107,14 @@ class PullFairnessScenarioTest
         cluster.run(MS_NS);
     }
 
-    private static void askForEver(final SimulatedCluster cluster, final List<ScriptedPeer> peers)
+    private static void requestContinuously(final SimulatedCluster cluster, final List<ScriptedPeer> peers)
     {
         final SimulatedNode node = cluster.node(0);
         peers.forEach((peer) -> peer.send(node.address(), peer.packet(PacketFlyweight.PULL_REQUEST).to(node.nodeId())
             .range(node.nodeId(), 1, Long.MAX_VALUE)));
         if (!peers.isEmpty())
         {
-            cluster.network().schedule(ASK_INTERVAL_NS, () -> askForEver(cluster, peers));
+            cluster.network().schedule(REQUEST_INTERVAL_NS, () -> requestContinuously(cluster, peers));
         }
     }
 

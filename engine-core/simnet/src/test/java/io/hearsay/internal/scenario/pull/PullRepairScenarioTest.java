@@ -55,22 +55,22 @@ class PullRepairScenarioTest
     @Test
     void shouldSendFewCopiesPerNode()
     {
-        final int n = 200;
+        final int nodeCount = 200;
         final SimulatedCluster cluster = new SimulatedCluster(12).dutyCycle(MS_NS)
             .link(SimulatedLink.LAN.withDelay(5 * MS_NS, 5 * MS_NS + 500_000).withLoss(0.05))
             .set(EngineOption.LOG_LENGTH, 1 << 18)
-            .statusRows(0).start(n);
+            .statusRows(0).start(nodeCount);
         cluster.awaitMembers().mark();
         cluster.node(0).client().offer("one message");
 
         cluster.runUntil(cluster::isComplete, SECOND_NS);
         cluster.run(500 * MS_NS);
 
-        final double copies = (double)cluster.since(CounterDescriptor.PAYLOAD_COPIES) / (n - 1);
+        final double copies = (double)cluster.since(CounterDescriptor.PAYLOAD_COPIES) / (nodeCount - 1);
         assertTrue(copies <= 1.35, "Copies per node: " + copies);
         final long sent =
             cluster.since(CounterDescriptor.PUSHES_SENT) + cluster.since(CounterDescriptor.RESPONSES_SENT);
-        assertTrue(sent <= 1.5 * (n - 1), "Pushes and responses sent: " + sent);
+        assertTrue(sent <= 1.5 * (nodeCount - 1), "Pushes and responses sent: " + sent);
     }
 
     @Test
@@ -79,9 +79,10 @@ class PullRepairScenarioTest
         final SimulatedCluster cluster = new SimulatedCluster(13)
             .link(SimulatedLink.LAN.withDelay(50_000, 50_000)).start(6);
         cluster.awaitMembers().mark();
-        final String deaf = cluster.node(5).address();
+        final String pullOnlyAddress = cluster.node(5).address();
         cluster.network().filter((from, to, packet) ->
-            !to.equals(deaf) || WireTap.type(packet) != PacketFlyweight.PUSH_MESSAGE || WireTap.isProbe(packet));
+            !to.equals(pullOnlyAddress) || WireTap.type(packet) != PacketFlyweight.PUSH_MESSAGE ||
+                WireTap.isProbe(packet));
         final WireTap tap = WireTap.on(cluster);
         offer(cluster, 200);
 
@@ -91,9 +92,9 @@ class PullRepairScenarioTest
         assertEquals(1_000, node.messages(CounterDescriptor.MESSAGES_BY_PULL));
         assertEquals(
             1_000, node.since(CounterDescriptor.PAYLOAD_COPIES), "Each message should be received exactly once");
-        final long asked = tap.ofType(PacketFlyweight.PULL_REQUEST).stream()
-            .filter((request) -> request.from().equals(deaf)).mapToLong(WireTap.Packet::messageCount).sum();
-        assertTrue(asked >= 1_000 && asked <= 1_100, "Messages requested: " + asked);
+        final long requested = tap.ofType(PacketFlyweight.PULL_REQUEST).stream()
+            .filter((request) -> request.from().equals(pullOnlyAddress)).mapToLong(WireTap.Packet::messageCount).sum();
+        assertTrue(requested >= 1_000 && requested <= 1_100, "Messages requested: " + requested);
     }
 
     @Test
@@ -101,16 +102,16 @@ class PullRepairScenarioTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(14).start(2);
         cluster.awaitMembers().mark();
-        final ScriptedPeer liar = ScriptedPeers.impersonate(cluster, cluster.node(0));
+        final ScriptedPeer attacker = ScriptedPeers.impersonate(cluster, cluster.node(0));
         final SimulatedNode victim = cluster.node(1);
-        final long ghost = 0x6057L;
+        final long fakeOrigin = 0x6057L;
 
-        liar.advertise(victim.address(), ghost, 1, 5);
+        attacker.advertise(victim.address(), fakeOrigin, 1, 5);
         cluster.run(3 * SECOND_NS);
         assertEquals(3, victim.since(CounterDescriptor.REQUESTS_SENT));
         assertEquals(1, victim.counter(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
 
-        liar.advertise(victim.address(), ghost, 1, 5);
+        attacker.advertise(victim.address(), fakeOrigin, 1, 5);
         cluster.run(3 * SECOND_NS);
         assertEquals(6, victim.since(CounterDescriptor.REQUESTS_SENT));
         assertEquals(0, victim.client().gaps().size(), "A range that was only advertised should not cause a gap");
@@ -121,15 +122,16 @@ class PullRepairScenarioTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(15).link(SimulatedLink.LAN.withLoss(0.2)).start(5);
         cluster.run(500 * MS_NS);
-        final ScriptedPeer liar = ScriptedPeers.impersonate(cluster, cluster.node(4));
-        cluster.ledger().expectForgeries(liar.nodeId());
+        final ScriptedPeer attacker = ScriptedPeers.impersonate(cluster, cluster.node(4));
+        cluster.ledger().expectForgeries(attacker.nodeId());
         for (int i = 0; i < 300; i++)
         {
             for (int target = 0; target < 4; target++)
             {
                 for (int origin = 0; origin < 4; origin++)
                 {
-                    liar.advertise(cluster.node(target).address(), cluster.node(origin).nodeId(), 1, Long.MAX_VALUE);
+                    attacker.advertise(
+                        cluster.node(target).address(), cluster.node(origin).nodeId(), 1, Long.MAX_VALUE);
                 }
             }
             cluster.node(i % 4).client().offer("message " + i);

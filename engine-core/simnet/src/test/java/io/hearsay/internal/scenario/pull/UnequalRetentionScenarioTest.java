@@ -52,7 +52,7 @@ class UnequalRetentionScenarioTest
         final long[] used = usedLengths(cluster);
         assertTrue(used[0] <= SMALL && used[1] > 2 * SMALL, "The two nodes should retain different amounts of data");
 
-        QuiescenceCheck.assertAtRest(cluster, 20);
+        QuiescenceCheck.assertQuiescent(cluster, 20);
 
         assertEquals(count, cluster.node(0).client().messages().size() + cluster.node(1).client().messages().size());
         assertEquals(0, cluster.sum(CounterDescriptor.DUPLICATES_DROPPED));
@@ -68,8 +68,8 @@ class UnequalRetentionScenarioTest
         final int count = 10;
         final SimulatedCluster cluster = twoNodes(seed);
         cluster.run(300 * MS_NS);
-        final SimulatedNode forgetful = cluster.node(0);
-        final SimulatedNode holder = cluster.node(1);
+        final SimulatedNode smallLogNode = cluster.node(0);
+        final SimulatedNode largeLogNode = cluster.node(1);
         final ScriptedPeer origin = ScriptedPeers.add(cluster, "10.9.9.9:9", 0x0419L);
         ScriptedPeers.expectMessages(cluster, origin.nodeId(), count + 1);
         for (int i = 1; i <= count; i++)
@@ -78,35 +78,36 @@ class UnequalRetentionScenarioTest
                 cluster.node(i % 2).address(), origin.messages(PacketFlyweight.PUSH_MESSAGE, origin.nodeId(), i, 1));
             cluster.run(10 * MS_NS);
         }
-        cluster.runUntil(() -> forgetful.client().messages().size() == count &&
-            holder.client().messages().size() == count, 2 * SECOND_NS);
+        cluster.runUntil(() -> smallLogNode.client().messages().size() == count &&
+            largeLogNode.client().messages().size() == count, 2 * SECOND_NS);
         for (int i = 0; i < 150; i++)
         {
-            offer(holder, 1_000);
+            offer(largeLogNode, 1_000);
             cluster.run(2 * MS_NS);
         }
         // Block the other node's syncs, because their advertisements would keep the origin from expiring.
-        cluster.network().block(holder.address(), forgetful.address());
+        cluster.network().block(largeLogNode.address(), smallLogNode.address());
         cluster.rest(3 * SECOND_NS);
-        assertNull(forgetful.agent().state().store.origins().find(origin.nodeId()));
-        assertEquals(0, holder.counter(CounterDescriptor.ORIGINS_EVICTED));
-        final long requests = forgetful.counter(CounterDescriptor.REQUESTS_SENT);
+        assertNull(smallLogNode.agent().state().store.origins().find(origin.nodeId()));
+        assertEquals(0, largeLogNode.counter(CounterDescriptor.ORIGINS_EVICTED));
+        final long requests = smallLogNode.counter(CounterDescriptor.REQUESTS_SENT);
         cluster.network().heal();
 
-        QuiescenceCheck.assertAtRest(cluster, 10);
+        QuiescenceCheck.assertQuiescent(cluster, 10);
 
-        assertEquals(count, ofOrigin(forgetful, origin));
-        assertEquals(requests, forgetful.counter(CounterDescriptor.REQUESTS_SENT));
-        origin.send(forgetful.address(), origin.messages(PacketFlyweight.PULL_RESPONSE, origin.nodeId(), 1, count));
+        assertEquals(count, receivedCount(smallLogNode, origin));
+        assertEquals(requests, smallLogNode.counter(CounterDescriptor.REQUESTS_SENT));
+        origin.send(smallLogNode.address(), origin.messages(PacketFlyweight.PULL_RESPONSE, origin.nodeId(), 1, count));
         cluster.run(MS_NS);
         assertEquals(
-            count, forgetful.counter(CounterDescriptor.BELOW_BASE),
+            count, smallLogNode.counter(CounterDescriptor.BELOW_BASE),
             "Previously received messages should be recognized and dropped");
-        origin.send(holder.address(), origin.messages(PacketFlyweight.PUSH_MESSAGE, origin.nodeId(), count + 1, 1));
-        cluster.runUntil(() -> ofOrigin(forgetful, origin) == count + 1, 2 * SECOND_NS);
-        assertEquals(List.of(), forgetful.client().gaps());
-        QuiescenceCheck.assertAtRest(cluster, 5);
-        assertEquals(count + 1, ofOrigin(forgetful, origin));
+        origin.send(
+            largeLogNode.address(), origin.messages(PacketFlyweight.PUSH_MESSAGE, origin.nodeId(), count + 1, 1));
+        cluster.runUntil(() -> receivedCount(smallLogNode, origin) == count + 1, 2 * SECOND_NS);
+        assertEquals(List.of(), smallLogNode.client().gaps());
+        QuiescenceCheck.assertQuiescent(cluster, 5);
+        assertEquals(count + 1, receivedCount(smallLogNode, origin));
     }
 
     private static SimulatedCluster twoNodes(final long seed)
@@ -131,7 +132,7 @@ class UnequalRetentionScenarioTest
         return cluster.nodes().stream().mapToLong((node) -> node.counter(CounterDescriptor.LOG_USED)).toArray();
     }
 
-    private static long ofOrigin(final SimulatedNode node, final ScriptedPeer origin)
+    private static long receivedCount(final SimulatedNode node, final ScriptedPeer origin)
     {
         return node.client().messages().stream().filter((message) -> message.origin() == origin.nodeId()).count();
     }

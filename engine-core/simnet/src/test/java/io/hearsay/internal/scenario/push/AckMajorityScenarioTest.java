@@ -23,7 +23,7 @@ class AckMajorityScenarioTest
     @Test
     void shouldCompletePushWithMajorityOfAcks()
     {
-        final SimulatedCluster cluster = relayed(1, 12);
+        final SimulatedCluster cluster = startGossipCluster(1, 12);
         final WireTap tap = WireTap.on(cluster);
         final String origin = cluster.node(0).address();
         cluster.network().filter((from, to, packet) ->
@@ -42,7 +42,7 @@ class AckMajorityScenarioTest
     @Test
     void shouldAdvertiseMessagesPromptlyWhenMajorityIsMissed()
     {
-        final SimulatedCluster cluster = relayed(2, 12);
+        final SimulatedCluster cluster = startGossipCluster(2, 12);
         final WireTap tap = WireTap.on(cluster);
         cluster.network().filter((from, to, packet) -> WireTap.type(packet) != PacketFlyweight.PUSH_MESSAGE);
         cluster.node(0).client().offer("no push arrives");
@@ -54,26 +54,26 @@ class AckMajorityScenarioTest
         assertEquals(11, cluster.messages(CounterDescriptor.MESSAGES_BY_PULL));
         final long missedNs = tap.pushes().get(0).atNs();
         final long syncedNs = tap.ofType(PacketFlyweight.PULL_SYNC).stream()
-            .filter((sync) -> sync.sender() == id && sync.names(id)).findFirst().orElseThrow().atNs();
+            .filter((sync) -> sync.sender() == id && sync.containsOrigin(id)).findFirst().orElseThrow().atNs();
         assertTrue(syncedNs - missedNs <= 10 * MS_NS, "Synced after " + (syncedNs - missedNs) + " ns");
     }
 
     @Test
     void shouldStopTriggeredSyncsAfterMessageHasSpread()
     {
-        final SimulatedCluster cluster = relayed(3, 12);
+        final SimulatedCluster cluster = startGossipCluster(3, 12);
         cluster.network().filter((from, to, packet) -> WireTap.type(packet) != PacketFlyweight.PUSH_MESSAGE);
         cluster.node(0).client().offer("no push arrives");
         cluster.runUntil(cluster::isComplete, 100 * MS_NS);
         cluster.run(100 * MS_NS);
 
-        final long hot = cluster.since(CounterDescriptor.HOT_SYNCS_SENT);
+        final long hotSyncs = cluster.since(CounterDescriptor.HOT_SYNCS_SENT);
         cluster.run(SECOND_NS);
 
-        assertEquals(hot, cluster.since(CounterDescriptor.HOT_SYNCS_SENT));
+        assertEquals(hotSyncs, cluster.since(CounterDescriptor.HOT_SYNCS_SENT));
         // Each node may sync with three peers for the new message and again for the failed push, plus its follow-up
         // rounds.
-        assertTrue(hot <= 12 * (2 * 3 + 2 * Formulas.rounds(12)), "Hot syncs: " + hot);
+        assertTrue(hotSyncs <= 12 * (2 * 3 + 2 * Formulas.rounds(12)), "Hot syncs: " + hotSyncs);
     }
 
     @Test
@@ -82,9 +82,10 @@ class AckMajorityScenarioTest
         final SimulatedCluster cluster = new SimulatedCluster(4).start(5);
         cluster.awaitMembers().mark();
         final String origin = cluster.node(0).address();
-        final String deaf = cluster.node(4).address();
+        final String pullOnlyAddress = cluster.node(4).address();
         cluster.network().filter((from, to, packet) ->
-            !from.equals(origin) || !to.equals(deaf) || WireTap.type(packet) != PacketFlyweight.PUSH_MESSAGE);
+            !from.equals(origin) || !to.equals(pullOnlyAddress) ||
+                WireTap.type(packet) != PacketFlyweight.PUSH_MESSAGE);
         cluster.node(0).client().offer("three of four");
 
         cluster.run(2 * MS_NS);
@@ -133,9 +134,10 @@ class AckMajorityScenarioTest
             .findFirst().orElse("");
     }
 
-    private static SimulatedCluster relayed(final long seed, final int n)
+    private static SimulatedCluster startGossipCluster(final long seed, final int nodeCount)
     {
-        final SimulatedCluster cluster = new SimulatedCluster(seed).set(EngineOption.FULL_MESH_MAX_PEERS, 8).start(n);
+        final SimulatedCluster cluster =
+            new SimulatedCluster(seed).set(EngineOption.FULL_MESH_MAX_PEERS, 8).start(nodeCount);
         cluster.awaitMembers().mark();
         return cluster;
     }

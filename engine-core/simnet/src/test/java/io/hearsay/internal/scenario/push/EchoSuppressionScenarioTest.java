@@ -36,7 +36,7 @@ class EchoSuppressionScenarioTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).start(3);
         final SimulatedNode node = cluster.node(0);
-        final SimulatedClient curious = node.attach(new SimulatedClient().own(true));
+        final SimulatedClient localSubscriber = node.attach(new SimulatedClient().own(true));
         cluster.run(300 * MS_NS);
         final ScriptedPeer echo = ScriptedPeers.add(cluster, "10.9.9.9:9", 0xEC40L);
         echo.probe(node.address());
@@ -61,7 +61,7 @@ class EchoSuppressionScenarioTest
         assertEquals(0, node.messages(CounterDescriptor.MESSAGES_BY_PULL));
         assertEquals(List.of(), node.client().messages());
         assertEquals(
-            MESSAGES, curious.messages().size(), "Each local message should be delivered locally exactly once");
+            MESSAGES, localSubscriber.messages().size(), "Each local message should be delivered locally exactly once");
         assertEquals(List.of(), node.client().gaps());
         assertEquals(0, tap.select((packet) -> packet.type() == PacketFlyweight.PULL_REQUEST &&
             packet.from().equals(node.address())).size());
@@ -87,20 +87,20 @@ class EchoSuppressionScenarioTest
         }
         cluster.runUntil(cluster::isComplete, SECOND_NS);
         cluster.crash(0);
-        final SimulatedNode reborn = cluster.restart(0);
+        final SimulatedNode restarted = cluster.restart(0);
         cluster.run(MS_NS);
         for (int i = 0; i < MESSAGES; i++)
         {
-            assertTrue(reborn.client().offer("after " + i));
+            assertTrue(restarted.client().offer("after " + i));
         }
 
-        cluster.runUntil(() -> reborn.client().messages().size() == MESSAGES, 3 * SECOND_NS);
+        cluster.runUntil(() -> restarted.client().messages().size() == MESSAGES, 3 * SECOND_NS);
         cluster.runUntil(cluster::isComplete, 3 * SECOND_NS);
         cluster.run(SECOND_NS);
 
-        assertEquals(MESSAGES, reborn.client().messages().size());
-        assertTrue(reborn.client().messages().stream().map(ReceivedMessage::origin)
+        assertEquals(MESSAGES, restarted.client().messages().size());
+        assertTrue(restarted.client().messages().stream().map(ReceivedMessage::origin)
             .allMatch((origin) -> origin == old.nodeId()));
-        QuiescenceCheck.assertAtRest(cluster, 2);
+        QuiescenceCheck.assertQuiescent(cluster, 2);
     }
 }

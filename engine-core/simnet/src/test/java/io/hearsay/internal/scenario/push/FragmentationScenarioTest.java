@@ -269,7 +269,7 @@ class FragmentationScenarioTest
         final SimulatedCluster cluster = start(4, 2, SimulatedLink.LAN);
         cluster.ledger().expectForgeries(cluster.node(0).nodeId());
         final SimulatedClient hostile = cluster.node(0).attach(new SimulatedClient());
-        final int[][] parts = {
+        final int[][] fragments = {
             // These fragments have an invalid offset or total length and are rejected.
             {640, 2_000}, {0, 600}, {0, -1}, {-640, 2_000}, {0, Integer.MAX_VALUE},
             {0, 2_000}, {0, 3_000}, // Each of these fragments starts a new message.
@@ -277,11 +277,11 @@ class FragmentationScenarioTest
             {1_280, 3_000}, {640, 2_000}, {640, 3_000},
             {0, 4_000} // This fragment starts a message that is never completed.
         };
-        for (final int[] part : parts)
+        for (final int[] fragment : fragments)
         {
             final UnsafeBuffer buffer = new UnsafeBuffer(new byte[PublicationDescriptor.PAYLOAD_OFFSET + 652]);
             buffer.putInt(PublicationDescriptor.FLAGS_OFFSET, PublicationDescriptor.FRAGMENT);
-            FragmentFlyweight.putHeader(buffer, PublicationDescriptor.PAYLOAD_OFFSET, 77, part[0], part[1]);
+            FragmentFlyweight.putHeader(buffer, PublicationDescriptor.PAYLOAD_OFFSET, 77, fragment[0], fragment[1]);
             assertTrue(hostile.publication().write(
                 PublicationDescriptor.MESSAGE_TYPE_ID, buffer, 0, buffer.capacity()));
         }

@@ -41,7 +41,7 @@ class MulticastScenarioTest
         start((transport) -> transport.group(transport.address().contains("0.2:") ? 0 : Integer.MAX_VALUE));
 
         assertEquals(2 * COUNT, datagramsFor(COUNT));
-        assertEquals(1, cluster.nodes().stream().skip(1).filter((node) -> !hears(node)).count());
+        assertEquals(1, cluster.nodes().stream().skip(1).filter((node) -> !isMulticastReachable(node)).count());
         cluster.assertNoErrors();
     }
 
@@ -101,7 +101,7 @@ class MulticastScenarioTest
         return cluster.node(0).counter(CounterDescriptor.PUSHES_SENT) - before;
     }
 
-    private boolean hears(final SimulatedNode node)
+    private boolean isMulticastReachable(final SimulatedNode node)
     {
         return cluster.node(0).agent().state().peers.find(node.nodeId()).isMulticastReachable();
     }

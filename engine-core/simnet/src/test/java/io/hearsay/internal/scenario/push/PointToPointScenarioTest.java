@@ -28,7 +28,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class PointToPointScenarioTest
 {
-    private static final int SMALLEST = 64 * 1024;
+    private static final int MIN_BUFFER_LENGTH = 64 * 1024;
     private static final int MIB = 1024 * 1024;
 
     @ParameterizedTest
@@ -92,12 +92,12 @@ class PointToPointScenarioTest
     void shouldCompleteBothDirectionsWhenBothLogsAreFull(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed)
-            .set(EngineOption.LOG_LENGTH, SMALLEST).rings(SMALLEST, SMALLEST).start(3);
+            .set(EngineOption.LOG_LENGTH, MIN_BUFFER_LENGTH).rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).start(3);
         cluster.run(SECOND_NS);
         cluster.nodes().forEach((node) -> node.client().rate(2_000));
         final int[] offered = {0, 0};
-        flood(cluster, 0, offered, 1_000);
-        flood(cluster, 1, offered, 1_000);
+        offerContinuously(cluster, 0, offered, 1_000);
+        offerContinuously(cluster, 1, offered, 1_000);
 
         cluster.runUntil(() -> IntStream.of(0, 1).allMatch(
             (i) -> cluster.node(i).client().receivedCount() == 1_000), 10 * SECOND_NS);
@@ -109,7 +109,8 @@ class PointToPointScenarioTest
         cluster.assertNoErrors();
     }
 
-    private static void flood(final SimulatedCluster cluster, final int from, final int[] offered, final int count)
+    private static void offerContinuously(
+        final SimulatedCluster cluster, final int from, final int[] offered, final int count)
     {
         final SimulatedNode to = cluster.node(1 - from);
         while (offered[from] < count && cluster.node(from).client().offerTo(to.nodeId(), 0, new byte[800]))
@@ -118,7 +119,7 @@ class PointToPointScenarioTest
         }
         if (offered[from] < count)
         {
-            cluster.network().schedule(50_000, () -> flood(cluster, from, offered, count));
+            cluster.network().schedule(50_000, () -> offerContinuously(cluster, from, offered, count));
         }
     }
 
@@ -127,27 +128,27 @@ class PointToPointScenarioTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(7).start(3);
         cluster.run(SECOND_NS);
-        final SimulatedNode before = cluster.node(2);
+        final SimulatedNode oldIncarnation = cluster.node(2);
         final SimulatedClient sender = cluster.node(0).client();
         final SimulatedClient other = cluster.node(0).attach(new SimulatedClient());
         cluster.crash(2);
         for (int i = 0; i < 10; i++)
         {
-            sender.offerTo(before, "too late " + i);
+            sender.offerTo(oldIncarnation, "too late " + i);
         }
         cluster.run(10 * MS_NS);
         cluster.restart(2);
-        cluster.runUntil(() -> sender.undeliverableCount(before.nodeId()) == 10, SECOND_NS);
+        cluster.runUntil(() -> sender.undeliverableCount(oldIncarnation.nodeId()) == 10, SECOND_NS);
 
         assertEquals(List.of(), other.gaps(), "Only the sending client should be notified");
         assertEquals(
             0, cluster.node(2).client().receivedCount(),
             "The restarted node received messages addressed to its previous incarnation");
         assertEquals(10, cluster.node(0).messages(CounterDescriptor.MESSAGES_UNDELIVERABLE));
-        sender.offerTo(before, "to old ID");
+        sender.offerTo(oldIncarnation, "to old ID");
         sender.offerTo(cluster.node(2), "hello");
         cluster.runUntil(() -> cluster.node(2).client().receivedCount() == 1, SECOND_NS);
-        assertEquals(11, sender.undeliverableCount(before.nodeId()));
+        assertEquals(11, sender.undeliverableCount(oldIncarnation.nodeId()));
         cluster.settle(SECOND_NS);
     }
 
@@ -155,7 +156,7 @@ class PointToPointScenarioTest
     void shouldDeliverAfterPartitionHeals()
     {
         final SimulatedCluster cluster = start(8, 3);
-        separate(cluster, 2);
+        isolate(cluster, 2);
         cluster.run(6 * SECOND_NS); // The failure detector marks the partitioned node as down during this interval.
         sendMany(cluster.node(0), cluster.node(2), 100);
         cluster.run(SECOND_NS);
@@ -173,7 +174,7 @@ class PointToPointScenarioTest
     {
         final SimulatedCluster cluster = start(9, 3);
         final SimulatedNode to = cluster.node(2);
-        separate(cluster, 2);
+        isolate(cluster, 2);
         sendMany(cluster.node(0), to, 10);
         cluster.runUntil(() -> cluster.node(0).client().undeliverableCount(to.nodeId()) == 10, 12 * SECOND_NS);
 
@@ -314,7 +315,7 @@ class PointToPointScenarioTest
         sendMany(cluster.node(0), cluster.node(1), 10);
         sendMany(cluster.node(1), cluster.node(0), 10);
         cluster.run(10 * MS_NS);
-        separate(cluster, 0);
+        isolate(cluster, 0);
         sendMany(cluster.node(0), cluster.node(1), 5);
         cluster.run(MS_NS);
         cluster.node(0).clock().jumpUs(5_000_000);
@@ -351,7 +352,7 @@ class PointToPointScenarioTest
     void shouldSendPacketsOnlyBetweenSourceAndDestination(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed)
-            .set(EngineOption.FULL_MESH_MAX_PEERS, 0).set(EngineOption.LOG_LENGTH, 2 * SMALLEST).journals()
+            .set(EngineOption.FULL_MESH_MAX_PEERS, 0).set(EngineOption.LOG_LENGTH, 2 * MIN_BUFFER_LENGTH).journals()
             .link(SimulatedLink.LAN.withLoss(0.1)).start(12);
         cluster.runUntil(() -> cluster.sum(CounterDescriptor.PEERS_LIVE) == 12 * 11, 10 * SECOND_NS);
         final WireTap tap = WireTap.on(cluster);
@@ -370,13 +371,13 @@ class PointToPointScenarioTest
         int count = 0;
         for (final WireTap.Packet packet : tap.packets())
         {
-            for (final WireTap.Part part : packet.parts())
+            for (final WireTap.Range range : packet.ranges())
             {
-                if (part.last() > Origin.MAX_SEQUENCE && part.last() <= Origin.MAX_POINT_TO_POINT_SEQUENCE)
+                if (range.last() > Origin.MAX_SEQUENCE && range.last() <= Origin.MAX_POINT_TO_POINT_SEQUENCE)
                 {
                     count++;
                     assertTrue(
-                        part.origin() == packet.sender() || isAt(cluster, part.origin(), packet.to()) ||
+                        range.origin() == packet.sender() || isAt(cluster, range.origin(), packet.to()) ||
                             // Node 0 has restarted with a new ID, so only its address can be compared.
                             packet.to().equals(cluster.node(0).address()),
                         () -> packet + " involves neither the source nor the destination");
@@ -398,7 +399,7 @@ class PointToPointScenarioTest
         return cluster;
     }
 
-    private static void separate(final SimulatedCluster cluster, final int index)
+    private static void isolate(final SimulatedCluster cluster, final int index)
     {
         cluster.network().group("island", List.of(cluster.node(index).address()));
         cluster.network().separate("island", SimulatedNetwork.OTHERS);

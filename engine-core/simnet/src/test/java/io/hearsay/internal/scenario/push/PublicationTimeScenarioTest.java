@@ -35,10 +35,10 @@ class PublicationTimeScenarioTest
         publish(cluster, 5 * MS_NS);
 
         cluster.runUntil(cluster::isComplete, 2 * SECOND_NS);
-        final SimulatedNode late = cluster.add();
-        late.attach(new SimulatedClient());
+        final SimulatedNode joiner = cluster.add();
+        joiner.attach(new SimulatedClient());
         cluster.discoverAll();
-        cluster.runUntil(() -> late.client().messages().size() == COUNT, 5 * SECOND_NS);
+        cluster.runUntil(() -> joiner.client().messages().size() == COUNT, 5 * SECOND_NS);
 
         assertTrue(cluster.messages(CounterDescriptor.MESSAGES_BY_PULL) > COUNT);
         for (int i = 1; i < cluster.nodes().size(); i++)

@@ -31,19 +31,20 @@ class PushScenarioTest
 
     @ParameterizedTest
     @ValueSource(ints = {2, 5, 9, 32})
-    void shouldPushDirectlyToAllPeersInFullMesh(final int n)
+    void shouldPushDirectlyToAllPeersInFullMesh(final int nodeCount)
     {
-        final SimulatedCluster cluster = settled(100 + n, n);
+        final SimulatedCluster cluster = startCluster(100 + nodeCount, nodeCount);
         final WireTap tap = WireTap.on(cluster);
         cluster.node(0).client().offer("to all");
 
-        final long took = cluster.runUntil(cluster::isComplete, 10 * MS_NS);
+        final long elapsedNs = cluster.runUntil(cluster::isComplete, 10 * MS_NS);
 
-        assertTrue(took < ROUND_TRIP_NS, "One hop took " + took + " ns");
-        assertEquals(n - 1, tap.pushes().size());
-        tap.pushes().forEach((push) -> assertEquals(1, push.parts().get(0).hops()));
+        assertTrue(elapsedNs < ROUND_TRIP_NS, "One hop took " + elapsedNs + " ns");
+        assertEquals(nodeCount - 1, tap.pushes().size());
+        tap.pushes().forEach((push) -> assertEquals(1, push.ranges().get(0).hops()));
         cluster.run(50 * MS_NS);
-        assertEquals(n - 1, cluster.since(CounterDescriptor.PAYLOAD_COPIES), "No node should relay in a full mesh");
+        assertEquals(
+            nodeCount - 1, cluster.since(CounterDescriptor.PAYLOAD_COPIES), "No node should relay in a full mesh");
         assertEquals(0, cluster.since(CounterDescriptor.HOT_SYNCS_SENT));
         cluster.assertNoErrors();
     }
@@ -63,21 +64,21 @@ class PushScenarioTest
 
     @ParameterizedTest
     @ValueSource(ints = {10, 30, 100})
-    void shouldReachAllNodesThroughRelaysInLargeCluster(final int n)
+    void shouldReachAllNodesThroughRelaysInLargeCluster(final int nodeCount)
     {
         final SimulatedCluster cluster =
-            new SimulatedCluster(200 + n).set(EngineOption.FULL_MESH_MAX_PEERS, 8).start(n);
+            new SimulatedCluster(200 + nodeCount).set(EngineOption.FULL_MESH_MAX_PEERS, 8).start(nodeCount);
         cluster.awaitMembers().mark();
         final WireTap tap = WireTap.on(cluster);
         cluster.node(0).client().offer("to all");
 
-        final long took = cluster.runUntil(cluster::isComplete, 50 * MS_NS);
+        final long elapsedNs = cluster.runUntil(cluster::isComplete, 50 * MS_NS);
 
-        assertTrue(took < 14 * ROUND_TRIP_NS, "Elapsed time: " + took + " ns");
-        assertEquals(Formulas.eagerHops(n, 3), tap.pushes().stream()
-            .mapToInt((push) -> push.parts().get(0).hops()).max().orElse(0));
+        assertTrue(elapsedNs < 14 * ROUND_TRIP_NS, "Elapsed time: " + elapsedNs + " ns");
+        assertEquals(Formulas.eagerHops(nodeCount, 3), tap.pushes().stream()
+            .mapToInt((push) -> push.ranges().get(0).hops()).max().orElse(0));
         cluster.run(100 * MS_NS);
-        final double copies = (double)cluster.since(CounterDescriptor.PAYLOAD_COPIES) / (n - 1);
+        final double copies = (double)cluster.since(CounterDescriptor.PAYLOAD_COPIES) / (nodeCount - 1);
         assertTrue(copies <= 1.5, "Copies per node: " + copies);
         cluster.assertNoErrors();
     }
@@ -85,7 +86,7 @@ class PushScenarioTest
     @Test
     void shouldSendSingleMessageImmediately()
     {
-        final SimulatedCluster cluster = settled(1, 5);
+        final SimulatedCluster cluster = startCluster(1, 5);
         final WireTap tap = WireTap.on(cluster);
         final long offeredNs = cluster.network().nowNs();
         cluster.node(2).client().offer("now");
@@ -99,7 +100,7 @@ class PushScenarioTest
     @Test
     void shouldSealPacketOnceForAllTargets()
     {
-        final SimulatedCluster cluster = settled(2, 6);
+        final SimulatedCluster cluster = startCluster(2, 6);
         final WireTap tap = WireTap.on(cluster);
         cluster.node(0).client().offer("once");
 
@@ -114,7 +115,7 @@ class PushScenarioTest
     @Test
     void shouldPackSeveralMessagesIntoOneDatagram()
     {
-        final SimulatedCluster cluster = settled(3, 3);
+        final SimulatedCluster cluster = startCluster(3, 3);
         final WireTap tap = WireTap.on(cluster);
         for (int i = 0; i < 20; i++)
         {
@@ -147,7 +148,7 @@ class PushScenarioTest
         cluster.runUntil(cluster::isComplete, 2_000 * MS_NS);
 
         final List<WireTap.Packet> shared = tap.select((packet) -> packet.type() == PacketFlyweight.PUSH_MESSAGE &&
-            packet.parts().stream().map(WireTap.Part::origin).distinct().count() > 1);
+            packet.ranges().stream().map(WireTap.Range::origin).distinct().count() > 1);
         assertFalse(shared.isEmpty(), "No datagram carried messages of two origins");
         cluster.assertNoErrors();
     }
@@ -187,10 +188,10 @@ class PushScenarioTest
     void shouldCountHopsOnTheWire()
     {
         // The nodes form a chain in which each node can reach only its immediate neighbors.
-        final int n = 5;
+        final int nodeCount = 5;
         final SimulatedCluster cluster = new SimulatedCluster(7).set(EngineOption.EAGER_HOPS, 2)
             .set(EngineOption.FANOUT, 1).set(EngineOption.FULL_MESH_MAX_PEERS, 0)
-            .start(n);
+            .start(nodeCount);
         chain(cluster);
         cluster.run(300 * MS_NS);
         final WireTap tap = WireTap.on(cluster);
@@ -198,17 +199,17 @@ class PushScenarioTest
 
         cluster.runUntil(cluster::isComplete, 2_000 * MS_NS);
 
-        for (int i = 1; i < n; i++)
+        for (int i = 1; i < nodeCount; i++)
         {
             final String to = cluster.node(i).address();
             final int expected = i;
             assertTrue(tap.packets().stream().filter((packet) -> packet.to().equals(to) &&
                 PacketFlyweight.hasBatches(packet.type()))
-                .flatMap((packet) -> packet.parts().stream())
-                .anyMatch((part) -> part.hops() == expected), "no copy with " + i + " hops came to node " + i);
+                .flatMap((packet) -> packet.ranges().stream())
+                .anyMatch((range) -> range.hops() == expected), "no copy with " + i + " hops came to node " + i);
         }
-        assertTrue(tap.pushes().stream().allMatch((push) -> push.parts().get(0).hops() <= 2));
-        assertTrue(cluster.node(n - 1).messages(CounterDescriptor.MESSAGES_BY_PULL) > 0);
+        assertTrue(tap.pushes().stream().allMatch((push) -> push.ranges().get(0).hops() <= 2));
+        assertTrue(cluster.node(nodeCount - 1).messages(CounterDescriptor.MESSAGES_BY_PULL) > 0);
     }
 
     @Test
@@ -223,19 +224,19 @@ class PushScenarioTest
 
         cluster.run(MS_NS);
 
-        assertTrue(tap.pushes().stream().anyMatch((push) -> push.parts().get(0).hops() == 2));
+        assertTrue(tap.pushes().stream().anyMatch((push) -> push.ranges().get(0).hops() == 2));
         tap.pushes().forEach((push) ->
         {
-            final int hops = push.parts().get(0).hops();
+            final int hops = push.ranges().get(0).hops();
             final long lateNs = push.atNs() - offeredNs - (hops - 1) * 50_000L;
             assertTrue(lateNs >= 0 && lateNs <= hops * 5_000L, "Hop " + hops + " late by " + lateNs);
         });
         assertEquals(0, cluster.network().count(NetworkEvent.LOST));
     }
 
-    private static SimulatedCluster settled(final long seed, final int n)
+    private static SimulatedCluster startCluster(final long seed, final int nodeCount)
     {
-        final SimulatedCluster cluster = new SimulatedCluster(seed).start(n);
+        final SimulatedCluster cluster = new SimulatedCluster(seed).start(nodeCount);
         cluster.awaitMembers().mark();
         return cluster;
     }

@@ -22,12 +22,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class CongestionControlScenarioTest
 {
-    private static final int SMALLEST = 64 * 1024;
+    private static final int MIN_BUFFER_LENGTH = 64 * 1024;
 
     @Test
     void shouldMakeProgressWhenBothNodesHaveSlowConsumers()
     {
-        final SimulatedCluster cluster = flooded(2, 2, SMALLEST, SimulatedLink.LAN, 4_000);
+        final SimulatedCluster cluster = startCluster(2, 2, MIN_BUFFER_LENGTH, SimulatedLink.LAN, 4_000);
         final Traffic traffic = new Traffic(cluster).lengths(8, 200).fromAll(3_000);
 
         cluster.runUntil(traffic::isComplete, 30 * SECOND_NS);
@@ -42,7 +42,7 @@ class CongestionControlScenarioTest
     @Test
     void shouldRejectMessagesWhileLogIsFullAndDeliverThemLater()
     {
-        final SimulatedCluster cluster = flooded(1, 2, SMALLEST, SimulatedLink.LAN, 2_000);
+        final SimulatedCluster cluster = startCluster(1, 2, MIN_BUFFER_LENGTH, SimulatedLink.LAN, 2_000);
         final SimulatedClient slow = cluster.node(1).client();
         final Traffic traffic = new Traffic(cluster).lengths(400, 800).from(cluster.node(0).client(), 2_000);
 
@@ -58,7 +58,7 @@ class CongestionControlScenarioTest
     void shouldMakeProgressBetweenSaturatedNodesUnderLoss()
     {
         final SimulatedLink link = SimulatedLink.LAN.withLoss(0.02).withReordering(0.05, MS_NS);
-        final SimulatedCluster cluster = flooded(3, 2, 4 * SMALLEST, link, 20_000);
+        final SimulatedCluster cluster = startCluster(3, 2, 4 * MIN_BUFFER_LENGTH, link, 20_000);
         final Traffic traffic = new Traffic(cluster).lengths(8, 100).fromAll(1_500);
 
         cluster.runUntil(traffic::isComplete, 60 * SECOND_NS);
@@ -70,7 +70,7 @@ class CongestionControlScenarioTest
     void shouldLoseNothingAmongThreeNodesAllToAll()
     {
         final SimulatedLink link = SimulatedLink.LAN.withLoss(0.03).withDuplication(0.02).withReordering(0.05, MS_NS);
-        final SimulatedCluster cluster = flooded(4, 3, 1 << 20, link, SimulatedClient.UNLIMITED);
+        final SimulatedCluster cluster = startCluster(4, 3, 1 << 20, link, SimulatedClient.UNLIMITED);
         final Traffic traffic = new Traffic(cluster).lengths(8, 100).fromAll(1_500);
 
         cluster.runUntil(traffic::isComplete, 20 * SECOND_NS);
@@ -82,7 +82,7 @@ class CongestionControlScenarioTest
     void shouldLoseNothingAmongEightNodesAllToAll()
     {
         final SimulatedCluster cluster =
-            flooded(5, 8, 1 << 21, SimulatedLink.LAN.withLoss(0.02), SimulatedClient.UNLIMITED);
+            startCluster(5, 8, 1 << 21, SimulatedLink.LAN.withLoss(0.02), SimulatedClient.UNLIMITED);
         final Traffic traffic = new Traffic(cluster).lengths(8, 60).fromAll(1_000);
 
         cluster.runUntil(traffic::isComplete, 20 * SECOND_NS);
@@ -93,16 +93,17 @@ class CongestionControlScenarioTest
     @Test
     void shouldGrowAndShrinkCongestionWindowWithinBounds()
     {
-        final SimulatedCluster cluster = flooded(6, 2, 1 << 20, SimulatedLink.LAN, SimulatedClient.UNLIMITED);
+        final SimulatedCluster cluster = startCluster(6, 2, 1 << 20, SimulatedLink.LAN, SimulatedClient.UNLIMITED);
         final SimulatedNode sender = cluster.node(0);
         cluster.run(2 * MS_NS);
         final long initial = sender.counter(CounterDescriptor.CONGESTION_WINDOW);
         final Traffic traffic = new Traffic(cluster).lengths(1_000, 1_200).from(sender.client(), 6_000);
-        final long[] most = new long[1];
-        cluster.runUntil(() -> peak(sender, most) && traffic.isComplete(), 20 * SECOND_NS);
+        final long[] maxWindow = new long[1];
+        cluster.runUntil(() -> recordMaxWindow(sender, maxWindow) && traffic.isComplete(), 20 * SECOND_NS);
 
-        assertTrue(most[0] >= 2 * initial, "The congestion window did not double from " + initial + ": " + most[0]);
-        assertTrue(most[0] <= 1 << 19, "The congestion window exceeded half of the log: " + most[0]);
+        assertTrue(
+            maxWindow[0] >= 2 * initial, "The congestion window did not double from " + initial + ": " + maxWindow[0]);
+        assertTrue(maxWindow[0] <= 1 << 19, "The congestion window exceeded half of the log: " + maxWindow[0]);
 
         // The receiving client stops polling. Back pressure then shrinks the congestion window, but not below eight
         // datagrams.
@@ -112,7 +113,7 @@ class CongestionControlScenarioTest
         cluster.run(5 * MS_NS);
 
         assertTrue(
-            sender.counter(CounterDescriptor.CONGESTION_WINDOW) < most[0],
+            sender.counter(CounterDescriptor.CONGESTION_WINDOW) < maxWindow[0],
             "The congestion window did not shrink under back pressure");
         assertTrue(sender.counter(CounterDescriptor.CONGESTION_WINDOW) >= 8 * 1_408);
     }
@@ -122,7 +123,7 @@ class CongestionControlScenarioTest
     {
         final SimulatedLink link = SimulatedLink.LAN.withDelay(25 * MS_NS, 25 * MS_NS + 100_000)
             .withBandwidth(100_000_000, 1 << 20);
-        final SimulatedCluster cluster = flooded(7, 2, 1 << 19, link, SimulatedClient.UNLIMITED);
+        final SimulatedCluster cluster = startCluster(7, 2, 1 << 19, link, SimulatedClient.UNLIMITED);
         final SimulatedNode receiver = cluster.node(1);
         new Traffic(cluster).lengths(1_000, 1_200).from(cluster.node(0).client(), Integer.MAX_VALUE);
         cluster.run(2 * SECOND_NS);
@@ -146,20 +147,20 @@ class CongestionControlScenarioTest
         return node.counter(CounterDescriptor.MESSAGES_DELIVERED) - before;
     }
 
-    private static boolean peak(final SimulatedNode node, final long[] most)
+    private static boolean recordMaxWindow(final SimulatedNode node, final long[] maxWindow)
     {
-        most[0] = Math.max(most[0], node.counter(CounterDescriptor.CONGESTION_WINDOW));
+        maxWindow[0] = Math.max(maxWindow[0], node.counter(CounterDescriptor.CONGESTION_WINDOW));
         return true;
     }
 
-    private static SimulatedCluster flooded(
+    private static SimulatedCluster startCluster(
         final long seed, final int nodeCount, final int logLength, final SimulatedLink link, final double rate)
     {
         final SimulatedCluster cluster =
             new SimulatedCluster(seed).set(EngineOption.LOG_LENGTH, logLength).link(link);
         for (int i = 0; i < nodeCount; i++)
         {
-            cluster.add().attach(new SimulatedClient().rings(SMALLEST, SMALLEST).rate(rate));
+            cluster.add().attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).rate(rate));
         }
         cluster.discoverAll();
         cluster.run(50 * MS_NS);

@@ -32,15 +32,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class MutualBackPressureScenarioTest
 {
-    private static final int SMALLEST = 64 * 1024;
+    private static final int MIN_BUFFER_LENGTH = 64 * 1024;
     private static final int MESSAGES = 1_000;
-    private static final int SLOW = 2_000;
+    private static final int SLOW_RATE = 2_000;
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void shouldCompleteWhenTwoNodesSaturateEachOther(final long seed)
     {
-        final SimulatedCluster cluster = slow(seed, 2, SMALLEST, SLOW);
+        final SimulatedCluster cluster = startWithSlowClients(seed, 2, MIN_BUFFER_LENGTH, SLOW_RATE);
         final Traffic traffic = new Traffic(cluster).lengths(500, 1_000).fromAll(MESSAGES);
 
         cluster.runUntil(traffic::isComplete, 10 * SECOND_NS);
@@ -50,28 +50,28 @@ class MutualBackPressureScenarioTest
             assertTrue(node.counter(CounterDescriptor.REJECTED_LOG_FULL) > 0, "The log was never full");
         }
         assertNothingLost(cluster);
-        QuiescenceCheck.assertAtRest(cluster, 3);
+        QuiescenceCheck.assertQuiescent(cluster, 3);
     }
 
     @ParameterizedTest
     @ValueSource(longs = {6, 7, 8})
     void shouldCompleteWhenThreeNodesSaturateEachOther(final long seed)
     {
-        final SimulatedCluster cluster = slow(seed, 3, SMALLEST, 2 * SLOW);
+        final SimulatedCluster cluster = startWithSlowClients(seed, 3, MIN_BUFFER_LENGTH, 2 * SLOW_RATE);
         new Traffic(cluster).lengths(300, 600).fromAll(MESSAGES);
 
         cluster.runUntil(() -> receivedCount(cluster) == 3 * 2 * MESSAGES, 10 * SECOND_NS);
 
         assertTrue(cluster.sum(CounterDescriptor.REJECTED_LOG_FULL) > 0, "No log was ever full");
         assertNothingLost(cluster);
-        QuiescenceCheck.assertAtRest(cluster, 2);
+        QuiescenceCheck.assertQuiescent(cluster, 2);
     }
 
     @ParameterizedTest
     @CsvSource({"24, 4, 0", "25, 4, 0", "26, 5, 0", "27, 8, 0", "28, 8, 0", "29, 8, 0", "30, 4, 0.05", "31, 8, 0.05"})
     void shouldCompleteAllToAllTrafficWithFullLogs(final long seed, final int nodes, final double loss)
     {
-        final SimulatedCluster cluster = slow(seed, nodes, SMALLEST, 2 * nodes * SLOW);
+        final SimulatedCluster cluster = startWithSlowClients(seed, nodes, MIN_BUFFER_LENGTH, 2 * nodes * SLOW_RATE);
         cluster.link(SimulatedLink.LAN.withLoss(loss));
         new Traffic(cluster).lengths(100, 300).fromAll(MESSAGES);
 
@@ -80,14 +80,14 @@ class MutualBackPressureScenarioTest
         assertTrue(cluster.sum(CounterDescriptor.REJECTED_LOG_FULL) > 0, "No log was ever full");
         assertNothingLost(cluster);
         cluster.link(SimulatedLink.LAN);
-        QuiescenceCheck.assertAtRest(cluster, 2);
+        QuiescenceCheck.assertQuiescent(cluster, 2);
     }
 
     @ParameterizedTest
     @ValueSource(longs = {32, 33})
     void shouldNotBeBlockedByCrashedPeer(final long seed)
     {
-        final SimulatedCluster cluster = slow(seed, 8, SMALLEST, 16 * SLOW);
+        final SimulatedCluster cluster = startWithSlowClients(seed, 8, MIN_BUFFER_LENGTH, 16 * SLOW_RATE);
         final Traffic traffic = new Traffic(cluster).lengths(100, 300).fromAll(MESSAGES);
         cluster.runUntil(() -> cluster.node(0).messages(CounterDescriptor.MESSAGES_PUBLISHED) > 300, 5 * SECOND_NS);
         cluster.crash(7);
@@ -108,12 +108,12 @@ class MutualBackPressureScenarioTest
     @ValueSource(longs = {34, 35})
     void shouldWaitForStalledClientUntilItIsDisconnected(final long seed)
     {
-        final SimulatedCluster cluster = slow(seed, 4, SMALLEST, 8 * SLOW);
-        final SimulatedClient stuck = cluster.node(3).client();
-        stuck.rate(0);
+        final SimulatedCluster cluster = startWithSlowClients(seed, 4, MIN_BUFFER_LENGTH, 8 * SLOW_RATE);
+        final SimulatedClient stalled = cluster.node(3).client();
+        stalled.rate(0);
         final Traffic traffic = new Traffic(cluster).lengths(300, 500).fromAll(MESSAGES);
 
-        cluster.runUntil(stuck::isClosed, 12 * SECOND_NS);
+        cluster.runUntil(stalled::isClosed, 12 * SECOND_NS);
         assertTrue(
             cluster.node(0).messages(CounterDescriptor.MESSAGES_PUBLISHED) < MESSAGES,
             "The stalled client never blocked the publisher");
@@ -134,7 +134,7 @@ class MutualBackPressureScenarioTest
     @ValueSource(longs = {9, 10, 11})
     void shouldDropAndCountBestEffortMessagesWithoutStalling(final long seed)
     {
-        final SimulatedCluster cluster = slow(seed, 2, SMALLEST, 0);
+        final SimulatedCluster cluster = startWithSlowClients(seed, 2, MIN_BUFFER_LENGTH, 0);
         final Traffic traffic =
             new Traffic(cluster).lengths(500, 1_000).flags(PublicationDescriptor.BEST_EFFORT).fromAll(MESSAGES);
 
@@ -157,24 +157,25 @@ class MutualBackPressureScenarioTest
         assertAccountedFor(cluster.node(0), cluster.node(1));
         assertAccountedFor(cluster.node(1), cluster.node(0));
         cluster.assertNoErrors();
-        QuiescenceCheck.assertAtRest(cluster, 3);
+        QuiescenceCheck.assertQuiescent(cluster, 3);
     }
 
     @ParameterizedTest
     @ValueSource(longs = {12, 13, 14})
     void shouldDeliverReliableMessagesDuringBestEffortOverload(final long seed)
     {
-        final SimulatedCluster cluster = slow(seed, 2, SMALLEST, SLOW);
-        cluster.nodes().forEach((node) -> node.attach(new SimulatedClient().rings(SMALLEST, SMALLEST).onlyTopics()));
-        final Traffic patient = new Traffic(cluster).lengths(500, 1_000);
-        final Traffic hasty = new Traffic(cluster).lengths(500, 1_000).flags(PublicationDescriptor.BEST_EFFORT);
+        final SimulatedCluster cluster = startWithSlowClients(seed, 2, MIN_BUFFER_LENGTH, SLOW_RATE);
+        cluster.nodes().forEach(
+            (node) -> node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).onlyTopics()));
+        final Traffic reliable = new Traffic(cluster).lengths(500, 1_000);
+        final Traffic bestEffort = new Traffic(cluster).lengths(500, 1_000).flags(PublicationDescriptor.BEST_EFFORT);
         for (final SimulatedNode node : cluster.nodes())
         {
-            patient.from(node.clients().get(0), MESSAGES);
-            hasty.from(node.clients().get(1), MESSAGES);
+            reliable.from(node.clients().get(0), MESSAGES);
+            bestEffort.from(node.clients().get(1), MESSAGES);
         }
 
-        cluster.runUntil(() -> patient.isOffered() && hasty.isOffered(), 10 * SECOND_NS);
+        cluster.runUntil(() -> reliable.isOffered() && bestEffort.isOffered(), 10 * SECOND_NS);
         cluster.rest(15 * SECOND_NS);
 
         for (final SimulatedNode node : cluster.nodes())
@@ -193,14 +194,14 @@ class MutualBackPressureScenarioTest
 
     @ParameterizedTest
     @CsvSource({"15, true", "16, true", "17, false", "18, false", "19, true", "20, false"})
-    void shouldContinueWhenPeerStopsUnderLoad(final long seed, final boolean isOrderly)
+    void shouldContinueWhenPeerStopsUnderLoad(final long seed, final boolean isGraceful)
     {
-        final SimulatedCluster cluster = slow(seed, 3, SMALLEST, 3 * SLOW);
+        final SimulatedCluster cluster = startWithSlowClients(seed, 3, MIN_BUFFER_LENGTH, 3 * SLOW_RATE);
         final Traffic traffic = new Traffic(cluster).lengths(300, 600).fromAll(MESSAGES);
         final SimulatedNode victim = cluster.node(2);
         cluster.runUntil(() -> victim.messages(CounterDescriptor.MESSAGES_PUBLISHED) > 300 + 20 * seed, SECOND_NS * 5);
         assertTrue(victim.messages(CounterDescriptor.MESSAGES_PUBLISHED) < MESSAGES);
-        if (isOrderly)
+        if (isGraceful)
         {
             cluster.stop(2);
         }
@@ -221,37 +222,39 @@ class MutualBackPressureScenarioTest
         assertEquals(highest(b, victim.nodeId()), 1 + accounted(b, victim.nodeId()));
         assertEquals(0, cluster.node(0).counter(CounterDescriptor.DELIVERY_TIMEOUTS));
         assertEquals(0, cluster.node(1).counter(CounterDescriptor.DELIVERY_TIMEOUTS));
-        QuiescenceCheck.assertAtRest(cluster, 3);
+        QuiescenceCheck.assertQuiescent(cluster, 3);
     }
 
     @ParameterizedTest
     @ValueSource(longs = {21, 22, 23})
     void shouldContinuePublishingWhenOnlyPeerCrashesUnderLoad(final long seed)
     {
-        final SimulatedCluster cluster = slow(seed, 2, SMALLEST, SLOW);
+        final SimulatedCluster cluster = startWithSlowClients(seed, 2, MIN_BUFFER_LENGTH, SLOW_RATE);
         final Traffic traffic = new Traffic(cluster).lengths(500, 1_000).fromAll(MESSAGES);
-        final SimulatedNode left = cluster.node(0);
-        cluster.runUntil(() -> left.client().messages().size() > 200 + 20 * seed, 5 * SECOND_NS);
+        final SimulatedNode survivor = cluster.node(0);
+        cluster.runUntil(() -> survivor.client().messages().size() > 200 + 20 * seed, 5 * SECOND_NS);
         cluster.crash(1);
 
         // The crashed peer is marked as down after peerTimeout, which unblocks the publisher.
         cluster.runUntil(traffic::isOffered, 8 * SECOND_NS);
         cluster.run(SECOND_NS);
 
-        assertEquals(MESSAGES, left.messages(CounterDescriptor.MESSAGES_PUBLISHED));
-        assertEquals(0, left.counter(CounterDescriptor.PEERS_LIVE));
-        assertEquals(0, left.counter(CounterDescriptor.UNACKED_BYTES));
-        assertEquals(0, left.counter(CounterDescriptor.ACK_WINDOWS_OPEN));
-        assertEquals(0, left.client().publication().size(), "The publication ring should be empty");
-        assertEquals(1, left.errors().size(), "Expected one error about unconfirmed messages: " + left.errors());
+        assertEquals(MESSAGES, survivor.messages(CounterDescriptor.MESSAGES_PUBLISHED));
+        assertEquals(0, survivor.counter(CounterDescriptor.PEERS_LIVE));
+        assertEquals(0, survivor.counter(CounterDescriptor.UNACKED_BYTES));
+        assertEquals(0, survivor.counter(CounterDescriptor.ACK_WINDOWS_OPEN));
+        assertEquals(0, survivor.client().publication().size(), "The publication ring should be empty");
+        assertEquals(
+            1, survivor.errors().size(), "Expected one error about unconfirmed messages: " + survivor.errors());
     }
 
-    private static SimulatedCluster slow(final long seed, final int nodes, final int logLength, final double rate)
+    private static SimulatedCluster startWithSlowClients(
+        final long seed, final int nodes, final int logLength, final double rate)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).set(EngineOption.LOG_LENGTH, logLength);
         for (int i = 0; i < nodes; i++)
         {
-            cluster.add().attach(new SimulatedClient().rings(SMALLEST, SMALLEST).rate(rate));
+            cluster.add().attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).rate(rate));
         }
         cluster.discoverAll();
         cluster.run(50 * MS_NS);

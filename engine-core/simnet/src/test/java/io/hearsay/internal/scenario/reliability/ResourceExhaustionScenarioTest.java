@@ -57,9 +57,9 @@ class ResourceExhaustionScenarioTest
         final SimulatedCluster cluster = new SimulatedCluster(2).set(EngineOption.MAX_ORIGINS, 4)
             .set(EngineOption.LOG_LENGTH, 65_536).start(2);
         cluster.run(300 * MS_NS);
-        for (int life = 0; life < 3; life++)
+        for (int incarnation = 0; incarnation < 3; incarnation++)
         {
-            assertTrue(cluster.node(1).client().offer("boot " + life));
+            assertTrue(cluster.node(1).client().offer("boot " + incarnation));
             cluster.runUntil(() -> cluster.isComplete(), SECOND_NS);
             cluster.restart(1);
             cluster.run(2 * SECOND_NS);
@@ -67,7 +67,7 @@ class ResourceExhaustionScenarioTest
         fillLog(cluster);
         final SimulatedNode node = cluster.node(0);
         assertEquals(4, node.counter(CounterDescriptor.ORIGINS));
-        final long forgotten = node.counter(CounterDescriptor.ORIGINS_EVICTED);
+        final long evictedBefore = node.counter(CounterDescriptor.ORIGINS_EVICTED);
 
         cluster.ledger().onOfferedElsewhere(99, "one origin more");
         ScriptedPeers.spoof(cluster, "10.8.0.1:1", 99, 1)
@@ -76,7 +76,7 @@ class ResourceExhaustionScenarioTest
 
         assertEquals(4, node.client().messages().size());
         assertEquals(0, node.counter(CounterDescriptor.REJECTED_ORIGINS_FULL));
-        assertEquals(forgotten + 1, node.counter(CounterDescriptor.ORIGINS_EVICTED));
+        assertEquals(evictedBefore + 1, node.counter(CounterDescriptor.ORIGINS_EVICTED));
         assertTrue(node.counter(CounterDescriptor.LOG_USED) > 32_768, "Evicting an origin should not empty the log");
     }
 
@@ -92,14 +92,14 @@ class ResourceExhaustionScenarioTest
         for (int i = 0; i < 84; i++)
         {
             fixture.receive(3, fixture.node.from(77, PacketFlyweight.PUSH_MESSAGE)
-                .run(100 + i % 3, 1 + i / 3, 1, new byte[1_000]));
+                .batch(100 + i % 3, 1 + i / 3, 1, new byte[1_000]));
         }
         assertEquals(84, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH));
         fixture.run(2 * SECOND_NS);
 
         for (int i = 0; i < 12 && fixture.count(CounterDescriptor.MESSAGES_BY_PUSH) == 84; i++)
         {
-            fixture.receive(3, fixture.node.from(77, PacketFlyweight.PUSH_MESSAGE).run(200, 1, 1, new byte[10]));
+            fixture.receive(3, fixture.node.from(77, PacketFlyweight.PUSH_MESSAGE).batch(200, 1, 1, new byte[10]));
             fixture.run(100 * MS_NS);
         }
         assertTrue(fixture.count(CounterDescriptor.REJECTED_ORIGINS_FULL) > 5, "The origin table never filled up");

@@ -26,12 +26,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class RetransmissionScenarioTest
 {
-    private static final int SMALLEST = 64 * 1024;
+    private static final int MIN_BUFFER_LENGTH = 64 * 1024;
 
     @Test
     void shouldReleaseAcknowledgedMessages()
     {
-        final SimulatedCluster cluster = cluster(1, 5, SMALLEST);
+        final SimulatedCluster cluster = cluster(1, 5, MIN_BUFFER_LENGTH);
         final Traffic traffic = new Traffic(cluster).from(cluster.node(0).client(), 50);
 
         cluster.runUntil(traffic::isComplete, SECOND_NS);
@@ -45,7 +45,7 @@ class RetransmissionScenarioTest
     void shouldReleaseMessagesAdvertisedInPeerSync()
     {
         // The message arrives but its ACK is lost. The peer's next sync advertises the message and so confirms it.
-        final SimulatedCluster cluster = cluster(2, 2, SMALLEST);
+        final SimulatedCluster cluster = cluster(2, 2, MIN_BUFFER_LENGTH);
         final SimulatedNode publisher = cluster.node(0);
         final SimulatedNode receiver = cluster.node(1);
         assertTrue(publisher.client().offer("data"));
@@ -65,7 +65,7 @@ class RetransmissionScenarioTest
     void shouldRetransmitWhenNeitherAckNorSyncConfirms()
     {
         // Dropping ACKs and syncs imitates a receiver that evicted the message after its ACK was lost.
-        final SimulatedCluster cluster = cluster(8, 2, SMALLEST);
+        final SimulatedCluster cluster = cluster(8, 2, MIN_BUFFER_LENGTH);
         final SimulatedNode publisher = cluster.node(0);
         cluster.network().filter((from, to, packet) -> WireTap.type(packet) == PacketFlyweight.PUSH_MESSAGE);
         assertTrue(publisher.client().offer("data"));
@@ -85,7 +85,7 @@ class RetransmissionScenarioTest
     @Test
     void shouldRetransmitOnlyToPeersThatHaveNotAcknowledged()
     {
-        final SimulatedCluster cluster = cluster(9, 5, SMALLEST);
+        final SimulatedCluster cluster = cluster(9, 5, MIN_BUFFER_LENGTH);
         final SimulatedNode publisher = cluster.node(0);
         final String silent = cluster.node(4).address();
         cluster.network().filter((from, to, packet) -> !from.equals(silent) || !to.equals(publisher.address()));
@@ -108,14 +108,14 @@ class RetransmissionScenarioTest
     void shouldLimitUnackedMessagesToHalfOfLogAndKeepReceiving()
     {
         final SimulatedCluster cluster =
-            new SimulatedCluster(3).set(EngineOption.LOG_LENGTH, SMALLEST).start(2);
+            new SimulatedCluster(3).set(EngineOption.LOG_LENGTH, MIN_BUFFER_LENGTH).start(2);
         cluster.run(50 * MS_NS);
         final SimulatedNode publisher = cluster.node(0);
         cluster.network().block(publisher.address(), cluster.node(1).address());
-        final Traffic held = new Traffic(cluster).lengths(500, 500).from(publisher.client(), 200);
+        final Traffic unacked = new Traffic(cluster).lengths(500, 500).from(publisher.client(), 200);
         cluster.run(100 * MS_NS);
         final long appended = publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED);
-        assertTrue(appended > 40 && appended * 500 <= SMALLEST / 2, appended + " messages");
+        assertTrue(appended > 40 && appended * 500 <= MIN_BUFFER_LENGTH / 2, appended + " messages");
 
         final ScriptedPeer peer = ScriptedPeers.addPublisher(cluster, "10.9.0.1:1", 77);
         for (int i = 1; i <= 300; i += 2)
@@ -127,7 +127,7 @@ class RetransmissionScenarioTest
         assertEquals(0, publisher.counter(CounterDescriptor.REJECTED_LOG_FULL));
         assertEquals(appended, publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED));
         assertEquals(0, publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
-        assertFalse(held.isComplete());
+        assertFalse(unacked.isComplete());
     }
 
     @Test
@@ -153,11 +153,12 @@ class RetransmissionScenarioTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(5)
             .set(EngineOption.DELIVERY_TIMEOUT, SECOND_NS)
-            .set(EngineOption.LOG_LENGTH, SMALLEST)
+            .set(EngineOption.LOG_LENGTH, MIN_BUFFER_LENGTH)
             .set(EngineOption.CLIENT_LIVENESS_TIMEOUT, 60 * SECOND_NS);
         for (int i = 0; i < 2; i++)
         {
-            cluster.add().attach(new SimulatedClient().rings(SMALLEST, SMALLEST).rate(i == 0 ? 1e9 : 0));
+            cluster.add().attach(
+                new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).rate(i == 0 ? 1e9 : 0));
         }
         cluster.discoverAll();
         cluster.run(50 * MS_NS);
@@ -175,7 +176,7 @@ class RetransmissionScenarioTest
     @Test
     void shouldNotAwaitAcksWithoutLivePeers()
     {
-        final SimulatedCluster cluster = cluster(6, 1, SMALLEST);
+        final SimulatedCluster cluster = cluster(6, 1, MIN_BUFFER_LENGTH);
         final Traffic traffic = new Traffic(cluster).lengths(500, 500).from(cluster.node(0).client(), 1_000);
 
         cluster.runUntil(traffic::isOffered, SECOND_NS);
@@ -188,18 +189,18 @@ class RetransmissionScenarioTest
     @Test
     void shouldRetainMessagesPublishedBeforeFirstPeerStarts()
     {
-        final SimulatedCluster cluster = alone(10);
+        final SimulatedCluster cluster = startWithPeerDown(10);
         final SimulatedNode publisher = cluster.node(0);
         final Traffic traffic = new Traffic(cluster).lengths(500, 500).from(publisher.client(), 300);
         cluster.rest(8 * SECOND_NS);
         assertFalse(traffic.isOffered(), "Unacknowledged messages should have caused back pressure");
         final long published = publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED);
-        assertTrue(published > 40 && published * 500 <= SMALLEST / 2, published + " messages");
+        assertTrue(published > 40 && published * 500 <= MIN_BUFFER_LENGTH / 2, published + " messages");
 
-        final SimulatedNode late = cluster.restart(1);
-        final long tookNs = cluster.runUntil(() -> late.client().receivedCount() == 300, SECOND_NS);
+        final SimulatedNode joiner = cluster.restart(1);
+        final long elapsedNs = cluster.runUntil(() -> joiner.client().receivedCount() == 300, SECOND_NS);
 
-        assertTrue(tookNs < 100 * MS_NS, "The last message arrived " + tookNs + " ns after the peer started");
+        assertTrue(elapsedNs < 100 * MS_NS, "The last message arrived " + elapsedNs + " ns after the peer started");
         assertEquals(0, publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
         cluster.assertNoErrors();
     }
@@ -207,18 +208,18 @@ class RetransmissionScenarioTest
     @Test
     void shouldLogOnceThatNoPeerIsReachable()
     {
-        final SimulatedCluster cluster = alone(11);
+        final SimulatedCluster cluster = startWithPeerDown(11);
         final SimulatedNode publisher = cluster.node(0);
         final Traffic traffic = new Traffic(cluster).lengths(500, 500).from(publisher.client(), 1_000);
         cluster.rest(9 * SECOND_NS);
         assertEquals(0, publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
-        final long held = publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED);
+        final long unacked = publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED);
 
         cluster.rest(12 * SECOND_NS);
 
         assertTrue(traffic.isOffered(), "Publishing should resume after the delivery timeout");
         assertEquals(1_000, publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED));
-        assertTrue(publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS) >= held);
+        assertTrue(publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS) >= unacked);
         assertEquals(2, publisher.errors().size(), publisher.errors().toString());
         assertTrue(publisher.errors().get(0).getMessage().startsWith("No other node responded"));
         assertTrue(publisher.errors().get(1).getMessage().startsWith("No other node acknowledged"));
@@ -227,11 +228,12 @@ class RetransmissionScenarioTest
     @Test
     void shouldDropBestEffortAndQueueReliableMessagesWhenLogIsFull()
     {
-        final SimulatedCluster cluster = cluster(7, 1, SMALLEST);
+        final SimulatedCluster cluster = cluster(7, 1, MIN_BUFFER_LENGTH);
         final SimulatedNode node = cluster.node(0);
-        final SimulatedClient reader = node.attach(new SimulatedClient().rings(SMALLEST, SMALLEST).own(true).rate(0));
-        final SimulatedClient hasty = node.attach(new SimulatedClient());
-        new Traffic(cluster).lengths(500, 500).flags(PublicationDescriptor.BEST_EFFORT).from(hasty, 1_000);
+        final SimulatedClient reader =
+            node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).own(true).rate(0));
+        final SimulatedClient bestEffort = node.attach(new SimulatedClient());
+        new Traffic(cluster).lengths(500, 500).flags(PublicationDescriptor.BEST_EFFORT).from(bestEffort, 1_000);
         cluster.run(100 * MS_NS);
         final long dropped = node.counter(CounterDescriptor.BEST_EFFORT_DROPPED);
         assertTrue(dropped > 700, dropped + " dropped");
@@ -258,9 +260,9 @@ class RetransmissionScenarioTest
     }
 
     /** Starts a node whose discovery result lists a second node that is down. */
-    private static SimulatedCluster alone(final long seed)
+    private static SimulatedCluster startWithPeerDown(final long seed)
     {
-        final SimulatedCluster cluster = new SimulatedCluster(seed).set(EngineOption.LOG_LENGTH, SMALLEST);
+        final SimulatedCluster cluster = new SimulatedCluster(seed).set(EngineOption.LOG_LENGTH, MIN_BUFFER_LENGTH);
         cluster.add().attach(new SimulatedClient());
         cluster.add();
         cluster.crash(1);

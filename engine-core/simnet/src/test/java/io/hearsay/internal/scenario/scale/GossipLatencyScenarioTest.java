@@ -23,18 +23,20 @@ class GossipLatencyScenarioTest
 
     @ParameterizedTest
     @CsvSource({"1, 10", "2, 16", "3, 32", "4, 48", "5, 64"})
-    void shouldBoundMedianAndTailLatency(final long seed, final int n)
+    void shouldBoundMedianAndTailLatency(final long seed, final int nodeCount)
     {
-        final SimulatedCluster cluster = settled(seed, n, 0);
+        final SimulatedCluster cluster = startCluster(seed, nodeCount, 0);
         final long copies = cluster.sum(CounterDescriptor.PAYLOAD_COPIES);
 
-        final long[] lateNs = stream(cluster, MESSAGES);
+        final long[] latenciesNs = stream(cluster, MESSAGES);
 
-        assertTrue(share(lateNs, 0.5) <= 6 * LATENCY_NS, "Median latency: " + share(lateNs, 0.5) + " ns");
         assertTrue(
-            share(lateNs, 0.999) <= 30 * LATENCY_NS, "99.9th percentile latency: " + share(lateNs, 0.999) + " ns");
+            quantile(latenciesNs, 0.5) <= 6 * LATENCY_NS, "Median latency: " + quantile(latenciesNs, 0.5) + " ns");
+        assertTrue(
+            quantile(latenciesNs, 0.999) <= 30 * LATENCY_NS,
+            "99.9th percentile latency: " + quantile(latenciesNs, 0.999) + " ns");
         final double copied = cluster.sum(CounterDescriptor.PAYLOAD_COPIES) - copies;
-        assertTrue(copied <= 1.5 * lateNs.length, "Copies per node and message: " + copied / lateNs.length);
+        assertTrue(copied <= 1.5 * latenciesNs.length, "Copies per node and message: " + copied / latenciesNs.length);
         assertEquals(0, cluster.sum(CounterDescriptor.REQUESTS_EXPIRED));
         cluster.assertNoErrors();
     }
@@ -42,29 +44,33 @@ class GossipLatencyScenarioTest
     /** A lost pull request or response delays later messages, so loss recovery determines the tail latency. */
     @ParameterizedTest
     @CsvSource({"11, 16", "12, 32", "13, 48"})
-    void shouldBoundTailLatencyUnderLoss(final long seed, final int n)
+    void shouldBoundTailLatencyUnderLoss(final long seed, final int nodeCount)
     {
-        final SimulatedCluster cluster = settled(seed, n, 0.05);
+        final SimulatedCluster cluster = startCluster(seed, nodeCount, 0.05);
 
-        final long[] lateNs = stream(cluster, MESSAGES);
+        final long[] latenciesNs = stream(cluster, MESSAGES);
 
-        assertTrue(share(lateNs, 0.9) <= 30 * LATENCY_NS, "90th percentile latency: " + share(lateNs, 0.9) + " ns");
-        assertTrue(share(lateNs, 0.99) <= 5 * MS_NS, "99th percentile latency: " + share(lateNs, 0.99) + " ns");
-        assertTrue(share(lateNs, 1) <= 50 * MS_NS, "Maximum latency: " + share(lateNs, 1) + " ns");
+        assertTrue(
+            quantile(latenciesNs, 0.9) <= 30 * LATENCY_NS,
+            "90th percentile latency: " + quantile(latenciesNs, 0.9) + " ns");
+        assertTrue(
+            quantile(latenciesNs, 0.99) <= 5 * MS_NS,
+            "99th percentile latency: " + quantile(latenciesNs, 0.99) + " ns");
+        assertTrue(quantile(latenciesNs, 1) <= 50 * MS_NS, "Maximum latency: " + quantile(latenciesNs, 1) + " ns");
         cluster.assertNoErrors();
     }
 
     /** Sending or receiving a sync costs about as much as a message, so the sync rate must be bounded. */
     @ParameterizedTest
     @CsvSource({"21, 16", "22, 32", "23, 64"})
-    void shouldLimitSyncRateDuringStream(final long seed, final int n)
+    void shouldLimitSyncRateDuringStream(final long seed, final int nodeCount)
     {
-        final SimulatedCluster cluster = settled(seed, n, 0);
+        final SimulatedCluster cluster = startCluster(seed, nodeCount, 0);
         final long syncs = cluster.sum(CounterDescriptor.SYNCS_SENT);
 
         stream(cluster, MESSAGES);
 
-        final double sent = (double)(cluster.sum(CounterDescriptor.SYNCS_SENT) - syncs) / n / MESSAGES;
+        final double sent = (double)(cluster.sum(CounterDescriptor.SYNCS_SENT) - syncs) / nodeCount / MESSAGES;
         assertTrue(sent <= 3.5, "Syncs per node and message: " + sent);
     }
 
@@ -74,28 +80,28 @@ class GossipLatencyScenarioTest
      */
     @ParameterizedTest
     @CsvSource({"31, 32", "32, 64"})
-    void shouldSpreadSingleMessageWithoutRateLimitDelay(final long seed, final int n)
+    void shouldSpreadSingleMessageWithoutRateLimitDelay(final long seed, final int nodeCount)
     {
-        final SimulatedCluster cluster = settled(seed, n, 0);
+        final SimulatedCluster cluster = startCluster(seed, nodeCount, 0);
         int lateCount = 0;
         for (int i = 0; i < 40; i++)
         {
-            final long goalCount = received(cluster) + n - 1;
-            cluster.node(i % n).client().offer("alone " + i);
+            final long goalCount = received(cluster) + nodeCount - 1;
+            cluster.node(i % nodeCount).client().offer("alone " + i);
 
-            final long tookNs = cluster.runUntil(() -> received(cluster) == goalCount, 2_000 * MS_NS);
+            final long elapsedNs = cluster.runUntil(() -> received(cluster) == goalCount, 2_000 * MS_NS);
 
-            lateCount += tookNs <= 20 * LATENCY_NS ? 0 : 1;
+            lateCount += elapsedNs <= 20 * LATENCY_NS ? 0 : 1;
             cluster.run(20 * MS_NS);
         }
 
         assertTrue(lateCount <= 8, "Too many messages exceeded the latency limit: " + lateCount);
     }
 
-    private static SimulatedCluster settled(final long seed, final int n, final double loss)
+    private static SimulatedCluster startCluster(final long seed, final int nodeCount, final double loss)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed)
-            .set(EngineOption.FULL_MESH_MAX_PEERS, 8).statusRows(0).start(n);
+            .set(EngineOption.FULL_MESH_MAX_PEERS, 8).statusRows(0).start(nodeCount);
         cluster.run(300 * MS_NS);
         return cluster.link(SimulatedLink.LAN.withLoss(loss));
     }
@@ -122,9 +128,9 @@ class GossipLatencyScenarioTest
             .sorted().toArray();
     }
 
-    private static long share(final long[] sorted, final double share)
+    private static long quantile(final long[] sorted, final double quantile)
     {
-        return sorted[Math.min(sorted.length - 1, (int)(sorted.length * share))];
+        return sorted[Math.min(sorted.length - 1, (int)(sorted.length * quantile))];
     }
 
     private static long received(final SimulatedCluster cluster)

@@ -32,17 +32,17 @@ class HundredsOfNodesScenarioTest
         final long copiesBefore = cluster.awaitMembers().sum(CounterDescriptor.PAYLOAD_COPIES);
         cluster.node(0).client().offer("to all");
 
-        long tookNs = 0;
+        long elapsedNs = 0;
         while (cluster.sum(CounterDescriptor.MESSAGES_DELIVERED) < NODES - 1)
         {
             cluster.run(MS_NS);
-            tookNs += MS_NS;
-            assertTrue(tookNs <= 30 * ROUND_TRIP_NS, "The message did not reach all nodes within 30 round trips");
+            elapsedNs += MS_NS;
+            assertTrue(elapsedNs <= 30 * ROUND_TRIP_NS, "The message did not reach all nodes within 30 round trips");
         }
 
         cluster.run(200 * MS_NS);
         final double copies = (double)(cluster.sum(CounterDescriptor.PAYLOAD_COPIES) - copiesBefore) / (NODES - 1);
-        assertTrue(copies <= 1.35, "Copies per node: " + copies + " in " + tookNs / MS_NS + " ms");
+        assertTrue(copies <= 1.35, "Copies per node: " + copies + " in " + elapsedNs / MS_NS + " ms");
         cluster.assertNoErrors();
     }
 }

@@ -32,7 +32,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class ByzantinePeerScenarioTest
 {
-    private static final long GHOST = 0x6057L;
+    private static final long FAKE_ORIGIN = 0x6057L;
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
@@ -40,36 +40,36 @@ class ByzantinePeerScenarioTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed);
         final SimulatedNode node = cluster.add().attach(new SimulatedClient()).node();
-        final List<ScriptedPeer> asked = new ArrayList<>();
+        final List<ScriptedPeer> targets = new ArrayList<>();
         for (int i = 0; i < 3; i++)
         {
-            asked.add(ScriptedPeers.add(cluster, "10.9.9." + i + ":1", 0xA000 + i));
+            targets.add(ScriptedPeers.add(cluster, "10.9.9." + i + ":1", 0xA000 + i));
         }
-        ScriptedPeers.discover(cluster, asked);
-        asked.forEach((peer) -> peer.probe(node.address()));
+        ScriptedPeers.discover(cluster, targets);
+        targets.forEach((peer) -> peer.probe(node.address()));
         cluster.run(MS_NS);
         final WireTap tap = WireTap.on(cluster);
         assertTrue(node.client().offer("who has this?"));
         cluster.run(10_000);
         final long number = tap.pushes().get(0).number();
         assertEquals(3, tap.pushes().size());
-        final ScriptedPeer stranger = ScriptedPeers.add(cluster, "10.9.9.9:1", 0xB000);
-        stranger.probe(node.address());
+        final ScriptedPeer nonTarget = ScriptedPeers.add(cluster, "10.9.9.9:1", 0xB000);
+        nonTarget.probe(node.address());
 
         // Shuffle one valid ACK with duplicate, unsolicited and misaddressed ACKs.
-        final ScriptedPeer first = asked.get(0);
-        final ScriptedPeer second = asked.get(1);
-        final List<Runnable> answers = new ArrayList<>();
-        answers.add(() -> ack(node, first, node.nodeId(), number, 1));
-        answers.add(() -> ack(node, first, node.nodeId(), number, 1));
-        answers.add(() -> ack(node, first, node.nodeId(), number, 0));
-        answers.add(() -> ack(node, stranger, node.nodeId(), number, 1));
-        answers.add(() -> ack(node, second, node.nodeId(), number, 2));
-        answers.add(() -> ack(node, second, node.nodeId(), number + 1_000, 1));
-        answers.add(() -> ack(node, second, node.nodeId(), -1, 1));
-        answers.add(() -> ack(node, second, GHOST, number, 1));
-        Collections.shuffle(answers, new Random(seed));
-        answers.forEach(Runnable::run);
+        final ScriptedPeer first = targets.get(0);
+        final ScriptedPeer second = targets.get(1);
+        final List<Runnable> ackSenders = new ArrayList<>();
+        ackSenders.add(() -> ack(node, first, node.nodeId(), number, 1));
+        ackSenders.add(() -> ack(node, first, node.nodeId(), number, 1));
+        ackSenders.add(() -> ack(node, first, node.nodeId(), number, 0));
+        ackSenders.add(() -> ack(node, nonTarget, node.nodeId(), number, 1));
+        ackSenders.add(() -> ack(node, second, node.nodeId(), number, 2));
+        ackSenders.add(() -> ack(node, second, node.nodeId(), number + 1_000, 1));
+        ackSenders.add(() -> ack(node, second, node.nodeId(), -1, 1));
+        ackSenders.add(() -> ack(node, second, FAKE_ORIGIN, number, 1));
+        Collections.shuffle(ackSenders, new Random(seed));
+        ackSenders.forEach(Runnable::run);
         cluster.run(MS_NS);
 
         assertEquals(1, node.counter(CounterDescriptor.ACKS_RECEIVED));
@@ -85,12 +85,12 @@ class ByzantinePeerScenarioTest
         assertEquals(
             0, node.messages(CounterDescriptor.MESSAGES_CONFIRMED),
             "Two ACKs out of three should not confirm the message");
-        ack(node, asked.get(2), node.nodeId(), number, 0);
+        ack(node, targets.get(2), node.nodeId(), number, 0);
         cluster.run(MS_NS);
         assertEquals(1, node.messages(CounterDescriptor.MESSAGES_CONFIRMED));
         assertEquals(1, node.counter(CounterDescriptor.PUSHES_ACKNOWLEDGED));
         assertEquals(0, node.counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
-        ack(node, asked.get(2), node.nodeId(), number, 0);
+        ack(node, targets.get(2), node.nodeId(), number, 0);
         cluster.run(MS_NS);
         assertEquals(3, node.counter(CounterDescriptor.ACKS_RECEIVED));
         assertEquals(7, node.counter(CounterDescriptor.ACKS_UNSOLICITED));
@@ -105,8 +105,8 @@ class ByzantinePeerScenarioTest
         final SimulatedCluster cluster = new SimulatedCluster(seed).start(4);
         cluster.run(300 * MS_NS);
         final Random random = new Random(seed);
-        final ScriptedPeer liar = ScriptedPeers.add(cluster, "10.9.9.9:9", 0x11A4L);
-        ScriptedPeers.discover(cluster, List.of(liar));
+        final ScriptedPeer attacker = ScriptedPeers.add(cluster, "10.9.9.9:9", 0x11A4L);
+        ScriptedPeers.discover(cluster, List.of(attacker));
         // Count the sync records that must be ignored because they are out of range or not in ascending order.
         long ignored = 0;
         for (int i = 0; i < 200; i++)
@@ -117,36 +117,37 @@ class ByzantinePeerScenarioTest
             switch (random.nextInt(6))
             {
                 case 0:
-                    liar.advertise(victim.address(), origin, 1, Long.MAX_VALUE);
+                    attacker.advertise(victim.address(), origin, 1, Long.MAX_VALUE);
                     ignored += origin == victim.nodeId() ? 0 : 1;
                     break;
 
                 case 1:
                     // With the victim's ID as the origin, this range would refer to point-to-point messages.
-                    liar.advertise(victim.address(), origin, Long.MAX_VALUE, Long.MAX_VALUE);
+                    attacker.advertise(victim.address(), origin, Long.MAX_VALUE, Long.MAX_VALUE);
                     ignored++;
                     break;
 
                 case 2:
-                    liar.send(victim.address(), liar.packet(PacketFlyweight.PULL_SYNC)
+                    attacker.send(victim.address(), attacker.packet(PacketFlyweight.PULL_SYNC)
                         .range(origin, 1, known + 100).range(origin, 50, known + 50));
                     ignored += 2;
                     break;
 
                 case 3:
-                    liar.send(victim.address(), liar.packet(PacketFlyweight.PULL_SYNC)
+                    attacker.send(victim.address(), attacker.packet(PacketFlyweight.PULL_SYNC)
                         .range(origin, known + 1_000_000, known + 2_000_000).range(origin, 1, 2));
                     ignored += 2;
                     break;
 
                 case 4:
-                    liar.advertise(
-                        victim.address(), GHOST + random.nextInt(5), 1L << random.nextInt(62), (1L << 62) + 1 + i);
+                    attacker.advertise(
+                        victim.address(), FAKE_ORIGIN + random.nextInt(5), 1L << random.nextInt(62),
+                        (1L << 62) + 1 + i);
                     ignored++;
                     break;
 
                 default:
-                    liar.send(victim.address(), liar.packet(PacketFlyweight.PULL_SYNC)
+                    attacker.send(victim.address(), attacker.packet(PacketFlyweight.PULL_SYNC)
                         .range(origin, known + 2, known + 2).range(origin, known + 4, known + 4)
                         .range(origin, known + 6, 1L << 61).range(victim.nodeId(), 1, 1L << 40));
                     ignored += origin == victim.nodeId() ? 4 : 0;
@@ -167,7 +168,7 @@ class ByzantinePeerScenarioTest
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         assertEquals(ignored, cluster.sum(CounterDescriptor.SYNC_RECORDS_IGNORED));
         cluster.assertNoErrors();
-        QuiescenceCheck.assertAtRest(cluster, 3);
+        QuiescenceCheck.assertQuiescent(cluster, 3);
     }
 
     @ParameterizedTest
@@ -177,23 +178,23 @@ class ByzantinePeerScenarioTest
         final SimulatedCluster cluster = new SimulatedCluster(seed).start(3);
         cluster.run(300 * MS_NS);
         final SimulatedNode victim = cluster.node(0);
-        final ScriptedPeer liar = ScriptedPeers.add(cluster, "10.9.9.9:9", 0x11A4L);
-        ScriptedPeers.discover(cluster, List.of(liar));
-        liar.probe(victim.address());
+        final ScriptedPeer attacker = ScriptedPeers.add(cluster, "10.9.9.9:9", 0x11A4L);
+        ScriptedPeers.discover(cluster, List.of(attacker));
+        attacker.probe(victim.address());
         cluster.run(MS_NS);
         // The victim misses all pushes, and the attacker is always the first peer to advertise the missing messages.
         cluster.network().filter((from, to, packet) -> !to.equals(victim.address()) ||
             WireTap.type(packet) != PacketFlyweight.PUSH_MESSAGE || WireTap.isProbe(packet));
         final WireTap tap = WireTap.on(cluster);
-        int claims = 0;
+        int advertisementCount = 0;
         for (int i = 1; i <= 60; i++)
         {
             final SimulatedNode origin = cluster.node(1 + i % 2);
             assertTrue(origin.client().offer("message " + i));
             if (i % 10 < 2)
             {
-                liar.advertise(victim.address(), origin.nodeId(), 1, i);
-                claims++;
+                attacker.advertise(victim.address(), origin.nodeId(), 1, i);
+                advertisementCount++;
             }
             cluster.run(MS_NS);
         }
@@ -206,17 +207,17 @@ class ByzantinePeerScenarioTest
 
         assertEquals(60, victim.messages(CounterDescriptor.MESSAGES_BY_PULL));
         // Count pull responses rather than received copies, because the copies also include retransmitted pushes.
-        final int answered = tap.select((packet) -> packet.type() == PacketFlyweight.PULL_RESPONSE &&
+        final int pulledCount = tap.select((packet) -> packet.type() == PacketFlyweight.PULL_RESPONSE &&
             packet.to().equals(victim.address())).stream().mapToInt(WireTap.Packet::messageCount).sum();
-        assertEquals(60, answered, "Each message should be pulled exactly once");
+        assertEquals(60, pulledCount, "Each message should be pulled exactly once");
         final long requestCount = tap.select((packet) -> packet.type() == PacketFlyweight.PULL_REQUEST &&
-            packet.to().equals(liar.address())).size();
+            packet.to().equals(attacker.address())).size();
         assertTrue(
-            requestCount > 0 && requestCount <= 3 * claims,
-            "Requests sent to the attacker: " + requestCount + ", advertisements: " + claims);
+            requestCount > 0 && requestCount <= 3 * advertisementCount,
+            "Requests sent to the attacker: " + requestCount + ", advertisements: " + advertisementCount);
         assertEquals(List.of(), victim.client().gaps());
         cluster.assertNoErrors();
-        QuiescenceCheck.assertAtRest(cluster, 2);
+        QuiescenceCheck.assertQuiescent(cluster, 2);
     }
 
     @ParameterizedTest
@@ -226,12 +227,12 @@ class ByzantinePeerScenarioTest
         final SimulatedCluster cluster = new SimulatedCluster(seed).start(2);
         cluster.awaitMembers().mark();
         final SimulatedNode victim = cluster.node(0);
-        final ScriptedPeer liar = ScriptedPeers.add(cluster, "10.9.9.9:9", 0x11A4L);
-        ScriptedPeers.discover(cluster, List.of(liar));
-        final int claims = 5;
-        for (int i = 0; i < claims; i++)
+        final ScriptedPeer attacker = ScriptedPeers.add(cluster, "10.9.9.9:9", 0x11A4L);
+        ScriptedPeers.discover(cluster, List.of(attacker));
+        final int advertisementCount = 5;
+        for (int i = 0; i < advertisementCount; i++)
         {
-            liar.advertise(victim.address(), GHOST, 1, 1_000 + seed);
+            attacker.advertise(victim.address(), FAKE_ORIGIN, 1, 1_000 + seed);
             cluster.rest(8 * SECOND_NS); // Allow enough time for three requests at the maximum backoff.
             assertEquals(3 * (i + 1), victim.since(CounterDescriptor.REQUESTS_SENT));
             assertEquals(i + 1, victim.counter(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
@@ -245,7 +246,7 @@ class ByzantinePeerScenarioTest
         assertEquals(
             0, cluster.node(1).since(CounterDescriptor.REQUESTS_SENT),
             "An unverified advertisement should not be forwarded");
-        QuiescenceCheck.assertAtRest(cluster, 2);
+        QuiescenceCheck.assertQuiescent(cluster, 2);
     }
 
     @ParameterizedTest
@@ -255,15 +256,15 @@ class ByzantinePeerScenarioTest
         final SimulatedCluster cluster = new SimulatedCluster(seed).start(3);
         cluster.awaitMembers().mark();
         final SimulatedNode node = cluster.node((int)(seed % 3));
-        ScriptedPeers.expectMessages(cluster, GHOST, 20);
+        ScriptedPeers.expectMessages(cluster, FAKE_ORIGIN, 20);
         final ScriptedPeer peer = ScriptedPeers.add(cluster, "10.9.9.9:9", 0x11A4L);
         peer.probe(node.address());
         cluster.run(MS_NS);
         final long acks = node.counter(CounterDescriptor.ACKS_SENT);
 
-        peer.send(node.address(), peer.messages(PacketFlyweight.PULL_RESPONSE, GHOST, 1, 10));
-        peer.send(node.address(), peer.messages(PacketFlyweight.PULL_RESPONSE, GHOST, 1, 10));
-        peer.send(node.address(), peer.messages(PacketFlyweight.PULL_RESPONSE, GHOST, 6, 10));
+        peer.send(node.address(), peer.messages(PacketFlyweight.PULL_RESPONSE, FAKE_ORIGIN, 1, 10));
+        peer.send(node.address(), peer.messages(PacketFlyweight.PULL_RESPONSE, FAKE_ORIGIN, 1, 10));
+        peer.send(node.address(), peer.messages(PacketFlyweight.PULL_RESPONSE, FAKE_ORIGIN, 6, 10));
         cluster.run(40_000);
         assertEquals(List.of(), node.client().messages());
         cluster.run(100_000);
@@ -276,12 +277,12 @@ class ByzantinePeerScenarioTest
         assertEquals(acks, node.counter(CounterDescriptor.ACKS_SENT), "A pull response should not be acknowledged");
         cluster.runUntil(
             () -> cluster.nodes().stream().allMatch((other) -> other.client().messages().size() == 15), SECOND_NS);
-        peer.send(node.address(), peer.messages(PacketFlyweight.PULL_RESPONSE, GHOST, 11, 10));
+        peer.send(node.address(), peer.messages(PacketFlyweight.PULL_RESPONSE, FAKE_ORIGIN, 11, 10));
         cluster.runUntil(
             () -> cluster.nodes().stream().allMatch((other) -> other.client().messages().size() == 20), SECOND_NS);
         assertEquals(20, node.counter(CounterDescriptor.DUPLICATES_DROPPED));
         cluster.assertNoErrors();
-        QuiescenceCheck.assertAtRest(cluster, 2);
+        QuiescenceCheck.assertQuiescent(cluster, 2);
     }
 
     private static void ack(

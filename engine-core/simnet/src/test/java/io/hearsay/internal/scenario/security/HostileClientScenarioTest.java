@@ -117,7 +117,9 @@ class HostileClientScenarioTest
             cluster.run(MS_NS / 5);
         }
 
-        cluster.runUntil(() -> heard(cluster.node(1), "honest ") == 20 && heard(node, "remote ") == 20, 20 * SECOND_NS);
+        cluster.runUntil(
+            () -> receivedCount(cluster.node(1), "honest ") == 20 && receivedCount(node, "remote ") == 20,
+            20 * SECOND_NS);
         assertTrue(hostile.closedCount() <= 1, "seed=" + seed);
         assertEquals(hostile.closedCount(), node.errors().size(), "seed=" + seed);
         return hostile.closedCount() > 0;
@@ -158,7 +160,7 @@ class HostileClientScenarioTest
         }
     }
 
-    private static long heard(final SimulatedNode node, final String prefix)
+    private static long receivedCount(final SimulatedNode node, final String prefix)
     {
         return node.client().messages().stream().filter((message) -> message.text().startsWith(prefix)).count();
     }

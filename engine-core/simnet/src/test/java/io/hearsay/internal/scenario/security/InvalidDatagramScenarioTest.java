@@ -27,10 +27,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class InvalidDatagramScenarioTest
 {
-    private static final String STRANGER = "10.9.9.9:9";
+    private static final String ATTACKER_ADDRESS = "10.9.9.9:9";
 
     private final List<byte[]> recorded = new ArrayList<>();
-    private long answeredCount;
+    private long responseCount;
     private SimulatedCluster cluster;
     private SimulatedNode victim;
     private SplittableRandom random;
@@ -137,15 +137,15 @@ class InvalidDatagramScenarioTest
         random = new SplittableRandom(seed);
         cluster = new SimulatedCluster(seed).link(SimulatedLink.LAN.withLoss(0.05)).start(3);
         victim = cluster.node(0);
-        cluster.network().open(STRANGER);
+        cluster.network().open(ATTACKER_ADDRESS);
         cluster.run(50 * MS_NS);
         cluster.network().observer((nowNs, event, from, to, packet) ->
         {
-            if (event == NetworkEvent.ARRIVED && to.equals(victim.address()) && !from.equals(STRANGER))
+            if (event == NetworkEvent.ARRIVED && to.equals(victim.address()) && !from.equals(ATTACKER_ADDRESS))
             {
                 recorded.add(packet.clone());
             }
-            answeredCount += to.equals(STRANGER) ? 1 : 0;
+            responseCount += to.equals(ATTACKER_ADDRESS) ? 1 : 0;
         });
         final Traffic traffic = new Traffic(cluster).lengths(8, 500).fromAll(100);
         cluster.runUntil(traffic::isComplete, 5 * SECOND_NS);
@@ -153,7 +153,7 @@ class InvalidDatagramScenarioTest
         assertTrue(recorded.size() > 50, recorded.size() + " recorded");
     }
 
-    private void attack(final UnaryOperator<byte[]> spoil, final CounterDescriptor cause)
+    private void attack(final UnaryOperator<byte[]> mutation, final CounterDescriptor cause)
     {
         final List<byte[]> packets = new ArrayList<>(recorded);
         final long droppedBefore = dropped();
@@ -164,7 +164,7 @@ class InvalidDatagramScenarioTest
         cluster.link(SimulatedLink.LAN);
         for (final byte[] packet : packets)
         {
-            cluster.network().inject(STRANGER, victim.address(), spoil.apply(packet.clone()));
+            cluster.network().inject(ATTACKER_ADDRESS, victim.address(), mutation.apply(packet.clone()));
         }
         cluster.run(10 * MS_NS);
 
@@ -173,7 +173,7 @@ class InvalidDatagramScenarioTest
         {
             assertEquals(packets.size(), victim.counter(cause) - causeBefore);
         }
-        assertEquals(0, answeredCount, "The victim responded to an invalid datagram");
+        assertEquals(0, responseCount, "The victim responded to an invalid datagram");
         assertEquals(copiesBefore, victim.counter(CounterDescriptor.PAYLOAD_COPIES));
         assertEquals(acksBefore, victim.counter(CounterDescriptor.ACKS_SENT));
         assertEquals(messagesBefore, victim.client().messages().size());

@@ -37,8 +37,8 @@ class MalformedPacketRecoveryScenarioTest
     private SimulatedCluster cluster;
     private ScriptedPeer insider;
     private boolean isInjecting;
-    private long spoiltCount;
-    private long answeredCount;
+    private long corruptedCount;
+    private long responseCount;
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
@@ -49,52 +49,52 @@ class MalformedPacketRecoveryScenarioTest
             .link(SimulatedLink.LAN.withDelay(50_000, 50_000)).start(2);
         cluster.awaitMembers().mark();
         final SimulatedNode victim = cluster.node(0);
-        final SimulatedNode speaker = cluster.node(1);
+        final SimulatedNode sender = cluster.node(1);
         insider = ScriptedPeers.add(cluster, "10.9.9.9:9", 0xBADL);
         cluster.network().observer((nowNs, event, from, to, packet) ->
-            answeredCount += event == NetworkEvent.SENT && to.equals(insider.address()) ? 1 : 0);
-        cluster.network().filter((from, to, packet) -> spoilBefore(victim, speaker, from, to, packet));
+            responseCount += event == NetworkEvent.SENT && to.equals(insider.address()) ? 1 : 0);
+        cluster.network().filter((from, to, packet) -> injectCorruptCopyFirst(victim, sender, from, to, packet));
         final Traffic traffic = new Traffic(cluster).lengths(50, 300).fromAll(MESSAGES);
 
         cluster.runUntil(traffic::isComplete, SECOND_NS);
         cluster.run(10 * MS_NS);
 
-        assertTrue(spoiltCount > 2 * KINDS, spoiltCount + " packets were corrupted, which is too few");
-        assertEquals(spoiltCount, dropped(victim));
-        assertEquals(0, answeredCount, "The victim responded to a malformed packet");
+        assertTrue(corruptedCount > 2 * KINDS, corruptedCount + " packets were corrupted, which is too few");
+        assertEquals(corruptedCount, dropped(victim));
+        assertEquals(0, responseCount, "The victim responded to a malformed packet");
         assertEquals(MESSAGES, victim.client().messages().size());
         assertEquals(MESSAGES, victim.messages(CounterDescriptor.MESSAGES_BY_PUSH));
         assertEquals(MESSAGES, victim.since(CounterDescriptor.PAYLOAD_COPIES));
         assertEquals(
             0, victim.since(CounterDescriptor.REQUESTS_SENT), "No message should have needed a repair request");
-        assertEquals(MESSAGES, speaker.messages(CounterDescriptor.MESSAGES_CONFIRMED));
-        assertEquals(0, speaker.counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
+        assertEquals(MESSAGES, sender.messages(CounterDescriptor.MESSAGES_CONFIRMED));
+        assertEquals(0, sender.counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
         cluster.network().filter(null);
         cluster.assertNoErrors();
-        QuiescenceCheck.assertAtRest(cluster, 2);
+        QuiescenceCheck.assertQuiescent(cluster, 2);
     }
 
-    private boolean spoilBefore(
+    private boolean injectCorruptCopyFirst(
         final SimulatedNode victim,
-        final SimulatedNode speaker,
+        final SimulatedNode sender,
         final String from,
         final String to,
         final byte[] packet)
     {
-        if (!isInjecting && from.equals(speaker.address()) && to.equals(victim.address()))
+        if (!isInjecting && from.equals(sender.address()) && to.equals(victim.address()))
         {
             isInjecting = true;
-            spoilt(packet.clone(), victim, from);
-            spoiltCount++;
+            injectCorrupted(packet.clone(), victim, from);
+            corruptedCount++;
             isInjecting = false;
         }
 
         return true;
     }
 
-    private void spoilt(final byte[] packet, final SimulatedNode victim, final String from)
+    private void injectCorrupted(final byte[] packet, final SimulatedNode victim, final String from)
     {
-        switch ((int)(spoiltCount % KINDS))
+        switch ((int)(corruptedCount % KINDS))
         {
             case 0:
                 cluster.network().inject(from, victim.address(), Arrays.copyOf(packet, random.nextInt(packet.length)));

@@ -28,7 +28,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class OriginAuthenticationScenarioTest
 {
     /** The offset, from the end of a batch, of the last byte of the MAC for the third of four members. */
-    private static final int PROOF_OF_LAST = -Long.BYTES - 1;
+    private static final int RECEIVER_MAC_OFFSET = -Long.BYTES - 1;
 
     @Test
     void shouldFragmentMessageThatDoesNotFitWithAuthenticator()
@@ -53,11 +53,11 @@ class OriginAuthenticationScenarioTest
     @ValueSource(ints = {
         BatchFlyweight.ORIGIN_OFFSET, BatchFlyweight.ORIGIN_OFFSET + 7, BatchFlyweight.FIRST_SEQUENCE_OFFSET + 6,
         BatchFlyweight.FLAGS_OFFSET, BatchFlyweight.PUBLISHED_OFFSET + 5, BatchFlyweight.TOPIC_OFFSET,
-        BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH, PROOF_OF_LAST})
-    void shouldRejectTamperedMessageAndAcceptOriginalLater(final int change)
+        BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH, RECEIVER_MAC_OFFSET})
+    void shouldRejectTamperedMessageAndAcceptOriginalLater(final int tamperOffset)
     {
-        final TamperingProtection forger = new TamperingProtection(change);
-        final SimulatedCluster cluster = clusterWith(forger);
+        final TamperingProtection tampering = new TamperingProtection(tamperOffset);
+        final SimulatedCluster cluster = clusterWith(tampering);
         final SimulatedNode origin = cluster.node(0);
         final SimulatedNode last = cluster.node(2);
         cluster.network().block(origin.address(), last.address());
@@ -68,7 +68,7 @@ class OriginAuthenticationScenarioTest
         }
 
         assertEquals(10, cluster.node(1).client().messages().size());
-        assertTrue(forger.forgedCount > 0);
+        assertTrue(tampering.forgedCount > 0);
         assertTrue(last.counter(CounterDescriptor.REJECTED_ORIGIN_MAC) > 0);
         assertEquals(0, last.client().messages().size());
         assertTrue(
@@ -84,7 +84,7 @@ class OriginAuthenticationScenarioTest
     @Test
     void shouldPullFromAnotherPeerWhenRelayTampers()
     {
-        final SimulatedCluster cluster = clusterWith(new TamperingProtection(PROOF_OF_LAST));
+        final SimulatedCluster cluster = clusterWith(new TamperingProtection(RECEIVER_MAC_OFFSET));
         final SimulatedNode last = cluster.node(2);
         cluster.add().attach(new SimulatedClient());
         cluster.discoverAll();
@@ -107,7 +107,7 @@ class OriginAuthenticationScenarioTest
     {
         // The last node can receive the publisher's first message, its member entry, only through the malicious relay.
         final SimulatedCluster cluster =
-            clusterWith(new TamperingProtection(TamperingProtection.CUT), (from, to, packet) ->
+            clusterWith(new TamperingProtection(TamperingProtection.TRUNCATE), (from, to, packet) ->
             !from.equals("10.0.0.0:7400") || !to.equals("10.0.0.2:7400") ||
                 WireTap.type(packet) != PacketFlyweight.PULL_RESPONSE);
         final SimulatedNode last = cluster.node(2);
@@ -126,15 +126,15 @@ class OriginAuthenticationScenarioTest
     }
 
     /** Starts three nodes: a publisher, a malicious relay and a receiver. */
-    private static SimulatedCluster clusterWith(final TamperingProtection forger)
+    private static SimulatedCluster clusterWith(final TamperingProtection tampering)
     {
-        return clusterWith(forger, null);
+        return clusterWith(tampering, null);
     }
 
-    private static SimulatedCluster clusterWith(final TamperingProtection forger, final DatagramFilter filter)
+    private static SimulatedCluster clusterWith(final TamperingProtection tampering, final DatagramFilter filter)
     {
         final SimulatedCluster cluster = new SimulatedCluster(3).proofs(4).start(1);
-        cluster.protections((settings) -> forger).add().attach(new SimulatedClient());
+        cluster.protections((settings) -> tampering).add().attach(new SimulatedClient());
         cluster.protections((settings) -> new ClearProtection(TamperingProtection.KEY_ID, Long.MAX_VALUE));
         cluster.add().attach(new SimulatedClient());
         cluster.network().filter(filter);
@@ -152,20 +152,20 @@ class OriginAuthenticationScenarioTest
         offer(cluster, 2_000);
 
         final WireTap tap = WireTap.on(cluster);
-        final SimulatedNode late = cluster.add().attach(new SimulatedClient().ordered(true)).node();
+        final SimulatedNode joiner = cluster.add().attach(new SimulatedClient().ordered(true)).node();
         cluster.discoverAll();
         cluster.run(100 * MS_NS);
         offer(cluster, 100);
         cluster.run(5 * SECOND_NS);
 
-        assertEquals(100, late.client().messages().size());
-        assertEquals(List.of(), late.client().gaps());
-        assertEquals(2_000, late.messages(CounterDescriptor.HISTORY_SKIPPED));
+        assertEquals(100, joiner.client().messages().size());
+        assertEquals(List.of(), joiner.client().gaps());
+        assertEquals(2_000, joiner.messages(CounterDescriptor.HISTORY_SKIPPED));
         final long requests = tap.ofType(PacketFlyweight.PULL_REQUEST).stream()
-            .filter((request) -> request.names(cluster.node(0).nodeId())).count();
+            .filter((request) -> request.containsOrigin(cluster.node(0).nodeId())).count();
         assertTrue(requests < 20, "The node kept requesting messages that it cannot authenticate");
         cluster.mark().run(3 * SECOND_NS);
-        assertEquals(0, late.since(CounterDescriptor.REQUESTS_SENT));
+        assertEquals(0, joiner.since(CounterDescriptor.REQUESTS_SENT));
         cluster.assertNoErrors();
     }
 
@@ -181,10 +181,10 @@ class OriginAuthenticationScenarioTest
         }
         cluster.run(SECOND_NS);
 
-        final SimulatedNode late = cluster.add().attach(new SimulatedClient().retained(true)).node();
+        final SimulatedNode joiner = cluster.add().attach(new SimulatedClient().retained(true)).node();
         cluster.discoverAll();
         cluster.run(2 * SECOND_NS);
-        final int count = late.client().messages().size();
+        final int count = joiner.client().messages().size();
         assertTrue(count >= 10 && count < 60, () -> "Messages received: " + count);
 
         cluster.crash(0);

@@ -27,27 +27,29 @@ class PointToPointAttackScenarioTest
     private static final long FIRST = Origin.MAX_SEQUENCE + 1;
 
     private final SimulatedCluster cluster = new SimulatedCluster(1).start(3);
-    private final ScriptedPeer third = ScriptedPeers.add(cluster, "10.9.9.9:9", 0x11A4L);
+    private final ScriptedPeer attacker = ScriptedPeers.add(cluster, "10.9.9.9:9", 0x11A4L);
     private final SimulatedNode alice = cluster.node(0);
     private final SimulatedNode bob = cluster.node(1);
 
     @BeforeEach
-    void meet()
+    void connectAttacker()
     {
-        ScriptedPeers.discover(cluster, List.of(third));
+        ScriptedPeers.discover(cluster, List.of(attacker));
         cluster.run(300 * MS_NS);
-        third.probe(alice.address());
-        third.probe(bob.address());
+        attacker.probe(alice.address());
+        attacker.probe(bob.address());
         cluster.run(MS_NS);
     }
 
     @Test
     void shouldRejectMessagesAddressedToAnotherNode()
     {
-        third.send(
-            bob.address(), third.packet(PacketFlyweight.PUSH_MESSAGE).run(alice.nodeId(), FIRST, 1, bytes("stray")));
-        third.send(
-            bob.address(), third.packet(PacketFlyweight.PULL_RESPONSE).run(alice.nodeId(), FIRST, 1, bytes("stray")));
+        attacker.send(
+            bob.address(),
+            attacker.packet(PacketFlyweight.PUSH_MESSAGE).batch(alice.nodeId(), FIRST, 1, bytes("stray")));
+        attacker.send(
+            bob.address(),
+            attacker.packet(PacketFlyweight.PULL_RESPONSE).batch(alice.nodeId(), FIRST, 1, bytes("stray")));
         cluster.run(SECOND_NS);
 
         assertEquals(2, bob.counter(CounterDescriptor.REJECTED_BEYOND_WINDOW));
@@ -61,10 +63,11 @@ class PointToPointAttackScenarioTest
         alice.client().offerTo(bob, "for Bob");
         cluster.run(MS_NS);
         final WireTap tap = WireTap.on(cluster);
-        for (final long id : new long[] {bob.nodeId(), alice.nodeId(), third.nodeId()})
+        for (final long id : new long[] {bob.nodeId(), alice.nodeId(), attacker.nodeId()})
         {
-            third.send(
-                alice.address(), third.packet(PacketFlyweight.PULL_REQUEST).to(alice.nodeId()).range(id, FIRST, FIRST));
+            attacker.send(
+                alice.address(),
+                attacker.packet(PacketFlyweight.PULL_REQUEST).to(alice.nodeId()).range(id, FIRST, FIRST));
         }
         cluster.run(SECOND_NS);
 
@@ -79,9 +82,9 @@ class PointToPointAttackScenarioTest
         alice.client().offerTo(bob, "for Bob");
         cluster.run(MS_NS);
         // The attacker tries to confirm the message on Bob's behalf.
-        third.advertise(alice.address(), bob.nodeId(), FIRST, FIRST);
-        third.advertise(alice.address(), third.nodeId(), FIRST, FIRST);
-        third.advertise(alice.address(), alice.nodeId(), FIRST + 10, Long.MAX_VALUE);
+        attacker.advertise(alice.address(), bob.nodeId(), FIRST, FIRST);
+        attacker.advertise(alice.address(), attacker.nodeId(), FIRST, FIRST);
+        attacker.advertise(alice.address(), alice.nodeId(), FIRST + 10, Long.MAX_VALUE);
         cluster.run(MS_NS);
         cluster.network().filter(null);
 
@@ -92,15 +95,16 @@ class PointToPointAttackScenarioTest
     @Test
     void shouldKeepStreamsOfDifferentSendersSeparate()
     {
-        third.send(
-            bob.address(), third.packet(PacketFlyweight.PUSH_MESSAGE).run(bob.nodeId(), FIRST + 1, 1, bytes("second")));
-        cluster.directedLedger().onOffered(third.nodeId(), bob.nodeId(), 0, bytes("second"));
+        attacker.send(
+            bob.address(),
+            attacker.packet(PacketFlyweight.PUSH_MESSAGE).batch(bob.nodeId(), FIRST + 1, 1, bytes("second")));
+        cluster.directedLedger().onOffered(attacker.nodeId(), bob.nodeId(), 0, bytes("second"));
         alice.client().offerTo(bob, "first of Alice");
         cluster.runUntil(() -> bob.client().receivedCount() == 2, SECOND_NS);
         cluster.run(15 * SECOND_NS); // The attacker never sends its first message, so the gap timeout expires.
 
         assertEquals(1, bob.client().gaps().size());
-        assertEquals(third.nodeId(), bob.client().gaps().get(0).origin());
+        assertEquals(attacker.nodeId(), bob.client().gaps().get(0).origin());
     }
 
     private static byte[] bytes(final String text)

@@ -16,19 +16,19 @@ final class TamperingProtection implements PacketProtection
     static final int KEY_ID = 0x48454152;
 
     private final ClearProtection protection = new ClearProtection(KEY_ID, Long.MAX_VALUE);
-    private final int change;
+    private final int tamperOffset;
     int forgedCount;
 
     /** A special offset that truncates the datagram's last origin authenticator instead of flipping a bit. */
-    static final int CUT = Integer.MAX_VALUE;
+    static final int TRUNCATE = Integer.MAX_VALUE;
 
     /**
      * Creates a protection that flips a bit at the given batch offset. A negative offset counts from the end of the
      * batch.
      */
-    TamperingProtection(final int change)
+    TamperingProtection(final int tamperOffset)
     {
-        this.change = change;
+        this.tamperOffset = tamperOffset;
     }
 
     @Override
@@ -39,19 +39,21 @@ final class TamperingProtection implements PacketProtection
         int length = bodyLength;
         if (PacketFlyweight.hasBatches(type))
         {
-            int run = offset + PacketFlyweight.BODY_OFFSET;
-            while (run < end)
+            int batchOffset = offset + PacketFlyweight.BODY_OFFSET;
+            while (batchOffset < end)
             {
-                final int runEnd = PacketValidator.endOfBatch(packet, run, end);
-                if (BatchFlyweight.origin(packet, run) != PacketFlyweight.sender(packet, offset) &&
-                    !BatchFlyweight.isPointToPoint(packet, run))
+                final int batchEnd = PacketValidator.endOfBatch(packet, batchOffset, end);
+                if (BatchFlyweight.origin(packet, batchOffset) != PacketFlyweight.sender(packet, offset) &&
+                    !BatchFlyweight.isPointToPoint(packet, batchOffset))
                 {
                     forgedCount++;
-                    length -= change == CUT && runEnd == end ? cut(packet, run) : 0;
-                    final int at = change == CUT ? run : change < 0 ? runEnd + change : run + change;
-                    packet.putByte(at, (byte)(packet.getByte(at) ^ (change == CUT ? 0 : 1)));
+                    length -= tamperOffset == TRUNCATE && batchEnd == end ? truncateAuthenticator(packet, batchOffset) :
+                        0;
+                    final int at = tamperOffset == TRUNCATE ? batchOffset : tamperOffset < 0 ? batchEnd + tamperOffset :
+                        batchOffset + tamperOffset;
+                    packet.putByte(at, (byte)(packet.getByte(at) ^ (tamperOffset == TRUNCATE ? 0 : 1)));
                 }
-                run = runEnd;
+                batchOffset = batchEnd;
             }
         }
 
@@ -59,12 +61,12 @@ final class TamperingProtection implements PacketProtection
     }
 
     /** Truncates an authenticator to the MACs for the first two members, and returns the number of bytes removed. */
-    private static int cut(final MutableDirectBuffer packet, final int run)
+    private static int truncateAuthenticator(final MutableDirectBuffer packet, final int batchOffset)
     {
-        final int proof = BatchFlyweight.skipEntries(
-            packet, run + BatchFlyweight.HEADER_LENGTH, BatchFlyweight.count(packet, run));
-        final int length = BatchFlyweight.authenticatorLength(packet, proof);
-        BatchFlyweight.authenticatorLength(packet, proof, 2 * Long.BYTES);
+        final int authenticatorOffset = BatchFlyweight.skipEntries(
+            packet, batchOffset + BatchFlyweight.HEADER_LENGTH, BatchFlyweight.count(packet, batchOffset));
+        final int length = BatchFlyweight.authenticatorLength(packet, authenticatorOffset);
+        BatchFlyweight.authenticatorLength(packet, authenticatorOffset, 2 * Long.BYTES);
         return length - 2 * Long.BYTES;
     }
 
@@ -99,9 +101,9 @@ final class TamperingProtection implements PacketProtection
     }
 
     @Override
-    public String explain(final int code, final DirectBuffer packet, final int offset)
+    public String explain(final int result, final DirectBuffer packet, final int offset)
     {
-        return protection.explain(code, packet, offset);
+        return protection.explain(result, packet, offset);
     }
 
     @Override

@@ -17,7 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 public final class QuiescenceCheck
 {
-    private static final long IDLE_SYNCS_PER_SECOND = 5;
+    private static final long PERIODIC_SYNCS_PER_SECOND = 5;
 
     private QuiescenceCheck()
     {
@@ -27,13 +27,13 @@ public final class QuiescenceCheck
      * Lets the cluster settle for one second, and then asserts that it stays quiescent for the given number of seconds.
      * This method replaces the current network observer.
      */
-    public static void assertAtRest(final SimulatedCluster cluster, final int seconds)
+    public static void assertQuiescent(final SimulatedCluster cluster, final int seconds)
     {
         cluster.rest(SECOND_NS);
-        final long hot = cluster.sum(CounterDescriptor.HOT_SYNCS_SENT);
-        final long all = cluster.sum(CounterDescriptor.SYNCS_SENT);
+        final long hotSyncs = cluster.sum(CounterDescriptor.HOT_SYNCS_SENT);
+        final long syncsBefore = cluster.sum(CounterDescriptor.SYNCS_SENT);
         final long withheldBefore = cluster.sum(CounterDescriptor.SEND_WITHHELD);
-        final long[] idle = idleSyncs(cluster);
+        final long[] periodicBefore = periodicSyncs(cluster);
         final WireTap tap = WireTap.on(cluster);
 
         cluster.rest(seconds * SECOND_NS);
@@ -44,34 +44,34 @@ public final class QuiescenceCheck
         assertEquals(List.of(), tap.ofType(PacketFlyweight.PULL_REQUEST));
         assertEquals(List.of(), tap.ofType(PacketFlyweight.PULL_RESPONSE));
         assertEquals(
-            hot, cluster.sum(CounterDescriptor.HOT_SYNCS_SENT),
+            hotSyncs, cluster.sum(CounterDescriptor.HOT_SYNCS_SENT),
             "An idle cluster should send no syncs for new messages");
         final long syncs = tap.ofType(PacketFlyweight.PULL_SYNC).size();
-        assertEquals(syncs, cluster.sum(CounterDescriptor.SYNCS_SENT) - all);
-        long idleSyncs = 0;
-        for (int i = 0; i < idle.length; i++)
+        assertEquals(syncs, cluster.sum(CounterDescriptor.SYNCS_SENT) - syncsBefore);
+        long periodicSyncs = 0;
+        for (int i = 0; i < periodicBefore.length; i++)
         {
             final SimulatedNode node = cluster.nodes().get(i);
             if (node.isRunning())
             {
-                final long count = node.counter(CounterDescriptor.PERIODIC_SYNCS_SENT) - idle[i];
-                final boolean isAlone = node.counter(CounterDescriptor.PEERS_LIVE) == 0;
-                final long expected = isAlone ? 0 : seconds * IDLE_SYNCS_PER_SECOND;
+                final long count = node.counter(CounterDescriptor.PERIODIC_SYNCS_SENT) - periodicBefore[i];
+                final boolean hasNoPeers = node.counter(CounterDescriptor.PEERS_LIVE) == 0;
+                final long expected = hasNoPeers ? 0 : seconds * PERIODIC_SYNCS_PER_SECOND;
                 assertTrue(
                     count >= expected - 1 - withheld && count <= expected + 1,
                     "Unexpected number of periodic syncs: " + count);
-                idleSyncs += count;
-                assertNothingWaits(node);
+                periodicSyncs += count;
+                assertNothingPending(node);
             }
         }
         // Each periodic sync gets at most one reply. One reply per node may belong to a sync sent before the capture
         // began.
         assertTrue(
-            syncs <= 2 * idleSyncs + idle.length,
-            syncs + " syncs were sent, which is too many for this number of periodic syncs: " + idleSyncs);
+            syncs <= 2 * periodicSyncs + periodicBefore.length,
+            syncs + " syncs were sent, which is too many for this number of periodic syncs: " + periodicSyncs);
     }
 
-    private static void assertNothingWaits(final SimulatedNode node)
+    private static void assertNothingPending(final SimulatedNode node)
     {
         assertEquals(0, node.counter(CounterDescriptor.UNACKED_BYTES), "All published bytes should be acknowledged");
         assertEquals(0, node.counter(CounterDescriptor.ACK_WINDOWS_OPEN), "No push should be waiting for ACKs");
@@ -79,7 +79,7 @@ public final class QuiescenceCheck
             (client) -> assertEquals(0, client.publication().size(), "The publication ring should be empty"));
     }
 
-    private static long[] idleSyncs(final SimulatedCluster cluster)
+    private static long[] periodicSyncs(final SimulatedCluster cluster)
     {
         return cluster.nodes().stream().mapToLong((node) -> node.counter(CounterDescriptor.PERIODIC_SYNCS_SENT))
             .toArray();

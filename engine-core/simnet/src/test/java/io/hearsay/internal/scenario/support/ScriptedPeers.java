@@ -101,7 +101,7 @@ public final class ScriptedPeers
             payloads[i][0] = (byte)(first + i);
             cluster.ledger().onOffered(peer.nodeId(), 0, payloads[i]);
         }
-        peer.send(to.address(), peer.packet(PacketFlyweight.PUSH_MESSAGE).run(peer.nodeId(), first, 1, payloads));
+        peer.send(to.address(), peer.packet(PacketFlyweight.PUSH_MESSAGE).batch(peer.nodeId(), first, 1, payloads));
         cluster.run(ARRIVAL_NS);
     }
 }

@@ -22,7 +22,7 @@ public final class Traffic
     private int maxLength = 100;
     private int flags = PublicationDescriptor.RELIABLE;
     private int topicCount = 1;
-    private int openCount;
+    private int activeClientCount;
     private long backPressuredCount;
 
     /** Creates an idle load generator. Call {@link #from} or {@link #fromAll} to start publishing. */
@@ -70,7 +70,7 @@ public final class Traffic
      */
     public Traffic from(final SimulatedClient client, final int messageCount)
     {
-        openCount++;
+        activeClientCount++;
         burst(client, 0, messageCount);
         return this;
     }
@@ -78,13 +78,13 @@ public final class Traffic
     /** Returns true if all messages have been offered and delivered. */
     public boolean isComplete()
     {
-        return openCount == 0 && cluster.isComplete();
+        return activeClientCount == 0 && cluster.isComplete();
     }
 
     /** Returns true if all clients have finished offering their messages. */
     public boolean isOffered()
     {
-        return openCount == 0;
+        return activeClientCount == 0;
     }
 
     /** Returns the number of offers that failed because a publication ring was full. */
@@ -97,7 +97,7 @@ public final class Traffic
     {
         if (client.isClosed() || !client.node().isRunning())
         {
-            openCount--;
+            activeClientCount--;
             return;
         }
 
@@ -114,7 +114,7 @@ public final class Traffic
         }
         if (done == messageCount)
         {
-            openCount--;
+            activeClientCount--;
             return;
         }
 

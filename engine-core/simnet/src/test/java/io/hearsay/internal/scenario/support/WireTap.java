@@ -23,21 +23,21 @@ public final class WireTap implements NetworkObserver
     private final List<Packet> packets = new ArrayList<>();
 
     /** The sequence range of a message batch, or a range listed in a sync or a pull request. */
-    public record Part(long origin, long first, long last, int hops)
+    public record Range(long origin, long first, long last, int hops)
     {
     }
 
     /** A decoded datagram with its send time and addresses. */
-    public record Packet(long atNs, String from, String to, byte type, long sender, long number, List<Part> parts)
+    public record Packet(long atNs, String from, String to, byte type, long sender, long number, List<Range> ranges)
     {
         public int messageCount()
         {
-            return parts.stream().mapToInt((part) -> (int)(part.last - part.first + 1)).sum();
+            return ranges.stream().mapToInt((range) -> (int)(range.last - range.first + 1)).sum();
         }
 
-        public boolean names(final long origin)
+        public boolean containsOrigin(final long origin)
         {
-            return parts.stream().anyMatch((part) -> part.origin == origin);
+            return ranges.stream().anyMatch((range) -> range.origin == origin);
         }
     }
 
@@ -71,12 +71,12 @@ public final class WireTap implements NetworkObserver
     /** Returns the captured pushes that carry messages. A push without messages is a probe. */
     public List<Packet> pushes()
     {
-        return select((packet) -> packet.type == PacketFlyweight.PUSH_MESSAGE && !packet.parts.isEmpty());
+        return select((packet) -> packet.type == PacketFlyweight.PUSH_MESSAGE && !packet.ranges.isEmpty());
     }
 
     public List<Packet> probes()
     {
-        return select((packet) -> packet.type == PacketFlyweight.PUSH_MESSAGE && packet.parts.isEmpty());
+        return select((packet) -> packet.type == PacketFlyweight.PUSH_MESSAGE && packet.ranges.isEmpty());
     }
 
     public List<Packet> select(final Predicate<Packet> condition)
@@ -105,14 +105,14 @@ public final class WireTap implements NetworkObserver
         final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
         final byte type = PacketFlyweight.type(buffer, 0);
         final int end = ClearProtection.endOfBody(bytes);
-        final List<Part> parts = new ArrayList<>();
+        final List<Range> ranges = new ArrayList<>();
         int at = PacketFlyweight.BODY_OFFSET;
         if (PacketFlyweight.hasBatches(type))
         {
             while (at < end)
             {
                 final long first = BatchFlyweight.firstSequence(buffer, at);
-                parts.add(new Part(
+                ranges.add(new Range(
                     BatchFlyweight.origin(buffer, at),
                     first,
                     first + BatchFlyweight.count(buffer, at) - 1,
@@ -125,7 +125,7 @@ public final class WireTap implements NetworkObserver
             at += type == PacketFlyweight.PULL_REQUEST ? RangeFlyweight.TO_LENGTH : 0;
             for (; at < end; at += RangeFlyweight.LENGTH)
             {
-                parts.add(new Part(
+                ranges.add(new Range(
                     RangeFlyweight.origin(buffer, at),
                     RangeFlyweight.first(buffer, at),
                     RangeFlyweight.last(buffer, at),
@@ -140,6 +140,6 @@ public final class WireTap implements NetworkObserver
             type,
             PacketFlyweight.sender(buffer, 0),
             PacketFlyweight.packetNumber(buffer, 0),
-            parts);
+            ranges);
     }
 }

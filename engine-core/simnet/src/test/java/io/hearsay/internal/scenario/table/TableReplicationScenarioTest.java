@@ -61,17 +61,17 @@ class TableReplicationScenarioTest
         {
             cluster.run(10 * MS_NS);
         }
-        settle(cluster, 5 * SECOND_NS);
+        awaitConvergence(cluster, 5 * SECOND_NS);
 
         final SimulatedNode joiner = cluster.add();
         // The joiner starts with one entry, so its table is incomplete but not empty.
         new TableClient(cluster, 5).put("mine", "5");
         cluster.run(10 * MS_NS);
         cluster.discoverAll();
-        final long tookNs = settle(cluster, 2 * SECOND_NS);
+        final long elapsedNs = awaitConvergence(cluster, 2 * SECOND_NS);
 
         assertEquals(count + 1, TableClient.values(joiner).size());
-        assertTrue(tookNs < 1_500 * MS_NS, "Elapsed time: " + tookNs / MS_NS + " ms");
+        assertTrue(elapsedNs < 1_500 * MS_NS, "Elapsed time: " + elapsedNs / MS_NS + " ms");
         // The joiner also receives some entries as retained messages, which this counter does not include.
         final long sent = cluster.sum(CounterDescriptor.MESSAGES_POINT_TO_POINT);
         assertTrue(sent < 3 * count / 2, "Entries sent: " + sent);
@@ -90,8 +90,8 @@ class TableReplicationScenarioTest
         {
             clients.get(i % 4).put("old " + i, "v".repeat(100));
         }
-        forget(cluster);
-        settle(cluster, 20 * SECOND_NS);
+        evictUpdatesFromLogs(cluster);
+        awaitConvergence(cluster, 20 * SECOND_NS);
         cluster.nodes().forEach((node) -> assertTrue(node.agent().state().table.isComplete()));
 
         final List<SimulatedNode> joiners = List.of(cluster.add(), cluster.add());
@@ -158,10 +158,10 @@ class TableReplicationScenarioTest
         cluster.network().group("island", List.of(cluster.node(0).address(), cluster.node(1).address()));
         cluster.network().separate("island", SimulatedNetwork.OTHERS);
         write(cluster, clients, random, 300);
-        forget(cluster);
+        evictUpdatesFromLogs(cluster);
         cluster.network().heal();
 
-        settle(cluster, 20 * SECOND_NS);
+        awaitConvergence(cluster, 20 * SECOND_NS);
         assertTrue(cluster.sum(CounterDescriptor.TABLE_REPAIRED) > 10);
         assertTrue(TableClient.values(cluster.node(0)).size() > 10);
     }
@@ -178,10 +178,10 @@ class TableReplicationScenarioTest
         cluster.network().separate("island", SimulatedNetwork.OTHERS);
         client.remove("a");
         client.remove("b");
-        forget(cluster);
+        evictUpdatesFromLogs(cluster);
         cluster.network().heal();
 
-        settle(cluster, 20 * SECOND_NS);
+        awaitConvergence(cluster, 20 * SECOND_NS);
 
         assertEquals(Map.of(), TableClient.values(cluster.node(2)));
     }
@@ -198,7 +198,7 @@ class TableReplicationScenarioTest
         for (int i = 0; i < 3; i++)
         {
             cluster.restart(i);
-            settle(cluster, 10 * SECOND_NS);
+            awaitConvergence(cluster, 10 * SECOND_NS);
         }
 
         assertEquals(Map.of("a", "1", "long", "v".repeat(60_000)), TableClient.values(cluster.node(1)));
@@ -228,7 +228,7 @@ class TableReplicationScenarioTest
     }
 
     /** Publishes enough messages to evict the table updates from every message log. */
-    private static void forget(final SimulatedCluster cluster)
+    private static void evictUpdatesFromLogs(final SimulatedCluster cluster)
     {
         for (final SimulatedNode node : cluster.nodes())
         {
@@ -264,21 +264,21 @@ class TableReplicationScenarioTest
     }
 
     /** Runs the cluster until all tables are equal, and returns the elapsed time in nanoseconds. */
-    private static long settle(final SimulatedCluster cluster, final long maxDurationNs)
+    private static long awaitConvergence(final SimulatedCluster cluster, final long maxDurationNs)
     {
-        long tookNs = 0;
-        while (!isSame(cluster))
+        long elapsedNs = 0;
+        while (!hasConverged(cluster))
         {
-            assertTrue(tookNs < maxDurationNs, () -> "The tables still differ after " + maxDurationNs + " ns: " +
+            assertTrue(elapsedNs < maxDurationNs, () -> "The tables still differ after " + maxDurationNs + " ns: " +
                 cluster.nodes().stream().map((node) -> TableClient.values(node).size()).toList());
             cluster.run(10 * MS_NS);
-            tookNs += 10 * MS_NS;
+            elapsedNs += 10 * MS_NS;
         }
 
-        return tookNs;
+        return elapsedNs;
     }
 
-    private static boolean isSame(final SimulatedCluster cluster)
+    private static boolean hasConverged(final SimulatedCluster cluster)
     {
         final Map<String, String> first = TableClient.values(cluster.node(0));
         return cluster.nodes().stream().allMatch((node) -> TableClient.values(node).equals(first));

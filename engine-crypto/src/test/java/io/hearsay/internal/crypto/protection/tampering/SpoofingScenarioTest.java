@@ -218,7 +218,7 @@ class SpoofingScenarioTest
             final SimulatedNode victim = cluster.node(0);
             final long peerId = cluster.node(1).agent().nodeId();
             final byte[] body =
-                ValidBody.of(PacketBuilder.of(PUSH, 0, 0, 0).run(peerId, 1, 0, "unseen".getBytes(UTF_8)));
+                ValidBody.of(PacketBuilder.of(PUSH, 0, 0, 0).batch(peerId, 1, 0, "unseen".getBytes(UTF_8)));
             for (int i = 0; i < 16; i++)
             {
                 final byte[] forged = TestProtection.seal(

@@ -33,7 +33,7 @@ final class ValidBody
                 break;
 
             default:
-                datagram.run(7, 1, 1, new byte[5], new byte[0]).run(8, 3, 0, new byte[20]);
+                datagram.batch(7, 1, 1, new byte[5], new byte[0]).batch(8, 3, 0, new byte[20]);
                 break;
         }
         return of(datagram);
