@@ -12,7 +12,7 @@ import io.hearsay.internal.core.membership.AddressBook;
 import io.hearsay.internal.core.membership.Departure;
 import io.hearsay.internal.core.membership.MemberLookup;
 import io.hearsay.internal.core.membership.Members;
-import io.hearsay.internal.core.membership.TrustSpread;
+import io.hearsay.internal.core.membership.TrustListDistributor;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.GossipContext;
 import io.hearsay.internal.core.probe.MulticastProber;
@@ -20,6 +20,7 @@ import io.hearsay.internal.core.probe.PathMtuProber;
 import io.hearsay.internal.core.probe.Prober;
 import io.hearsay.internal.core.pull.AdvertisedRanges;
 import io.hearsay.internal.core.pull.HotOrigins;
+import io.hearsay.internal.core.pull.LossDetector;
 import io.hearsay.internal.core.pull.OrderReserve;
 import io.hearsay.internal.core.pull.OriginLifecycle;
 import io.hearsay.internal.core.pull.PeriodicSync;
@@ -32,8 +33,8 @@ import io.hearsay.internal.core.push.Pusher;
 import io.hearsay.internal.core.receive.Acceptor;
 import io.hearsay.internal.core.receive.AckCollector;
 import io.hearsay.internal.core.receive.AckReceiver;
-import io.hearsay.internal.core.receive.BodyReceiver;
 import io.hearsay.internal.core.receive.IdRenewal;
+import io.hearsay.internal.core.receive.PacketDispatcher;
 import io.hearsay.internal.core.receive.PacketReceiver;
 import io.hearsay.internal.core.receive.Rejections;
 import io.hearsay.internal.core.receive.SyncReceiver;
@@ -81,7 +82,7 @@ public final class GossipAgent implements Agent
     private final OriginLifecycle lifecycle;
     /** Null if all nodes encrypt with the shared cluster key. */
     private final KeyExchange keyExchange;
-    private final TrustSpread trustSpread;
+    private final TrustListDistributor trustSpread;
     private final Prober prober;
     private final PathMtuProber pathProber;
     private final MulticastProber groupProber;
@@ -131,9 +132,12 @@ public final class GossipAgent implements Agent
             node.settings, node.counters, node.errorHandler);
         final PullRequester requester = new PullRequester(
             node.clock, node.rtt, node.store, node.peers, node.sender, node.settings, node.counters, claims, reserve);
+        final LossDetector lossDetector = new LossDetector(
+            node.clock, node.topology, node.rtt, node.store, node.peers, node.counters, claims,
+            node.authenticator != null, node.settings);
         lifecycle = new OriginLifecycle(
-            node.clock, node.localNode, node.topology, node.rtt, node.store, node.peers, node.authenticator,
-            node.settings, node.counters, claims, requester);
+            node.clock, node.localNode, node.store, node.peers, node.settings, node.counters, claims, requester,
+            lossDetector);
         final Publisher publisher = new Publisher(
             node.clock, node.localNode, node.store, node.peers, node.sender, node.table, node.authenticator,
             node.settings, node.counters, heldMessages, lifecycle, reserve, pushLimit);
@@ -178,18 +182,18 @@ public final class GossipAgent implements Agent
         addressBook = new AddressBook(
             node.clock, node.localNode, node.peers, node.counters, node.errorHandler, transport, members);
         trustSpread = keyExchange == null ? null :
-            new TrustSpread(
+            new TrustListDistributor(
                 node.clock, node.localNode, node.topology, node.peers, node.table, node.keys, node.random,
                 node.errorHandler, keyExchange, members, tableAnswers);
         final SyncReceiver syncReceiver =
             new SyncReceiver(
                 node.clock, node.localNode, node.rtt, node.store, node.peers, node.sender, node.table, node.settings,
                 node.counters, lifecycle, claims, requester, heldMessages, syncWriter, tableSync);
-        final BodyReceiver bodies = new BodyReceiver(
-            node.localNode, node.peers, node.counters, acceptor, ackCollector,
-            new AckReceiver(
-                node.clock, node.localNode, node.rtt, node.peers, node.sender, node.counters, ackWindows, groupProber),
-                syncReceiver, requester, answerer, tableSync, pathProber);
+        final AckReceiver ackReceiver = new AckReceiver(
+            node.clock, node.localNode, node.rtt, node.peers, node.sender, node.counters, ackWindows, groupProber);
+        final PacketDispatcher bodies = new PacketDispatcher(
+            node.localNode, node.peers, node.counters, acceptor, ackCollector, ackReceiver, syncReceiver, requester,
+            answerer, tableSync, pathProber);
         packetReceiver = new PacketReceiver(
             node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.authenticator,
             node.counters, protection,

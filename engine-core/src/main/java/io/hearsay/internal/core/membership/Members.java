@@ -47,27 +47,14 @@ public final class Members
     private static final int CHECKED_AT_ONCE = 4;
     private static final int MAX_UNHEARD = 8;
 
-    /** Options that should have the same value on all nodes of a cluster. */
-    private static final List<EngineOption> SHARED_OPTIONS = List.of(
-        EngineOption.FANOUT,
-        EngineOption.FULL_MESH_MAX_PEERS,
-        EngineOption.EAGER_HOPS,
-        EngineOption.ACK_TIMEOUT,
-        EngineOption.ACK_DELAY,
-        EngineOption.SYNC_INTERVAL,
-        EngineOption.PEER_TIMEOUT,
-        EngineOption.MAX_CLOCK_SKEW,
-        EngineOption.TABLE_LENGTH);
-
     private final CycleClock clock;
     private final LocalNode localNode;
     private final OriginTable origins;
     private final PeerTable peers;
     private final TableStore table;
     private final SenderKeys keys;
-    private final Settings settings;
     private final EngineCounters counters;
-    private final ErrorHandler errorHandler;
+    private final SharedOptions sharedOptions;
     private final PacketTransport transport;
     private final TablePublisher entries;
     private final Listener listener;
@@ -113,15 +100,14 @@ public final class Members
         this.peers = peers;
         this.table = table;
         this.keys = keys;
-        this.settings = settings;
         this.counters = counters;
-        this.errorHandler = errorHandler;
+        this.sharedOptions = new SharedOptions(settings, errorHandler);
         this.transport = transport;
         this.entries = entries;
         this.listener = listener;
         memberRows = counters.table(CounterScope.MEMBER);
         peerTimeoutNs = settings.get(EngineOption.PEER_TIMEOUT);
-        own = withSharedOptions(self);
+        own = sharedOptions.addTo(self);
         table.onMembers(this::onEntry);
     }
 
@@ -129,16 +115,6 @@ public final class Members
     public void describe(final MemberEntry entry)
     {
         described.set(entry);
-    }
-
-    private MemberEntry withSharedOptions(final MemberEntry entry)
-    {
-        MemberEntry result = entry;
-        for (final EngineOption option : SHARED_OPTIONS)
-        {
-            result = result.with(option.key(), option.unit().format(settings.get(option)));
-        }
-        return result;
     }
 
     long[] presentIds()
@@ -207,7 +183,7 @@ public final class Members
         final MemberEntry entry = described.get() == null ? null : described.getAndSet(null);
         if (entry != null)
         {
-            own = withSharedOptions(entry);
+            own = sharedOptions.addTo(entry);
             isReachChanged = true; // The list of unreachable members must be added to the new entry.
             isOwnDue = true;
         }
@@ -428,23 +404,7 @@ public final class Members
         }
 
         member.isCompared = true;
-        final StringBuilder differences = new StringBuilder();
-        for (final EngineOption option : SHARED_OPTIONS)
-        {
-            final String theirs = member.entry.get(option.key());
-            if (!theirs.isEmpty() && !theirs.equals(own.get(option.key())))
-            {
-                differences.append(differences.isEmpty() ? "" : ", ")
-                    .append(option.key()).append('=').append(theirs).append(" (local value ")
-                    .append(own.get(option.key())).append(')');
-            }
-        }
-        if (!differences.isEmpty())
-        {
-            errorHandler.onError(new IllegalStateException(
-                "Member " + member.entry.get(MemberEntry.NAME) + " at " + member.address + " uses " + differences +
-                ". Configure the same values on all nodes."));
-        }
+        sharedOptions.reportDifferences(own, member.entry);
     }
 
     private void show(final Member member, final Peer peer)

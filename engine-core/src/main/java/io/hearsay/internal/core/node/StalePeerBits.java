@@ -1,6 +1,6 @@
 package io.hearsay.internal.core.node;
 
-import io.hearsay.internal.core.origin.Holes;
+import io.hearsay.internal.core.origin.HolePool;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerHandler;
 
@@ -10,10 +10,10 @@ import io.hearsay.internal.core.peer.PeerHandler;
  */
 public final class StalePeerBits implements PeerHandler
 {
-    private final Holes holes;
+    private final HolePool holes;
     private long mask;
 
-    public StalePeerBits(final Holes holes)
+    public StalePeerBits(final HolePool holes)
     {
         this.holes = holes;
     }

@@ -6,7 +6,7 @@ package io.hearsay.internal.core.origin;
  */
 final class HoleList
 {
-    private final Holes holes;
+    private final HolePool holes;
     /** The sentinel element that precedes the first hole. */
     private final Hole head = new Hole();
     /**
@@ -15,7 +15,7 @@ final class HoleList
      */
     private Hole lookedBefore = head;
 
-    HoleList(final Holes holes)
+    HoleList(final HolePool holes)
     {
         this.holes = holes;
     }

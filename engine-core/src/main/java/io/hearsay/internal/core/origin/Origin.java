@@ -59,7 +59,7 @@ public final class Origin
     private int firstAcceptedMs;
     private MemberEntry publisherEntry;
 
-    Origin(final int index, final Holes holes, final boolean isJournaled)
+    Origin(final int index, final HolePool holes, final boolean isJournaled)
     {
         this.index = index;
         window = new ReceiveWindow(holes);

@@ -26,7 +26,7 @@ public final class OriginTable
     private long tombstoneCount;
     private Origin[] origins;
     private final ArrayDeque<Origin> free = new ArrayDeque<>();
-    private final Holes holes;
+    private final HolePool holes;
     private final int maxOrigins;
     private final int maxTombstones;
     private final boolean isJournaled;
@@ -39,11 +39,11 @@ public final class OriginTable
         this.maxTombstones = maxTombstones;
         this.isJournaled = isJournaled;
         origins = new Origin[maxOrigins];
-        holes = new Holes(MIN_HOLES + maxOrigins);
+        holes = new HolePool(MIN_HOLES + maxOrigins);
     }
 
     /** Returns the hole pool that all receive windows share. */
-    public Holes holes()
+    public HolePool holes()
     {
         return holes;
     }

@@ -17,7 +17,7 @@ public final class ReceiveWindow
      */
     private static final long MAX_JUMP = 1L << 40;
 
-    private final Holes holes;
+    private final HolePool holes;
     private final HoleList holeList;
     private long base;
     /** The window size is measured from this sequence until all earlier messages have been received. */
@@ -36,7 +36,7 @@ public final class ReceiveWindow
     private boolean isBaseFinal;
     private boolean isNamed;
 
-    ReceiveWindow(final Holes holes)
+    ReceiveWindow(final HolePool holes)
     {
         this.holes = holes;
         holeList = new HoleList(holes);

@@ -12,7 +12,7 @@ import io.hearsay.internal.core.counters.EngineCounters;
 public final class DiscoveredAddresses
 {
     private final KnownAddresses addresses;
-    private final OwnAddresses own;
+    private final LocalAddresses own;
     private final PeerRegistry registry;
     private final ProbeSchedule probes;
     private final EngineCounters counters;
@@ -23,7 +23,7 @@ public final class DiscoveredAddresses
 
     DiscoveredAddresses(
         final KnownAddresses addresses,
-        final OwnAddresses own,
+        final LocalAddresses own,
         final PeerRegistry registry,
         final ProbeSchedule probes,
         final EngineCounters counters,

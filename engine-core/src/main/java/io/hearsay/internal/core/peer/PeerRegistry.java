@@ -22,7 +22,7 @@ final class PeerRegistry
 
     private final PacketTransport transport;
     private final KnownAddresses addresses;
-    private final OwnAddresses own;
+    private final LocalAddresses own;
     private final FailureDetector<Peer> detector;
     private final ProbeSchedule probes;
     private final OpenProbes openProbes;
@@ -41,7 +41,7 @@ final class PeerRegistry
     PeerRegistry(
         final PacketTransport transport,
         final KnownAddresses addresses,
-        final OwnAddresses own,
+        final LocalAddresses own,
         final FailureDetector<Peer> detector,
         final ProbeSchedule probes,
         final OpenProbes openProbes,

@@ -35,7 +35,7 @@ public final class PeerTable
     private final EngineCounters counters;
     private final PeerHandler handler;
     private final KnownAddresses addresses = new KnownAddresses();
-    private final OwnAddresses own = new OwnAddresses();
+    private final LocalAddresses own = new LocalAddresses();
     private final FailureDetector<Peer> detector;
     private final ProbeSchedule probes;
     private final PeerRegistry registry;

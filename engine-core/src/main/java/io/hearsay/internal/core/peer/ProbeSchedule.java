@@ -35,7 +35,7 @@ final class ProbeSchedule
     private static final int LINE_COUNT = 4;
 
     private final KnownAddresses addresses;
-    private final OwnAddresses own;
+    private final LocalAddresses own;
     private final FailureDetector<Peer> detector;
     /** Addresses without a known peer that are probed once per <code>probeInterval</code>. */
     private final BitSet unheard = new BitSet();
@@ -52,7 +52,7 @@ final class ProbeSchedule
     private int probesInSecond;
 
     ProbeSchedule(
-        final KnownAddresses addresses, final OwnAddresses own, final FailureDetector<Peer> detector,
+        final KnownAddresses addresses, final LocalAddresses own, final FailureDetector<Peer> detector,
         final Settings settings)
     {
         this.addresses = addresses;

@@ -4,28 +4,20 @@ import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.core.log.MessageLog;
-import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Formulas;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.MessageStore;
-import io.hearsay.internal.core.node.RttStats;
-import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.origin.Hole;
 import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.origin.ReceiveWindow;
-import io.hearsay.internal.core.origin.RetainedIndex;
 import io.hearsay.internal.core.origin.RetainedRanges;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.rings.DeliveryDescriptor;
-import io.hearsay.internal.core.spi.OriginAuthenticator;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Creates origins, declares their unrecoverable messages lost, and evicts idle origins. A few origins are checked each
+ * Creates origins, runs loss detection on their holes, and evicts idle origins. A few origins are checked each
  * millisecond in round-robin order.
  */
 public final class OriginLifecycle
@@ -40,75 +32,54 @@ public final class OriginLifecycle
     /** Upper bound on the number of messages that a publisher can have in flight when its first message arrives. */
     private static final int MAX_UNDER_WAY = 1 << 18;
 
-    /** Number of periodic sync intervals to wait for a peer to advertise a missing message before declaring it lost. */
-    private static final int HEARSAY_INTERVALS = 5;
-
     /** Length of the join phase in periodic sync intervals, enough for a new node to discover almost every origin. */
     private static final int JOIN_INTERVALS = 300;
 
     private static final long LOOK_INTERVAL_NS = CycleClock.MS_NS;
-    private static final long NO_POSITION = -1;
 
     private final CycleClock clock;
     private final LocalNode localNode;
-    private final Topology topology;
-    private final RttStats rtt;
     private final MessageStore store;
-    private final MessageLog log;
-    private final RetainedIndex retainedIndex;
     private final RetainedRanges retainedRanges;
     private final OriginTable origins;
     private final PeerTable peers;
-    private final OriginAuthenticator authenticator;
     private final EngineCounters counters;
     private final AdvertisedRanges claims;
     private final PullRequester requester;
-    private final long idleSyncsNs;
+    private final LossDetector lossDetector;
     private final long joinHistory;
     private final long joinNs;
-    private final long gapTimeoutNs;
-    private final long ackTimeoutNs;
     private final long originLingerNs;
     private final long gapStepNs;
     private OriginHandler originHandler;
     private int next;
     private long lookedNs;
-    private long lastGapPosition = NO_POSITION;
     private boolean hasMetAnybody;
     private long joinedNs = Long.MAX_VALUE;
 
     public OriginLifecycle(
         final CycleClock clock,
         final LocalNode localNode,
-        final Topology topology,
-        final RttStats rtt,
         final MessageStore store,
         final PeerTable peers,
-        final OriginAuthenticator authenticator,
         final Settings settings,
         final EngineCounters counters,
         final AdvertisedRanges claims,
-        final PullRequester requester)
+        final PullRequester requester,
+        final LossDetector lossDetector)
     {
         this.clock = clock;
         this.localNode = localNode;
-        this.topology = topology;
-        this.rtt = rtt;
         this.store = store;
-        this.log = store.log();
-        this.retainedIndex = store.index();
         this.retainedRanges = store.ranges();
         this.origins = store.origins();
         this.peers = peers;
-        this.authenticator = authenticator;
         this.counters = counters;
         this.claims = claims;
         this.requester = requester;
-        idleSyncsNs = HEARSAY_INTERVALS * settings.get(EngineOption.SYNC_INTERVAL);
+        this.lossDetector = lossDetector;
         joinHistory = settings.get(EngineOption.JOIN_HISTORY);
         joinNs = JOIN_INTERVALS * settings.get(EngineOption.SYNC_INTERVAL);
-        gapTimeoutNs = settings.get(EngineOption.GAP_TIMEOUT);
-        ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
         originLingerNs = settings.get(EngineOption.ORIGIN_LINGER);
         hasMetAnybody = store.journal() == null; // With a journal, loss detection waits for first contact with a peer.
         gapStepNs = Formulas.gapStepNs(settings.get(EngineOption.GAP_TIMEOUT));
@@ -343,7 +314,7 @@ public final class OriginLifecycle
             {
                 claims.purge(origin);
                 askOrigin(origin);
-                work += declareGaps(origin);
+                work += lossDetector.declareGaps(origin, originHandler);
                 if (clock.nowNs() - origin.lastSeenNs() > originLingerNs && store.isForgettable(origin) &&
                     !retainedRanges.isStored(origin))
                 {
@@ -393,78 +364,6 @@ public final class OriginLifecycle
         }
     }
 
-    private int declareGaps(final Origin origin)
-    {
-        int declared = 0;
-        Hole hole = origin.window.firstHole();
-        while (hole != null)
-        {
-            final Hole following = hole.next();
-            if (isLost(origin, hole))
-            {
-                if (authenticator != null && origin.window.isClaimedOnly(hole))
-                {
-                    // The advertisement may be forged. Declaring a loss would discard the genuine messages with these
-                    // sequences if they are published later.
-                    origin.window.retract(hole);
-                    return declared;
-                }
-                if (!declare(origin, hole))
-                {
-                    return declared;
-                }
-                declared++;
-            }
-            hole = following;
-        }
-
-        return declared;
-    }
-
-    private boolean isLost(final Origin origin, final Hole hole)
-    {
-        final long missingNs = clock.nowNs() - hole.sinceNs();
-        if (missingNs >= gapTimeoutNs)
-        {
-            return !isComing(origin, hole);
-        }
-
-        if (origin.isPointToPoint())
-        {
-            final Peer publisher = peers.find(origin.publisher());
-            final boolean isNowhere = hole.isDeniedByOrigin() || publisher == null || publisher.hasDeparted();
-            return isNowhere && !claims.isClaimed(origin, hole.first(), hole.last());
-        }
-
-        final int needed = Math.max(1, Math.min(peers.candidateCount(), topology.rounds()));
-        final int denied = Long.bitCount(hole.deniedBy());
-        if (denied < needed || claims.isClaimed(origin, hole.first(), hole.last()))
-        {
-            return false;
-        }
-
-        // In a full mesh, a live publisher keeps a message until all peers have it, so its report is decisive. In a
-        // larger cluster, it may release messages that other peers can still provide.
-        final boolean isOriginLive = peers.isCandidate(peers.addressOf(origin.publisher()));
-        if (isOriginLive && topology.isFullMesh())
-        {
-            return hole.isDeniedByOrigin();
-        }
-
-        return missingNs >=
-            Formulas.hearsayNs(topology.rounds(), rtt.syncIntervalNs(), ackTimeoutNs) + idleSyncsNs;
-    }
-
-    /**
-     * Returns true if a hole is only waiting its turn: a peer can fill it, and repair of the same origin is making
-     * progress.
-     */
-    private boolean isComing(final Origin origin, final Hole hole)
-    {
-        return clock.nowNs() - origin.window.filledNs() < gapTimeoutNs &&
-            claims.isAvailable(origin, hole.first());
-    }
-
     /**
      * Restarts all loss timers if this node has made first contact with a peer. Returns false if it has no peer yet.
      */
@@ -481,68 +380,5 @@ public final class OriginLifecycle
         }
 
         return hasMetAnybody;
-    }
-
-    /**
-     * Declares a hole lost and appends a gap record for the clients. Messages that predate this node's join are skipped
-     * without a gap, provided that a peer reported them as unavailable.
-     *
-     * @return false if the log is too full for the gap record.
-     */
-    private boolean declare(final Origin origin, final Hole hole)
-    {
-        if (hole == origin.window.firstHole() && origin.window.isHistoryOpen() &&
-            (hole.deniedBy() != 0 || hole.isDeniedByOrigin()))
-        {
-            counters.add(CounterDescriptor.HISTORY_SKIPPED, origin.dropHistory());
-            originHandler.onBeginningMoved(origin);
-            return true; // Any remainder of the hole contains required messages and is checked in the next scan.
-        }
-
-        if (!mergeWithLastGap(origin, hole))
-        {
-            final int length = RecordDescriptor.BODY_OFFSET + DeliveryDescriptor.GAP_LENGTH;
-            final int offset = store.claim(length, 1);
-            if (offset == MessageLog.FULL)
-            {
-                return false;
-            }
-
-            DeliveryDescriptor.putGap(
-                log.buffer(),
-                offset + RecordDescriptor.BODY_OFFSET,
-                origin.publisher(),
-                hole.first(),
-                hole.last(),
-                DeliveryDescriptor.GAP_CAUSE_LOST);
-            lastGapPosition = log.append(offset, length, RecordDescriptor.GAP, 0, origin.index(), Origin.NONE);
-            retainedIndex.putGap(origin.index(), hole.first(), offset);
-            origin.onGapAppended();
-        }
-
-        counters.add(CounterDescriptor.GAPS_DECLARED, hole.last() - hole.first() + 1);
-        origin.close(hole);
-        return true;
-    }
-
-    private boolean mergeWithLastGap(final Origin origin, final Hole hole)
-    {
-        if (lastGapPosition < log.tail() || log.isPassed(lastGapPosition) ||
-            log.next(lastGapPosition) != log.head())
-        {
-            return false;
-        }
-
-        final UnsafeBuffer logBuffer = log.buffer();
-        final int offset = log.offset(lastGapPosition);
-        final int at = offset + RecordDescriptor.BODY_OFFSET + DeliveryDescriptor.GAP_LAST_OFFSET;
-        if (RecordDescriptor.originIndex(logBuffer, offset) != origin.index() ||
-            logBuffer.getLong(at) + 1 != hole.first())
-        {
-            return false;
-        }
-
-        logBuffer.putLong(at, hole.last());
-        return true;
     }
 }

@@ -24,12 +24,12 @@ import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.collections.IntArrayQueue;
 
 /**
- * Asks peers for messages that they claim and this node lacks. One peer per origin and one request per peer, so nothing
- * is asked for twice. All requests together ask for at most {@link #PULL_BUDGET} bytes, by estimate.
+ * Requests missing messages from the peers that advertised them. Each origin and each peer has at most one pending
+ * request, which avoids duplicate responses. The estimated size of all pending responses is limited by the pull budget.
  * <p>
- * A request ends when all its messages arrived, when the peer denied it, or at its deadline, which each response
- * restarts. Behind the last message it is short: what is still missing then was lost, or overtaken. A peer that leaves
- * several in a row unanswered is asked again after growing waits ({@link Formulas#backOffNs}).
+ * A request ends when all its messages have arrived, the peer reports them as unavailable, or it times out. Each
+ * response datagram restarts the timeout. Once the last requested message has arrived, the timeout only allows for
+ * reordering. Consecutive timeouts cause exponential backoff ({@link Formulas#backOffNs}).
  */
 public final class PullRequester
 {

@@ -45,7 +45,7 @@ public final class PacketReceiver implements PacketHandler
     private final Rejections rejections;
     private final Packet packet = new Packet();
     private final UnsafeBuffer hash = new UnsafeBuffer(new byte[OriginAuthenticator.HASH_LENGTH]);
-    private final BodyReceiver bodies;
+    private final PacketDispatcher bodies;
     private final IdRenewal idRenewal;
     /** Null if all nodes encrypt with the shared cluster key. */
     private final KeyExchange keyExchange;
@@ -64,7 +64,7 @@ public final class PacketReceiver implements PacketHandler
         final EngineCounters counters,
         final PacketProtection protection,
         final Rejections rejections,
-        final BodyReceiver bodies,
+        final PacketDispatcher bodies,
         final IdRenewal idRenewal,
         final KeyExchange keyExchange,
         final Prober prober,

@@ -25,7 +25,7 @@ final class Holders
     private final MessageLog log;
     private final StalePeerBits staleBits;
     private final AwaitedPeers awaitedPeers;
-    private final HeldStream everyone;
+    private final UnackedStream everyone;
     /**
      * For each peer bit, the sequence up to which the peer has confirmed all buffered messages. Processing of the
      * peer's next sync starts there.
@@ -38,7 +38,7 @@ final class Holders
         final MessageLog log,
         final StalePeerBits staleBits,
         final AwaitedPeers awaitedPeers,
-        final HeldStream everyone)
+        final UnackedStream everyone)
     {
         this.topology = topology;
         this.rtt = rtt;
@@ -153,7 +153,7 @@ final class Holders
             return;
         }
 
-        for (int record = everyone.first(); record != HeldStream.NONE; record = everyone.next(record))
+        for (int record = everyone.first(); record != UnackedStream.NONE; record = everyone.next(record))
         {
             log.buffer().putLong(
                 record + RecordDescriptor.HOLDERS_OFFSET, bits(record) & ~staleBits.mask());

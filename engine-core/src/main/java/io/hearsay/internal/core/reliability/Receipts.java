@@ -19,7 +19,7 @@ public final class Receipts
     private final CycleClock clock;
     private final StalePeerBits staleBits;
     private final AwaitedPeers awaitedPeers;
-    private final HeldStream everyone;
+    private final UnackedStream everyone;
     private final long holdTimeoutNs;
 
     /**
@@ -46,7 +46,7 @@ public final class Receipts
         final StalePeerBits staleBits,
         final Settings settings,
         final AwaitedPeers awaitedPeers,
-        final HeldStream everyone)
+        final UnackedStream everyone)
     {
         this.clock = clock;
         this.staleBits = staleBits;

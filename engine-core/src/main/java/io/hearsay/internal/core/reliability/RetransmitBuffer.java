@@ -36,7 +36,7 @@ public final class RetransmitBuffer
     static final String ALONE = "No other node acknowledged the latest messages, so they may be lost (counter " +
         "delivery-timeouts). Check that other nodes are running, reachable, and listed in hearsay.discovery.";
 
-    private static final int NONE = HeldStream.NONE;
+    private static final int NONE = UnackedStream.NONE;
     private static final int MAX_VISITED = 256;
 
     private final CycleClock clock;
@@ -52,12 +52,12 @@ public final class RetransmitBuffer
     private final Settings settings;
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
-    private final HeldStream everyone;
+    private final UnackedStream everyone;
     private final AwaitedPeers awaitedPeers;
     private final Holders holders;
     private final Receipts receipts;
     /** The broadcast stream at index 0, followed by reusable entries for point-to-point streams. */
-    private final ArrayList<HeldStream> streams = new ArrayList<>();
+    private final ArrayList<UnackedStream> streams = new ArrayList<>();
     private final long holdTimeoutNs;
     private final long ackTimeoutNs;
     private int next;
@@ -96,7 +96,7 @@ public final class RetransmitBuffer
         this.settings = settings;
         this.counters = counters;
         this.errorHandler = errorHandler;
-        everyone = new HeldStream(clock, localNode, topology, rtt, store, peers, settings);
+        everyone = new UnackedStream(clock, localNode, topology, rtt, store, peers, settings);
         everyone.begin(localNode.origin(), 1);
         streams.add(everyone);
         awaitedPeers = new AwaitedPeers(clock, topology, peers, settings);
@@ -121,7 +121,7 @@ public final class RetransmitBuffer
         long free = log.capacity() / 4;
         for (int i = 1; i < streams.size(); i++)
         {
-            final HeldStream held = streams.get(i);
+            final UnackedStream held = streams.get(i);
             free -= held.stream == stream ? 2 * held.length : held.length;
         }
 
@@ -185,7 +185,7 @@ public final class RetransmitBuffer
     public long unconfirmedCount()
     {
         long count = peers.isAnybodyMissed() ? unheldCount : 0;
-        for (final HeldStream held : streams)
+        for (final UnackedStream held : streams)
         {
             for (int record = held.first(); record != NONE; record = held.next(record))
             {
@@ -202,7 +202,7 @@ public final class RetransmitBuffer
      */
     public void onHeldBy(final Peer peer, final int originIndex, final long first, final int count)
     {
-        final HeldStream held = find(origins.at(originIndex));
+        final UnackedStream held = find(origins.at(originIndex));
         if (held == everyone)
         {
             receipts.onHeld(peer.bit(), first, first + count - 1);
@@ -219,7 +219,7 @@ public final class RetransmitBuffer
      */
     public void onNamed(final Peer peer, final Origin stream, final long first, final long last)
     {
-        final HeldStream held = find(stream);
+        final UnackedStream held = find(stream);
         if (held == everyone)
         {
             unheldCount = last >= lastUnheld ? 0 : unheldCount;
@@ -246,7 +246,7 @@ public final class RetransmitBuffer
         }
     }
 
-    private void confirm(final HeldStream held, final int record, final Peer peer)
+    private void confirm(final UnackedStream held, final int record, final Peer peer)
     {
         if (isHeld(record) && held == everyone)
         {
@@ -277,7 +277,7 @@ public final class RetransmitBuffer
         return isEnough;
     }
 
-    private void release(final HeldStream held, final int record)
+    private void release(final UnackedStream held, final int record)
     {
         held.release(record);
         counters.add(CounterDescriptor.MESSAGES_CONFIRMED, count(record));
@@ -290,7 +290,7 @@ public final class RetransmitBuffer
     }
 
     /**
-     * Returns the log offset of the next record to retransmit, or {@link HeldStream#NONE}.
+     * Returns the log offset of the next record to retransmit, or {@link UnackedStream#NONE}.
      *
      * @param pushed the log position up to which all records have been pushed once.
      */
@@ -325,7 +325,7 @@ public final class RetransmitBuffer
         receipts.onCycle();
         releaseSpread();
         next = next + 1 < streams.size() ? next + 1 : 0;
-        final HeldStream held = streams.get(next);
+        final UnackedStream held = streams.get(next);
         return advance(everyone) + (held.length > 0 && held != everyone ? advance(held) : 0);
     }
 
@@ -346,7 +346,7 @@ public final class RetransmitBuffer
     }
 
     /** Advances the start of a stream past the records that are confirmed or can be abandoned. */
-    private int advance(final HeldStream held)
+    private int advance(final UnackedStream held)
     {
         final Origin stream = held.stream;
         final boolean isAwaited = held == everyone ?
@@ -376,7 +376,7 @@ public final class RetransmitBuffer
     }
 
     /** Abandons an unacknowledged record. Returns false if the log is too full to notify the client. */
-    private boolean giveUp(final HeldStream held, final int record, final long last)
+    private boolean giveUp(final UnackedStream held, final int record, final long last)
     {
         if (held != everyone)
         {
@@ -417,7 +417,7 @@ public final class RetransmitBuffer
     /** Releases all unacknowledged point-to-point messages of a client without reporting them. */
     public void discard(final long clientId)
     {
-        for (final HeldStream held : streams)
+        for (final UnackedStream held : streams)
         {
             for (int record = held == everyone ? NONE : held.first(); record != NONE; record = held.next(record))
             {
@@ -449,7 +449,7 @@ public final class RetransmitBuffer
     }
 
     /** Returns the retransmission state of an origin, or null if there is none. */
-    private HeldStream find(final Origin stream)
+    private UnackedStream find(final Origin stream)
     {
         for (int i = 0; i < streams.size(); i++)
         {
@@ -462,16 +462,16 @@ public final class RetransmitBuffer
         return null;
     }
 
-    private HeldStream hold(final Origin stream, final int record)
+    private UnackedStream hold(final Origin stream, final int record)
     {
-        HeldStream held = find(stream);
+        UnackedStream held = find(stream);
         for (int i = 1; i < streams.size() && held == null; i++)
         {
             held = streams.get(i).length == 0 ? streams.get(i) : null;
         }
         if (held == null)
         {
-            held = new HeldStream(clock, localNode, topology, rtt, store, peers, settings);
+            held = new UnackedStream(clock, localNode, topology, rtt, store, peers, settings);
             streams.add(held);
         }
         if (held.length == 0 && held != everyone)

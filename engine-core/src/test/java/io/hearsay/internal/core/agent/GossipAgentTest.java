@@ -165,7 +165,7 @@ class GossipAgentTest
                 flip(valid, (BODY + BatchFlyweight.FLAGS_OFFSET) * 8 + bit));
         }
         assertEquals(1, node.errors.stream().map(Throwable::getMessage)
-            .filter((message) -> message.endsWith("upgrade this node")).count());
+            .filter((message) -> message.endsWith("Upgrade this node.")).count());
 
         receive(ADDRESS, flip(
             flip(valid, PacketFlyweight.FLAGS_OFFSET * 8 + 3), (BODY + BatchFlyweight.FLAGS_OFFSET) * 8 + 3));

@@ -13,7 +13,7 @@ import java.util.TreeSet;
  */
 final class OriginModel
 {
-    private final Holes holes;
+    private final HolePool holes;
     private final Origin origin;
     private final TreeSet<Long> missing = new TreeSet<>();
     private final TreeMap<Long, Long> votes = new TreeMap<>();
@@ -28,7 +28,7 @@ final class OriginModel
         this.base = base;
         requiredFrom = base + 1 + 300;
         highest = base;
-        holes = new Holes(capacity);
+        holes = new HolePool(capacity);
         origin = new Origin(3, holes, false);
         origin.init(42, 0, 0);
         origin.begin(base, requiredFrom, base, false, 0);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class OriginTest
 {
-    private final Holes holes = new Holes(16);
+    private final HolePool holes = new HolePool(16);
     private final Origin origin = new Origin(0, holes, false);
 
     OriginTest()

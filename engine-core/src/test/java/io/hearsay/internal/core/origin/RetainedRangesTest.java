@@ -19,7 +19,7 @@ class RetainedRangesTest
     private static final int MAX = 40;
     private static final int SPAN = 900;
 
-    private final Holes holes = new Holes(100_000);
+    private final HolePool holes = new HolePool(100_000);
     private final RetainedIndex index = new RetainedIndex(4_096);
     private final BitSet retained = new BitSet();
     private final BitSet stored = new BitSet();

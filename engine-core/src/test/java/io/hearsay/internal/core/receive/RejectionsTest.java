@@ -45,7 +45,7 @@ class RejectionsTest
             receive(UNLISTED_ADDRESS + i, PacketProtection.UNKNOWN_KEY);
         }
         assertEquals(1, fixture.node.errors.size());
-        assertTrue(message(0).contains("discovery does not name it"), message(0));
+        assertTrue(message(0).contains("not listed by discovery"), message(0));
     }
 
     @Test

@@ -469,7 +469,7 @@ public final class SimulatedCluster
                 final String message = String.valueOf(error.getMessage());
                 final boolean isExpected =
                     isDisturbed() && (message.startsWith(ALONE) || message.startsWith("Rejected packet from ")) ||
-                    node.counter(CounterDescriptor.IDS_RENEWED) > 0 && message.startsWith("this node goes on under") ||
+                    node.counter(CounterDescriptor.IDS_RENEWED) > 0 && message.startsWith("Node ID changed to") ||
                     isThin && message.contains("cannot receive messages longer than");
                 if (!isExpected && --allowed < 0)
                 {

@@ -21,7 +21,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Tracks the unacknowledged log records of one stream in sequence order, and schedules their retransmission.
  */
-final class HeldStream
+final class UnackedStream
 {
     /** Returned instead of a log offset if there is no matching record. */
     static final int NONE = -1;
@@ -59,7 +59,7 @@ final class HeldStream
     private int repeats;
     private int left;
 
-    HeldStream(
+    UnackedStream(
         final CycleClock clock,
         final LocalNode localNode,
         final Topology topology,

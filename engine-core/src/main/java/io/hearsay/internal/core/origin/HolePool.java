@@ -9,14 +9,14 @@ import java.util.List;
  * A hole records the peers that reported it as unavailable in a 64-bit set. Peers that share a bit count as one, and
  * the bit is cleared when any of them fails. This can delay a gap report but cannot cause one.
  */
-public final class Holes
+public final class HolePool
 {
     private final List<Hole> created = new ArrayList<>();
     private Hole free;
     private int freeCount;
     private int waitingCount;
 
-    public Holes(final int capacity)
+    public HolePool(final int capacity)
     {
         freeCount = capacity;
     }

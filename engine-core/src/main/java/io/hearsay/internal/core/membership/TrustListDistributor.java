@@ -22,7 +22,7 @@ import org.agrona.ExpandableArrayBuffer;
  * dropped, and this node rotates its sender key so that they cannot decrypt its traffic. An older list is never
  * applied, even if a member writes it to the table.
  */
-public final class TrustSpread
+public final class TrustListDistributor
 {
     /** Maximum random delay before replacing an outdated trust list, so that usually only one node publishes it. */
     private static final long MAX_DELAY_NS = 1_000_000_000L;
@@ -45,7 +45,7 @@ public final class TrustSpread
     private boolean isDue;
     private long dueNs;
 
-    public TrustSpread(
+    public TrustListDistributor(
         final CycleClock clock,
         final LocalNode localNode,
         final Topology topology,

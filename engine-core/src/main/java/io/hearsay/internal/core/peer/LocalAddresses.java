@@ -11,7 +11,7 @@ import org.agrona.collections.LongArrayList;
  * after ten seconds and cannot be extended, because an attacker could reflect this node's packets from another node's
  * address.
  */
-final class OwnAddresses
+final class LocalAddresses
 {
     private static final long DURATION_NS = 10_000_000_000L;
 

@@ -18,7 +18,7 @@ import io.hearsay.internal.core.wire.RangeFlyweight;
 /**
  * Dispatches each validated packet to the handler for its packet type.
  */
-public final class BodyReceiver
+public final class PacketDispatcher
 {
     private final LocalNode localNode;
     private final PeerTable peers;
@@ -32,7 +32,7 @@ public final class BodyReceiver
     private final TableSync tableSync;
     private final PathMtuProber pathProber;
 
-    public BodyReceiver(
+    public PacketDispatcher(
         final LocalNode localNode,
         final PeerTable peers,
         final EngineCounters counters,

@@ -1,0 +1,68 @@
+package io.hearsay.internal.core.membership;
+
+import java.util.List;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.table.MemberEntry;
+import org.agrona.ErrorHandler;
+
+/**
+ * Detects configuration mismatches. Each node lists the options that should be identical across the cluster in its
+ * member entry, and compares them with the entries of the other members.
+ */
+final class SharedOptions
+{
+    /** Options that should have the same value on all nodes of a cluster. */
+    private static final List<EngineOption> SHARED_OPTIONS = List.of(
+        EngineOption.FANOUT,
+        EngineOption.FULL_MESH_MAX_PEERS,
+        EngineOption.EAGER_HOPS,
+        EngineOption.ACK_TIMEOUT,
+        EngineOption.ACK_DELAY,
+        EngineOption.SYNC_INTERVAL,
+        EngineOption.PEER_TIMEOUT,
+        EngineOption.MAX_CLOCK_SKEW,
+        EngineOption.TABLE_LENGTH);
+
+    private final Settings settings;
+    private final ErrorHandler errorHandler;
+
+    SharedOptions(final Settings settings, final ErrorHandler errorHandler)
+    {
+        this.settings = settings;
+        this.errorHandler = errorHandler;
+    }
+
+    MemberEntry addTo(final MemberEntry entry)
+    {
+        MemberEntry result = entry;
+        for (final EngineOption option : SHARED_OPTIONS)
+        {
+            result = result.with(option.key(), option.unit().format(settings.get(option)));
+        }
+        return result;
+    }
+
+    void reportDifferences(final MemberEntry own, final MemberEntry remote)
+    {
+        final StringBuilder differences = new StringBuilder();
+        for (final EngineOption option : SHARED_OPTIONS)
+        {
+            final String theirs = remote.get(option.key());
+            if (!theirs.isEmpty() && !theirs.equals(own.get(option.key())))
+            {
+                differences.append(differences.isEmpty() ? "" : ", ")
+                    .append(option.key()).append('=').append(theirs).append(" (local value ")
+                    .append(own.get(option.key())).append(')');
+            }
+        }
+        if (!differences.isEmpty())
+        {
+            errorHandler.onError(new IllegalStateException(
+                "Member " + remote.get(MemberEntry.NAME) + " at " + remote.get(MemberEntry.ADDRESS) + " uses " +
+                differences +
+                ". Configure the same values on all nodes."));
+        }
+    }
+}

@@ -1,0 +1,208 @@
+package io.hearsay.internal.core.pull;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.log.MessageLog;
+import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Formulas;
+import io.hearsay.internal.core.node.MessageStore;
+import io.hearsay.internal.core.node.RttStats;
+import io.hearsay.internal.core.node.Topology;
+import io.hearsay.internal.core.origin.Hole;
+import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.RetainedIndex;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.rings.DeliveryDescriptor;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Decides when missing messages can no longer be recovered, and reports them to clients as gap records in the log.
+ * Messages are lost when <code>gapTimeout</code> expires, or earlier if enough peers report them as unavailable.
+ */
+public final class LossDetector
+{
+    /** Number of periodic sync intervals to wait for a peer to advertise a missing message before declaring it lost. */
+    private static final int HEARSAY_INTERVALS = 5;
+    private static final long NO_POSITION = -1;
+
+    private final CycleClock clock;
+    private final Topology topology;
+    private final RttStats rtt;
+    private final MessageStore store;
+    private final PeerTable peers;
+    private final EngineCounters counters;
+    private final AdvertisedRanges claims;
+    private final boolean authenticatesOrigins;
+    private final MessageLog log;
+    private final RetainedIndex retainedIndex;
+    private final long idleSyncsNs;
+    private final long gapTimeoutNs;
+    private final long ackTimeoutNs;
+    private long lastGapPosition = NO_POSITION;
+
+    public LossDetector(
+        final CycleClock clock,
+        final Topology topology,
+        final RttStats rtt,
+        final MessageStore store,
+        final PeerTable peers,
+        final EngineCounters counters,
+        final AdvertisedRanges claims,
+        final boolean authenticatesOrigins,
+        final Settings settings)
+    {
+        this.clock = clock;
+        this.topology = topology;
+        this.rtt = rtt;
+        this.store = store;
+        this.peers = peers;
+        this.counters = counters;
+        this.claims = claims;
+        this.authenticatesOrigins = authenticatesOrigins;
+        this.log = store.log();
+        this.retainedIndex = store.index();
+        idleSyncsNs = HEARSAY_INTERVALS * settings.get(EngineOption.SYNC_INTERVAL);
+        gapTimeoutNs = settings.get(EngineOption.GAP_TIMEOUT);
+        ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
+    }
+
+    /** Declares the unrecoverable holes of an origin lost, and returns the number of those holes. */
+    int declareGaps(final Origin origin, final OriginHandler originHandler)
+    {
+        int declared = 0;
+        Hole hole = origin.window.firstHole();
+        while (hole != null)
+        {
+            final Hole following = hole.next();
+            if (isLost(origin, hole))
+            {
+                if (authenticatesOrigins && origin.window.isClaimedOnly(hole))
+                {
+                    // The advertisement may be forged. Declaring a loss would discard the genuine messages with these
+                    // sequences if they are published later.
+                    origin.window.retract(hole);
+                    return declared;
+                }
+                if (!declare(origin, hole, originHandler))
+                {
+                    return declared;
+                }
+                declared++;
+            }
+            hole = following;
+        }
+
+        return declared;
+    }
+
+    private boolean isLost(final Origin origin, final Hole hole)
+    {
+        final long missingNs = clock.nowNs() - hole.sinceNs();
+        if (missingNs >= gapTimeoutNs)
+        {
+            return !isComing(origin, hole);
+        }
+
+        if (origin.isPointToPoint())
+        {
+            final Peer publisher = peers.find(origin.publisher());
+            final boolean isNowhere = hole.isDeniedByOrigin() || publisher == null || publisher.hasDeparted();
+            return isNowhere && !claims.isClaimed(origin, hole.first(), hole.last());
+        }
+
+        final int needed = Math.max(1, Math.min(peers.candidateCount(), topology.rounds()));
+        final int denied = Long.bitCount(hole.deniedBy());
+        if (denied < needed || claims.isClaimed(origin, hole.first(), hole.last()))
+        {
+            return false;
+        }
+
+        // In a full mesh, a live publisher keeps a message until all peers have it, so its report is decisive. In a
+        // larger cluster, it may release messages that other peers can still provide.
+        final boolean isOriginLive = peers.isCandidate(peers.addressOf(origin.publisher()));
+        if (isOriginLive && topology.isFullMesh())
+        {
+            return hole.isDeniedByOrigin();
+        }
+
+        return missingNs >=
+            Formulas.hearsayNs(topology.rounds(), rtt.syncIntervalNs(), ackTimeoutNs) + idleSyncsNs;
+    }
+
+    /**
+     * Returns true if a hole is only waiting its turn: a peer can fill it, and repair of the same origin is making
+     * progress.
+     */
+    private boolean isComing(final Origin origin, final Hole hole)
+    {
+        return clock.nowNs() - origin.window.filledNs() < gapTimeoutNs &&
+            claims.isAvailable(origin, hole.first());
+    }
+
+    /**
+     * Declares a hole lost and appends a gap record for the clients. Messages that predate this node's join are skipped
+     * without a gap, provided that a peer reported them as unavailable.
+     *
+     * @return false if the log is too full for the gap record.
+     */
+    private boolean declare(final Origin origin, final Hole hole, final OriginHandler originHandler)
+    {
+        if (hole == origin.window.firstHole() && origin.window.isHistoryOpen() &&
+            (hole.deniedBy() != 0 || hole.isDeniedByOrigin()))
+        {
+            counters.add(CounterDescriptor.HISTORY_SKIPPED, origin.dropHistory());
+            originHandler.onBeginningMoved(origin);
+            return true; // Any remainder of the hole contains required messages and is checked in the next scan.
+        }
+
+        if (!mergeWithLastGap(origin, hole))
+        {
+            final int length = RecordDescriptor.BODY_OFFSET + DeliveryDescriptor.GAP_LENGTH;
+            final int offset = store.claim(length, 1);
+            if (offset == MessageLog.FULL)
+            {
+                return false;
+            }
+
+            DeliveryDescriptor.putGap(
+                log.buffer(),
+                offset + RecordDescriptor.BODY_OFFSET,
+                origin.publisher(),
+                hole.first(),
+                hole.last(),
+                DeliveryDescriptor.GAP_CAUSE_LOST);
+            lastGapPosition = log.append(offset, length, RecordDescriptor.GAP, 0, origin.index(), Origin.NONE);
+            retainedIndex.putGap(origin.index(), hole.first(), offset);
+            origin.onGapAppended();
+        }
+
+        counters.add(CounterDescriptor.GAPS_DECLARED, hole.last() - hole.first() + 1);
+        origin.close(hole);
+        return true;
+    }
+
+    private boolean mergeWithLastGap(final Origin origin, final Hole hole)
+    {
+        if (lastGapPosition < log.tail() || log.isPassed(lastGapPosition) ||
+            log.next(lastGapPosition) != log.head())
+        {
+            return false;
+        }
+
+        final UnsafeBuffer logBuffer = log.buffer();
+        final int offset = log.offset(lastGapPosition);
+        final int at = offset + RecordDescriptor.BODY_OFFSET + DeliveryDescriptor.GAP_LAST_OFFSET;
+        if (RecordDescriptor.originIndex(logBuffer, offset) != origin.index() ||
+            logBuffer.getLong(at) + 1 != hole.first())
+        {
+            return false;
+        }
+
+        logBuffer.putLong(at, hole.last());
+        return true;
+    }
+}
