@@ -44,7 +44,7 @@ class DeliveryFuzzer
     void shouldNotReadOutsideRing(final byte[] input)
     {
         bytes = new FuzzBytes(input);
-        RING.renew();
+        RING.reset();
         ring = RING.ring();
         expected.clear();
         isCorrupt = false;

@@ -99,13 +99,13 @@ public final class CloseEngineStress
     }
 
     /** A running engine with one attached client. */
-    static class Served extends Launched
+    static class WithClient extends Launched
     {
         final GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().deliverLocal(true));
         private final UnsafeBuffer message = new UnsafeBuffer(ByteBuffer.allocateDirect(MESSAGE_LENGTH));
         private long accepted;
         private long received;
-        private int spoiled;
+        private int corrupt;
 
         final void publishUntilClosed()
         {
@@ -122,7 +122,7 @@ public final class CloseEngineStress
             final DirectBuffer buffer, final int offset, final int length, final MessageHeader header)
         {
             received++;
-            spoiled += header.sequence() == received && length == MESSAGE_LENGTH ? 0 : 1;
+            corrupt += header.sequence() == received && length == MESSAGE_LENGTH ? 0 : 1;
         }
 
         /** Returns the number of accepted messages that were neither published nor counted as abandoned. */
@@ -138,9 +138,9 @@ public final class CloseEngineStress
             return engine.directory().resolve(ClientFileDescriptor.fileName(client.id()));
         }
 
-        final int spoiled()
+        final int corrupt()
         {
-            return spoiled + errorCount;
+            return corrupt + errorCount;
         }
     }
 
@@ -149,7 +149,7 @@ public final class CloseEngineStress
     @Outcome(id = "0, 0, 0", expect = Expect.ACCEPTABLE, desc = "all messages published or counted as abandoned")
     @Outcome(expect = Expect.FORBIDDEN, desc = "uncounted loss, corrupt message or leaked file")
     @State
-    public static class OfferAndEngineClose extends Served
+    public static class OfferAndEngineClose extends WithClient
     {
         @Actor
         public void application()
@@ -164,12 +164,12 @@ public final class CloseEngineStress
         }
 
         @Arbiter
-        public void look(final III_Result result)
+        public void check(final III_Result result)
         {
-            final boolean isTold = client.closeReason() == CloseReason.ENGINE_CLOSED;
+            final boolean isNotified = client.closeReason() == CloseReason.ENGINE_CLOSED;
             client.close();
             result.r1 = unaccounted();
-            result.r2 = spoiled() + (isTold ? 0 : 100);
+            result.r2 = corrupt() + (isNotified ? 0 : 100);
             result.r3 = filesLeft();
         }
     }
@@ -179,7 +179,7 @@ public final class CloseEngineStress
     @Outcome(id = "0, 0, 0", expect = Expect.ACCEPTABLE, desc = "all accepted messages published")
     @Outcome(expect = Expect.FORBIDDEN, desc = "lost message, corrupt message or leaked file")
     @State
-    public static class OfferAndClientClose extends Served
+    public static class OfferAndClientClose extends WithClient
     {
         @Actor
         public void application()
@@ -194,12 +194,12 @@ public final class CloseEngineStress
         }
 
         @Arbiter
-        public void look(final III_Result result)
+        public void check(final III_Result result)
         {
             Await.until(() -> !Files.exists(clientFile()), "the engine to release the client");
             result.r1 = unaccounted() + (int)count(CounterDescriptor.PUBLICATIONS_ABANDONED);
             engine.close();
-            result.r2 = spoiled();
+            result.r2 = corrupt();
             result.r3 = filesLeft();
         }
     }
@@ -209,7 +209,7 @@ public final class CloseEngineStress
     @Outcome(id = "0, 0", expect = Expect.ACCEPTABLE, desc = "closed without leaking files")
     @Outcome(expect = Expect.FORBIDDEN, desc = "error, incomplete close or leaked file")
     @State
-    public static class CloseAndClose extends Served
+    public static class CloseAndClose extends WithClient
     {
         @Actor
         public void application()
@@ -226,9 +226,9 @@ public final class CloseEngineStress
         }
 
         @Arbiter
-        public void look(final II_Result result)
+        public void check(final II_Result result)
         {
-            result.r1 = spoiled() + (client.isClosed() && engine.isClosed() ? 0 : 1);
+            result.r1 = corrupt() + (client.isClosed() && engine.isClosed() ? 0 : 1);
             result.r2 = filesLeft();
         }
     }
@@ -266,7 +266,7 @@ public final class CloseEngineStress
         }
 
         @Arbiter
-        public void look(final II_Result result)
+        public void check(final II_Result result)
         {
             result.r1 = errorCount;
             result.r2 = filesLeft();

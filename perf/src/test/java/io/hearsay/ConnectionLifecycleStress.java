@@ -34,7 +34,7 @@ public final class ConnectionLifecycleStress
         final ClientConnection connection = stressed.connection;
         int accepted;
 
-        void tell(final II_Result result)
+        void report(final II_Result result)
         {
             result.r1 = accepted - stressed.publish();
             result.r2 = stressed.detaches();
@@ -71,7 +71,7 @@ public final class ConnectionLifecycleStress
         @Arbiter
         public void engine(final II_Result result)
         {
-            tell(result);
+            report(result);
         }
     }
 
@@ -120,7 +120,7 @@ public final class ConnectionLifecycleStress
         @Arbiter
         public void engine(final II_Result result)
         {
-            tell(result);
+            report(result);
         }
     }
 
@@ -132,7 +132,7 @@ public final class ConnectionLifecycleStress
     public static class PollAndClose extends Connected
     {
         private long received;
-        private int spoiled;
+        private int corrupt;
 
         public PollAndClose()
         {
@@ -155,8 +155,8 @@ public final class ConnectionLifecycleStress
                     (buffer, offset, length, header) ->
                     {
                         received++;
-                        final boolean isWhole = header.sequence() == received && buffer.getLong(offset) == received;
-                        spoiled += isWhole ? 0 : 1;
+                        final boolean isIntact = header.sequence() == received && buffer.getLong(offset) == received;
+                        corrupt += isIntact ? 0 : 1;
                         return ControlledMessageHandler.Action.CONTINUE;
                     },
                     2);
@@ -172,8 +172,8 @@ public final class ConnectionLifecycleStress
         @Arbiter
         public void engine(final II_Result result)
         {
-            tell(result);
-            result.r1 = spoiled;
+            report(result);
+            result.r1 = corrupt;
         }
     }
 
@@ -182,10 +182,10 @@ public final class ConnectionLifecycleStress
     @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "closed once")
     @Outcome(expect = Expect.FORBIDDEN, desc = "not exactly one detach command")
     @State
-    public static class BeatAndClose extends Connected
+    public static class HeartbeatAndClose extends Connected
     {
         @Actor
-        public void keeper()
+        public void heartbeat()
         {
             long nowNs = 0;
             while (connection.state() != ClientFileDescriptor.STATE_CLOSED)
@@ -205,7 +205,7 @@ public final class ConnectionLifecycleStress
         @Arbiter
         public void engine(final II_Result result)
         {
-            tell(result);
+            report(result);
         }
     }
 
@@ -237,7 +237,7 @@ public final class ConnectionLifecycleStress
         }
 
         @Arbiter
-        public void look(final II_Result result)
+        public void check(final II_Result result)
         {
             result.r1 = closedWithoutReason;
             result.r2 = stressed.detaches();
@@ -251,12 +251,12 @@ public final class ConnectionLifecycleStress
     @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "published, although the commit reported failure")
     @Outcome(expect = Expect.FORBIDDEN, desc = "not published, although the commit succeeded")
     @State
-    public static class CommitAndSilence extends Connected
+    public static class CommitAndTimeout extends Connected
     {
         private final MessageClaim claim = new MessageClaim();
         private int published;
 
-        public CommitAndSilence()
+        public CommitAndTimeout()
         {
             if (connection.enter())
             {
@@ -280,7 +280,7 @@ public final class ConnectionLifecycleStress
         }
 
         @Arbiter
-        public void look(final II_Result result)
+        public void check(final II_Result result)
         {
             connection.close();
             stressed.release();

@@ -21,7 +21,7 @@ public final class DeliveryRingStress
 {
     private static final int CAPACITY = 512;
     private static final long ORIGIN = 7;
-    private static final int MESSAGES_PER_RUN = 3;
+    private static final int MESSAGES_PER_BATCH = 3;
     private static final int MESSAGES = 100;
 
     /** The number of records written for a waiting poller. They all fit into the ring. */
@@ -43,7 +43,7 @@ public final class DeliveryRingStress
         final DeliveryWalker walker = new DeliveryWalker(ring, this);
         long written;
         long received;
-        int spoiled;
+        int corrupt;
         boolean isThrowing;
         volatile boolean isWritten;
 
@@ -59,14 +59,14 @@ public final class DeliveryRingStress
         /** Writes the next gap, batch or remainder of a batch. Returns false if the ring is full. */
         boolean write()
         {
-            if (written % (MESSAGES_PER_RUN + 1) == MESSAGES_PER_RUN)
+            if (written % (MESSAGES_PER_BATCH + 1) == MESSAGES_PER_BATCH)
             {
                 written += engine.writeGap(ORIGIN, written + 1) ? 1 : 0;
-                return written % (MESSAGES_PER_RUN + 1) != MESSAGES_PER_RUN;
+                return written % (MESSAGES_PER_BATCH + 1) != MESSAGES_PER_BATCH;
             }
 
-            final int skipped = (int)(written % (MESSAGES_PER_RUN + 1));
-            final int count = engine.writeBatch(ORIGIN, written + 1 - skipped, skipped, MESSAGES_PER_RUN);
+            final int skipped = (int)(written % (MESSAGES_PER_BATCH + 1));
+            final int count = engine.writeBatch(ORIGIN, written + 1 - skipped, skipped, MESSAGES_PER_BATCH);
             written += count;
             return count > 0;
         }
@@ -99,10 +99,10 @@ public final class DeliveryRingStress
         public void onMessage(final DirectBuffer buffer, final int offset, final int length, final MessageHeader header)
         {
             final long sequence = header.sequence();
-            final boolean isWhole = header.origin() == ORIGIN && header.topic() == 0 &&
+            final boolean isIntact = header.origin() == ORIGIN && header.topic() == 0 &&
                 length == DeliveryRingWriter.PAYLOAD_LENGTH && buffer.getLong(offset) == sequence &&
-                sequence % (MESSAGES_PER_RUN + 1) != 0;
-            onNext(sequence, isWhole);
+                sequence % (MESSAGES_PER_BATCH + 1) != 0;
+            onNext(sequence, isIntact);
             if (isThrowing && sequence % 5 == 0)
             {
                 throw StopException.INSTANCE;
@@ -112,13 +112,13 @@ public final class DeliveryRingStress
         @Override
         public void onGap(final long origin, final long first, final long last, final GapCause cause)
         {
-            onNext(first, origin == ORIGIN && first == last && first % (MESSAGES_PER_RUN + 1) == 0);
+            onNext(first, origin == ORIGIN && first == last && first % (MESSAGES_PER_BATCH + 1) == 0);
         }
 
-        private void onNext(final long sequence, final boolean isWhole)
+        private void onNext(final long sequence, final boolean isIntact)
         {
             received++;
-            spoiled += isWhole && sequence == received ? 0 : 1;
+            corrupt += isIntact && sequence == received ? 0 : 1;
         }
     }
 
@@ -167,10 +167,10 @@ public final class DeliveryRingStress
         }
 
         @Arbiter
-        public void rest(final II_Result result)
+        public void check(final II_Result result)
         {
             pollAll();
-            result.r1 = spoiled;
+            result.r1 = corrupt;
             result.r2 = engine.isCorrupt() ? -1 : (int)(written - received);
         }
     }
@@ -197,15 +197,15 @@ public final class DeliveryRingStress
         {
             while (!isWritten)
             {
-                pollSome(MESSAGES_PER_RUN);
+                pollSome(MESSAGES_PER_BATCH);
             }
         }
 
         @Arbiter
-        public void rest(final II_Result result)
+        public void check(final II_Result result)
         {
             pollAll();
-            result.r1 = spoiled;
+            result.r1 = corrupt;
             result.r2 = engine.isCorrupt() ? -1 : (int)(written - received);
         }
     }

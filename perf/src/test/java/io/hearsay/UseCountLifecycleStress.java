@@ -48,7 +48,7 @@ public final class UseCountLifecycleStress
             }
         }
 
-        void tell(final II_Result result)
+        void report(final II_Result result)
         {
             result.r1 = touchedAfterFree;
             result.r2 = freeCount;
@@ -75,9 +75,9 @@ public final class UseCountLifecycleStress
         }
 
         @Arbiter
-        public void look(final II_Result result)
+        public void check(final II_Result result)
         {
-            tell(result);
+            report(result);
         }
     }
 
@@ -91,9 +91,9 @@ public final class UseCountLifecycleStress
         @Actor
         public void closer()
         {
-            final boolean isIn = uses.enter();
+            final boolean isAcquired = uses.enter();
             uses.close();
-            if (isIn)
+            if (isAcquired)
             {
                 touch();
                 uses.exit();
@@ -112,9 +112,9 @@ public final class UseCountLifecycleStress
         }
 
         @Arbiter
-        public void look(final II_Result result)
+        public void check(final II_Result result)
         {
-            tell(result);
+            report(result);
         }
     }
 
@@ -130,17 +130,17 @@ public final class UseCountLifecycleStress
     {
         private static final int CLAIMS = 20;
 
-        private volatile int begun;
-        private volatile long beginner;
+        private volatile int acquired;
+        private volatile long ownerThreadId;
 
         @Actor
         public void publisher()
         {
-            beginner = Thread.currentThread().getId();
+            ownerThreadId = Thread.currentThread().getId();
             for (int i = 0; i < CLAIMS; i++)
             {
                 uses.enter();
-                begun = i + 1;
+                acquired = i + 1;
                 uses.enter();
                 touch();
                 uses.exit();
@@ -151,22 +151,22 @@ public final class UseCountLifecycleStress
         @Actor
         public void finisher()
         {
-            int ended = 0;
-            while (ended < CLAIMS)
+            int released = 0;
+            while (released < CLAIMS)
             {
-                if (begun > ended)
+                if (acquired > released)
                 {
                     touch();
-                    uses.exit(beginner);
-                    ended++;
+                    uses.exit(ownerThreadId);
+                    released++;
                 }
             }
         }
 
         @Arbiter
-        public void look(final II_Result result)
+        public void check(final II_Result result)
         {
-            tell(result);
+            report(result);
         }
     }
 }

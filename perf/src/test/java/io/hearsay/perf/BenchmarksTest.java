@@ -35,19 +35,19 @@ class BenchmarksTest
         final String table = results.toString();
         for (final String benchmark : List.of(
             "DutyCycleBenchmark.idle peers=64",
-            "OriginsGrowthBenchmark.inRotation origins=1000",
+            "OriginsGrowthBenchmark.roundRobin origins=1000",
             "ProtectionBenchmark.open algorithm=AES_256_OCB bodyLength=64",
             "ProtectionFloorBenchmark.encipher bodyLength=64",
-            "ReceivePathBenchmark.packedAndRelayed peers=64",
+            "ReceivePathBenchmark.batchedAndRelayed peers=64",
             "RingBenchmark.readPublication",
-            "SendPathBenchmark.packed"))
+            "SendPathBenchmark.batched"))
         {
             assertTrue(table.contains("| " + benchmark + ' '), table);
         }
     }
 
     @Test
-    void shouldRunBrieflyUnlessToldOtherwise() throws CommandLineOptionException
+    void shouldDefaultToShortRun() throws CommandLineOptionException
     {
         assertTrue(Benchmarks.isShort(List.of()));
         assertTrue(Benchmarks.isShort(List.of("short")));

@@ -15,19 +15,19 @@ class ModulesTest
     private static final JavaClasses CLASSES = ArchitectureRules.mainClasses();
 
     @Test
-    void shouldSeeTheModules()
+    void shouldImportModuleClasses()
     {
         assertTrue(CLASSES.contain(GossipAgent.class));
     }
 
     @Test
-    void shouldUseOnlyWhatEachModuleMay()
+    void shouldUseOnlyPermittedDependencies()
     {
         ArchitectureRules.checkModules(CLASSES);
     }
 
     @Test
-    void shouldPromiseASmallApi()
+    void shouldExposeSmallPublicApi()
     {
         ArchitectureRules.checkApi(CLASSES);
     }

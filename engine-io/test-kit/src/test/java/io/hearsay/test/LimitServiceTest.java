@@ -72,7 +72,7 @@ class LimitServiceTest
 
     @ParameterizedTest
     @ValueSource(strings = {"LimitService.java", "LimitServiceTest.java"})
-    void shouldBeWhatTheDocumentShows(final String name) throws IOException
+    void shouldMatchDocumentedExample(final String name) throws IOException
     {
         final String document = Files.readString(Path.of("../docs/TESTING.md"));
         final String source = Files.readString(SOURCES.resolve(name));

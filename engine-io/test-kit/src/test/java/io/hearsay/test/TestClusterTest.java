@@ -30,29 +30,29 @@ class TestClusterTest
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final long SEED = 42;
 
-    private final List<String> heard = new ArrayList<>();
+    private final List<String> received = new ArrayList<>();
 
-    private void hear(final Hearsay node, final String name)
+    private void subscribe(final Hearsay node, final String name)
     {
-        node.subscribe("x", message -> heard.add(name + " " + message.text()));
+        node.subscribe("x", message -> received.add(name + " " + message.text()));
     }
 
     @Test
-    void shouldCarryMessagesRequestsAndValues()
+    void shouldSupportMessagesRequestsAndTables()
     {
         TestCluster.test(3, cluster ->
         {
-            heard.clear();
+            received.clear();
             final Hearsay a = cluster.join("a");
             final Hearsay b = cluster.join("b");
             assertTrue(a.awaitMembers(2, SECOND));
-            hear(a, "a");
+            subscribe(a, "a");
             a.onRequest("double", message -> message.text() + message.text());
 
             b.publish("x", "1").toCompletableFuture().join();
             cluster.run(SECOND);
 
-            assertEquals(List.of("a 1"), heard);
+            assertEquals(List.of("a 1"), received);
             assertEquals("77", b.request("a", "double", "7", SECOND).toCompletableFuture().join());
             b.table("limits").put("EURUSD", "2").toCompletableFuture().join();
             assertEquals("2", a.table("limits").get("EURUSD"));
@@ -62,29 +62,29 @@ class TestClusterTest
     /** Runs a scenario and returns the hash of all network events together with the received messages. */
     private String run(final long seed)
     {
-        heard.clear();
+        received.clear();
         final List<String> trace = new ArrayList<>();
         TestCluster.testSeed(seed, cluster ->
         {
             cluster.loss(0.2);
             final List<Hearsay> nodes = List.of(cluster.join("a"), cluster.join("b"), cluster.join("c"));
-            nodes.forEach(node -> hear(node, node.engine().localAddress() + " " + cluster.clock().instant()));
+            nodes.forEach(node -> subscribe(node, node.engine().localAddress() + " " + cluster.clock().instant()));
             for (int i = 0; i < 20; i++)
             {
                 nodes.get(i % 3).publish("x", "" + i);
                 cluster.run(Duration.ofMillis(i));
             }
             cluster.kill("b");
-            hear(cluster.join("b"), "b again");
+            subscribe(cluster.join("b"), "b again");
             nodes.get(0).publish("x", "last").toCompletableFuture().join();
             cluster.run(SECOND);
             trace.add(Long.toHexString(cluster.network.traceHash()));
         });
-        return trace + " " + heard;
+        return trace + " " + received;
     }
 
     @Test
-    void shouldRunTheSameWithTheSameSeed()
+    void shouldBeDeterministicForSeed()
     {
         final String first = run(SEED);
 
@@ -93,29 +93,29 @@ class TestClusterTest
     }
 
     @Test
-    void shouldSeparateNodesUntilTheyAreHealed()
+    void shouldPartitionNodesUntilHealed()
     {
         TestCluster.testSeed(SEED, cluster ->
         {
             final Hearsay a = cluster.join("a");
             final Hearsay b = cluster.join("b");
-            hear(cluster.join("c"), "c");
-            hear(b, "b");
+            subscribe(cluster.join("c"), "c");
+            subscribe(b, "b");
             assertTrue(a.awaitMembers(3, SECOND));
 
             cluster.partition("a", "b");
             a.publish("x", "1");
             cluster.run(SECOND);
-            assertEquals(List.of("b 1"), heard);
+            assertEquals(List.of("b 1"), received);
 
             cluster.partition("b");
             a.publish("x", "2");
             cluster.run(SECOND);
-            assertEquals(List.of("b 1"), heard);
+            assertEquals(List.of("b 1"), received);
 
             cluster.heal();
             cluster.run(Duration.ofSeconds(10));
-            assertEquals(List.of("b 1", "b 2", "c 1", "c 2"), heard.stream().sorted().toList());
+            assertEquals(List.of("b 1", "b 2", "c 1", "c 2"), received.stream().sorted().toList());
         });
     }
 
@@ -125,62 +125,62 @@ class TestClusterTest
         TestCluster.testSeed(SEED, cluster ->
         {
             final Hearsay a = cluster.join("a");
-            hear(cluster.join("b"), "b");
+            subscribe(cluster.join("b"), "b");
             assertTrue(a.awaitMembers(2, SECOND));
 
             cluster.pause("b", Duration.ofMillis(1_500));
             a.publish("x", "1");
             cluster.run(SECOND);
-            assertEquals(List.of(), heard);
+            assertEquals(List.of(), received);
 
             cluster.run(SECOND);
-            assertEquals(List.of("b 1"), heard);
+            assertEquals(List.of("b 1"), received);
         });
     }
 
     @Test
-    void shouldKillAndStartAgain()
+    void shouldKillAndRestartNode()
     {
         TestCluster.testSeed(SEED, cluster ->
         {
             final Hearsay a = cluster.join("a");
             final Hearsay b = cluster.join("b");
             assertTrue(a.awaitMembers(2, SECOND));
-            a.onMember((event, member) -> heard.add(event + " " + member.name()));
-            hear(b, "dead");
+            a.onMember((event, member) -> received.add(event + " " + member.name()));
+            subscribe(b, "dead");
             cluster.run(SECOND);
-            heard.clear();
+            received.clear();
 
             cluster.kill("b");
             cluster.run(Duration.ofSeconds(10));
-            assertEquals(List.of("FAILED b"), heard);
+            assertEquals(List.of("FAILED b"), received);
             assertTrue(b.publish("x", "from the grave").toCompletableFuture().isCompletedExceptionally());
 
-            hear(cluster.join("b"), "b");
+            subscribe(cluster.join("b"), "b");
             cluster.run(SECOND);
             a.publish("x", "1");
             cluster.run(SECOND);
-            assertEquals(List.of("FAILED b", "JOINED b", "b 1"), heard);
+            assertEquals(List.of("FAILED b", "JOINED b", "b 1"), received);
         });
     }
 
     @Test
-    void shouldCloseInGoodOrder()
+    void shouldCloseGracefully()
     {
         TestCluster.testSeed(SEED, cluster ->
         {
             final Hearsay a = cluster.join("a");
             final Hearsay b = cluster.join("b");
             assertTrue(a.awaitMembers(2, SECOND) && b.awaitMembers(2, SECOND));
-            a.onMember((event, member) -> heard.add(event + " " + member.name()));
-            hear(a, "a");
+            a.onMember((event, member) -> received.add(event + " " + member.name()));
+            subscribe(a, "a");
 
             b.publish("x", "last");
             b.close();
             cluster.run(Duration.ofMillis(100));
 
             assertTrue(b.engine().isClosed());
-            assertTrue(heard.containsAll(List.of("a last", "LEFT b")), heard.toString());
+            assertTrue(received.containsAll(List.of("a last", "LEFT b")), received.toString());
         });
     }
 
@@ -207,7 +207,7 @@ class TestClusterTest
     }
 
     @Test
-    void shouldRunClientsWithBuffers()
+    void shouldSupportPollingClients()
     {
         TestCluster.testSeed(SEED, cluster ->
         {
@@ -219,38 +219,38 @@ class TestClusterTest
             assertTrue(a.awaitConfirmed(position, SECOND.toNanos()));
             cluster.run(SECOND);
 
-            assertEquals(1, b.poll((buffer, offset, length, header) -> heard.add("" + length), 10));
-            assertEquals(List.of("3"), heard);
+            assertEquals(1, b.poll((buffer, offset, length, header) -> received.add("" + length), 10));
+            assertEquals(List.of("3"), received);
         });
     }
 
     @Test
-    void shouldRunTasksInItsTime()
+    void shouldRunTasksInVirtualTime()
     {
         TestCluster.testSeed(SEED, cluster ->
         {
             final Hearsay a = cluster.join("a");
             final ScheduledExecutorService executor = cluster.executor("a");
             final long startMs = cluster.clock().millis();
-            executor.scheduleAtFixedRate(() -> heard.add("tick"), 1, 1, TimeUnit.MINUTES);
-            a.publish("x", "1").exceptionally(ex -> null).thenRunAsync(() -> heard.add("async"));
+            executor.scheduleAtFixedRate(() -> received.add("tick"), 1, 1, TimeUnit.MINUTES);
+            a.publish("x", "1").exceptionally(ex -> null).thenRunAsync(() -> received.add("async"));
             cluster.run(SECOND);
-            assertEquals(List.of("async"), heard);
-            heard.clear();
+            assertEquals(List.of("async"), received);
+            received.clear();
             final Future<Long> late = executor.schedule(() -> cluster.clock().millis(), 80, TimeUnit.SECONDS);
             assertThrows(TimeoutException.class, () -> late.get(50, TimeUnit.SECONDS));
 
             assertEquals(81, TimeUnit.MILLISECONDS.toSeconds(late.get(1, TimeUnit.HOURS) - startMs));
-            assertEquals(List.of("tick"), heard);
+            assertEquals(List.of("tick"), received);
 
             cluster.kill("a");
             cluster.run(Duration.ofMinutes(2));
-            assertEquals(List.of("tick"), heard);
+            assertEquals(List.of("tick"), received);
         });
     }
 
     @Test
-    void shouldFailWithWhatACallbackThrows()
+    void shouldFailWhenCallbackThrows()
     {
         final AssertionError failure = assertThrows(AssertionError.class, () -> TestCluster.testSeed(SEED, cluster ->
         {
@@ -265,7 +265,7 @@ class TestClusterTest
     }
 
     @Test
-    void shouldSayWhyACallbackWaitsForever()
+    void shouldReportCallbackThatBlocksForever()
     {
         final AssertionError failure = assertThrows(AssertionError.class, () -> TestCluster.testSeed(SEED, cluster ->
         {
@@ -279,22 +279,22 @@ class TestClusterTest
     }
 
     @Test
-    void shouldRefuseToWaitInAnotherThread()
+    void shouldRejectWaitOnAnotherThread()
     {
         TestCluster.testSeed(SEED, cluster ->
         {
             final Hearsay a = cluster.join("a");
             final Thread thread = new Thread(() -> a.awaitMembers(2, SECOND));
-            thread.setUncaughtExceptionHandler((ignore, ex) -> heard.add(ex.getMessage()));
+            thread.setUncaughtExceptionHandler((ignore, ex) -> received.add(ex.getMessage()));
             thread.start();
             thread.join();
 
-            assertTrue(heard.get(0).contains("TestCluster.executor"), heard.toString());
+            assertTrue(received.get(0).contains("TestCluster.executor"), received.toString());
         });
     }
 
     @Test
-    void shouldLeaveNothingBehind() throws ExecutionException
+    void shouldCleanUpAfterTest() throws ExecutionException
     {
         final List<Path> directories = new ArrayList<>();
         TestCluster.testSeed(SEED, cluster -> directories.add(cluster.join("a").engine().directory()));

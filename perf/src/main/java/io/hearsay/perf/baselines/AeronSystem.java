@@ -44,11 +44,11 @@ final class AeronSystem implements LoadSystem
     private final InetSocketAddress group;
     private final boolean isMulticast;
 
-    AeronSystem(final LoadSpec spec, final ProcessLayout site, final DeliveryHandler deliveries)
+    AeronSystem(final LoadSpec spec, final ProcessLayout layout, final DeliveryHandler deliveryHandler)
     {
         final int mtu = Integer.parseInt(spec.variant().split(" ")[1]);
         isMulticast = spec.variant().contains(Loopback.MULTICAST);
-        group = Loopback.group(site);
+        group = Loopback.group(layout);
         engines = new Agent[spec.nodes()];
         publications = new ExclusivePublication[spec.publishers()];
         handlers = new FragmentHandler[spec.nodes()];
@@ -59,16 +59,16 @@ final class AeronSystem implements LoadSystem
             {
                 subscriptions.add(new ArrayList<>());
                 final int first = firstWithSameDriver(spec, node);
-                if (first == node && site.has(node))
+                if (first == node && layout.isLocal(node))
                 {
                     engines[node] = driverOf[node] = new Driver(mtu);
                 }
                 driverOf[node] = driverOf[first];
-                handlers[node] = handler(node, spec.size() > mtu - HEADER_LENGTH, deliveries);
+                handlers[node] = handler(node, spec.size() > mtu - HEADER_LENGTH, deliveryHandler);
             }
             for (int publisher = 0; publisher < spec.publishers(); publisher++)
             {
-                connect(publisher, mtu, site.port(publisher), driverOf);
+                connect(publisher, mtu, layout.port(publisher), driverOf);
             }
             StartupWait.await(this::areConnected, "all subscribers are connected");
         }
@@ -94,9 +94,11 @@ final class AeronSystem implements LoadSystem
         };
     }
 
-    private static FragmentHandler handler(final int node, final boolean isFragmented, final DeliveryHandler deliveries)
+    private static FragmentHandler handler(
+        final int node, final boolean isFragmented, final DeliveryHandler deliveryHandler)
     {
-        final FragmentHandler handler = (buffer, offset, length, header) -> deliveries.onMessage(node, buffer, offset);
+        final FragmentHandler handler = (buffer, offset, length, header) ->
+            deliveryHandler.onMessage(node, buffer, offset);
         return isFragmented ? new FragmentAssembler(handler) : handler;
     }
 

@@ -35,15 +35,16 @@ public final class Baselines
     }
 
     /** Starts the nodes that are assigned to this process, and waits until they are connected to all other nodes. */
-    public static LoadSystem start(final LoadSpec spec, final ProcessLayout site, final DeliveryHandler deliveries)
+    public static LoadSystem start(
+        final LoadSpec spec, final ProcessLayout layout, final DeliveryHandler deliveryHandler)
     {
         return switch (spec.system())
         {
-            case HEARSAY -> new HearsaySystem(spec, site, deliveries);
-            case "aeron-mdc" -> new AeronSystem(spec, site, deliveries);
-            case "jgroups" -> new JGroupsSystem(spec, site, deliveries);
-            case "scalecube" -> new ScalecubeSystem(spec, site, deliveries);
-            case NIO -> new NioSystem(spec, site, deliveries);
+            case HEARSAY -> new HearsaySystem(spec, layout, deliveryHandler);
+            case "aeron-mdc" -> new AeronSystem(spec, layout, deliveryHandler);
+            case "jgroups" -> new JGroupsSystem(spec, layout, deliveryHandler);
+            case "scalecube" -> new ScalecubeSystem(spec, layout, deliveryHandler);
+            case NIO -> new NioSystem(spec, layout, deliveryHandler);
             default -> throw new IllegalArgumentException(
                 "Unknown system " + spec.system() + ". Use one of " + VARIANTS.keySet() + ".");
         };

@@ -40,9 +40,9 @@ final class HearsaySystem implements LoadSystem
     private static final int POLL_LIMIT = 256;
     private static final int KEEP_ALIVE_MASK = 63;
 
-    private final List<Node> here = new ArrayList<>();
+    private final List<Node> localNodes = new ArrayList<>();
     private final Node[] nodes;
-    private final ProcessLayout site;
+    private final ProcessLayout layout;
     private final MemoryDirectory directory = MemoryDirectory.create();
     private final boolean isEncrypted;
     private final boolean hasThreads;
@@ -53,9 +53,9 @@ final class HearsaySystem implements LoadSystem
     private final MemberFiles members;
     private final String group;
 
-    HearsaySystem(final LoadSpec spec, final ProcessLayout site, final DeliveryHandler deliveries)
+    HearsaySystem(final LoadSpec spec, final ProcessLayout layout, final DeliveryHandler deliveryHandler)
     {
-        this.site = site;
+        this.layout = layout;
         nodes = new Node[spec.nodes()];
         final String[] words = spec.variant().split(" ");
         isEncrypted = !"NONE".equals(words[0]);
@@ -64,21 +64,21 @@ final class HearsaySystem implements LoadSystem
         hasThreads = extra.equals("thread");
         journals = extra.equals("journal") ? newJournals() : null;
         members = extra.equals("identities") ? new MemberFiles(directory.path(), spec.nodes()) : null;
-        final InetSocketAddress address = Loopback.group(site);
+        final InetSocketAddress address = Loopback.group(layout);
         group = extra.equals(Loopback.MULTICAST) ? address.getHostString() + ':' + address.getPort() : "";
         try
         {
             for (int i = 0; i < spec.nodes(); i++)
             {
-                if (site.has(i))
+                if (layout.isLocal(i))
                 {
                     final boolean isReceiver = i >= spec.publishers() || spec.publishers() > 1;
-                    nodes[i] = new Node(i, isReceiver, deliveries);
-                    here.add(nodes[i]);
+                    nodes[i] = new Node(i, isReceiver, deliveryHandler);
+                    localNodes.add(nodes[i]);
                 }
             }
-            here.forEach((node) -> node.engine.discover());
-            StartupWait.await(this::meet, "all nodes have discovered each other");
+            localNodes.forEach((node) -> node.engine.discover());
+            StartupWait.await(this::pollConnected, "all nodes have discovered each other");
         }
         catch (final RuntimeException ex)
         {
@@ -90,7 +90,7 @@ final class HearsaySystem implements LoadSystem
     private GossipEngine.Context context(final int number)
     {
         final GossipEngine.Context context = new GossipEngine.Context()
-            .bind(Loopback.HOST + ':' + site.port(number))
+            .bind(Loopback.HOST + ':' + layout.port(number))
             .directory(directory.path().resolve("node-" + number))
             .discovery(() -> List.of(addresses()))
             .maxDatagramLength(maxDatagramLength)
@@ -123,15 +123,15 @@ final class HearsaySystem implements LoadSystem
 
     private String[] addresses()
     {
-        return site.isOneProcess() ?
-            here.stream().map((node) -> node.engine.localAddress()).toArray(String[]::new) :
-            Arrays.stream(site.ports()).mapToObj((port) -> Loopback.HOST + ':' + port).toArray(String[]::new);
+        return layout.isOneProcess() ?
+            localNodes.stream().map((node) -> node.engine.localAddress()).toArray(String[]::new) :
+            Arrays.stream(layout.ports()).mapToObj((port) -> Loopback.HOST + ':' + port).toArray(String[]::new);
     }
 
-    private boolean meet()
+    private boolean pollConnected()
     {
-        here.forEach(Node::doWork);
-        return here.stream().allMatch(
+        localNodes.forEach(Node::doWork);
+        return localNodes.stream().allMatch(
             (node) -> node.engine.counter("peers-live") == nodes.length - 1);
     }
 
@@ -145,7 +145,7 @@ final class HearsaySystem implements LoadSystem
         private final MessageHandler handler;
         private int cycle;
 
-        Node(final int number, final boolean isReceiver, final DeliveryHandler deliveries)
+        Node(final int number, final boolean isReceiver, final DeliveryHandler deliveryHandler)
         {
             engine = GossipEngine.launch(context(number));
             final ClientContext context = new ClientContext().manualKeepAlive(true);
@@ -156,7 +156,7 @@ final class HearsaySystem implements LoadSystem
                 context.engineInvoker(invoker);
             }
             client = GossipClient.connect(engine.directory(), isReceiver ? context : context.publishOnly());
-            handler = (payload, offset, length, header) -> deliveries.onMessage(number, payload, offset);
+            handler = (payload, offset, length, header) -> deliveryHandler.onMessage(number, payload, offset);
         }
 
         @Override
@@ -220,13 +220,13 @@ final class HearsaySystem implements LoadSystem
 
     private long sum(final CounterDescriptor counter)
     {
-        return here.stream().mapToLong((node) -> node.engine.counter(counter.label())).sum();
+        return localNodes.stream().mapToLong((node) -> node.engine.counter(counter.label())).sum();
     }
 
     @Override
     public void close()
     {
-        CloseHelper.closeAll(here);
+        CloseHelper.closeAll(localNodes);
         if (journals != null)
         {
             IoUtil.delete(journals.toFile(), true);

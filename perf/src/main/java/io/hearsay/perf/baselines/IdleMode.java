@@ -42,7 +42,7 @@ public enum IdleMode
     public static IdleMode named(final String label)
     {
         return Arrays.stream(values())
-            .filter((idling) -> idling.name().equalsIgnoreCase(label))
+            .filter((idleMode) -> idleMode.name().equalsIgnoreCase(label))
             .findFirst()
             .orElseThrow(() -> new IllegalArgumentException(
                 "Invalid option idle=" + label + ". Use one of " + Arrays.toString(values()).toLowerCase(Locale.ROOT)));

@@ -31,19 +31,19 @@ final class JGroupsSystem implements LoadSystem
     private final List<JChannel> channels = new ArrayList<>();
     private final JChannel[] byNode;
 
-    JGroupsSystem(final LoadSpec spec, final ProcessLayout site, final DeliveryHandler deliveries)
+    JGroupsSystem(final LoadSpec spec, final ProcessLayout layout, final DeliveryHandler deliveryHandler)
     {
         byNode = new JChannel[spec.nodes()];
         try
         {
             for (int i = 0; i < spec.nodes(); i++)
             {
-                if (site.has(i))
+                if (layout.isLocal(i))
                 {
-                    final JChannel channel = new JChannel(new ByteArrayInputStream(stack(site)));
+                    final JChannel channel = new JChannel(new ByteArrayInputStream(stack(layout)));
                     byNode[i] = channel;
                     channels.add(channel);
-                    channel.setReceiver(new Node(i, deliveries));
+                    channel.setReceiver(new Node(i, deliveryHandler));
                     channel.connect(CLUSTER);
                 }
             }
@@ -58,14 +58,14 @@ final class JGroupsSystem implements LoadSystem
         }
     }
 
-    private static byte[] stack(final ProcessLayout site) throws IOException
+    private static byte[] stack(final ProcessLayout layout) throws IOException
     {
         try (InputStream stack = JGroupsSystem.class.getResourceAsStream(STACK))
         {
             final String text = new String(stack.readAllBytes(), StandardCharsets.UTF_8);
-            final String meeting = site.isOneProcess() ? DISCOVERY :
-                "<FILE_PING location=\"" + site.directory() + "/jgroups" + "\"/>";
-            return text.replace(DISCOVERY, meeting).getBytes(StandardCharsets.UTF_8);
+            final String discovery = layout.isOneProcess() ? DISCOVERY :
+                "<FILE_PING location=\"" + layout.directory() + "/jgroups" + "\"/>";
+            return text.replace(DISCOVERY, discovery).getBytes(StandardCharsets.UTF_8);
         }
     }
 
@@ -74,19 +74,19 @@ final class JGroupsSystem implements LoadSystem
     {
         private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
         private final int number;
-        private final DeliveryHandler deliveries;
+        private final DeliveryHandler deliveryHandler;
 
-        Node(final int number, final DeliveryHandler deliveries)
+        Node(final int number, final DeliveryHandler deliveryHandler)
         {
             this.number = number;
-            this.deliveries = deliveries;
+            this.deliveryHandler = deliveryHandler;
         }
 
         @Override
         public synchronized void receive(final Message message)
         {
             buffer.wrap(message.getArray(), message.getOffset(), message.getLength());
-            deliveries.onMessage(number, buffer, 0);
+            deliveryHandler.onMessage(number, buffer, 0);
         }
 
         @Override

@@ -11,7 +11,7 @@ import java.io.Serializable;
  * @param publishers the number of publishing nodes, starting at node 0.
  * @param size the message length in bytes.
  * @param placement the assignment of applications and engines to threads.
- * @param idling the idle strategy of the benchmark threads.
+ * @param idleMode the idle strategy of the benchmark threads.
  * @param capacity the maximum number of messages per publisher and measurement.
  */
 public record LoadSpec(
@@ -21,7 +21,7 @@ public record LoadSpec(
     int publishers,
     int size,
     Placement placement,
-    IdleMode idling,
+    IdleMode idleMode,
     int capacity) implements Serializable
 {
     /** The minimum message length in bytes, which is the length of the benchmark header. */

@@ -66,11 +66,11 @@ final class Loopback
     }
 
     /** Returns a multicast address and port that are the same in all processes of a cluster. */
-    static InetSocketAddress group(final ProcessLayout site)
+    static InetSocketAddress group(final ProcessLayout layout)
     {
-        final int port = site.isOneProcess() ? freePort() : site.port(0);
+        final int port = layout.isOneProcess() ? freePort() : layout.port(0);
         return new InetSocketAddress(
-            GROUP, site.isOneProcess() ? port : port > PORT_DISTANCE ? port - PORT_DISTANCE : port + PORT_DISTANCE);
+            GROUP, layout.isOneProcess() ? port : port > PORT_DISTANCE ? port - PORT_DISTANCE : port + PORT_DISTANCE);
     }
 
     static NetworkInterface networkInterface() throws IOException

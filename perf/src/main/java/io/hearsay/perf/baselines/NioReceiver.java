@@ -26,7 +26,7 @@ final class NioReceiver implements Agent, AutoCloseable
     private final DatagramChannel channel;
     private final int node;
     private final int size;
-    private final DeliveryHandler deliveries;
+    private final DeliveryHandler deliveryHandler;
 
     /**
      * Creates a receiver that counts each publisher's datagrams in <code>reads</code>, which senders use for flow
@@ -37,12 +37,12 @@ final class NioReceiver implements Agent, AutoCloseable
         final InetSocketAddress local,
         final int size,
         final List<Position> reads,
-        final DeliveryHandler deliveries)
+        final DeliveryHandler deliveryHandler)
     {
         this.node = node;
         this.size = size;
         this.reads = reads;
-        this.deliveries = deliveries;
+        this.deliveryHandler = deliveryHandler;
         try
         {
             channel = DatagramChannel.open(StandardProtocolFamily.INET);
@@ -95,7 +95,7 @@ final class NioReceiver implements Agent, AutoCloseable
     {
         for (int offset = NioSender.HEADER_LENGTH; offset + size <= length; offset += NioSender.ENTRY_LENGTH + size)
         {
-            deliveries.onMessage(node, buffer, offset + NioSender.ENTRY_LENGTH);
+            deliveryHandler.onMessage(node, buffer, offset + NioSender.ENTRY_LENGTH);
         }
         final Position read = reads.get(buffer.getInt(NioSender.PUBLISHER_OFFSET));
         read.setRelease(read.get() + 1);

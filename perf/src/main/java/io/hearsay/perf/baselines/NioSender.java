@@ -20,7 +20,7 @@ import org.agrona.concurrent.status.Position;
 /**
  * Batches messages into a datagram and sends it to every target when it is full or flushed. At most {@value #WINDOW}
  * datagrams are in flight to the slowest target. They are considered lost if that target makes no progress for
- * {@value #GIVE_UP_MS} ms. Not thread-safe.
+ * {@value #LOSS_TIMEOUT_MS} ms. Not thread-safe.
  */
 final class NioSender implements AutoCloseable
 {
@@ -41,7 +41,7 @@ final class NioSender implements AutoCloseable
     static final int WINDOW = 128;
 
     /** Milliseconds without progress after which the datagrams in flight count as lost. */
-    static final int GIVE_UP_MS = 100;
+    static final int LOSS_TIMEOUT_MS = 100;
 
     private final ByteBuffer datagram = ByteBuffer.allocateDirect(MAX_DATAGRAM_LENGTH);
     private final UnsafeBuffer buffer = new UnsafeBuffer(datagram);
@@ -158,7 +158,7 @@ final class NioSender implements AutoCloseable
         {
             if (sent - lost[i] - targets.get(i).read().getVolatile() >= WINDOW)
             {
-                giveUpAfterAWhile();
+                expireIfStalled();
                 return false;
             }
         }
@@ -167,7 +167,7 @@ final class NioSender implements AutoCloseable
         return true;
     }
 
-    private void giveUpAfterAWhile()
+    private void expireIfStalled()
     {
         final long nowNs = System.nanoTime();
         if (!isStalled)
@@ -175,7 +175,7 @@ final class NioSender implements AutoCloseable
             isStalled = true;
             stalledSinceNs = nowNs;
         }
-        else if (nowNs - stalledSinceNs > TimeUnit.MILLISECONDS.toNanos(GIVE_UP_MS))
+        else if (nowNs - stalledSinceNs > TimeUnit.MILLISECONDS.toNanos(LOSS_TIMEOUT_MS))
         {
             for (int i = 0; i < lost.length; i++)
             {

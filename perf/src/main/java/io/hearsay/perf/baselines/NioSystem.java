@@ -28,12 +28,12 @@ final class NioSystem implements LoadSystem
     /** The multicast address, or null for unicast. */
     private final InetSocketAddress group;
 
-    NioSystem(final LoadSpec spec, final ProcessLayout site, final DeliveryHandler deliveries)
+    NioSystem(final LoadSpec spec, final ProcessLayout layout, final DeliveryHandler deliveryHandler)
     {
         receivers = new NioReceiver[spec.nodes()];
         senders = new NioSender[spec.publishers()];
-        window = new NioWindow(spec, site);
-        group = spec.variant().endsWith(Loopback.MULTICAST) ? Loopback.group(site) : null;
+        window = new NioWindow(spec, layout);
+        group = spec.variant().endsWith(Loopback.MULTICAST) ? Loopback.group(layout) : null;
         if (group != null && spec.publishers() > 1)
         {
             throw new IllegalArgumentException(
@@ -44,11 +44,12 @@ final class NioSystem implements LoadSystem
             for (int node = 0; node < spec.nodes(); node++)
             {
                 final boolean isReceiver = node >= spec.publishers() || spec.publishers() > 1;
-                receivers[node] = isReceiver && site.has(node) ? receiver(spec, site, node, deliveries) : null;
+                receivers[node] =
+                    isReceiver && layout.isLocal(node) ? receiver(spec, layout, node, deliveryHandler) : null;
             }
             for (int publisher = 0; publisher < spec.publishers(); publisher++)
             {
-                senders[publisher] = site.has(publisher) ? sender(spec, site, publisher) : null;
+                senders[publisher] = layout.isLocal(publisher) ? sender(spec, layout, publisher) : null;
             }
         }
         catch (final RuntimeException ex)
@@ -59,15 +60,15 @@ final class NioSystem implements LoadSystem
     }
 
     private NioReceiver receiver(
-        final LoadSpec spec, final ProcessLayout site, final int node, final DeliveryHandler deliveries)
+        final LoadSpec spec, final ProcessLayout layout, final int node, final DeliveryHandler deliveryHandler)
     {
         final List<Position> reads =
             IntStream.range(0, spec.publishers()).mapToObj((publisher) -> window.read(node, publisher)).toList();
         return new NioReceiver(
-            node, group == null ? Loopback.address(site.port(node)) : group, spec.size(), reads, deliveries);
+            node, group == null ? Loopback.address(layout.port(node)) : group, spec.size(), reads, deliveryHandler);
     }
 
-    private NioSender sender(final LoadSpec spec, final ProcessLayout site, final int publisher)
+    private NioSender sender(final LoadSpec spec, final ProcessLayout layout, final int publisher)
     {
         final List<NioSender.Target> targets = new ArrayList<>();
         for (int node = 0; node < spec.nodes(); node++)
@@ -75,7 +76,7 @@ final class NioSystem implements LoadSystem
             if (node != publisher)
             {
                 final InetSocketAddress address = group != null ? group :
-                    site.has(node) ? receivers[node].address() : Loopback.address(site.port(node));
+                    layout.isLocal(node) ? receivers[node].address() : Loopback.address(layout.port(node));
                 final boolean isReached = group != null && !targets.isEmpty();
                 targets.add(new NioSender.Target(isReached ? null : address, window.read(node, publisher)));
             }

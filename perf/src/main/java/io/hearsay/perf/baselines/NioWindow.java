@@ -25,11 +25,11 @@ final class NioWindow implements AutoCloseable
     private final MappedByteBuffer file;
     private final UnsafeBuffer buffer;
 
-    NioWindow(final LoadSpec spec, final ProcessLayout site)
+    NioWindow(final LoadSpec spec, final ProcessLayout layout)
     {
         publishers = spec.publishers();
         final int length = spec.nodes() * publishers * CountersReader.COUNTER_LENGTH;
-        file = site.isOneProcess() ? null : map(Path.of(site.directory(), FILE), length);
+        file = layout.isOneProcess() ? null : map(Path.of(layout.directory(), FILE), length);
         buffer = file == null ? new UnsafeBuffer(new byte[length]) : new UnsafeBuffer(file);
     }
 

@@ -24,7 +24,7 @@ public record ProcessLayout(int node, int[] ports, String directory) implements 
     }
 
     /** Returns true if the node with the given index runs in this process. */
-    public boolean has(final int number)
+    public boolean isLocal(final int number)
     {
         return isOneProcess() || number == node;
     }

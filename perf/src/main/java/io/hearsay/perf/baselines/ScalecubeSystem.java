@@ -18,7 +18,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Runs scalecube-cluster's <code>spreadGossip</code> over TCP with default options. The variant specifies the gossip
  * interval: <code>100 ms</code> (the default) or <code>1 ms</code>. The library has no back pressure, so this adapter
  * allows at most {@value #WINDOW} messages in flight to the slowest node. They are considered lost if that node
- * receives nothing for {@value #GIVE_UP_MS} ms.
+ * receives nothing for {@value #LOSS_TIMEOUT_MS} ms.
  */
 final class ScalecubeSystem implements LoadSystem
 {
@@ -26,7 +26,7 @@ final class ScalecubeSystem implements LoadSystem
     static final int WINDOW = 1_024;
 
     /** Milliseconds without a delivery after which the messages in flight count as lost. */
-    static final int GIVE_UP_MS = 1_000;
+    static final int LOSS_TIMEOUT_MS = 1_000;
 
     private final List<Cluster> clusters = new ArrayList<>();
     private final List<Node> nodes = new ArrayList<>();
@@ -35,9 +35,9 @@ final class ScalecubeSystem implements LoadSystem
     private long sinceNs;
     private long lastReceived;
 
-    ScalecubeSystem(final LoadSpec spec, final ProcessLayout site, final DeliveryHandler deliveries)
+    ScalecubeSystem(final LoadSpec spec, final ProcessLayout layout, final DeliveryHandler deliveryHandler)
     {
-        if (!site.isOneProcess())
+        if (!layout.isOneProcess())
         {
             throw new IllegalArgumentException(
                 "The scalecube benchmark needs one process for its flow control. Use processes=one.");
@@ -49,7 +49,7 @@ final class ScalecubeSystem implements LoadSystem
         {
             for (int i = 0; i < spec.nodes(); i++)
             {
-                final Node node = new Node(i, deliveries);
+                final Node node = new Node(i, deliveryHandler);
                 nodes.add(node);
                 clusters.add(start(node, intervalMs));
             }
@@ -88,12 +88,12 @@ final class ScalecubeSystem implements LoadSystem
         private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
         private final AtomicLong received = new AtomicLong();
         private final int number;
-        private final DeliveryHandler deliveries;
+        private final DeliveryHandler deliveryHandler;
 
-        Node(final int number, final DeliveryHandler deliveries)
+        Node(final int number, final DeliveryHandler deliveryHandler)
         {
             this.number = number;
-            this.deliveries = deliveries;
+            this.deliveryHandler = deliveryHandler;
         }
 
         @Override
@@ -101,7 +101,7 @@ final class ScalecubeSystem implements LoadSystem
         {
             final byte[] payload = gossip.data();
             buffer.wrap(payload);
-            deliveries.onMessage(number, buffer, 0);
+            deliveryHandler.onMessage(number, buffer, 0);
             received.incrementAndGet();
         }
     }
@@ -145,7 +145,7 @@ final class ScalecubeSystem implements LoadSystem
         {
             return true;
         }
-        if (nowNs - sinceNs > TimeUnit.MILLISECONDS.toNanos(GIVE_UP_MS))
+        if (nowNs - sinceNs > TimeUnit.MILLISECONDS.toNanos(LOSS_TIMEOUT_MS))
         {
             offered = received;
             sinceNs = nowNs;

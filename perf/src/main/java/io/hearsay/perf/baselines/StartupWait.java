@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 final class StartupWait
 {
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
-    private static final long LOOK_NS = TimeUnit.MICROSECONDS.toNanos(20);
+    private static final long POLL_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(20);
 
     private StartupWait()
     {
@@ -26,7 +26,7 @@ final class StartupWait
             {
                 throw new IllegalStateException("Timed out after 60 s waiting until " + what + ".");
             }
-            LockSupport.parkNanos(LOOK_NS);
+            LockSupport.parkNanos(POLL_INTERVAL_NS);
         }
     }
 }

@@ -20,7 +20,7 @@ import io.hearsay.internal.core.testing.TestMembers;
 final class DrivenAgent
 {
     /** The number of 64-byte messages in a full datagram. */
-    static final int PACKED = 113;
+    static final int MESSAGES_PER_DATAGRAM = 113;
 
     /** The payload length of every benchmark message, in bytes. */
     static final int MESSAGE_LENGTH = 64;
@@ -52,7 +52,7 @@ final class DrivenAgent
     private final RingClient client = new RingClient(MESSAGE_LENGTH);
     private final BenchmarkPeers wire;
     private final GossipAgent agent;
-    private final BenchmarkPeers.Push[] signsOfLife;
+    private final BenchmarkPeers.Push[] heartbeats;
     private Throwable error;
 
     /** Creates an agent and runs it until all its peers are live. */
@@ -72,11 +72,11 @@ final class DrivenAgent
             settings.conclude(),
             counters,
             (throwable) -> error = throwable), TestMembers.LOCAL);
-        signsOfLife = new BenchmarkPeers.Push[peerCount];
+        heartbeats = new BenchmarkPeers.Push[peerCount];
         final String[] addresses = new String[peerCount];
         for (int i = 0; i < peerCount; i++)
         {
-            signsOfLife[i] = wire.newPush(i, 0);
+            heartbeats[i] = wire.newPush(i, 0);
             addresses[i] = wire.transport().describe(i);
         }
         agent.discovered(addresses);
@@ -86,7 +86,7 @@ final class DrivenAgent
         }
 
         agent.doWork();
-        hear();
+        receiveHeartbeats();
         await(CounterDescriptor.PEERS_LIVE, peerCount);
     }
 
@@ -120,11 +120,11 @@ final class DrivenAgent
     }
 
     /** Receives a heartbeat from every peer, so that no peer times out. */
-    void hear()
+    void receiveHeartbeats()
     {
-        for (int i = 0; i < signsOfLife.length; i++)
+        for (int i = 0; i < heartbeats.length; i++)
         {
-            wire.queue(signsOfLife[i]);
+            wire.queue(heartbeats[i]);
             if ((i + 1) % BenchmarkPeers.MAX_QUEUED == 0)
             {
                 cycle();
@@ -169,7 +169,7 @@ final class DrivenAgent
     }
 
     /** Fails if any message was rejected, lost, duplicated or retransmitted. */
-    void requireCalm()
+    void requireNoErrors()
     {
         UNEXPECTED.forEach((counter) -> require(0, counter));
         require(0, client.gapCount(), "gaps");

@@ -52,16 +52,16 @@ public class DutyCycleBenchmark
 
     /** Receives a heartbeat from every peer, so that no peer times out. */
     @Setup(Level.Iteration)
-    public void hear()
+    public void receiveHeartbeats()
     {
-        agent.hear();
+        agent.receiveHeartbeats();
     }
 
     /** Checks that the agent remained idle and lost no peer. */
     @TearDown
     public void tearDown()
     {
-        agent.requireCalm();
+        agent.requireNoErrors();
         agent.require(peers, CounterDescriptor.PEERS_LIVE);
         agent.require(Math.min(ORIGINS, peers), CounterDescriptor.MESSAGES_DELIVERED);
         agent.require(1, CounterDescriptor.MESSAGES_PUBLISHED); // The agent publishes only its member entry.

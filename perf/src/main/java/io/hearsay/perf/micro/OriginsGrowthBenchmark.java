@@ -40,7 +40,7 @@ public class OriginsGrowthBenchmark
     @Param({"1", "10", "100", "1000", "10000"})
     public int origins;
 
-    private ReceiveFixture inbound;
+    private ReceiveFixture fixture;
     private long[] nextSequences;
     private int nextOrigin;
 
@@ -48,34 +48,34 @@ public class OriginsGrowthBenchmark
     @Setup
     public void setUp()
     {
-        inbound = new ReceiveFixture(PEERS, new Settings().set(EngineOption.MAX_ORIGINS, MAX_ORIGINS));
+        fixture = new ReceiveFixture(PEERS, new Settings().set(EngineOption.MAX_ORIGINS, MAX_ORIGINS));
         nextSequences = new long[origins];
         for (int i = 0; i < origins; i++)
         {
-            inRotation();
+            roundRobin();
         }
-        inbound.agent().fillLog(DrivenAgent.PACKED, this::inRotation);
+        fixture.agent().fillLog(DrivenAgent.MESSAGES_PER_DATAGRAM, this::roundRobin);
     }
 
     /** Receives a heartbeat from every peer, so that no peer times out. */
     @Setup(Level.Iteration)
-    public void hear()
+    public void receiveHeartbeats()
     {
-        inbound.agent().hear();
+        fixture.agent().receiveHeartbeats();
     }
 
     /** Checks that every message was delivered and that no origin was evicted. */
     @TearDown
     public void tearDown()
     {
-        inbound.check(0);
-        inbound.agent().await(CounterDescriptor.ORIGINS, origins + 1L);
+        fixture.check(0);
+        fixture.agent().await(CounterDescriptor.ORIGINS, origins + 1L);
     }
 
     /** Receives a full datagram from the next origin in round-robin order. */
     @Benchmark
-    @OperationsPerInvocation(DrivenAgent.PACKED)
-    public long inRotation()
+    @OperationsPerInvocation(DrivenAgent.MESSAGES_PER_DATAGRAM)
+    public long roundRobin()
     {
         nextOrigin = nextOrigin + 1 < origins ? nextOrigin + 1 : 0;
         return receive(nextOrigin);
@@ -83,8 +83,8 @@ public class OriginsGrowthBenchmark
 
     /** Receives a full datagram from the same origin each time, while all other origins are idle. */
     @Benchmark
-    @OperationsPerInvocation(DrivenAgent.PACKED)
-    public long oneBusy()
+    @OperationsPerInvocation(DrivenAgent.MESSAGES_PER_DATAGRAM)
+    public long singleOrigin()
     {
         return receive(0);
     }
@@ -93,13 +93,13 @@ public class OriginsGrowthBenchmark
     @Benchmark
     public int idle()
     {
-        return inbound.agent().doWork();
+        return fixture.agent().doWork();
     }
 
     private long receive(final int origin)
     {
         final long first = nextSequences[origin] + 1;
-        nextSequences[origin] += DrivenAgent.PACKED;
-        return inbound.receivePacked((origin + 1) * ID_STEP, first);
+        nextSequences[origin] += DrivenAgent.MESSAGES_PER_DATAGRAM;
+        return fixture.receiveBatch((origin + 1) * ID_STEP, first);
     }
 }

@@ -52,7 +52,7 @@ public class PacketRing
 
     /** Provides plaintext packets for the seal benchmark. */
     @State(Scope.Thread)
-    public static class Clear
+    public static class Plaintext
     {
         private PacketRing ring;
 
@@ -64,9 +64,9 @@ public class PacketRing
 
         /** Writes headers with new packet numbers. */
         @Setup(Level.Invocation)
-        public void layOut()
+        public void writeHeaders()
         {
-            ring.layOut();
+            ring.writeHeaders();
         }
 
         int sealAll()
@@ -91,7 +91,7 @@ public class PacketRing
         @Setup(Level.Invocation)
         public void seal()
         {
-            ring.layOut();
+            ring.writeHeaders();
             ring.sealAll();
         }
 
@@ -122,7 +122,7 @@ public class PacketRing
         receiver.close();
     }
 
-    private void layOut()
+    private void writeHeaders()
     {
         for (int offset = 0; offset < PACKETS * stride; offset += stride)
         {

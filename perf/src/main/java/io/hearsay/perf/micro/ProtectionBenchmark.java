@@ -30,7 +30,7 @@ public class ProtectionBenchmark
 {
     /** Encrypts and authenticates each prepared packet. */
     @Benchmark
-    public int seal(final PacketRing.Clear packets)
+    public int seal(final PacketRing.Plaintext packets)
     {
         return packets.sealAll();
     }

@@ -14,7 +14,7 @@ final class ReceiveFixture
 
     private final DrivenAgent agent;
     private final BenchmarkPeers.Push[] single;
-    private final BenchmarkPeers.Push[] packed;
+    private final BenchmarkPeers.Push[] batched;
     private int nextPeer;
     private long receivedCount;
 
@@ -22,9 +22,9 @@ final class ReceiveFixture
     {
         agent = new DrivenAgent(peerCount, settings);
         single = new BenchmarkPeers.Push[Math.min(PUSHING_PEERS, peerCount)];
-        packed = new BenchmarkPeers.Push[single.length];
+        batched = new BenchmarkPeers.Push[single.length];
         Arrays.setAll(single, (peer) -> agent.wire().newPush(peer, 1));
-        Arrays.setAll(packed, (peer) -> agent.wire().newPush(peer, DrivenAgent.PACKED));
+        Arrays.setAll(batched, (peer) -> agent.wire().newPush(peer, DrivenAgent.MESSAGES_PER_DATAGRAM));
     }
 
     DrivenAgent agent()
@@ -46,31 +46,31 @@ final class ReceiveFixture
     }
 
     /** Runs a duty cycle that receives a full datagram. */
-    long receivePacked()
+    long receiveBatch()
     {
-        agent.wire().queue(packed[nextPeer()]);
-        receivedCount += DrivenAgent.PACKED;
+        agent.wire().queue(batched[nextPeer()]);
+        receivedCount += DrivenAgent.MESSAGES_PER_DATAGRAM;
         return agent.cycle();
     }
 
     /** Runs a duty cycle that receives a full datagram of messages relayed from another origin. */
-    long receivePacked(final long origin, final long firstSequence)
+    long receiveBatch(final long origin, final long firstSequence)
     {
-        agent.wire().queue(packed[nextPeer()], origin, firstSequence);
-        receivedCount += DrivenAgent.PACKED;
+        agent.wire().queue(batched[nextPeer()], origin, firstSequence);
+        receivedCount += DrivenAgent.MESSAGES_PER_DATAGRAM;
         return agent.cycle();
     }
 
     private int nextPeer()
     {
-        nextPeer = nextPeer + 1 < packed.length ? nextPeer + 1 : 0;
+        nextPeer = nextPeer + 1 < batched.length ? nextPeer + 1 : 0;
         return nextPeer;
     }
 
     /** Fails unless every message was accepted, delivered, and relayed to {@code fanout} peers. */
     void check(final int fanout)
     {
-        agent.requireCalm();
+        agent.requireNoErrors();
         agent.require(receivedCount, CounterDescriptor.MESSAGES_BY_PUSH);
         agent.require(receivedCount, CounterDescriptor.MESSAGES_DELIVERED);
         agent.require(receivedCount, agent.client().receivedCount(), "polled messages");

@@ -38,21 +38,21 @@ public class ReceivePathBenchmark
     @State(Scope.Thread)
     public static class Receiver
     {
-        private ReceiveFixture inbound;
+        private ReceiveFixture fixture;
 
         /** Connects the peers and fills the message log. */
         @Setup
         public void setUp()
         {
-            inbound = new ReceiveFixture(PEERS, new Settings());
-            inbound.agent().fillLog(DrivenAgent.PACKED, inbound::receivePacked);
+            fixture = new ReceiveFixture(PEERS, new Settings());
+            fixture.agent().fillLog(DrivenAgent.MESSAGES_PER_DATAGRAM, fixture::receiveBatch);
         }
 
         /** Checks that every message was accepted and delivered. */
         @TearDown
         public void tearDown()
         {
-            inbound.check(0);
+            fixture.check(0);
         }
     }
 
@@ -64,52 +64,52 @@ public class ReceivePathBenchmark
         @Param({"64", "1000", "10000"})
         public int peers;
 
-        private ReceiveFixture inbound;
+        private ReceiveFixture fixture;
 
         /** Connects the peers and fills the message log. */
         @Setup
         public void setUp()
         {
-            inbound = new ReceiveFixture(peers, new Settings().set(EngineOption.FULL_MESH_MAX_PEERS, 0));
-            inbound.agent().fillLog(DrivenAgent.PACKED, inbound::receivePacked);
+            fixture = new ReceiveFixture(peers, new Settings().set(EngineOption.FULL_MESH_MAX_PEERS, 0));
+            fixture.agent().fillLog(DrivenAgent.MESSAGES_PER_DATAGRAM, fixture::receiveBatch);
         }
 
         /** Receives a heartbeat from every peer, so that no peer times out. */
         @Setup(Level.Iteration)
-        public void hear()
+        public void receiveHeartbeats()
         {
-            inbound.agent().hear();
+            fixture.agent().receiveHeartbeats();
         }
 
         /** Checks that every message was accepted, delivered and relayed. */
         @TearDown
         public void tearDown()
         {
-            inbound.check(FANOUT);
-            inbound.agent().await(CounterDescriptor.PEERS_LIVE, peers);
+            fixture.check(FANOUT);
+            fixture.agent().await(CounterDescriptor.PEERS_LIVE, peers);
         }
     }
 
     /** Receives a datagram with a single message. */
     @Benchmark
-    public long oneAlone(final Receiver receiver)
+    public long singleMessage(final Receiver receiver)
     {
-        return receiver.inbound.receiveOne();
+        return receiver.fixture.receiveOne();
     }
 
     /** Receives a datagram that is filled with messages. */
     @Benchmark
-    @OperationsPerInvocation(DrivenAgent.PACKED)
-    public long packed(final Receiver receiver)
+    @OperationsPerInvocation(DrivenAgent.MESSAGES_PER_DATAGRAM)
+    public long batched(final Receiver receiver)
     {
-        return receiver.inbound.receivePacked();
+        return receiver.fixture.receiveBatch();
     }
 
     /** Receives a full datagram and relays its messages. */
     @Benchmark
-    @OperationsPerInvocation(DrivenAgent.PACKED)
-    public long packedAndRelayed(final Relay relay)
+    @OperationsPerInvocation(DrivenAgent.MESSAGES_PER_DATAGRAM)
+    public long batchedAndRelayed(final Relay relay)
     {
-        return relay.inbound.receivePacked();
+        return relay.fixture.receiveBatch();
     }
 }

@@ -43,9 +43,9 @@ public class RingBenchmark
     static final int PUBLISHED = 512;
 
     /** The number of batches written per benchmark invocation. */
-    static final int RUNS = 16;
+    static final int BATCHES = 16;
 
-    private static final int RUN_COUNT = DrivenAgent.PACKED;
+    private static final int BATCH_SIZE = DrivenAgent.MESSAGES_PER_DATAGRAM;
     private static final int MESSAGE_LENGTH = DrivenAgent.MESSAGE_LENGTH;
 
     /** A publication ring that is refilled before each benchmark invocation. */
@@ -56,14 +56,14 @@ public class RingBenchmark
         private final RingReader reader = new RingReader(ring);
         private final UnsafeBuffer message = newBuffer(MESSAGE_LENGTH);
         private long offered;
-        private long taken;
+        private long consumed;
         private long sum;
 
         /** Offers the messages for the next benchmark invocation. */
         @Setup(Level.Invocation)
         public void fill()
         {
-            for (; offered < taken + PUBLISHED; offered++)
+            for (; offered < consumed + PUBLISHED; offered++)
             {
                 RingClient.offer(ring, message);
             }
@@ -73,10 +73,10 @@ public class RingBenchmark
         @TearDown
         public void tearDown()
         {
-            if (taken != offered || taken == 0 || !reader.isEmpty())
+            if (consumed != offered || consumed == 0 || !reader.isEmpty())
             {
                 throw new IllegalStateException(
-                    "Invalid benchmark run: " + taken + " of " + offered + " messages were read.");
+                    "Invalid benchmark run: " + consumed + " of " + offered + " messages were read.");
             }
         }
 
@@ -84,7 +84,7 @@ public class RingBenchmark
         public Action onMessage(final int typeId, final MutableDirectBuffer buffer, final int index, final int length)
         {
             sum += buffer.getLong(index + PublicationDescriptor.PAYLOAD_OFFSET);
-            taken++;
+            consumed++;
             return Action.CONTINUE;
         }
     }
@@ -95,16 +95,16 @@ public class RingBenchmark
     {
         private final ManyToOneRingBuffer ring = RingClient.newRing();
         private final DrivenDeliveryRing writer = new DrivenDeliveryRing(ring);
-        private final UnsafeBuffer run = newBuffer(
-            BatchFlyweight.HEADER_LENGTH + RUN_COUNT * (BatchFlyweight.ENTRY_HEADER_LENGTH + MESSAGE_LENGTH));
+        private final UnsafeBuffer batch = newBuffer(
+            BatchFlyweight.HEADER_LENGTH + BATCH_SIZE * (BatchFlyweight.ENTRY_HEADER_LENGTH + MESSAGE_LENGTH));
         private long written;
-        private long taken;
+        private long consumed;
 
         /** Writes the header of the message batch. */
         @Setup
         public void setUp()
         {
-            BatchFlyweight.putHeader(run, 0, 1, 1, 0, 1, RUN_COUNT);
+            BatchFlyweight.putHeader(batch, 0, 1, 1, 0, 1, BATCH_SIZE);
         }
 
         /** Reads all records from the delivery ring. */
@@ -124,17 +124,17 @@ public class RingBenchmark
         public void tearDown()
         {
             drain();
-            if (taken != written || taken == 0)
+            if (consumed != written || consumed == 0)
             {
                 throw new IllegalStateException(
-                    "Invalid benchmark run: " + taken + " of " + written + " messages were delivered.");
+                    "Invalid benchmark run: " + consumed + " of " + written + " messages were delivered.");
             }
         }
 
         @Override
         public void onMessage(final int typeId, final MutableDirectBuffer buffer, final int index, final int length)
         {
-            taken += typeId == DeliveryDescriptor.BATCH_TYPE_ID ? BatchFlyweight.count(buffer, index) : 0;
+            consumed += typeId == DeliveryDescriptor.BATCH_TYPE_ID ? BatchFlyweight.count(buffer, index) : 0;
         }
     }
 
@@ -143,8 +143,8 @@ public class RingBenchmark
     @OperationsPerInvocation(PUBLISHED)
     public long readPublication(final Published published)
     {
-        final long end = published.taken + PUBLISHED;
-        while (published.taken < end)
+        final long end = published.consumed + PUBLISHED;
+        while (published.consumed < end)
         {
             if (published.reader.read(published, PUBLISHED) < 0)
             {
@@ -156,12 +156,12 @@ public class RingBenchmark
 
     /** Writes message batches to a client's delivery ring. */
     @Benchmark
-    @OperationsPerInvocation(RUNS * RUN_COUNT)
+    @OperationsPerInvocation(BATCHES * BATCH_SIZE)
     public long writeDelivery(final Delivered delivered)
     {
-        for (int i = 0; i < RUNS; i++)
+        for (int i = 0; i < BATCHES; i++)
         {
-            delivered.written += delivered.writer.writeBatch(delivered.run, 0, delivered.run.capacity());
+            delivered.written += delivered.writer.writeBatch(delivered.batch, 0, delivered.batch.capacity());
         }
         return delivered.written;
     }

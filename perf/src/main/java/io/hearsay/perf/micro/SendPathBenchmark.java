@@ -35,18 +35,18 @@ public class SendPathBenchmark
     private static final int PEERS = 7;
 
     private DrivenAgent agent;
-    private long runsAtFirst;
-    private long pushesAtFirst;
+    private long initialBatches;
+    private long initialPushes;
 
     /** Connects the peers, and fills the message log first with single messages and then with bursts. */
     @Setup
     public void setUp()
     {
         agent = new DrivenAgent(PEERS, new Settings());
-        agent.fillLog(1, this::oneAlone);
-        agent.fillLog(BURST, this::packed);
-        runsAtFirst = agent.wire().sentBatches();
-        pushesAtFirst = agent.wire().sentPushes();
+        agent.fillLog(1, this::singleMessage);
+        agent.fillLog(BURST, this::batched);
+        initialBatches = agent.wire().sentBatches();
+        initialPushes = agent.wire().sentPushes();
     }
 
     /** Checks that every message was sent to all peers and confirmed. */
@@ -55,23 +55,23 @@ public class SendPathBenchmark
     {
         final long offered = agent.client().offeredCount();
         agent.await(CounterDescriptor.MESSAGES_CONFIRMED, offered);
-        agent.requireCalm();
+        agent.requireNoErrors();
         agent.require(offered + 1, CounterDescriptor.MESSAGES_PUBLISHED); // The agent also publishes its member entry.
         agent.require(agent.wire().sentPushes(), CounterDescriptor.PUSHES_SENT);
         agent.require(agent.wire().acknowledgedCount(), CounterDescriptor.ACKS_RECEIVED);
         agent.require(PEERS * offered, agent.wire().sentCopies(), "copies that were sent");
-        final long runs = agent.wire().sentBatches() - runsAtFirst;
-        final long pushes = agent.wire().sentPushes() - pushesAtFirst;
-        if (runs > pushes + pushes / 100 + PEERS)
+        final long batches = agent.wire().sentBatches() - initialBatches;
+        final long pushes = agent.wire().sentPushes() - initialPushes;
+        if (batches > pushes + pushes / 100 + PEERS)
         {
             throw new IllegalStateException(
-                "Expected one batch per datagram, but " + runs + " batches were sent in " + pushes + " datagrams.");
+                "Expected one batch per datagram, but " + batches + " batches were sent in " + pushes + " datagrams.");
         }
     }
 
     /** Offers and sends a single message. */
     @Benchmark
-    public long oneAlone()
+    public long singleMessage()
     {
         return send(1);
     }
@@ -79,7 +79,7 @@ public class SendPathBenchmark
     /** Offers and sends a burst of messages. */
     @Benchmark
     @OperationsPerInvocation(BURST)
-    public long packed()
+    public long batched()
     {
         return send(BURST);
     }

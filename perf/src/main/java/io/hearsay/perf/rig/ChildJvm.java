@@ -25,14 +25,14 @@ final class ChildJvm implements AutoCloseable
     private static final int EXIT_TIMEOUT_S = 10;
 
     private final Process process;
-    private final BufferedReader answers;
-    private final BufferedWriter questions;
+    private final BufferedReader responses;
+    private final BufferedWriter requests;
 
     private ChildJvm(final Process process)
     {
         this.process = process;
-        answers = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
-        questions = new BufferedWriter(new OutputStreamWriter(process.getOutputStream(), StandardCharsets.UTF_8));
+        responses = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
+        requests = new BufferedWriter(new OutputStreamWriter(process.getOutputStream(), StandardCharsets.UTF_8));
     }
 
     /** Starts a child JVM and waits until its main class calls {@link #serve}. */
@@ -50,7 +50,7 @@ final class ChildJvm implements AutoCloseable
             new ChildJvm(new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start());
         try
         {
-            child.answer();
+            child.response();
             return child;
         }
         catch (final IOException ex)
@@ -61,13 +61,13 @@ final class ChildJvm implements AutoCloseable
     }
 
     /** Sends a request line to the child without waiting for the response. */
-    void ask(final String question) throws IOException
+    void send(final String request) throws IOException
     {
         try
         {
-            questions.write(question);
-            questions.newLine();
-            questions.flush();
+            requests.write(request);
+            requests.newLine();
+            requests.flush();
         }
         catch (final IOException ex)
         {
@@ -75,24 +75,24 @@ final class ChildJvm implements AutoCloseable
         }
     }
 
-    String answer() throws IOException
+    String response() throws IOException
     {
-        String answer = answers.readLine();
-        while (answer != null && !answer.startsWith(READY) && !answer.startsWith(FAILED))
+        String response = responses.readLine();
+        while (response != null && !response.startsWith(READY) && !response.startsWith(FAILED))
         {
-            System.err.println(answer); // Forward the JVM's own output, such as Flight Recorder notices.
-            answer = answers.readLine();
+            System.err.println(response); // Forward the JVM's own output, such as Flight Recorder notices.
+            response = responses.readLine();
         }
-        if (answer == null)
+        if (response == null)
         {
             throw new IOException("The child JVM exited unexpectedly.");
         }
-        if (answer.startsWith(FAILED))
+        if (response.startsWith(FAILED))
         {
-            throw new IOException("The child JVM " + answer);
+            throw new IOException("The child JVM " + response);
         }
 
-        return answer.substring(READY.length()).trim();
+        return response.substring(READY.length()).trim();
     }
 
     /** Stops the child process, and kills it if it does not exit within ten seconds. Idempotent. */
@@ -101,7 +101,7 @@ final class ChildJvm implements AutoCloseable
     {
         try
         {
-            questions.close();
+            requests.close();
         }
         catch (final IOException ignore)
         {

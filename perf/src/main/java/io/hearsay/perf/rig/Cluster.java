@@ -25,21 +25,22 @@ final class Cluster implements AutoCloseable
     private final List<ChildJvm> children = new ArrayList<>();
     private final MemoryDirectory directory = MemoryDirectory.create();
     private final LoadSpec spec;
-    private final long patienceNs;
+    private final long drainTimeoutNs;
     private int measurement;
 
     /** Starts the child processes. Their nodes are not started until {@link #start()}. */
-    Cluster(final LoadSpec spec, final int patienceMs, final List<String> flags) throws IOException
+    Cluster(final LoadSpec spec, final int drainTimeoutMs, final List<String> flags) throws IOException
     {
         this.spec = spec;
-        patienceNs = TimeUnit.MILLISECONDS.toNanos(patienceMs);
+        drainTimeoutNs = TimeUnit.MILLISECONDS.toNanos(drainTimeoutMs);
         final List<String> allFlags = new ArrayList<>(flags);
         allFlags.addAll(directory.flags());
         try
         {
-            for (final ProcessLayout site : sites())
+            for (final ProcessLayout layout : layouts())
             {
-                children.add(ChildJvm.start(allFlags, LoadChild.class, TextCodec.pack(spec), TextCodec.pack(site)));
+                children.add(
+                    ChildJvm.start(allFlags, LoadChild.class, TextCodec.encode(spec), TextCodec.encode(layout)));
             }
         }
         catch (final IOException ex)
@@ -49,7 +50,7 @@ final class Cluster implements AutoCloseable
         }
     }
 
-    private List<ProcessLayout> sites()
+    private List<ProcessLayout> layouts()
     {
         if (spec.placement() != Placement.PROCESS_EACH)
         {
@@ -64,7 +65,7 @@ final class Cluster implements AutoCloseable
 
     void start() throws IOException
     {
-        ask(children, "start");
+        sendToAll(children, "start");
     }
 
     /**
@@ -74,33 +75,33 @@ final class Cluster implements AutoCloseable
     void measure(final int rate, final int durationMs, final Row row) throws IOException
     {
         measurement = (measurement + 1) % MessageHeader.MEASUREMENTS;
-        ask(children, "prepare " + measurement + ' ' + rate);
+        sendToAll(children, "prepare " + measurement + ' ' + rate);
         final long startNs = System.nanoTime() + HEAD_START_NS;
         final List<ChildJvm> publishing = children.subList(0, Math.min(children.size(), spec.publishers()));
         final String counts = String.join(
-            " ", ask(publishing, "publish " + startNs + ' ' + TimeUnit.MILLISECONDS.toNanos(durationMs)));
-        ask(children, "drain " + patienceNs + ' ' + counts);
+            " ", sendToAll(publishing, "publish " + startNs + ' ' + TimeUnit.MILLISECONDS.toNanos(durationMs)));
+        sendToAll(children, "drain " + drainTimeoutNs + ' ' + counts);
         final long[] offered = Stream.of(counts.split(" ")).mapToLong(Long::parseLong).toArray();
-        ask(children, "report " + counts).stream()
-            .map((answer) -> TextCodec.unpack(LoadResult.class, answer))
+        sendToAll(children, "report " + counts).stream()
+            .map((response) -> TextCodec.decode(LoadResult.class, response))
             .reduce(LoadResult::plus).orElseThrow()
             .addTo(row, spec.nodes(), offered, startNs);
     }
 
     /** Sends a request to all given child processes before waiting for any response, so that they work concurrently. */
-    private static List<String> ask(final List<ChildJvm> children, final String question) throws IOException
+    private static List<String> sendToAll(final List<ChildJvm> children, final String request) throws IOException
     {
-        final List<String> answers = new ArrayList<>();
+        final List<String> responses = new ArrayList<>();
         int node = 0;
         try
         {
             for (node = 0; node < children.size(); node++)
             {
-                children.get(node).ask(question);
+                children.get(node).send(request);
             }
             for (node = 0; node < children.size(); node++)
             {
-                answers.add(children.get(node).answer());
+                responses.add(children.get(node).response());
             }
         }
         catch (final IOException ex)
@@ -108,7 +109,7 @@ final class Cluster implements AutoCloseable
             throw new IOException("Process " + node + ": " + ex.getMessage(), ex);
         }
 
-        return answers;
+        return responses;
     }
 
     @Override

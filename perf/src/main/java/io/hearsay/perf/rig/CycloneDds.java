@@ -44,7 +44,7 @@ final class CycloneDds
                 .of(LoadPlan.NODES, 2)
                 .of("size", size)
                 .of(LoadPlan.PLACEMENT, Placement.PROCESS_EACH.label())
-                .figure(LoadResult.MEDIAN, median(report));
+                .metric(LoadResult.MEDIAN, median(report));
         }
         finally
         {

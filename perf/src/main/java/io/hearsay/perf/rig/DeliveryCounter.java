@@ -86,11 +86,11 @@ final class DeliveryCounter
     }
 
     /** Clears the bits of all messages that this node did not deliver. */
-    void retain(final long[] everywhere)
+    void retain(final long[] deliveredToAll)
     {
-        for (int i = 0; i < everywhere.length; i++)
+        for (int i = 0; i < deliveredToAll.length; i++)
         {
-            everywhere[i] &= seen[i];
+            deliveredToAll[i] &= seen[i];
         }
     }
 }

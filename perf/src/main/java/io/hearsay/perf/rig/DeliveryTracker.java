@@ -15,23 +15,23 @@ import org.agrona.DirectBuffer;
  */
 final class DeliveryTracker implements DeliveryHandler
 {
-    private final DeliveryCounter[][] tallies;
+    private final DeliveryCounter[][] counters;
     private final int publishers;
 
-    DeliveryTracker(final LoadSpec spec, final ProcessLayout site)
+    DeliveryTracker(final LoadSpec spec, final ProcessLayout layout)
     {
         publishers = spec.publishers();
-        tallies = new DeliveryCounter[spec.nodes()][];
-        for (int node = 0; node < tallies.length; node++)
+        counters = new DeliveryCounter[spec.nodes()][];
+        for (int node = 0; node < counters.length; node++)
         {
-            tallies[node] = new DeliveryCounter[site.has(node) ? publishers : 0];
-            Arrays.setAll(tallies[node], (publisher) -> new DeliveryCounter(spec.capacity()));
+            counters[node] = new DeliveryCounter[layout.isLocal(node) ? publishers : 0];
+            Arrays.setAll(counters[node], (publisher) -> new DeliveryCounter(spec.capacity()));
         }
     }
 
     void prepare(final int measurement, final long sampleMask)
     {
-        tallies().forEach((tally) -> tally.prepare(measurement, sampleMask));
+        counters().forEach((counter) -> counter.prepare(measurement, sampleMask));
     }
 
     @Override
@@ -41,7 +41,7 @@ final class DeliveryTracker implements DeliveryHandler
         final int publisher = MessageHeader.publisher(identity);
         if (publisher < publishers && publisher != node)
         {
-            tallies[node][publisher].onMessage(identity, MessageHeader.dueNs(buffer, offset));
+            counters[node][publisher].onMessage(identity, MessageHeader.dueNs(buffer, offset));
         }
     }
 
@@ -49,9 +49,9 @@ final class DeliveryTracker implements DeliveryHandler
     long received(final int node)
     {
         long sum = 0;
-        for (final DeliveryCounter tally : tallies[node])
+        for (final DeliveryCounter counter : counters[node])
         {
-            sum += tally.received();
+            sum += counter.received();
         }
 
         return sum;
@@ -60,16 +60,16 @@ final class DeliveryTracker implements DeliveryHandler
     /** Returns the total number of deliveries on the local nodes. Thread-safe. */
     long received()
     {
-        return tallies().mapToLong(DeliveryCounter::received).sum();
+        return counters().mapToLong(DeliveryCounter::received).sum();
     }
 
     /** Returns the expected number of local deliveries, given the number of messages that each publisher offered. */
-    long owed(final long[] offered)
+    long expected(final long[] offered)
     {
         long sum = 0;
-        for (int node = 0; node < tallies.length; node++)
+        for (int node = 0; node < counters.length; node++)
         {
-            for (int publisher = 0; publisher < tallies[node].length; publisher++)
+            for (int publisher = 0; publisher < counters[node].length; publisher++)
             {
                 sum += publisher == node ? 0 : offered[publisher];
             }
@@ -80,13 +80,13 @@ final class DeliveryTracker implements DeliveryHandler
 
     long duplicates()
     {
-        return tallies().mapToLong(DeliveryCounter::duplicates).sum();
+        return counters().mapToLong(DeliveryCounter::duplicates).sum();
     }
 
     Histogram latencies()
     {
         final Histogram sum = DeliveryCounter.newHistogram();
-        tallies().map(DeliveryCounter::latencies).forEach(sum::add);
+        counters().map(DeliveryCounter::latencies).forEach(sum::add);
         return sum;
     }
 
@@ -97,11 +97,11 @@ final class DeliveryTracker implements DeliveryHandler
         for (int publisher = 0; publisher < publishers; publisher++)
         {
             delivered[publisher] = ones(offered[publisher]);
-            for (int node = 0; node < tallies.length; node++)
+            for (int node = 0; node < counters.length; node++)
             {
-                if (node != publisher && tallies[node].length > 0)
+                if (node != publisher && counters[node].length > 0)
                 {
-                    tallies[node][publisher].retain(delivered[publisher]);
+                    counters[node][publisher].retain(delivered[publisher]);
                 }
             }
         }
@@ -121,8 +121,8 @@ final class DeliveryTracker implements DeliveryHandler
         return bits;
     }
 
-    private Stream<DeliveryCounter> tallies()
+    private Stream<DeliveryCounter> counters()
     {
-        return Arrays.stream(tallies).flatMap(Arrays::stream);
+        return Arrays.stream(counters).flatMap(Arrays::stream);
     }
 }

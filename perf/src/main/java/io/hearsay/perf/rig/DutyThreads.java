@@ -17,21 +17,21 @@ import org.agrona.concurrent.IdleStrategy;
  */
 final class DutyThreads implements AutoCloseable
 {
-    private static final long END_MS = 10_000;
+    private static final long JOIN_TIMEOUT_MS = 10_000;
 
     private final AtomicReference<Throwable> error = new AtomicReference<>();
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean isRunning = true;
 
     /** Starts one thread per group of agents, skipping empty groups and null agents. */
-    DutyThreads(final List<List<Agent>> groups, final IdleMode idling)
+    DutyThreads(final List<List<Agent>> groups, final IdleMode idleMode)
     {
         for (final List<Agent> group : groups)
         {
             final Agent[] agents = group.stream().filter(Objects::nonNull).toArray(Agent[]::new);
             if (agents.length > 0)
             {
-                final Thread thread = new Thread(() -> run(agents, idling.strategy()), "rig-" + threads.size());
+                final Thread thread = new Thread(() -> run(agents, idleMode.strategy()), "rig-" + threads.size());
                 thread.setDaemon(true);
                 threads.add(thread);
             }
@@ -88,7 +88,7 @@ final class DutyThreads implements AutoCloseable
     }
 
     /** Throws an exception if any benchmark thread has failed. */
-    void requireHealth()
+    void rethrowFailure()
     {
         final Throwable first = error.get();
         if (first != null)
@@ -105,7 +105,7 @@ final class DutyThreads implements AutoCloseable
         {
             for (final Thread thread : threads)
             {
-                thread.join(END_MS);
+                thread.join(JOIN_TIMEOUT_MS);
             }
         }
         catch (final InterruptedException ex)

@@ -78,8 +78,8 @@ public final class ExchangeRig implements Rig
     private static void add(final String exchange, final Histogram latencies, final Results results)
     {
         results.add(new Row().of("exchange", exchange)
-            .figure("p50 µs", latencies.getValueAtPercentile(50) / US_NS)
-            .figure("p90 µs", latencies.getValueAtPercentile(90) / US_NS));
+            .metric("p50 µs", latencies.getValueAtPercentile(50) / US_NS)
+            .metric("p90 µs", latencies.getValueAtPercentile(90) / US_NS));
     }
 
     /** Two nodes that run on the calling thread. The first node initiates each exchange. */
@@ -92,7 +92,7 @@ public final class ExchangeRig implements Rig
         private final UnsafeBuffer message;
         private final MessageHandler handler = (payload, offset, length, header) -> onMessage();
         private int received;
-        private int answered;
+        private int responses;
         private int cycle;
 
         Pair(final int size)
@@ -139,16 +139,16 @@ public final class ExchangeRig implements Rig
 
         long request()
         {
-            final int before = answered;
+            final int before = responses;
             final long startNs = System.nanoTime();
             final long result = clients[0].request(
                 engines[1].nodeId(), message, 0, message.capacity(), 0, REQUEST_TIMEOUT_NS,
-                (outcome, payload, offset, length) -> answered++);
+                (outcome, payload, offset, length) -> responses++);
             if (result < 0)
             {
                 throw new IllegalStateException("The benchmark request failed with result " + result);
             }
-            until(() -> answered == before + 1);
+            until(() -> responses == before + 1);
             return System.nanoTime() - startNs;
         }
 

@@ -78,10 +78,10 @@ public final class HeadToHeadRig implements Rig
     static List<String> variants(final RigOptions options, final String system)
     {
         final List<String> known = Baselines.variants(system);
-        final List<String> asked = options.texts("variants", "");
+        final List<String> requested = options.texts("variants", "");
         // Match by prefix, because a variant may have a suffix such as "journal".
-        return asked.isEmpty() ? known :
-            asked.stream().filter((variant) -> known.stream().anyMatch(variant::startsWith)).toList();
+        return requested.isEmpty() ? known :
+            requested.stream().filter((variant) -> known.stream().anyMatch(variant::startsWith)).toList();
     }
 
     private static LoadSpec spec(
@@ -95,15 +95,15 @@ public final class HeadToHeadRig implements Rig
 
         // With one process per node, there may be more threads than CPUs, so the default is to yield instead of
         // spinning.
-        final boolean isOne = processes.equals("one");
+        final boolean isSingleProcess = processes.equals("one");
         return new LoadSpec(
             system,
             variant,
             nodes,
             options.number("publishers", 1),
             size,
-            isOne ? Placement.named(options.text("placement", "app|engines")) : Placement.PROCESS_EACH,
-            IdleMode.named(options.text("idle", isOne ? "spinning" : "yielding")),
+            isSingleProcess ? Placement.named(options.text("placement", "app|engines")) : Placement.PROCESS_EACH,
+            IdleMode.named(options.text("idle", isSingleProcess ? "spinning" : "yielding")),
             options.number("capacity", 1 << 26));
     }
 }

@@ -59,8 +59,8 @@ public final class JmhRun
             run.getBenchmarkResults().stream().flatMap((fork) -> fork.getIterationResults().stream())
                 .forEach((iteration) -> results.add(new Row()
                     .of(BENCHMARK, name)
-                    .figure("ns", iteration.getPrimaryResult().getScore())
-                    .figure(ALLOCATED, bytes)));
+                    .metric("ns", iteration.getPrimaryResult().getScore())
+                    .metric(ALLOCATED, bytes)));
         }
     }
 

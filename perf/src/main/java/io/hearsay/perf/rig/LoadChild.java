@@ -22,45 +22,45 @@ import io.hearsay.perf.baselines.ProcessLayout;
 final class LoadChild implements AutoCloseable
 {
     private final LoadSpec spec;
-    private final ProcessLayout site;
-    private LoadDriver crew;
+    private final ProcessLayout layout;
+    private LoadDriver driver;
 
-    private LoadChild(final LoadSpec spec, final ProcessLayout site)
+    private LoadChild(final LoadSpec spec, final ProcessLayout layout)
     {
         this.spec = spec;
-        this.site = site;
+        this.layout = layout;
     }
 
     /** Executes commands from the parent process until standard input closes. */
     public static void main(final String[] args) throws IOException
     {
         try (LoadChild child =
-            new LoadChild(TextCodec.unpack(LoadSpec.class, args[0]), TextCodec.unpack(ProcessLayout.class, args[1])))
+            new LoadChild(TextCodec.decode(LoadSpec.class, args[0]), TextCodec.decode(ProcessLayout.class, args[1])))
         {
-            ChildJvm.serve(child::answer);
+            ChildJvm.serve(child::execute);
         }
         // Exit explicitly, because some benchmarked libraries leave non-daemon threads running.
         System.exit(0);
     }
 
-    private String answer(final String question)
+    private String execute(final String request)
     {
-        final String[] words = question.split(" ");
+        final String[] words = request.split(" ");
         final long[] numbers = Stream.of(words).skip(1).mapToLong(Long::parseLong).toArray();
         switch (words[0])
         {
-            case "start" -> crew = new LoadDriver(spec, site);
-            case "prepare" -> crew.prepare((int)numbers[0], (int)numbers[1]);
+            case "start" -> driver = new LoadDriver(spec, layout);
+            case "prepare" -> driver.prepare((int)numbers[0], (int)numbers[1]);
             case "publish" ->
             {
-                return join(crew.publish(numbers[0], numbers[1]));
+                return join(driver.publish(numbers[0], numbers[1]));
             }
-            case "drain" -> crew.settle(numbers[0], Arrays.copyOfRange(numbers, 1, numbers.length));
+            case "drain" -> driver.drain(numbers[0], Arrays.copyOfRange(numbers, 1, numbers.length));
             case "report" ->
             {
-                return TextCodec.pack(crew.figures(numbers));
+                return TextCodec.encode(driver.result(numbers));
             }
-            default -> throw new IllegalArgumentException("Unknown command from the parent process: " + question);
+            default -> throw new IllegalArgumentException("Unknown command from the parent process: " + request);
         }
 
         return "";
@@ -74,9 +74,9 @@ final class LoadChild implements AutoCloseable
     @Override
     public void close()
     {
-        if (crew != null)
+        if (driver != null)
         {
-            crew.close();
+            driver.close();
         }
     }
 }

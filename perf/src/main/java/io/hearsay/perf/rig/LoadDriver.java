@@ -13,18 +13,18 @@ import org.agrona.concurrent.Agent;
 
 /**
  * Generates load on the nodes in this process and collects the results. For each measurement, a control thread calls
- * {@link #prepare}, {@link #publish} (if the process has publishers), {@link #settle} and {@link #figures}.
+ * {@link #prepare}, {@link #publish} (if the process has publishers), {@link #drain} and {@link #result}.
  * <p>
  * Latency measurements between processes require {@link System#nanoTime()} to be a system-wide clock, as on Linux.
  */
 final class LoadDriver implements AutoCloseable
 {
-    private static final long LOOK_NS = TimeUnit.MICROSECONDS.toNanos(500);
+    private static final long POLL_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(500);
     private static final long PUBLISHING_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
 
     private final LoadSpec spec;
-    private final ProcessLayout site;
-    private final DeliveryTracker ledger;
+    private final ProcessLayout layout;
+    private final DeliveryTracker tracker;
     private final LoadSystem system;
     private final List<Publisher> publishers = new ArrayList<>();
     private final DutyThreads threads;
@@ -35,19 +35,19 @@ final class LoadDriver implements AutoCloseable
     private long lastNs;
 
     /** Starts the local nodes and waits until they are connected to all other nodes. */
-    LoadDriver(final LoadSpec spec, final ProcessLayout site)
+    LoadDriver(final LoadSpec spec, final ProcessLayout layout)
     {
         this.spec = spec;
-        this.site = site;
-        ledger = new DeliveryTracker(spec, site);
-        system = Baselines.start(spec, site, ledger);
+        this.layout = layout;
+        tracker = new DeliveryTracker(spec, layout);
+        system = Baselines.start(spec, layout, tracker);
         final List<Agent> applications = new ArrayList<>();
         final List<Agent> engines = new ArrayList<>();
         for (int node = 0; node < spec.nodes(); node++)
         {
-            if (site.has(node))
+            if (layout.isLocal(node))
             {
-                final Publisher application = new Publisher(system, ledger, node, spec.size());
+                final Publisher application = new Publisher(system, tracker, node, spec.size());
                 applications.add(application);
                 engines.add(system.engine(node));
                 if (node < spec.publishers())
@@ -57,7 +57,7 @@ final class LoadDriver implements AutoCloseable
             }
         }
         threads = new DutyThreads(
-            DutyThreads.groups(spec.placement(), applications, engines, spec.publishers()), spec.idling());
+            DutyThreads.groups(spec.placement(), applications, engines, spec.publishers()), spec.idleMode());
     }
 
     /**
@@ -68,7 +68,7 @@ final class LoadDriver implements AutoCloseable
     {
         measurement = nextMeasurement;
         rate = nextRate;
-        ledger.prepare(measurement, rate == Pacing.FLOOD ? Publisher.FLOOD_SAMPLE_MASK : 0);
+        tracker.prepare(measurement, rate == Pacing.UNTHROTTLED ? Publisher.LATENCY_SAMPLE_MASK : 0);
         before = ResourceUsage.now(system);
         return before.wallNs();
     }
@@ -77,41 +77,41 @@ final class LoadDriver implements AutoCloseable
     long[] publish(final long startNs, final long durationNs)
     {
         final Pacing pacing = new Pacing(rate, startNs, startNs + durationNs, spec.capacity());
-        final List<Publisher.Order> orders = new ArrayList<>();
+        final List<Publisher.Job> jobs = new ArrayList<>();
         for (final Publisher publisher : publishers)
         {
-            final Publisher.Order order = new Publisher.Order(measurement, pacing);
-            orders.add(order);
-            publisher.publish(order);
+            final Publisher.Job job = new Publisher.Job(measurement, pacing);
+            jobs.add(job);
+            publisher.publish(job);
         }
-        while (orders.stream().anyMatch((order) -> order.offered() < 0))
+        while (jobs.stream().anyMatch((job) -> job.offered() < 0))
         {
-            threads.requireHealth();
+            threads.rethrowFailure();
             if (System.nanoTime() - startNs - durationNs > PUBLISHING_TIMEOUT_NS)
             {
                 throw new IllegalStateException(
                     "A publisher stalled: it had not finished 60 s after the end of the measurement.");
             }
-            LockSupport.parkNanos(LOOK_NS);
+            LockSupport.parkNanos(POLL_INTERVAL_NS);
         }
 
-        return orders.stream().mapToLong(Publisher.Order::offered).toArray();
+        return jobs.stream().mapToLong(Publisher.Job::offered).toArray();
     }
 
     /**
      * Waits until the local nodes have delivered all offered messages, or until no message has arrived within the
      * timeout. Records the time of the last delivery with a resolution of 0.5 ms.
      */
-    void settle(final long patienceNs, final long[] offered)
+    void drain(final long drainTimeoutNs, final long[] offered)
     {
-        final long owed = ledger.owed(offered);
-        long received = ledger.received();
+        final long expected = tracker.expected(offered);
+        long received = tracker.received();
         lastNs = System.nanoTime();
-        while (received < owed && System.nanoTime() - lastNs < patienceNs)
+        while (received < expected && System.nanoTime() - lastNs < drainTimeoutNs)
         {
-            threads.requireHealth();
-            LockSupport.parkNanos(LOOK_NS);
-            final long now = ledger.received();
+            threads.rethrowFailure();
+            LockSupport.parkNanos(POLL_INTERVAL_NS);
+            final long now = tracker.received();
             if (now != received)
             {
                 received = now;
@@ -121,17 +121,17 @@ final class LoadDriver implements AutoCloseable
         after = ResourceUsage.now(system);
     }
 
-    LoadResult figures(final long[] offered)
+    LoadResult result(final long[] offered)
     {
-        threads.requireHealth();
+        threads.rethrowFailure();
         // A process that only publishes must not contribute to the time of the last delivery.
-        final boolean isOwed = site.isOneProcess() || ledger.owed(offered) > 0;
+        final boolean expectsDeliveries = layout.isOneProcess() || tracker.expected(offered) > 0;
         return new LoadResult(
-            isOwed ? lastNs : before.wallNs(),
-            ledger.received(),
-            ledger.duplicates(),
-            ledger.delivered(offered),
-            ledger.latencies(),
+            expectsDeliveries ? lastNs : before.wallNs(),
+            tracker.received(),
+            tracker.duplicates(),
+            tracker.delivered(offered),
+            tracker.latencies(),
             after.wallNs() - before.wallNs(),
             after.cpuNs() - before.cpuNs(),
             after.allocatedSince(before),

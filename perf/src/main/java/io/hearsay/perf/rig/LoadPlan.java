@@ -17,10 +17,10 @@ import io.hearsay.perf.baselines.LoadSpec;
  * @param rates the publishing rates, as defined by {@link Pacing}.
  * @param measureMs the publishing time per rate, in milliseconds.
  * @param warmUpMs the warm-up time in milliseconds.
- * @param patienceMs the time without a delivery after which missing messages count as lost.
+ * @param drainTimeoutMs the time without a delivery after which missing messages count as lost.
  * @param moreFlags JVM flags in addition to {@link #FLAGS} and the flags of this JVM.
  */
-record LoadPlan(List<Integer> rates, int measureMs, int warmUpMs, int patienceMs, List<String> moreFlags)
+record LoadPlan(List<Integer> rates, int measureMs, int warmUpMs, int drainTimeoutMs, List<String> moreFlags)
 {
     /** The JVM flags for all systems: enough heap for the delivery bitmaps, and the throughput garbage collector. */
     static final List<String> FLAGS = List.of("-Xms2g", "-Xmx2g", "-XX:+UseParallelGC");
@@ -41,13 +41,13 @@ record LoadPlan(List<Integer> rates, int measureMs, int warmUpMs, int patienceMs
         final List<String> flags = new ArrayList<>(FLAGS);
         flags.addAll(moreFlags);
         final ScheduledExecutorService watchdog = new ScheduledThreadPoolExecutor(1);
-        try (Cluster cluster = new Cluster(spec, patienceMs, flags))
+        try (Cluster cluster = new Cluster(spec, drainTimeoutMs, flags))
         {
             watchdog.schedule(cluster::close, timeoutMs(), TimeUnit.MILLISECONDS);
             cluster.start();
             if (warmUpMs > 0)
             {
-                cluster.measure(Math.min(rates.get(0), Pacing.FLOOD), warmUpMs, new Row());
+                cluster.measure(Math.min(rates.get(0), Pacing.UNTHROTTLED), warmUpMs, new Row());
             }
             for (final int rate : rates)
             {
@@ -56,7 +56,7 @@ record LoadPlan(List<Integer> rates, int measureMs, int warmUpMs, int patienceMs
                     cluster.measure(rate, SETTLE_MS, new Row());
                 }
                 final Row row = row(spec).of(
-                    "rate", rate == Pacing.FLOOD ? "max" : rate == Pacing.PING_PONG ? "ping-pong" : rate);
+                    "rate", rate == Pacing.UNTHROTTLED ? "max" : rate == Pacing.PING_PONG ? "ping-pong" : rate);
                 cluster.measure(rate, measureMs, row);
                 results.add(row);
                 out.println(progress(spec, round, rate, row));
@@ -66,7 +66,7 @@ record LoadPlan(List<Integer> rates, int measureMs, int warmUpMs, int patienceMs
         {
             final Row row = row(spec).of(ERROR, ex.getMessage());
             results.add(row);
-            out.println("round " + round + ' ' + row.what());
+            out.println("round " + round + ' ' + row.parameters());
         }
         finally
         {
@@ -86,7 +86,7 @@ record LoadPlan(List<Integer> rates, int measureMs, int warmUpMs, int patienceMs
 
     private long timeoutMs()
     {
-        return TIMEOUT_MS + warmUpMs + (long)rates.size() * (measureMs + SETTLE_MS + 2L * patienceMs);
+        return TIMEOUT_MS + warmUpMs + (long)rates.size() * (measureMs + SETTLE_MS + 2L * drainTimeoutMs);
     }
 
     /** {@link Comparison} parses this line from the output of other commits, so its format must stay compatible. */
@@ -98,8 +98,8 @@ record LoadPlan(List<Integer> rates, int measureMs, int warmUpMs, int patienceMs
             "lost %.0f, dup %.0f",
             round, spec.system(), spec.variant(), spec.nodes(), spec.size(),
             rate == Pacing.PING_PONG ? "ping-pong" : rate + "/s",
-            row.figure(LoadResult.THROUGHPUT), row.figure(LoadResult.MEDIAN), row.figure(LoadResult.PROCESSOR_TIME),
-            row.figure(LoadResult.PROCESSORS), row.figure(LoadResult.ALLOCATED), row.figure(LoadResult.LOST),
-            row.figure(LoadResult.DUPLICATES));
+            row.metric(LoadResult.THROUGHPUT), row.metric(LoadResult.MEDIAN), row.metric(LoadResult.PROCESSOR_TIME),
+            row.metric(LoadResult.PROCESSORS), row.metric(LoadResult.ALLOCATED), row.metric(LoadResult.LOST),
+            row.metric(LoadResult.DUPLICATES));
     }
 }

@@ -74,18 +74,18 @@ record LoadResult(
      */
     void addTo(final Row row, final int nodes, final long[] offered, final long startNs)
     {
-        final long everywhere = Arrays.stream(delivered).flatMapToLong(Arrays::stream).map(Long::bitCount).sum();
-        final double count = Math.max(1, everywhere);
-        row.figure(THROUGHPUT, everywhere * 1e3 / (lastNs - startNs))
-            .figure(MEDIAN, latencies.getValueAtPercentile(50) / MICROSECOND_NS)
-            .figure("p90 µs", latencies.getValueAtPercentile(90) / MICROSECOND_NS)
-            .figure("p99 µs", latencies.getValueAtPercentile(99) / MICROSECOND_NS)
-            .figure(PROCESSORS, cpuNs / (double)wallNs)
-            .figure(PROCESSOR_TIME, cpuNs / count)
-            .figure(ALLOCATED, allocated / count)
-            .figure("datagrams", datagrams / count)
-            .figure("bytes", bytes / count)
-            .figure(LOST, Arrays.stream(offered).sum() * (nodes - 1) - received)
-            .figure(DUPLICATES, duplicates);
+        final long deliveredToAll = Arrays.stream(delivered).flatMapToLong(Arrays::stream).map(Long::bitCount).sum();
+        final double count = Math.max(1, deliveredToAll);
+        row.metric(THROUGHPUT, deliveredToAll * 1e3 / (lastNs - startNs))
+            .metric(MEDIAN, latencies.getValueAtPercentile(50) / MICROSECOND_NS)
+            .metric("p90 µs", latencies.getValueAtPercentile(90) / MICROSECOND_NS)
+            .metric("p99 µs", latencies.getValueAtPercentile(99) / MICROSECOND_NS)
+            .metric(PROCESSORS, cpuNs / (double)wallNs)
+            .metric(PROCESSOR_TIME, cpuNs / count)
+            .metric(ALLOCATED, allocated / count)
+            .metric("datagrams", datagrams / count)
+            .metric("bytes", bytes / count)
+            .metric(LOST, Arrays.stream(offered).sum() * (nodes - 1) - received)
+            .metric(DUPLICATES, duplicates);
     }
 }

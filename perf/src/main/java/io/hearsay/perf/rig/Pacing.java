@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * The send schedule of a publisher.
  *
- * @param rate messages per second, {@link #FLOOD} or {@link #PING_PONG}.
+ * @param rate messages per second, {@link #UNTHROTTLED} or {@link #PING_PONG}.
  * @param startNs the time at which the first message is due.
  * @param endNs the time at which publishing stops.
  * @param capacity the maximum number of messages.
@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 record Pacing(int rate, long startNs, long endNs, long capacity)
 {
     /** The rate value for publishing as fast as back pressure allows. */
-    static final int FLOOD = 0;
+    static final int UNTHROTTLED = 0;
 
     /** The rate value for two nodes that each send their next message only after receiving the other node's message. */
     static final int PING_PONG = -1;
@@ -39,7 +39,7 @@ record Pacing(int rate, long startNs, long endNs, long capacity)
     }
 
     /** Returns true if the schedule contains no further messages. */
-    boolean isOver(final long sequence, final long nowNs)
+    boolean isFinished(final long sequence, final long nowNs)
     {
         return sequence >= capacity || (isPaced() ? !isWithin(sequence) : nowNs - endNs >= 0);
     }

@@ -11,34 +11,34 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class Publisher implements Agent
 {
     /** At maximum throughput, only every 256th latency is sampled, because reading the clock is expensive. */
-    static final long FLOOD_SAMPLE_MASK = 255;
+    static final long LATENCY_SAMPLE_MASK = 255;
 
     private static final int BURST = 64;
 
     private final LoadSystem system;
-    private final DeliveryTracker ledger;
+    private final DeliveryTracker tracker;
     private final int node;
     private final UnsafeBuffer message;
-    private volatile Order order;
-    private Order current;
+    private volatile Job job;
+    private Job current;
     private long sequence;
 
-    Publisher(final LoadSystem system, final DeliveryTracker ledger, final int node, final int size)
+    Publisher(final LoadSystem system, final DeliveryTracker tracker, final int node, final int size)
     {
         this.system = system;
-        this.ledger = ledger;
+        this.tracker = tracker;
         this.node = node;
         message = new UnsafeBuffer(new byte[size]);
     }
 
     /** A request to publish for one measurement, and its result. */
-    static final class Order
+    static final class Job
     {
         private final int measurement;
         private final Pacing pacing;
         private volatile long offered = -1;
 
-        Order(final int measurement, final Pacing pacing)
+        Job(final int measurement, final Pacing pacing)
         {
             this.measurement = measurement;
             this.pacing = pacing;
@@ -52,16 +52,16 @@ final class Publisher implements Agent
     }
 
     /** Starts publishing for a new measurement. The previous measurement must have finished. Thread-safe. */
-    void publish(final Order next)
+    void publish(final Job next)
     {
-        order = next;
+        job = next;
     }
 
     @Override
     public int doWork()
     {
         final int work = system.poll(node);
-        final Order next = order;
+        final Job next = job;
         if (next != current)
         {
             current = next;
@@ -87,8 +87,8 @@ final class Publisher implements Agent
             count++;
         }
 
-        final boolean isOver = pacing.isOver(sequence, nowNs);
-        if ((isOver || pacing.rate() != Pacing.FLOOD) && system.flush(node) && isOver)
+        final boolean isOver = pacing.isFinished(sequence, nowNs);
+        if ((isOver || pacing.rate() != Pacing.UNTHROTTLED) && system.flush(node) && isOver)
         {
             current.offered = sequence;
         }
@@ -98,7 +98,7 @@ final class Publisher implements Agent
 
     private boolean isMyTurn(final Pacing pacing)
     {
-        return pacing.rate() != Pacing.PING_PONG || ledger.received(node) == sequence + node;
+        return pacing.rate() != Pacing.PING_PONG || tracker.received(node) == sequence + node;
     }
 
     private long dueNs(final Pacing pacing, final long nowNs)
@@ -108,7 +108,7 @@ final class Publisher implements Agent
             return pacing.dueNs(sequence);
         }
 
-        return (sequence & FLOOD_SAMPLE_MASK) == 0 ? System.nanoTime() : nowNs;
+        return (sequence & LATENCY_SAMPLE_MASK) == 0 ? System.nanoTime() : nowNs;
     }
 
     @Override

@@ -53,7 +53,7 @@ public final class RegressionRig implements Rig
             {
                 final double throughput = Comparison.parseThroughput(build.runHeadToHead(parameters));
                 out.println(build.label() + ": " + throughput + " M messages/s");
-                results.add(new Row().of("build", build.label()).figure(LoadResult.THROUGHPUT, throughput));
+                results.add(new Row().of("build", build.label()).metric(LoadResult.THROUGHPUT, throughput));
                 return throughput;
             });
             out.println(comparison.summary());

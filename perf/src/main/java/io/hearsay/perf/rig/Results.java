@@ -79,10 +79,10 @@ public final class Results
     private static String table(final List<String> columns, final List<Row> rows)
     {
         final List<List<String>> lines = new ArrayList<>(List.of(columns));
-        rows.stream().collect(Collectors.groupingBy(Row::what, LinkedHashMap::new, Collectors.toList()))
-            .forEach((what, same) -> lines.add(columns.stream()
-                .map((column) -> what.containsKey(column) ?
-                    what.get(column).toString().replace("|", "\\|") : samples(same, column).toString())
+        rows.stream().collect(Collectors.groupingBy(Row::parameters, LinkedHashMap::new, Collectors.toList()))
+            .forEach((parameters, repetitions) -> lines.add(columns.stream()
+                .map((column) -> parameters.containsKey(column) ?
+                    parameters.get(column).toString().replace("|", "\\|") : samples(repetitions, column).toString())
                 .toList()));
         final int[] widths = new int[columns.size()];
         for (int i = 0; i < widths.length; i++)
@@ -105,9 +105,9 @@ public final class Results
     }
 
     /** Collects one metric from several result rows, skipping unavailable values. */
-    private static Samples samples(final List<Row> rows, final String figure)
+    private static Samples samples(final List<Row> rows, final String metric)
     {
         return new Samples(
-            rows.stream().map((row) -> row.figure(figure)).filter((value) -> !value.isNaN()).toList());
+            rows.stream().map((row) -> row.metric(metric)).filter((value) -> !value.isNaN()).toList());
     }
 }

@@ -26,7 +26,7 @@ import io.hearsay.perf.baselines.Placement;
 public final class RoundTripRig implements Rig
 {
     private static final int SECOND_MS = 1_000;
-    private static final int PATIENCE_MS = 1_000;
+    private static final int DRAIN_TIMEOUT_MS = 1_000;
     private static final int CAPACITY = 1 << 22;
 
     @Override
@@ -36,10 +36,10 @@ public final class RoundTripRig implements Rig
             List.of(Pacing.PING_PONG),
             options.number("seconds", 1) * SECOND_MS,
             options.number("warmup", 10) * SECOND_MS,
-            PATIENCE_MS,
+            DRAIN_TIMEOUT_MS,
             List.of());
         final int size = options.number("size", 64);
-        final IdleMode idling = IdleMode.named(options.text("idle", "spinning"));
+        final IdleMode idleMode = IdleMode.named(options.text("idle", "spinning"));
         for (int round = 1; round <= options.number("rounds", 3); round++)
         {
             for (final String system : options.texts("systems", "hearsay,aeron-mdc,nio"))
@@ -53,7 +53,7 @@ public final class RoundTripRig implements Rig
                     Baselines.variants(system).subList(0, 1) : HeadToHeadRig.variants(options, system))
                 {
                     final LoadSpec spec =
-                        new LoadSpec(system, variant, 2, 2, size, Placement.PROCESS_EACH, idling, CAPACITY);
+                        new LoadSpec(system, variant, 2, 2, size, Placement.PROCESS_EACH, idleMode, CAPACITY);
                     plan.run(spec, round, results, out);
                 }
             }

@@ -10,51 +10,51 @@ import java.util.Map;
  */
 public final class Row
 {
-    private final Map<String, Object> what = new LinkedHashMap<>();
-    private final Map<String, Double> figures = new LinkedHashMap<>();
+    private final Map<String, Object> parameters = new LinkedHashMap<>();
+    private final Map<String, Double> metrics = new LinkedHashMap<>();
 
     /** Adds a parameter that identifies the measurement. */
     public Row of(final String column, final Object value)
     {
-        what.put(column, value);
+        parameters.put(column, value);
         return this;
     }
 
     /** Adds a metric, or NaN if it is unavailable. The column name should include the unit. */
-    public Row figure(final String column, final double value)
+    public Row metric(final String column, final double value)
     {
-        figures.put(column, value);
+        metrics.put(column, value);
         return this;
     }
 
-    Map<String, Object> what()
+    Map<String, Object> parameters()
     {
-        return what;
+        return parameters;
     }
 
     /** Returns a metric, or NaN if it is unavailable. */
-    double figure(final String column)
+    double metric(final String column)
     {
-        return figures.getOrDefault(column, Double.NaN);
+        return metrics.getOrDefault(column, Double.NaN);
     }
 
     List<String> columns()
     {
-        final List<String> columns = new ArrayList<>(what.keySet());
-        columns.addAll(figures.keySet());
+        final List<String> columns = new ArrayList<>(parameters.keySet());
+        columns.addAll(metrics.keySet());
         return columns;
     }
 
     Map<String, Object> toJson()
     {
-        final Map<String, Object> fields = new LinkedHashMap<>(what);
-        figures.forEach((name, value) -> fields.put(name, Double.isFinite(value) ? value : null));
+        final Map<String, Object> fields = new LinkedHashMap<>(parameters);
+        metrics.forEach((name, value) -> fields.put(name, Double.isFinite(value) ? value : null));
         return fields;
     }
 
     @Override
     public String toString()
     {
-        return what + " " + figures;
+        return parameters + " " + metrics;
     }
 }

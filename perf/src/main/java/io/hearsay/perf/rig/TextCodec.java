@@ -21,7 +21,7 @@ final class TextCodec
     {
     }
 
-    static String pack(final Serializable value)
+    static String encode(final Serializable value)
     {
         final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ObjectOutputStream out = new ObjectOutputStream(new DeflaterOutputStream(bytes)))
@@ -36,7 +36,7 @@ final class TextCodec
         return Base64.getEncoder().encodeToString(bytes.toByteArray());
     }
 
-    static <T> T unpack(final Class<T> type, final String text)
+    static <T> T decode(final Class<T> type, final String text)
     {
         try (ObjectInputStream in = new ObjectInputStream(
             new InflaterInputStream(new ByteArrayInputStream(Base64.getDecoder().decode(text)))))

@@ -24,7 +24,7 @@ final class BroadcastSimulation implements AutoCloseable
 
     private static final long SAMPLE_NS = ROUND_TRIP_NS / 20;
     private static final long LIMIT_NS = 500 * ROUND_TRIP_NS;
-    private static final long REST_NS = 30 * ROUND_TRIP_NS;
+    private static final long DRAIN_NS = 30 * ROUND_TRIP_NS;
     private static final long COLLECT_NS = 20_000_000;
     private static final int MESSAGE_LENGTH = 100;
 
@@ -42,7 +42,7 @@ final class BroadcastSimulation implements AutoCloseable
      * @param bytes the bytes sent until all nodes had the message, including periodic syncs.
      * @param bytesPerNode the memory use, excluding the message log.
      */
-    record Figures(long[] reachedNs, double copies, double datagrams, double bytes, long bytesPerNode)
+    record Result(long[] reachedNs, double copies, double datagrams, double bytes, long bytesPerNode)
     {
         /**
          * Returns the number of RTTs until a fraction of the receivers had the message, or infinity if that never
@@ -108,7 +108,7 @@ final class BroadcastSimulation implements AutoCloseable
     }
 
     /** Offers one message and runs the simulation until all nodes have received it and the traffic has subsided. */
-    Figures run()
+    Result run()
     {
         final long[] reachedNs = new long[nodeCount - 1];
         final IntArrayList missing = new IntArrayList();
@@ -131,7 +131,7 @@ final class BroadcastSimulation implements AutoCloseable
             cluster.run(SAMPLE_NS);
             for (int i = missing.size() - 1; i >= 0; i--)
             {
-                if (hasIt(cluster.node(missing.getInt(i))))
+                if (hasReceived(cluster.node(missing.getInt(i))))
                 {
                     missing.fastUnorderedRemove(i);
                     reachedNs[reached++] = tookNs;
@@ -140,9 +140,9 @@ final class BroadcastSimulation implements AutoCloseable
         }
 
         final long sentBytes = cluster.sum(CounterDescriptor.BYTES_SENT) - bytes;
-        cluster.run(REST_NS);
+        cluster.run(DRAIN_NS);
         cluster.assertNoErrors();
-        return new Figures(
+        return new Result(
             Arrays.copyOf(reachedNs, reached),
             (double)(cluster.sum(CounterDescriptor.PAYLOAD_COPIES) - copies) / (nodeCount - 1),
             (double)(datagrams() - datagrams) / nodeCount,
@@ -156,7 +156,7 @@ final class BroadcastSimulation implements AutoCloseable
         logs.close();
     }
 
-    private static boolean hasIt(final SimulatedNode node)
+    private static boolean hasReceived(final SimulatedNode node)
     {
         return node.messages(CounterDescriptor.MESSAGES_BY_PUSH) > 0 ||
             node.messages(CounterDescriptor.MESSAGES_BY_PULL) > 0;

@@ -21,13 +21,13 @@ final class CoverageChart
     private static final int ALL_PERCENT = 100;
     private static final int LEGEND_STEP = 26;
     private static final int LEGEND_WIDTH = 480;
-    private static final String[] COLOURS = {"#d1495b", "#8d96a3", "#00798c"};
+    private static final String[] COLORS = {"#d1495b", "#8d96a3", "#00798c"};
 
     private final int nodeCount;
     private final double loss;
     private final List<Curve> curves = new ArrayList<>();
 
-    private record Curve(String title, BroadcastSimulation.Figures figures)
+    private record Curve(String title, BroadcastSimulation.Result result)
     {
     }
 
@@ -37,9 +37,9 @@ final class CoverageChart
         this.loss = loss;
     }
 
-    void add(final String title, final BroadcastSimulation.Figures figures)
+    void add(final String title, final BroadcastSimulation.Result result)
     {
-        curves.add(new Curve(title, figures));
+        curves.add(new Curve(title, result));
     }
 
     String svg()
@@ -69,7 +69,7 @@ final class CoverageChart
      */
     private int maxRoundTrips()
     {
-        final long[] last = curves.stream().mapToLong(curve -> last(curve.figures.reachedNs())).sorted().toArray();
+        final long[] last = curves.stream().mapToLong(curve -> last(curve.result.reachedNs())).sorted().toArray();
         final double shown = last[Math.max(0, last.length - 2)];
         return Math.max(1,
             (int)Math.ceil(shown / BroadcastSimulation.ROUND_TRIP_NS / TICK_ROUND_TRIPS)) * TICK_ROUND_TRIPS;
@@ -104,12 +104,12 @@ final class CoverageChart
 
     private void curve(final StringBuilder svg, final int index, final int maxRoundTrips)
     {
-        final BroadcastSimulation.Figures figures = curves.get(index).figures;
-        final String colour = COLOURS[index % COLOURS.length];
+        final BroadcastSimulation.Result result = curves.get(index).result;
+        final String color = COLORS[index % COLORS.length];
         svg.append(String.format(
             Locale.ROOT, "<polyline fill=\"none\" stroke=\"%s\" stroke-width=\"3\" points=\"%.1f,%.1f",
-            colour, x(0, maxRoundTrips), y(0)));
-        final long[] reachedNs = figures.reachedNs();
+            color, x(0, maxRoundTrips), y(0)));
+        final long[] reachedNs = result.reachedNs();
         for (int i = 0; i < reachedNs.length; i++)
         {
             final double roundTrips = (double)reachedNs[i] / BroadcastSimulation.ROUND_TRIP_NS;
@@ -131,8 +131,8 @@ final class CoverageChart
             Locale.ROOT,
             "\"/>%n<line x1=\"%d\" y1=\"%d\" x2=\"%d\" y2=\"%d\" stroke=\"%s\" stroke-width=\"3\"/>" +
             "<text x=\"%d\" y=\"%d\">%s: %.2f copies per node, complete in %.0f RTTs</text>%n",
-            legendX, legendY, legendX + 30, legendY, colour, legendX + 40, legendY + 5,
-            curves.get(index).title, figures.copies(), figures.roundTrips(1, nodeCount - 1)));
+            legendX, legendY, legendX + 30, legendY, color, legendX + 40, legendY + 5,
+            curves.get(index).title, result.copies(), result.roundTrips(1, nodeCount - 1)));
     }
 
     private static double x(final double roundTrips, final int maxRoundTrips)

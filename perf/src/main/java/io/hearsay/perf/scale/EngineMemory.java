@@ -51,8 +51,8 @@ final class EngineMemory
         }
     }
 
-    private static void add(final Results results, final String what, final long length)
+    private static void add(final Results results, final String label, final long length)
     {
-        results.add(new Row().of("part of an idle engine", what).figure("bytes", length));
+        results.add(new Row().of("part of an idle engine", label).metric("bytes", length));
     }
 }

@@ -18,7 +18,7 @@ import io.hearsay.perf.rig.Row;
 public final class MemoryRig implements Rig
 {
     private static final int KIB = 1_024;
-    private static final int[] RUNS = {1, 2, 4, 7, 20, 113};
+    private static final int[] BATCH_SIZES = {1, 2, 4, 7, 20, 113};
 
     @Override
     public void run(final RigOptions options, final Results results, final PrintStream out) throws IOException
@@ -31,22 +31,24 @@ public final class MemoryRig implements Rig
 
     private static void addAgent(final Results results)
     {
-        final MemoryGrowth room = AgentMemory.ofRoomForOrigins();
+        final MemoryGrowth capacity = AgentMemory.ofOriginCapacity();
         final MemoryGrowth retained = AgentMemory.ofOriginsWithOneRetained();
         final MemoryGrowth ordered = AgentMemory.ofOriginsOfAnOrderedClient();
-        final MemoryGrowth logByte = AgentMemory.ofRoomForLogBytes();
+        final MemoryGrowth logByte = AgentMemory.ofLogCapacity();
         add(results, "peer", AgentMemory.ofPeers());
-        add(results, "origin, idle", sum(AgentMemory.ofIdleOrigins(), room));
-        add(results, "origin with 1 retained message", sum(retained, room));
-        add(results, "origin with 2 retained messages, 1 missing", sum(AgentMemory.ofOriginsWithOneMissing(), room));
+        add(results, "origin, idle", sum(AgentMemory.ofIdleOrigins(), capacity));
+        add(results, "origin with 1 retained message", sum(retained, capacity));
+        add(results, "origin with 2 retained messages, 1 " +
+            "missing", sum(AgentMemory.ofOriginsWithOneMissing(), capacity));
         // The two worst cases may occur at different origin counts, so their difference can be below the typical cost.
         final double client = ordered.typical() - retained.typical();
-        add(results, "origin, for each ordered client", client, Math.max(client, ordered.most() - retained.most()));
+        add(results, "origin, for each ordered " +
+            "client", client, Math.max(client, ordered.worstCase() - retained.worstCase()));
         add(results, "evicted origin (originTombstones)", AgentMemory.ofTombstones());
-        add(results, "preallocated origin slot (maxOrigins)", room);
+        add(results, "preallocated origin slot (maxOrigins)", capacity);
         add(results, "KiB of log, preallocated in the index " +
-            "(logLength)", KIB * logByte.typical(), KIB * logByte.most());
-        for (final int run : RUNS)
+            "(logLength)", KIB * logByte.typical(), KIB * logByte.worstCase());
+        for (final int run : BATCH_SIZES)
         {
             add(
                 results, "retained message of 64 B excluding its payload, in a batch of " + run,
@@ -56,16 +58,16 @@ public final class MemoryRig implements Rig
 
     private static MemoryGrowth sum(final MemoryGrowth one, final MemoryGrowth other)
     {
-        return new MemoryGrowth(one.typical() + other.typical(), one.most() + other.most(), one.count());
+        return new MemoryGrowth(one.typical() + other.typical(), one.worstCase() + other.worstCase(), one.count());
     }
 
-    static void add(final Results results, final String what, final MemoryGrowth growth)
+    static void add(final Results results, final String label, final MemoryGrowth growth)
     {
-        add(results, what, growth.typical(), growth.most());
+        add(results, label, growth.typical(), growth.worstCase());
     }
 
-    static void add(final Results results, final String what, final double typical, final double most)
+    static void add(final Results results, final String label, final double typical, final double worstCase)
     {
-        results.add(new Row().of("bytes for each", what).figure("typical", typical).figure("at most", most));
+        results.add(new Row().of("bytes for each", label).metric("typical", typical).metric("at most", worstCase));
     }
 }

@@ -63,25 +63,25 @@ public final class ScaleRig implements Rig
     private static Row row(final int size, final int loss, final int seed)
     {
         final long startNs = System.nanoTime();
-        final BroadcastSimulation.Figures figures = infect(size, loss, Dissemination.HEARSAY, seed);
+        final BroadcastSimulation.Result result = simulate(size, loss, Dissemination.HEARSAY, seed);
         return new Row()
             .of("nodes", size)
             .of("loss", loss + " %")
-            .figure("copies", figures.copies())
-            .figure("datagrams", figures.datagrams())
-            .figure("bytes", figures.bytes())
-            .figure("99 % (RTT)", figures.roundTrips(MOST, size - 1))
-            .figure("all (RTT)", figures.roundTrips(1, size - 1))
-            .figure("KiB", figures.bytesPerNode() / KIB)
-            .figure("seconds to simulate", (System.nanoTime() - startNs) / SECOND_NS);
+            .metric("copies", result.copies())
+            .metric("datagrams", result.datagrams())
+            .metric("bytes", result.bytes())
+            .metric("99 % (RTT)", result.roundTrips(MOST, size - 1))
+            .metric("all (RTT)", result.roundTrips(1, size - 1))
+            .metric("KiB", result.bytesPerNode() / KIB)
+            .metric("seconds to simulate", (System.nanoTime() - startNs) / SECOND_NS);
     }
 
-    private static BroadcastSimulation.Figures infect(
+    private static BroadcastSimulation.Result simulate(
         final int size, final int loss, final Dissemination dissemination, final long seed)
     {
-        try (BroadcastSimulation infection = new BroadcastSimulation(size, loss / PERCENT, dissemination, seed))
+        try (BroadcastSimulation simulation = new BroadcastSimulation(size, loss / PERCENT, dissemination, seed))
         {
-            return infection.run();
+            return simulation.run();
         }
     }
 
@@ -90,7 +90,7 @@ public final class ScaleRig implements Rig
         final CoverageChart chart = new CoverageChart(size, loss / PERCENT);
         for (final Dissemination dissemination : Dissemination.values())
         {
-            chart.add(dissemination.title(), infect(size, loss, dissemination, 1));
+            chart.add(dissemination.title(), simulate(size, loss, dissemination, 1));
         }
 
         return chart.svg();

@@ -46,10 +46,10 @@ final class SenderMemory
         MemoryRig.add(
             results, "sender, AES-256-OCB, full replay window",
             new SenderMemory().of(Algorithm.AES_256_OCB, LATER_NUMBER));
-        MemoryRig.add(results, "preallocated sender slot (maxSenders)", ofRoom());
+        MemoryRig.add(results, "preallocated sender slot (maxSenders)", ofCapacity());
     }
 
-    private static MemoryGrowth ofRoom()
+    private static MemoryGrowth ofCapacity()
     {
         return MemoryGrowth.measure(LAST_COUNT, STEPS * LAST_COUNT, (count) ->
         {
@@ -74,7 +74,7 @@ final class SenderMemory
                     known[0]++;
                     for (long number = 0; number <= lastNumber; number += LATER_NUMBER)
                     {
-                        carry(sender, receiver, known[0], number);
+                        transfer(sender, receiver, known[0], number);
                     }
                 }
                 return new MemoryFootprint().add(receiver).length();
@@ -82,7 +82,7 @@ final class SenderMemory
         }
     }
 
-    private void carry(
+    private void transfer(
         final PacketProtection sender, final PacketProtection receiver, final int id, final long packetNumber)
     {
         nowNs += TimeUnit.MILLISECONDS.toNanos(1);

@@ -78,7 +78,7 @@ final class StreamSimulation
     {
         untilNs = cluster.network().nowNs() + WARM_UP_NS + durationNs;
         final long intervalNs = SECOND_NS * publishers.size() / perSecond;
-        publishers.forEach(publisher -> later(publisher, random.nextLong(intervalNs), intervalNs));
+        publishers.forEach(publisher -> scheduleOffer(publisher, random.nextLong(intervalNs), intervalNs));
         cluster.run(WARM_UP_NS);
         final long before = offered;
         final long[] counts = counts();
@@ -99,18 +99,18 @@ final class StreamSimulation
         return new Row()
             .of("nodes", nodeCount)
             .of("rate", perSecond)
-            .figure("msg/s", measured / ((double)durationNs / SECOND_NS))
-            .figure("copies", (countsAfter[0] - counts[0]) / perNodeAndMessage)
-            .figure("datagrams", (countsAfter[1] - counts[1]) / perNodeAndMessage)
-            .figure("syncs", (countsAfter[2] - counts[2]) / perNodeAndMessage)
-            .figure("bytes", (countsAfter[3] - counts[3]) / perNodeAndMessage)
-            .figure("p50 (RTT)", latencies.getValueAtPercentile(50) / (double)BroadcastSimulation.ROUND_TRIP_NS)
-            .figure("p99 (RTT)", latencies.getValueAtPercentile(99) / (double)BroadcastSimulation.ROUND_TRIP_NS)
-            .figure("rejected offers", backPressured)
-            .figure("missing", offered * watchers.size() - received);
+            .metric("msg/s", measured / ((double)durationNs / SECOND_NS))
+            .metric("copies", (countsAfter[0] - counts[0]) / perNodeAndMessage)
+            .metric("datagrams", (countsAfter[1] - counts[1]) / perNodeAndMessage)
+            .metric("syncs", (countsAfter[2] - counts[2]) / perNodeAndMessage)
+            .metric("bytes", (countsAfter[3] - counts[3]) / perNodeAndMessage)
+            .metric("p50 (RTT)", latencies.getValueAtPercentile(50) / (double)BroadcastSimulation.ROUND_TRIP_NS)
+            .metric("p99 (RTT)", latencies.getValueAtPercentile(99) / (double)BroadcastSimulation.ROUND_TRIP_NS)
+            .metric("rejected offers", backPressured)
+            .metric("missing", offered * watchers.size() - received);
     }
 
-    private void later(final SimulatedClient publisher, final long delayNs, final long intervalNs)
+    private void scheduleOffer(final SimulatedClient publisher, final long delayNs, final long intervalNs)
     {
         cluster.network().schedule(delayNs, () -> offer(publisher, intervalNs));
     }
@@ -133,7 +133,7 @@ final class StreamSimulation
         {
             backPressured++;
         }
-        later(publisher, intervalNs, intervalNs);
+        scheduleOffer(publisher, intervalNs, intervalNs);
     }
 
     private static long offeredAtNs(final ReceivedMessage message)

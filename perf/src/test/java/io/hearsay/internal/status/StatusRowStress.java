@@ -39,7 +39,7 @@ public final class StatusRowStress
         private final UnsafeBuffer buffer = Slab.take(StatusDescriptor.tableLength(SCOPE, 1));
         final CounterTable table = StatusWriters.table(buffer, SCOPE, 1);
         final StatusTableReader reader = new StatusTableReader(buffer, SCOPE, 1);
-        volatile boolean isLookedAt;
+        volatile boolean isReaderDone;
 
         Row()
         {
@@ -57,7 +57,7 @@ public final class StatusRowStress
             table.end(0);
         }
 
-        static boolean isWhole(final StatusRow row)
+        static boolean isIntact(final StatusRow row)
         {
             for (final CounterDescriptor column : COLUMNS)
             {
@@ -80,7 +80,7 @@ public final class StatusRowStress
         @Actor
         public void engine()
         {
-            for (int value = 2; !isLookedAt; value++)
+            for (int value = 2; !isReaderDone; value++)
             {
                 write(value);
             }
@@ -95,12 +95,12 @@ public final class StatusRowStress
                 // The reader returns no row if the writer is descheduled during an update.
                 for (final StatusRow row : reader.read())
                 {
-                    result.r1 += isWhole(row) && row.label().equals(OLD) ? 0 : 1;
+                    result.r1 += isIntact(row) && row.label().equals(OLD) ? 0 : 1;
                     result.r2 += row.key() < last ? 1 : 0;
                     last = row.key();
                 }
             }
-            isLookedAt = true;
+            isReaderDone = true;
         }
     }
 
@@ -114,7 +114,7 @@ public final class StatusRowStress
         @Actor
         public void engine()
         {
-            for (int i = 0; !isLookedAt; i++)
+            for (int i = 0; !isReaderDone; i++)
             {
                 table.free(0);
                 table.take(0, i % 2 == 0 ? NEW : OLD);
@@ -131,11 +131,11 @@ public final class StatusRowStress
                 {
                     final boolean isOld = row.label().equals(OLD);
                     final long key = isOld ? 1 : 2;
-                    result.r1 += isWhole(row) && (row.key() == 0 || row.key() == key) ? 0 : 1;
+                    result.r1 += isIntact(row) && (row.key() == 0 || row.key() == key) ? 0 : 1;
                     result.r2 += isOld || row.label().equals(NEW) ? 0 : 1;
                 }
             }
-            isLookedAt = true;
+            isReaderDone = true;
         }
     }
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class LoadSpecTest
 {
     @Test
-    void shouldRefuseValuesOutOfRange()
+    void shouldRejectInvalidOptions()
     {
         assertThrows(IllegalArgumentException.class, () -> spec(1, 1, 64));
         assertThrows(IllegalArgumentException.class, () -> spec(3, 4, 64));

@@ -35,7 +35,7 @@ class NioSenderTest
     }
 
     @Test
-    void shouldPackWhatFits()
+    void shouldSendWhenDatagramIsFull()
     {
         for (int i = 0; i < PER_DATAGRAM; i++)
         {
@@ -48,7 +48,7 @@ class NioSenderTest
     }
 
     @Test
-    void shouldSendAFewMessagesWhenNoMoreCome()
+    void shouldSendPartialDatagramOnFlush()
     {
         assertTrue(sender.flush());
         assertTrue(sender.offer(message, SIZE));
@@ -67,7 +67,7 @@ class NioSenderTest
     }
 
     @Test
-    void shouldRefuseWhatDoesNotFitIntoADatagramThatWaits() throws IOException
+    void shouldApplyBackPressureWhenWindowAndDatagramAreFull() throws IOException
     {
         fillWindow();
         for (int i = 0; i < PER_DATAGRAM; i++)

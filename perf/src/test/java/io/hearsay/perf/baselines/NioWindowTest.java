@@ -12,7 +12,7 @@ class NioWindowTest
     private final LoadSpec spec = new LoadSpec("nio", "8192", 3, 2, 16, Placement.PROCESS_EACH, IdleMode.BACKOFF, 1);
 
     @Test
-    void shouldTellAnotherProcessWhatWasRead(@TempDir final Path directory)
+    void shouldShareCountersThroughFile(@TempDir final Path directory)
     {
         final int[] ports = {1, 2, 3};
         try (NioWindow sender = new NioWindow(spec, new ProcessLayout(1, ports, directory.toString()));
@@ -27,7 +27,7 @@ class NioWindowTest
     }
 
     @Test
-    void shouldKeepApartWhatIsInOneProcess()
+    void shouldKeepSeparateCountersInOneProcess()
     {
         try (NioWindow window = new NioWindow(spec, ProcessLayout.ONE_PROCESS))
         {

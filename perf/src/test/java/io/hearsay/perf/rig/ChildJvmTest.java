@@ -15,25 +15,25 @@ import org.junit.jupiter.api.Test;
 class ChildJvmTest
 {
     @Test
-    void shouldAnswerFailAndGoOnAndEnd() throws IOException
+    void shouldKeepRespondingAfterFailureAndExitOnClose() throws IOException
     {
         final ChildJvm child = ChildJvm.start(List.of("-Dflag=up"), EchoChild.class);
         try (child)
         {
-            child.ask("one two");
-            assertEquals("one two up", child.answer());
-            child.ask("fail");
-            final IOException failure = assertThrows(IOException.class, child::answer);
+            child.send("one two");
+            assertEquals("one two up", child.response());
+            child.send("fail");
+            final IOException failure = assertThrows(IOException.class, child::response);
             assertTrue(failure.getMessage().contains("Injected failure"), failure.getMessage());
-            child.ask("three");
-            assertEquals("three up", child.answer());
+            child.send("three");
+            assertEquals("three up", child.response());
         }
         assertFalse(child.isAlive());
         child.close();
     }
 
     @Test
-    void shouldRefuseAChildThatDoesNotComeUp()
+    void shouldFailIfChildExitsDuringStartup()
     {
         assertThrows(IOException.class, () -> ChildJvm.start(List.of(), EchoChild.class, "exit"));
     }

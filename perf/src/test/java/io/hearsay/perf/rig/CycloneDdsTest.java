@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class CycloneDdsTest
 {
     @Test
-    void shouldTakeTheMedianOfTheSecondsAfterTheFirst()
+    void shouldComputeMedianWithoutWarmup()
     {
         final String report = """
             [8450] participant vm:8450: new (self)

@@ -19,7 +19,7 @@ class DeliveryTrackerTest
     private static final int OFFSET = 8;
     private static final int NUMBER = 255;
 
-    private final DeliveryTracker ledger = new DeliveryTracker(
+    private final DeliveryTracker tracker = new DeliveryTracker(
         new LoadSpec("one", "two", NODES, PUBLISHERS, LoadSpec.MIN_SIZE, Placement.ALL, IdleMode.BACKOFF, 128),
         ProcessLayout.ONE_PROCESS);
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[OFFSET + LoadSpec.MIN_SIZE]);
@@ -28,13 +28,13 @@ class DeliveryTrackerTest
 
     DeliveryTrackerTest()
     {
-        ledger.prepare(NUMBER, 0);
+        tracker.prepare(NUMBER, 0);
     }
 
     private void deliver(final int number, final int node, final int publisher, final long sequence)
     {
         MessageHeader.write(message, 0, MessageHeader.identity(number, publisher, sequence));
-        ledger.onMessage(node, buffer, OFFSET);
+        tracker.onMessage(node, buffer, OFFSET);
     }
 
     private void deliverAllBut(final int lostNode, final long lostSequence)
@@ -54,68 +54,68 @@ class DeliveryTrackerTest
         }
     }
 
-    private long everywhere()
+    private long deliveredToAll()
     {
-        return Arrays.stream(ledger.delivered(offered)).flatMapToLong(Arrays::stream).map(Long::bitCount).sum();
+        return Arrays.stream(tracker.delivered(offered)).flatMapToLong(Arrays::stream).map(Long::bitCount).sum();
     }
 
     @Test
-    void shouldCountWhatIsDeliveredEverywhereButOnItsOwnNode()
+    void shouldCountDeliveriesExceptToPublisher()
     {
         deliverAllBut(-1, -1);
 
-        assertEquals(2 * COUNT * (NODES - 1), ledger.owed(offered));
-        assertEquals(ledger.owed(offered), ledger.received());
-        assertEquals(2 * COUNT, everywhere());
-        assertEquals(0, ledger.duplicates());
-        assertEquals(ledger.received(), ledger.latencies().getTotalCount());
+        assertEquals(2 * COUNT * (NODES - 1), tracker.expected(offered));
+        assertEquals(tracker.expected(offered), tracker.received());
+        assertEquals(2 * COUNT, deliveredToAll());
+        assertEquals(0, tracker.duplicates());
+        assertEquals(tracker.received(), tracker.latencies().getTotalCount());
     }
 
     @Test
-    void shouldFindWhatIsLostOnOneNode()
+    void shouldDetectLossOnOneNode()
     {
         deliverAllBut(2, 63);
 
-        assertEquals(2, ledger.owed(offered) - ledger.received());
-        assertEquals(2 * COUNT - 2, everywhere());
+        assertEquals(2, tracker.expected(offered) - tracker.received());
+        assertEquals(2 * COUNT - 2, deliveredToAll());
     }
 
     @Test
-    void shouldNotTakeADuplicateForWhatIsLost()
+    void shouldNotLetDuplicateHideLoss()
     {
         deliverAllBut(1, 64);
         deliver(NUMBER, 1, 0, 63);
         deliver(NUMBER, 1, 0, 63);
 
-        assertEquals(2, ledger.duplicates());
+        assertEquals(2, tracker.duplicates());
         // Node 1 does not expect the messages that it published, so only the message from node 0 is missing.
-        assertEquals(1, ledger.owed(offered) - ledger.received());
-        assertEquals(2 * COUNT - 1, everywhere());
+        assertEquals(1, tracker.expected(offered) - tracker.received());
+        assertEquals(2 * COUNT - 1, deliveredToAll());
     }
 
     @Test
-    void shouldNotCountWhatCameTooLate()
+    void shouldIgnoreMessagesFromPreviousMeasurement()
     {
         deliverAllBut(-1, -1);
-        ledger.prepare(0, 0);
+        tracker.prepare(0, 0);
         deliver(NUMBER, 1, 0, 5);
         deliver(0, 1, 0, 5);
         deliver(0, 1, 0, 128);
 
-        assertEquals(1, ledger.received());
-        assertEquals(0, ledger.duplicates());
-        assertEquals(0, everywhere());
+        assertEquals(1, tracker.received());
+        assertEquals(0, tracker.duplicates());
+        assertEquals(0, deliveredToAll());
     }
 
     @Test
     void shouldRecordTheLatenciesOfASample()
     {
-        ledger.prepare(1, 7);
+        tracker.prepare(1, 7);
         for (long sequence = 0; sequence < 64; sequence++)
         {
             deliver(1, 2, 1, sequence);
         }
 
-        assertEquals(8, ledger.latencies().getTotalCount());
+        assertEquals(8, tracker.latencies().getTotalCount());
     }
 }

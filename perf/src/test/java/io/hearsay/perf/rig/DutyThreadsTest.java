@@ -47,7 +47,7 @@ class DutyThreadsTest
     }
 
     @Test
-    void shouldTellWhyAThreadEnded()
+    void shouldReportThreadFailure()
     {
         final AtomicInteger cycles = new AtomicInteger();
         final Agent second = new Agent()
@@ -66,19 +66,19 @@ class DutyThreadsTest
         };
         try (DutyThreads threads = new DutyThreads(List.of(engines, List.of(second)), IdleMode.BACKOFF))
         {
-            Await.until(() -> isEnded(threads), "the failure to be reported");
+            Await.until(() -> hasFailed(threads), "the failure to be reported");
             assertEquals(
-                "e0", assertThrows(IllegalStateException.class, threads::requireHealth).getCause().getMessage());
+                "e0", assertThrows(IllegalStateException.class, threads::rethrowFailure).getCause().getMessage());
             final int before = cycles.get();
             Await.until(() -> cycles.get() > before, "the other thread to continue");
         }
     }
 
-    private static boolean isEnded(final DutyThreads threads)
+    private static boolean hasFailed(final DutyThreads threads)
     {
         try
         {
-            threads.requireHealth();
+            threads.rethrowFailure();
             return false;
         }
         catch (final IllegalStateException ignore)

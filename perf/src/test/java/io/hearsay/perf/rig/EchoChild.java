@@ -15,13 +15,13 @@ final class EchoChild
     {
         if (args.length == 0)
         {
-            ChildJvm.serve((question) ->
+            ChildJvm.serve((request) ->
             {
-                if (question.equals("fail"))
+                if (request.equals("fail"))
                 {
                     throw new IllegalStateException("Injected failure");
                 }
-                return question + ' ' + System.getProperty("flag");
+                return request + ' ' + System.getProperty("flag");
             });
         }
     }

@@ -20,9 +20,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Tag("long")
 class LoadDriverTest
 {
-    private static final int FLOOD_COUNT = 500;
+    private static final int UNTHROTTLED_COUNT = 500;
     private static final int PACED_COUNT = 100;
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(20);
+    private static final long DRAIN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(20);
 
     @ParameterizedTest
     @CsvSource({
@@ -39,25 +39,25 @@ class LoadDriverTest
         final String system, final String variant, final String placement, final int publishers, final int size)
     {
         final LoadSpec spec = new LoadSpec(
-            system, variant, 3, publishers, size, Placement.named(placement), IdleMode.BACKOFF, FLOOD_COUNT);
-        try (LoadDriver crew = new LoadDriver(spec, ProcessLayout.ONE_PROCESS))
+            system, variant, 3, publishers, size, Placement.named(placement), IdleMode.BACKOFF, UNTHROTTLED_COUNT);
+        try (LoadDriver driver = new LoadDriver(spec, ProcessLayout.ONE_PROCESS))
         {
             // Publishing at maximum throughput stops when the message limit is reached.
-            final long floodNs = crew.prepare(1, Pacing.FLOOD);
-            requireAll(crew, floodNs, crew.publish(floodNs, PATIENCE_NS), FLOOD_COUNT);
-            final long pacedNs = crew.prepare(2, 10 * PACED_COUNT);
-            requireAll(crew, pacedNs, crew.publish(pacedNs, TimeUnit.MILLISECONDS.toNanos(100)), PACED_COUNT);
+            final long unthrottledNs = driver.prepare(1, Pacing.UNTHROTTLED);
+            requireAll(driver, unthrottledNs, driver.publish(unthrottledNs, DRAIN_TIMEOUT_NS), UNTHROTTLED_COUNT);
+            final long pacedNs = driver.prepare(2, 10 * PACED_COUNT);
+            requireAll(driver, pacedNs, driver.publish(pacedNs, TimeUnit.MILLISECONDS.toNanos(100)), PACED_COUNT);
         }
     }
 
-    private static void requireAll(final LoadDriver crew, final long startNs, final long[] offered, final long count)
+    private static void requireAll(final LoadDriver driver, final long startNs, final long[] offered, final long count)
     {
         assertTrue(Arrays.stream(offered).allMatch((each) -> each == count), Arrays.toString(offered));
-        crew.settle(PATIENCE_NS, offered);
+        driver.drain(DRAIN_TIMEOUT_NS, offered);
         final Row row = new Row();
-        crew.figures(offered).addTo(row, 3, offered, startNs);
-        assertEquals(0, row.figure(LoadResult.LOST), row::toString);
-        assertEquals(0, row.figure(LoadResult.DUPLICATES), row::toString);
-        assertTrue(row.figure(LoadResult.THROUGHPUT) > 0, row::toString);
+        driver.result(offered).addTo(row, 3, offered, startNs);
+        assertEquals(0, row.metric(LoadResult.LOST), row::toString);
+        assertEquals(0, row.metric(LoadResult.DUPLICATES), row::toString);
+        assertTrue(row.metric(LoadResult.THROUGHPUT) > 0, row::toString);
     }
 }

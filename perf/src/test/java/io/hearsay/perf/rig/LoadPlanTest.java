@@ -30,7 +30,7 @@ class LoadPlanTest
         "hearsay, OCB 8192, 3, 1, each",
         "aeron-mdc, MTU 8192, 2, 2, each",
         "nio, 8192, 3, 2, one"})
-    void shouldMeasureInProcessesOfTheirOwn(
+    void shouldMeasureInChildProcesses(
         final String system, final String variant, final String nodes, final int publishers, final String processes)
     {
         final Map<String, String> options = new HashMap<>(Map.of(
@@ -40,19 +40,19 @@ class LoadPlanTest
 
         new HeadToHeadRig().run(new RigOptions(options::get), results, out);
 
-        assertEquals(List.of("max", 200), results.rows().stream().map((row) -> row.what().get("rate")).toList());
+        assertEquals(List.of("max", 200), results.rows().stream().map((row) -> row.parameters().get("rate")).toList());
         for (final Row row : results.rows())
         {
-            assertEquals(0, row.figure(LoadResult.LOST), row::toString);
-            assertEquals(0, row.figure(LoadResult.DUPLICATES), row::toString);
-            assertTrue(row.figure(LoadResult.THROUGHPUT) > 0, row::toString);
-            assertTrue(row.figure(LoadResult.MEDIAN) > 0, row::toString);
+            assertEquals(0, row.metric(LoadResult.LOST), row::toString);
+            assertEquals(0, row.metric(LoadResult.DUPLICATES), row::toString);
+            assertTrue(row.metric(LoadResult.THROUGHPUT) > 0, row::toString);
+            assertTrue(row.metric(LoadResult.MEDIAN) > 0, row::toString);
         }
     }
 
     @Tag("long")
     @Test
-    void shouldSendOneMessageInTurn()
+    void shouldMeasurePingPong()
     {
         final Map<String, String> options = Map.of(
             "systems", "nio", "rounds", "1", "seconds", "1", "warmup", "0");
@@ -60,11 +60,11 @@ class LoadPlanTest
         new RoundTripRig().run(new RigOptions(options::get), results, out);
 
         final Row row = results.rows().get(0);
-        assertEquals("ping-pong", row.what().get("rate"));
-        assertEquals(0, row.figure(LoadResult.LOST), row::toString);
+        assertEquals("ping-pong", row.parameters().get("rate"));
+        assertEquals(0, row.metric(LoadResult.LOST), row::toString);
         // One message is in flight at a time.
-        assertTrue(row.figure(LoadResult.THROUGHPUT) * row.figure("p50 µs") < 2, row::toString);
-        assertTrue(row.figure(LoadResult.MEDIAN) > 0, row::toString);
+        assertTrue(row.metric(LoadResult.THROUGHPUT) * row.metric("p50 µs") < 2, row::toString);
+        assertTrue(row.metric(LoadResult.MEDIAN) > 0, row::toString);
     }
 
     @Tag("long")
@@ -82,12 +82,12 @@ class LoadPlanTest
         new LoadPlan(List.of(0), 1, 0, 1, List.of("-Xms16m", "-Xmx32m")).run(spec, 1, results, out);
 
         assertEquals(1, results.rows().size());
-        final String text = results.rows().get(0).what().get(LoadPlan.ERROR).toString();
+        final String text = results.rows().get(0).parameters().get(LoadPlan.ERROR).toString();
         assertTrue(text.contains(error), text);
     }
 
     @Test
-    void shouldCompareSideBySide()
+    void shouldInterleaveSystems()
     {
         final List<LoadSpec> specs = HeadToHeadRig.specs(new RigOptions(Map.of(
             "systems", "hearsay,nio", "variants", "OCB 8192 journal,8192", "nodes", "3,8", "sizes", "64,1024")::get));
@@ -101,13 +101,13 @@ class LoadPlanTest
     }
 
     @Test
-    void shouldYieldWhereThereAreMoreProcessesThanProcessors()
+    void shouldYieldByDefaultWithOneProcessPerNode()
     {
         final LoadSpec spec =
             HeadToHeadRig.specs(new RigOptions(Map.of("systems", "nio", "processes", "each")::get)).get(0);
 
         assertEquals(Placement.PROCESS_EACH, spec.placement());
-        assertEquals(IdleMode.YIELDING, spec.idling());
+        assertEquals(IdleMode.YIELDING, spec.idleMode());
         assertThrows(
             IllegalArgumentException.class,
             () -> HeadToHeadRig.specs(new RigOptions(Map.of("processes", "many")::get)));

@@ -26,11 +26,11 @@ class LoadResultTest
         new LoadSpec("one", "two", NODES, 2, 16, Placement.PROCESS_EACH, IdleMode.YIELDING, COUNT);
 
     /** Creates the result of one process and passes it through the text encoding that is used between processes. */
-    private LoadResult told(final int node, final long lostSequence, final long lastNs, final double datagrams)
+    private LoadResult resultOf(final int node, final long lostSequence, final long lastNs, final double datagrams)
     {
-        final DeliveryTracker ledger =
+        final DeliveryTracker tracker =
             new DeliveryTracker(spec, new ProcessLayout(node, new int[]{1, 2, 3}, "somewhere"));
-        ledger.prepare(MEASUREMENT, 0);
+        tracker.prepare(MEASUREMENT, 0);
         for (int publisher = 0; publisher < offered.length; publisher++)
         {
             for (int sequence = 0; sequence < COUNT; sequence++)
@@ -38,46 +38,46 @@ class LoadResultTest
                 if (publisher != 0 || sequence != lostSequence)
                 {
                     MessageHeader.write(message, 0, MessageHeader.identity(MEASUREMENT, publisher, sequence));
-                    ledger.onMessage(node, message, 0);
+                    tracker.onMessage(node, message, 0);
                 }
             }
         }
-        assertEquals((node < offered.length ? 1 : 2) * COUNT, ledger.owed(offered));
-        return TextCodec.unpack(LoadResult.class, TextCodec.pack(new LoadResult(
-            lastNs, ledger.received(), ledger.duplicates(), ledger.delivered(offered), ledger.latencies(),
+        assertEquals((node < offered.length ? 1 : 2) * COUNT, tracker.expected(offered));
+        return TextCodec.decode(LoadResult.class, TextCodec.encode(new LoadResult(
+            lastNs, tracker.received(), tracker.duplicates(), tracker.delivered(offered), tracker.latencies(),
             100 + node, 50, 3, datagrams, 2_000)));
     }
 
     private Row row(final double datagrams)
     {
         final Row row = new Row();
-        told(0, -1, START_NS + 10, datagrams)
-            .plus(told(1, 63, START_NS + 1_000, 20))
-            .plus(told(2, 64, START_NS + 500, 20))
+        resultOf(0, -1, START_NS + 10, datagrams)
+            .plus(resultOf(1, 63, START_NS + 1_000, 20))
+            .plus(resultOf(2, 64, START_NS + 500, 20))
             .addTo(row, NODES, offered, START_NS);
         return row;
     }
 
     @Test
-    void shouldCountWhatEveryOtherProcessDelivered()
+    void shouldCombineResultsOfAllProcesses()
     {
         final Row row = row(20);
 
         // A different message is lost at each receiver of the first publisher.
-        final double everywhere = 2 * COUNT - 2;
-        assertEquals(2, row.figure(LoadResult.LOST));
-        assertEquals(0, row.figure(LoadResult.DUPLICATES));
-        assertEquals(everywhere, row.figure(LoadResult.THROUGHPUT), 1e-9);
-        assertEquals(150 / everywhere, row.figure(LoadResult.PROCESSOR_TIME));
-        assertEquals(150 / 102.0, row.figure(LoadResult.PROCESSORS));
-        assertEquals(9 / everywhere, row.figure(LoadResult.ALLOCATED));
-        assertEquals(60 / everywhere, row.figure("datagrams"));
-        assertTrue(row.figure(LoadResult.MEDIAN) > 0);
+        final double deliveredToAll = 2 * COUNT - 2;
+        assertEquals(2, row.metric(LoadResult.LOST));
+        assertEquals(0, row.metric(LoadResult.DUPLICATES));
+        assertEquals(deliveredToAll, row.metric(LoadResult.THROUGHPUT), 1e-9);
+        assertEquals(150 / deliveredToAll, row.metric(LoadResult.PROCESSOR_TIME));
+        assertEquals(150 / 102.0, row.metric(LoadResult.PROCESSORS));
+        assertEquals(9 / deliveredToAll, row.metric(LoadResult.ALLOCATED));
+        assertEquals(60 / deliveredToAll, row.metric("datagrams"));
+        assertTrue(row.metric(LoadResult.MEDIAN) > 0);
     }
 
     @Test
-    void shouldNotTellWhatOneProcessDoesNotKnow()
+    void shouldReportNanIfAnyProcessHasNoValue()
     {
-        assertTrue(Double.isNaN(row(Double.NaN).figure("datagrams")));
+        assertTrue(Double.isNaN(row(Double.NaN).metric("datagrams")));
     }
 }

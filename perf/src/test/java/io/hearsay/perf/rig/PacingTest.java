@@ -31,7 +31,7 @@ class PacingTest
     }
 
     @Test
-    void shouldSendEachMessageAtItsTimeAlsoIfTheClockWraps()
+    void shouldKeepScheduleWhenClockWraps()
     {
         final Pacing pacing = new Pacing(10, START_NS, START_NS + SECOND_NS, 1_000);
 
@@ -42,49 +42,49 @@ class PacingTest
     }
 
     @Test
-    void shouldSendAllThatIsLateAndThenBeOver()
+    void shouldSendOverdueMessagesBeforeFinishing()
     {
         final Pacing pacing = new Pacing(10, START_NS, START_NS + SECOND_NS, 1_000);
         final long lateNs = START_NS + 100 * SECOND_NS;
 
         assertTrue(pacing.isDue(9, lateNs));
-        assertFalse(pacing.isOver(9, lateNs));
+        assertFalse(pacing.isFinished(9, lateNs));
         assertFalse(pacing.isDue(10, lateNs));
-        assertTrue(pacing.isOver(10, START_NS));
+        assertTrue(pacing.isFinished(10, START_NS));
     }
 
     @Test
-    void shouldFloodWhileThereIsTime()
+    void shouldSendUnthrottledUntilDeadline()
     {
-        final Pacing pacing = new Pacing(Pacing.FLOOD, START_NS, START_NS + 5, 1_000);
+        final Pacing pacing = new Pacing(Pacing.UNTHROTTLED, START_NS, START_NS + 5, 1_000);
 
         assertFalse(pacing.isDue(0, START_NS - 1));
-        assertFalse(pacing.isOver(0, START_NS - 1));
+        assertFalse(pacing.isFinished(0, START_NS - 1));
         assertTrue(pacing.isDue(999, START_NS));
         assertTrue(pacing.isDue(999, START_NS + 4));
         assertFalse(pacing.isDue(999, START_NS + 5));
-        assertTrue(pacing.isOver(999, START_NS + 5));
+        assertTrue(pacing.isFinished(999, START_NS + 5));
     }
 
     @Test
-    void shouldTakeTurnsWhileThereIsTime()
+    void shouldPingPongUntilDeadline()
     {
         final Pacing pacing = new Pacing(Pacing.PING_PONG, START_NS, START_NS + 5, 1_000);
 
         assertTrue(pacing.isDue(0, START_NS));
-        assertFalse(pacing.isOver(1, START_NS + 4));
-        assertTrue(pacing.isOver(1, START_NS + 5));
+        assertFalse(pacing.isFinished(1, START_NS + 4));
+        assertTrue(pacing.isFinished(1, START_NS + 5));
     }
 
     @Test
-    void shouldSendNoMoreThanIsCounted()
+    void shouldStopAtCapacity()
     {
-        final Pacing flood = new Pacing(Pacing.FLOOD, 0, SECOND_NS, 1_000);
+        final Pacing unthrottled = new Pacing(Pacing.UNTHROTTLED, 0, SECOND_NS, 1_000);
         final Pacing paced = new Pacing(10_000, 0, SECOND_NS, 1_000);
 
-        assertFalse(flood.isDue(1_000, 1));
-        assertTrue(flood.isOver(1_000, 1));
+        assertFalse(unthrottled.isDue(1_000, 1));
+        assertTrue(unthrottled.isFinished(1_000, 1));
         assertFalse(paced.isDue(1_000, SECOND_NS - 1));
-        assertTrue(paced.isOver(1_000, 1));
+        assertTrue(paced.isFinished(1_000, 1));
     }
 }

@@ -73,8 +73,8 @@ class RegressionRigTest
 
         final LoadSpec spec = HeadToHeadRig.specs(new RigOptions(name -> null)).get(0);
         final Row row =
-            new Row().figure(LoadResult.THROUGHPUT, 2.1).figure(LoadResult.LOST, 0).figure(LoadResult.DUPLICATES, 0);
-        assertEquals(2.1, Comparison.parseThroughput(LoadPlan.progress(spec, 1, Pacing.FLOOD, row)));
+            new Row().metric(LoadResult.THROUGHPUT, 2.1).metric(LoadResult.LOST, 0).metric(LoadResult.DUPLICATES, 0);
+        assertEquals(2.1, Comparison.parseThroughput(LoadPlan.progress(spec, 1, Pacing.UNTHROTTLED, row)));
     }
 
     @ParameterizedTest

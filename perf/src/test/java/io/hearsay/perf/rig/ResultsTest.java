@@ -21,7 +21,7 @@ class ResultsTest
     private void add(final String placement, final double throughput, final double datagrams)
     {
         results.add(
-            new Row().of("placement", placement).figure("M/s", throughput).figure("datagrams", datagrams));
+            new Row().of("placement", placement).metric("M/s", throughput).metric("datagrams", datagrams));
     }
 
     @Test
@@ -31,7 +31,7 @@ class ResultsTest
         add("all", 1, Double.NaN);
         add("app|engines", 3.57, 2);
         add("app|engines", 7.051, 2);
-        results.add(new Row().of("bytes for each", "peer").figure("typical", 66_406.4));
+        results.add(new Row().of("bytes for each", "peer").metric("typical", 66_406.4));
 
         assertEquals(
             """
@@ -65,7 +65,7 @@ class ResultsTest
     }
 
     @Test
-    void shouldTellMedianAndRange()
+    void shouldReportMedianAndRange()
     {
         assertEquals(2, samples(3, 1, 2).median());
         assertEquals(2.5, samples(4, 1, 2, 3).median());

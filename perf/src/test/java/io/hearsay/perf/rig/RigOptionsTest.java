@@ -13,7 +13,7 @@ class RigOptionsTest
     private final RigOptions options = new RigOptions(Map.of("rounds", "7", "ms", "-1", "nodes", "3,8")::get);
 
     @Test
-    void shouldPreferWhatIsGivenAndKeepBoth()
+    void shouldOverrideDefaultsAndRecordEffectiveValues()
     {
         assertEquals(7, options.number("rounds", 5));
         assertEquals(3, options.number("rate", 3));
@@ -23,7 +23,7 @@ class RigOptionsTest
     }
 
     @Test
-    void shouldRefuseWhatIsNotANumber()
+    void shouldRejectInvalidNumbers()
     {
         assertThrows(IllegalArgumentException.class, () -> options.number("ms", 1));
         assertThrows(IllegalArgumentException.class, () -> options.numbers("idle", "spinning"));

@@ -24,10 +24,10 @@ class MemoryRigTest
         EngineMemory.addTo(results);
 
         final String table = results.toString();
-        for (final String what : List.of("sender, AES-256-OCB", "address in the transport", "heap", "LogMemory"))
+        for (final String label : List.of("sender, AES-256-OCB", "address in the transport", "heap", "LogMemory"))
         {
             assertTrue(
-                table.lines().anyMatch((line) -> line.matches("\\| " + what + " +\\| [1-9].*")), what + table);
+                table.lines().anyMatch((line) -> line.matches("\\| " + label + " +\\| [1-9].*")), label + table);
         }
     }
 }

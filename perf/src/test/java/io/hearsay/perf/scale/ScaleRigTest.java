@@ -46,10 +46,10 @@ class ScaleRigTest
     }
 
     @Test
-    void shouldReachEverybodyInTheSameWayForTheSameSeed()
+    void shouldReachAllNodesDeterministically()
     {
-        final BroadcastSimulation.Figures one = run();
-        final BroadcastSimulation.Figures other = run();
+        final BroadcastSimulation.Result one = run();
+        final BroadcastSimulation.Result other = run();
 
         assertEquals(NODES - 1, one.reachedNs().length);
         assertTrue(one.copies() >= 1, "Copies per node: " + one.copies());
@@ -59,16 +59,16 @@ class ScaleRigTest
         assertEquals(Double.POSITIVE_INFINITY, one.roundTrips(1, NODES));
     }
 
-    private static BroadcastSimulation.Figures run()
+    private static BroadcastSimulation.Result run()
     {
-        try (BroadcastSimulation infection = new BroadcastSimulation(NODES, 0.05, Dissemination.HEARSAY, 7))
+        try (BroadcastSimulation simulation = new BroadcastSimulation(NODES, 0.05, Dissemination.HEARSAY, 7))
         {
-            return infection.run();
+            return simulation.run();
         }
     }
 
     @Test
-    void shouldCompareWithTheLiterature()
+    void shouldComputeTheoreticalRounds()
     {
         assertEquals(16.9, GossipModel.pushRounds(1_000), 0.05);
         assertEquals(8.2, GossipModel.pushPullRounds(1_000), 0.05);

@@ -30,7 +30,7 @@ public final class StressRunner
     private enum Group
     {
         /** Tests whose states use files or threads, or take about a millisecond to close. */
-        LIFE(".*\\.\\w*LifecycleStress\\..*", 4, 4),
+        LIFECYCLE(".*\\.\\w*LifecycleStress\\..*", 4, 4),
 
         /** Tests that launch an engine for each state. */
         ENGINE(".*\\.\\w*EngineStress\\..*", 1, 1),

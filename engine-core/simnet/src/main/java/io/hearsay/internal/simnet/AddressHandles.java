@@ -39,7 +39,7 @@ final class AddressHandles
             return table[slot] - 1;
         }
 
-        final int handle = take();
+        final int handle = allocateHandle();
         addresses[handle] = address;
         count++;
         if (count > table.length / 4 * 3)
@@ -86,7 +86,7 @@ final class AddressHandles
         count--;
     }
 
-    private int take()
+    private int allocateHandle()
     {
         if (firstFree != NONE)
         {

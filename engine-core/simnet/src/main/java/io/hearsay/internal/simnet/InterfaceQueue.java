@@ -22,7 +22,7 @@ final class InterfaceQueue
         }
 
         final long startNs = Math.max(nowNs, emptyNs);
-        if (!rate.hasRoom(startNs - nowNs, length))
+        if (!rate.hasCapacity(startNs - nowNs, length))
         {
             return DROPPED;
         }

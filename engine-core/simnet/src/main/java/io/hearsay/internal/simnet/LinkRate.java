@@ -34,7 +34,7 @@ public record LinkRate(long bitsPerSecond, long queueLength)
     }
 
     /** Returns true if {@code length} more bytes fit into a queue whose backlog takes {@code queueNs} to transmit. */
-    boolean hasRoom(final long queueNs, final int length)
+    boolean hasCapacity(final long queueNs, final int length)
     {
         return length <= queueLength && queueNs <= durationNs(queueLength - length);
     }

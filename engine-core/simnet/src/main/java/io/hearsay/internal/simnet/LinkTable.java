@@ -31,40 +31,40 @@ final class LinkTable
     {
         if (link == null)
         {
-            links.remove(way(from, to));
+            links.remove(pathKey(from, to));
         }
         else
         {
-            links.put(way(from, to), link);
+            links.put(pathKey(from, to), link);
         }
     }
 
     /** Returns the link that is configured for a path, or the default link. */
     SimulatedLink linkOf(final int from, final int to, final SimulatedLink defaultLink)
     {
-        final SimulatedLink own = links.isEmpty() ? null : links.get(way(from, to));
-        return own == null ? defaultLink : own;
+        final SimulatedLink override = links.isEmpty() ? null : links.get(pathKey(from, to));
+        return override == null ? defaultLink : override;
     }
 
     /** Returns the time at which the transmit queue of a path becomes empty. */
     long queueEndNs(final int from, final int to)
     {
-        return queueEndNs.get(way(from, to));
+        return queueEndNs.get(pathKey(from, to));
     }
 
     void queueEndNs(final int from, final int to, final long timeNs)
     {
-        queueEndNs.put(way(from, to), timeNs);
+        queueEndNs.put(pathKey(from, to), timeNs);
     }
 
     void block(final int from, final int to)
     {
-        blocked.add(way(from, to));
+        blocked.add(pathKey(from, to));
     }
 
     void unblock(final int from, final int to)
     {
-        blocked.remove(way(from, to));
+        blocked.remove(pathKey(from, to));
     }
 
     void group(final String name, final int address)
@@ -82,12 +82,12 @@ final class LinkTable
 
     void blockGroups(final String from, final String to)
     {
-        blockedGroups.add(way(group(from), group(to)));
+        blockedGroups.add(pathKey(group(from), group(to)));
     }
 
     void unblockGroups(final String from, final String to)
     {
-        blockedGroups.remove(way(group(from), group(to)));
+        blockedGroups.remove(pathKey(group(from), group(to)));
     }
 
     void heal()
@@ -98,8 +98,8 @@ final class LinkTable
 
     boolean isBlocked(final int from, final int to)
     {
-        return !blocked.isEmpty() && blocked.contains(way(from, to)) ||
-            !blockedGroups.isEmpty() && blockedGroups.contains(way(groupOf(from), groupOf(to)));
+        return !blocked.isEmpty() && blocked.contains(pathKey(from, to)) ||
+            !blockedGroups.isEmpty() && blockedGroups.contains(pathKey(groupOf(from), groupOf(to)));
     }
 
     private int group(final String name)
@@ -119,7 +119,7 @@ final class LinkTable
         return address < groupOf.length ? groupOf[address] : NO_GROUP;
     }
 
-    private static long way(final int from, final int to)
+    private static long pathKey(final int from, final int to)
     {
         return (long)from << Integer.SIZE | to;
     }

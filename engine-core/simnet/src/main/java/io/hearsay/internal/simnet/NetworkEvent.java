@@ -21,7 +21,7 @@ public enum NetworkEvent
     DUPLICATED,
 
     /** The datagram received an extra delay, so later datagrams may arrive first. */
-    HELD_UP,
+    DELAYED,
 
     /** One bit of the datagram was flipped. */
     CORRUPTED,

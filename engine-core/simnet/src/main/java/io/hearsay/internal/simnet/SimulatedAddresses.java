@@ -16,41 +16,41 @@ final class SimulatedAddresses
     /** The index returned for a malformed address. */
     static final int NONE = -1;
 
-    private final Object2IntHashMap<String> numbers = new Object2IntHashMap<>(NONE);
+    private final Object2IntHashMap<String> indexByName = new Object2IntHashMap<>(NONE);
     private final List<String> names = new ArrayList<>();
     private final BitSet valid = new BitSet();
 
     /** Returns the index of an address, assigning a new index on first use. */
-    int numberOf(final String name)
+    int indexOf(final String name)
     {
-        final int known = numbers.getValue(name);
+        final int known = indexByName.getValue(name);
         if (known != NONE)
         {
             return known;
         }
 
-        final int number = names.size();
+        final int index = names.size();
         names.add(name);
-        numbers.put(name, number);
-        valid.set(number, RawAddress.isValid(name));
-        return number;
+        indexByName.put(name, index);
+        valid.set(index, RawAddress.isValid(name));
+        return index;
     }
 
     /** Validates an address string and returns its index, or {@link #NONE} if the address is malformed. */
     int resolve(final String raw)
     {
-        final int known = raw == null ? NONE : numbers.getValue(raw);
+        final int known = raw == null ? NONE : indexByName.getValue(raw);
         if (known != NONE)
         {
             return valid.get(known) ? known : NONE;
         }
 
-        return RawAddress.isValid(raw) ? numberOf(raw) : NONE;
+        return RawAddress.isValid(raw) ? indexOf(raw) : NONE;
     }
 
-    String name(final int number)
+    String name(final int index)
     {
-        return names.get(number);
+        return names.get(index);
     }
 
     int count()

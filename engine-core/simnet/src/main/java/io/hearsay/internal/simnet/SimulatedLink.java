@@ -76,27 +76,28 @@ public record SimulatedLink(
     }
 
     /** Returns a copy of this link that drops each datagram with the given probability. */
-    public SimulatedLink withLoss(final double share)
+    public SimulatedLink withLoss(final double probability)
     {
-        return new SimulatedLink(delay, share, duplication, reordering, reorderDelayNs, corruption, rate, maxLength);
+        return new SimulatedLink(
+            delay, probability, duplication, reordering, reorderDelayNs, corruption, rate, maxLength);
     }
 
     /** Returns a copy of this link that duplicates each datagram with the given probability. */
-    public SimulatedLink withDuplication(final double share)
+    public SimulatedLink withDuplication(final double probability)
     {
-        return new SimulatedLink(delay, loss, share, reordering, reorderDelayNs, corruption, rate, maxLength);
+        return new SimulatedLink(delay, loss, probability, reordering, reorderDelayNs, corruption, rate, maxLength);
     }
 
     /** Returns a copy of this link that adds up to {@code delayNs} to a datagram's delay with the given probability. */
-    public SimulatedLink withReordering(final double share, final long delayNs)
+    public SimulatedLink withReordering(final double probability, final long delayNs)
     {
-        return new SimulatedLink(delay, loss, duplication, share, delayNs, corruption, rate, maxLength);
+        return new SimulatedLink(delay, loss, duplication, probability, delayNs, corruption, rate, maxLength);
     }
 
     /** Returns a copy of this link that flips one bit of a datagram with the given probability. */
-    public SimulatedLink withCorruption(final double share)
+    public SimulatedLink withCorruption(final double probability)
     {
-        return new SimulatedLink(delay, loss, duplication, reordering, reorderDelayNs, share, rate, maxLength);
+        return new SimulatedLink(delay, loss, duplication, reordering, reorderDelayNs, probability, rate, maxLength);
     }
 
     /**

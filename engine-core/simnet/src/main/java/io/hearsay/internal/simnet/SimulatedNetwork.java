@@ -42,7 +42,7 @@ public final class SimulatedNetwork
     private final EventQueue events = new EventQueue();
     private final Int2ObjectHashMap<InterfaceQueue> egress = new Int2ObjectHashMap<>();
     private final Int2ObjectHashMap<InterfaceQueue> ingress = new Int2ObjectHashMap<>();
-    private final LinkTable ways = new LinkTable();
+    private final LinkTable links = new LinkTable();
     private final NetworkRecorder recorder = new NetworkRecorder(addresses);
     private SimulatedTransport[] transports = new SimulatedTransport[16];
     private SimulatedLink defaultLink = SimulatedLink.LAN;
@@ -85,7 +85,7 @@ public final class SimulatedNetwork
      */
     public SimulatedNetwork link(final String from, final String to, final SimulatedLink link)
     {
-        ways.link(addresses.numberOf(from), addresses.numberOf(to), link);
+        links.link(addresses.indexOf(from), addresses.indexOf(to), link);
         return this;
     }
 
@@ -98,20 +98,20 @@ public final class SimulatedNetwork
      */
     public void limitHost(final String address, final LinkRate rate)
     {
-        egress.put(addresses.numberOf(address), new InterfaceQueue(rate));
-        ingress.put(addresses.numberOf(address), new InterfaceQueue(rate));
+        egress.put(addresses.indexOf(address), new InterfaceQueue(rate));
+        ingress.put(addresses.indexOf(address), new InterfaceQueue(rate));
     }
 
     /** Drops all further datagrams from one address to another. Datagrams in flight still arrive. */
     public void block(final String from, final String to)
     {
-        ways.block(addresses.numberOf(from), addresses.numberOf(to));
+        links.block(addresses.indexOf(from), addresses.indexOf(to));
     }
 
     /** Restores a path that was blocked by {@link #block(String, String)}. */
     public void unblock(final String from, final String to)
     {
-        ways.unblock(addresses.numberOf(from), addresses.numberOf(to));
+        links.unblock(addresses.indexOf(from), addresses.indexOf(to));
     }
 
     /** Blocks all paths between two sets of addresses, in both directions. */
@@ -141,19 +141,19 @@ public final class SimulatedNetwork
      */
     public void group(final String name, final Collection<String> members)
     {
-        members.forEach((member) -> ways.group(name, addresses.numberOf(member)));
+        members.forEach((member) -> links.group(name, addresses.indexOf(member)));
     }
 
     /** Drops all further datagrams from one address group to another. Both names may refer to the same group. */
     public void blockGroups(final String from, final String to)
     {
-        ways.blockGroups(from, to);
+        links.blockGroups(from, to);
     }
 
     /** Restores the paths that were blocked by {@link #blockGroups}. */
     public void unblockGroups(final String from, final String to)
     {
-        ways.unblockGroups(from, to);
+        links.unblockGroups(from, to);
     }
 
     /** Blocks all paths between two address groups, in both directions. */
@@ -166,7 +166,7 @@ public final class SimulatedNetwork
     /** Ends all partitions. The address groups remain defined. */
     public void heal()
     {
-        ways.heal();
+        links.heal();
     }
 
     /** Sets a filter for all further datagrams, or removes the filter if null. Dropped datagrams count as blocked. */
@@ -214,7 +214,7 @@ public final class SimulatedNetwork
      */
     public SimulatedTransport open(final String address)
     {
-        final SimulatedTransport transport = new SimulatedTransport(this, addresses.numberOf(address));
+        final SimulatedTransport transport = new SimulatedTransport(this, addresses.indexOf(address));
         bind(transport);
         return transport;
     }
@@ -234,7 +234,7 @@ public final class SimulatedNetwork
                 "Cannot inject " + packet.length + " bytes: the maximum datagram length is " + MAX_DATAGRAM_LENGTH +
                 ".");
         }
-        transmit(addresses.numberOf(from), addresses.numberOf(to), packet.clone());
+        transmit(addresses.indexOf(from), addresses.indexOf(to), packet.clone());
     }
 
     /** Schedules an action to run after {@code delayNs} nanoseconds of virtual time. */
@@ -286,12 +286,12 @@ public final class SimulatedNetwork
         return addresses;
     }
 
-    void transmitToGroup(final int from, final byte[] packet)
+    void transmitMulticast(final int from, final byte[] packet)
     {
         final long sentNs = passInterface(egress.get(from), packet.length);
         for (int to = 0; to < transports.length; to++)
         {
-            if (to != from && transports[to] != null && transports[to].hearsGroup(packet.length))
+            if (to != from && transports[to] != null && transports[to].receivesMulticast(packet.length))
             {
                 route(from, to, packet.clone(), sentNs);
             }
@@ -316,14 +316,14 @@ public final class SimulatedNetwork
             record(NetworkEvent.QUEUE_FULL, from, to, packet);
             return;
         }
-        if (ways.isBlocked(from, to) ||
+        if (links.isBlocked(from, to) ||
             filter != null && !filter.passes(addresses.name(from), addresses.name(to), packet))
         {
             record(NetworkEvent.BLOCKED, from, to, packet);
             return;
         }
 
-        final SimulatedLink link = ways.linkOf(from, to, defaultLink);
+        final SimulatedLink link = links.linkOf(from, to, defaultLink);
         if (packet.length > link.maxLength())
         {
             record(NetworkEvent.TOO_LONG, from, to, packet);
@@ -353,37 +353,37 @@ public final class SimulatedNetwork
     /** Queues a datagram on a bandwidth-limited path. Returns the departure time, or NEVER if the queue is full. */
     private long enqueue(final LinkRate rate, final int from, final int to, final int length)
     {
-        final long endNs = Math.max(nowNs, ways.queueEndNs(from, to));
-        if (!rate.hasRoom(endNs - nowNs, length))
+        final long endNs = Math.max(nowNs, links.queueEndNs(from, to));
+        if (!rate.hasCapacity(endNs - nowNs, length))
         {
             return NEVER;
         }
 
         final long departureNs = endNs + rate.durationNs(length);
-        ways.queueEndNs(from, to, departureNs);
+        links.queueEndNs(from, to, departureNs);
         return departureNs;
     }
 
     /** Registers a transport as the receiver for its address. */
     void bind(final SimulatedTransport transport)
     {
-        final int number = transport.number();
-        if (number >= transports.length)
+        final int addressIndex = transport.addressIndex();
+        if (addressIndex >= transports.length)
         {
-            transports = Arrays.copyOf(transports, Math.max(number + 1, transports.length * 2));
+            transports = Arrays.copyOf(transports, Math.max(addressIndex + 1, transports.length * 2));
         }
-        if (transports[number] != null)
+        if (transports[addressIndex] != null)
         {
             throw new IllegalStateException("Cannot bind " + transport.address() + ": the address is already in use.");
         }
-        transports[number] = transport;
+        transports[addressIndex] = transport;
     }
 
-    void unbind(final SimulatedTransport transport, final int number)
+    void unbind(final SimulatedTransport transport, final int addressIndex)
     {
-        if (transports[number] == transport)
+        if (transports[addressIndex] == transport)
         {
-            transports[number] = null;
+            transports[addressIndex] = null;
         }
     }
 
@@ -393,7 +393,7 @@ public final class SimulatedNetwork
         long delayNs = link.delay().next(random);
         if (happens(link.reordering()))
         {
-            record(NetworkEvent.HELD_UP, from, to, packet);
+            record(NetworkEvent.DELAYED, from, to, packet);
             delayNs += random.nextLong(link.reorderDelayNs() + 1);
         }
         if (packet.length > 0 && happens(link.corruption()))

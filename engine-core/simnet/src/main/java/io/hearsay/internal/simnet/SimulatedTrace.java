@@ -32,7 +32,7 @@ public final class SimulatedTrace
     /** Length in bytes of the checksum that replaces the authentication tag in an unencrypted test packet. */
     public static final int CLEARTEXT_CHECKSUM_LENGTH = Long.BYTES;
 
-    private static final int MAX_PARTS = 64;
+    private static final int MAX_RECORDS = 64;
 
     private final Appendable out;
     private final StringBuilder line = new StringBuilder(256);
@@ -61,9 +61,9 @@ public final class SimulatedTrace
     }
 
     /** Logs an event of the node at an address, such as a crash or a delivery to a client. */
-    public void onEvent(final long nowNs, final String who, final String what)
+    public void onEvent(final long nowNs, final String address, final String text)
     {
-        begin(nowNs, "node").append(who).append(' ').append(what);
+        begin(nowNs, "node").append(address).append(' ').append(text);
         end();
     }
 
@@ -106,7 +106,7 @@ public final class SimulatedTrace
         {
             case PacketFlyweight.PUSH_MESSAGE:
             case PacketFlyweight.PULL_RESPONSE:
-                describeRuns(body, end);
+                describeBatches(body, end);
                 break;
 
             case PacketFlyweight.PUSH_ACK:
@@ -130,50 +130,50 @@ public final class SimulatedTrace
         }
     }
 
-    private void describeRuns(final int body, final int end)
+    private void describeBatches(final int body, final int end)
     {
         if (body == end)
         {
             line.append(" probe");
         }
 
-        int parts = 0;
+        int records = 0;
         for (int at = body; at < end; at = PacketValidator.endOfBatch(view, at, end))
         {
-            if (parts++ < MAX_PARTS)
+            if (records++ < MAX_RECORDS)
             {
                 final long first = BatchFlyweight.firstSequence(view, at);
-                line.append(parts == 1 ? " batch" : ", batch");
+                line.append(records == 1 ? " batch" : ", batch");
                 range(BatchFlyweight.origin(view, at), first, first + BatchFlyweight.count(view, at) - 1);
                 line.append(" topic ").append(BatchFlyweight.topic(view, at));
                 line.append(" hops ").append(BatchFlyweight.hops(view, at));
             }
         }
-        more(parts);
+        appendOmittedCount(records);
     }
 
     private void describeRanges(final int body, final int end)
     {
-        int parts = 0;
+        int records = 0;
         for (int at = body; at < end; at += RangeFlyweight.LENGTH)
         {
-            if (parts++ < MAX_PARTS)
+            if (records++ < MAX_RECORDS)
             {
                 range(RangeFlyweight.origin(view, at), RangeFlyweight.first(view, at), RangeFlyweight.last(view, at));
             }
         }
-        more(parts);
+        appendOmittedCount(records);
     }
 
     private void describeAcks(final int body, final int end)
     {
         line.append(" to ");
         hex(RangeFlyweight.origin(view, body));
-        int parts = 0;
+        int records = 0;
         int at = body + AckFlyweight.TO_LENGTH;
         for (; at < end; at += AckFlyweight.LENGTH)
         {
-            if (parts++ < MAX_PARTS)
+            if (records++ < MAX_RECORDS)
             {
                 final int newCount = AckFlyweight.newCount(view, at);
                 line.append(", #").append(AckFlyweight.packetNumber(view, at)).append(' ').append(
@@ -181,7 +181,7 @@ public final class SimulatedTrace
                         newCount == AckFlyweight.PROBE ? "alive" : newCount + " new");
             }
         }
-        more(parts);
+        appendOmittedCount(records);
     }
 
     private void range(final long origin, final long first, final long last)
@@ -191,11 +191,11 @@ public final class SimulatedTrace
         line.append('/').append(first).append('-').append(last);
     }
 
-    private void more(final int parts)
+    private void appendOmittedCount(final int records)
     {
-        if (parts > MAX_PARTS)
+        if (records > MAX_RECORDS)
         {
-            line.append(" and ").append(parts - MAX_PARTS).append(" more");
+            line.append(" and ").append(records - MAX_RECORDS).append(" more");
         }
     }
 
@@ -204,13 +204,13 @@ public final class SimulatedTrace
         line.append(Long.toHexString(id));
     }
 
-    private StringBuilder begin(final long nowNs, final String what)
+    private StringBuilder begin(final long nowNs, final String text)
     {
         line.setLength(0);
         final String fraction = Long.toString(1_000_000 + nowNs % 1_000_000);
         final String whole = Long.toString(nowNs / 1_000_000);
-        pad(7 - whole.length()).append(whole).append('.').append(fraction, 1, 7).append(" ms  ").append(what);
-        return pad(10 - what.length());
+        pad(7 - whole.length()).append(whole).append('.').append(fraction, 1, 7).append(" ms  ").append(text);
+        return pad(10 - text.length());
     }
 
     private StringBuilder pad(final int count)

@@ -16,33 +16,33 @@ import org.agrona.DirectBuffer;
 public final class SimulatedTransport implements PacketTransport
 {
     private final SimulatedNetwork network;
-    private final ArrayDeque<Datagram> inbox = new ArrayDeque<>(4);
+    private final ArrayDeque<Datagram> receiveQueue = new ArrayDeque<>(4);
     private final AddressHandles handles = new AddressHandles();
-    private int number;
-    private Consumer<byte[]> witness;
+    private int addressIndex;
+    private Consumer<byte[]> pollObserver;
     private Runnable arrivalHandler = () -> {};
     private int maxDatagramLength = 1_408;
     private int receiveCapacity = Integer.MAX_VALUE;
-    private int groupLength = -1;
+    private int maxMulticastLength = -1;
     private boolean isBackPressured;
     private boolean isClosed;
 
-    SimulatedTransport(final SimulatedNetwork network, final int number)
+    SimulatedTransport(final SimulatedNetwork network, final int addressIndex)
     {
         this.network = network;
-        this.number = number;
+        this.addressIndex = addressIndex;
     }
 
     /** Returns the address to which this transport is bound. */
     public String address()
     {
-        return network.addresses().name(number);
+        return network.addresses().name(addressIndex);
     }
 
     /** Returns the index of the local address in the network's address table. */
-    int number()
+    int addressIndex()
     {
-        return number;
+        return addressIndex;
     }
 
     /**
@@ -51,8 +51,8 @@ public final class SimulatedTransport implements PacketTransport
      */
     public void move(final String newAddress)
     {
-        final int before = number;
-        number = network.addresses().numberOf(newAddress);
+        final int before = addressIndex;
+        addressIndex = network.addresses().indexOf(newAddress);
         network.bind(this);
         network.unbind(this, before);
     }
@@ -70,9 +70,9 @@ public final class SimulatedTransport implements PacketTransport
      * @param maxLength the longest multicast datagram that reaches this transport, in bytes. With 0, none is received.
      * @return this for a fluent API.
      */
-    public SimulatedTransport group(final int maxLength)
+    public SimulatedTransport multicast(final int maxLength)
     {
-        groupLength = maxLength;
+        maxMulticastLength = maxLength;
         return this;
     }
 
@@ -98,9 +98,9 @@ public final class SimulatedTransport implements PacketTransport
     }
 
     /** Sets an observer that receives each polled datagram just before the packet handler does. */
-    public void witness(final Consumer<byte[]> packetWitness)
+    public void pollObserver(final Consumer<byte[]> observer)
     {
-        witness = packetWitness;
+        pollObserver = observer;
     }
 
     /** Returns the number of address handles in use. */
@@ -112,12 +112,12 @@ public final class SimulatedTransport implements PacketTransport
     @Override
     public boolean hasMulticast()
     {
-        return groupLength >= 0;
+        return maxMulticastLength >= 0;
     }
 
-    boolean hearsGroup(final int length)
+    boolean receivesMulticast(final int length)
     {
-        return length <= groupLength;
+        return length <= maxMulticastLength;
     }
 
     @Override
@@ -165,15 +165,15 @@ public final class SimulatedTransport implements PacketTransport
     public int poll(final PacketHandler handler, final int limit)
     {
         int count = 0;
-        while (count < limit && !inbox.isEmpty())
+        while (count < limit && !receiveQueue.isEmpty())
         {
-            final Datagram datagram = inbox.poll();
+            final Datagram datagram = receiveQueue.poll();
             final int handle = handles.handleOf(datagram.from());
             final byte[] packet = datagram.packet();
             network.receiveBuffer.putBytes(0, packet);
-            if (witness != null)
+            if (pollObserver != null)
             {
-                witness.accept(packet);
+                pollObserver.accept(packet);
             }
             count++;
             handler.onPacket(handle, network.receiveBuffer, 0, packet.length);
@@ -212,11 +212,11 @@ public final class SimulatedTransport implements PacketTransport
         packet.getBytes(offset, copy);
         if (handle == MULTICAST)
         {
-            network.transmitToGroup(number, copy);
+            network.transmitMulticast(addressIndex, copy);
         }
         else
         {
-            network.transmit(number, handles.addressOf(handle), copy);
+            network.transmit(addressIndex, handles.addressOf(handle), copy);
         }
         return length;
     }
@@ -227,8 +227,8 @@ public final class SimulatedTransport implements PacketTransport
         if (!isClosed)
         {
             isClosed = true;
-            inbox.clear();
-            network.unbind(this, number);
+            receiveQueue.clear();
+            network.unbind(this, addressIndex);
         }
     }
 
@@ -240,12 +240,12 @@ public final class SimulatedTransport implements PacketTransport
 
     boolean enqueue(final Datagram datagram)
     {
-        if (inbox.size() >= receiveCapacity)
+        if (receiveQueue.size() >= receiveCapacity)
         {
             return false;
         }
 
-        inbox.add(datagram);
+        receiveQueue.add(datagram);
         arrivalHandler.run();
         return true;
     }

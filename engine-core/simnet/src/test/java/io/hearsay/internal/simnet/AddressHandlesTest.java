@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class AddressHandlesTest
 {
     @Test
-    void shouldDoAsAMapAndAStackOfFreeHandlesDo()
+    void shouldMatchReferenceMapAndReuseLastReleasedHandle()
     {
         Seeded.run(20, (random) ->
         {

@@ -16,7 +16,7 @@ class EventQueueTest
     }
 
     @Test
-    void shouldGiveEventsByTimeAndThenInTheOrderOfAdding()
+    void shouldOrderEventsByTimeThenInsertion()
     {
         Seeded.run(20, (random) ->
         {
@@ -47,7 +47,7 @@ class EventQueueTest
     }
 
     @Test
-    void shouldKeepTheOrderOfWhatIsAddedForTheTimeThatItIs()
+    void shouldPreserveOrderOfEventsAddedForCurrentTime()
     {
         Seeded.run(20, (random) ->
         {

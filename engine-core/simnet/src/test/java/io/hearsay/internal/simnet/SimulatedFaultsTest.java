@@ -29,7 +29,7 @@ class SimulatedFaultsTest
     private final SimulatedNetwork network = new SimulatedNetwork(1);
 
     @Test
-    void shouldCarryWhatTheBandwidthAllowsAndDropWhatFindsTheQueueFull()
+    void shouldLimitBandwidthWithTailDrop()
     {
         final SimulatedTransport a = network.open(A);
         final SimulatedTransport b = network.open(B);
@@ -55,7 +55,7 @@ class SimulatedFaultsTest
     }
 
     @Test
-    void shouldDropWhatIsLongerThanThePathCarries()
+    void shouldDropDatagramsAbovePathMtu()
     {
         final SimulatedTransport a = network.open(A);
         final SimulatedTransport b = network.open(B);
@@ -71,7 +71,7 @@ class SimulatedFaultsTest
     }
 
     @Test
-    void shouldDrawDelaysWithATail()
+    void shouldSampleParetoDelays()
     {
         final LinkDelay delay = new LinkDelay(100, 100_000, 1.5);
         final SplittableRandom random = new SplittableRandom(2);
@@ -123,7 +123,7 @@ class SimulatedFaultsTest
     }
 
     @Test
-    void shouldDriftJumpAndLeapButNeverBackOnTheMonotonicClock()
+    void shouldKeepClockMonotonicDespiteDriftAndSteps()
     {
         final SimulatedClock clock = new SimulatedClock(network, -5);
         network.advance(SECOND_NS);
@@ -162,14 +162,14 @@ class SimulatedFaultsTest
     }
 
     @Test
-    void shouldLeaveDiscoveryAndComeBack()
+    void shouldRejoinAfterRemovalFromDiscovery()
     {
         final SimulatedCluster cluster = new SimulatedCluster(4)
             .set(EngineOption.PEER_TIMEOUT, SECOND_NS).start(4);
         cluster.run(SECOND_NS);
         cluster.leaveDiscovery(3);
         cluster.crash(3);
-        cluster.rest(5 * SECOND_NS);
+        cluster.runIdle(5 * SECOND_NS);
         assertEquals(2, cluster.node(0).counter(CounterDescriptor.PEERS_LIVE));
 
         cluster.restart(3);
@@ -183,7 +183,7 @@ class SimulatedFaultsTest
     }
 
     @Test
-    void shouldNameWhatIsNoNode()
+    void shouldTolerateUnreachableAndMalformedDiscoveryEntries()
     {
         final SimulatedCluster cluster = new SimulatedCluster(5).start(3);
         cluster.discoverOthers("10.9.9.9:1", "malformed");
@@ -196,12 +196,12 @@ class SimulatedFaultsTest
         cluster.discoverOthers();
         cluster.run(MS_NS);
         final long unreachable = cluster.network().count(NetworkEvent.UNREACHABLE);
-        cluster.rest(5 * SECOND_NS);
+        cluster.runIdle(5 * SECOND_NS);
         assertEquals(unreachable, cluster.network().count(NetworkEvent.UNREACHABLE));
     }
 
     @Test
-    void shouldEndClientsAsApplicationsDo()
+    void shouldSimulateClientDetachAndCrash()
     {
         final SimulatedCluster cluster = new SimulatedCluster(7).start(2);
         cluster.run(SECOND_NS);

@@ -70,7 +70,7 @@ class SimulatedNetworkTest
     }
 
     @Test
-    void shouldLoseItsShare()
+    void shouldDropAtConfiguredRate()
     {
         network.defaultLink(FIXED.withLoss(0.2));
         sendMany(10_000);
@@ -80,7 +80,7 @@ class SimulatedNetworkTest
     }
 
     @Test
-    void shouldDuplicateItsShare()
+    void shouldDuplicateAtConfiguredRate()
     {
         network.defaultLink(FIXED.withDuplication(0.1));
         sendMany(10_000);
@@ -91,7 +91,7 @@ class SimulatedNetworkTest
     }
 
     @Test
-    void shouldReorderOnlyWhatIsHeldUp()
+    void shouldReorderOnlyDelayedDatagrams()
     {
         network.defaultLink(FIXED.withReordering(0.1, 50 * US_NS));
         for (int i = 0; i < 1_000; i++)
@@ -110,12 +110,12 @@ class SimulatedNetworkTest
             highest = Math.max(highest, number);
         }
         assertEquals(1_000, received.size());
-        assertTrue(overtaken > 50 && overtaken <= network.count(NetworkEvent.HELD_UP), "overtaken: " + overtaken);
-        assertEquals(100, network.count(NetworkEvent.HELD_UP), 30);
+        assertTrue(overtaken > 50 && overtaken <= network.count(NetworkEvent.DELAYED), "overtaken: " + overtaken);
+        assertEquals(100, network.count(NetworkEvent.DELAYED), 30);
     }
 
     @Test
-    void shouldFlipOneBitInItsShare()
+    void shouldCorruptOneBitAtConfiguredRate()
     {
         network.defaultLink(FIXED.withCorruption(0.5));
         for (int i = 0; i < 1_000; i++)
@@ -132,7 +132,7 @@ class SimulatedNetworkTest
     }
 
     @Test
-    void shouldBlockOneDirectionAlone()
+    void shouldBlockOnlyOneDirection()
     {
         network.block(A, B);
         send(a, B, 1);
@@ -163,7 +163,7 @@ class SimulatedNetworkTest
     }
 
     @Test
-    void shouldUseTheLinkOfTheWay()
+    void shouldApplyLinkOverrideToOnePath()
     {
         network.link(A, B, FIXED.withLoss(1));
         send(a, B, 1);
@@ -177,7 +177,7 @@ class SimulatedNetworkTest
     }
 
     @Test
-    void shouldDropWhatTheReceiveQueueCanNotHold()
+    void shouldDropWhenReceiveQueueIsFull()
     {
         b.receiveCapacity(3);
         sendMany(5);
@@ -186,7 +186,7 @@ class SimulatedNetworkTest
     }
 
     @Test
-    void shouldReachTheNextOneAtAnAddress()
+    void shouldAllowRebindingClosedAddress()
     {
         b.close();
         b.close();
@@ -210,7 +210,7 @@ class SimulatedNetworkTest
     }
 
     @Test
-    void shouldDropTheHandleOfAStrangerAfterItsDatagram()
+    void shouldReleaseUnretainedHandleAfterPoll()
     {
         network.inject("10.9.9.9:1", B, new byte[]{0, 0, 0, 9});
         network.inject("10.9.9.8:1", B, new byte[]{0, 0, 0, 8});
@@ -237,7 +237,7 @@ class SimulatedNetworkTest
     }
 
     @Test
-    void shouldRefuseWhatIsNoAddress()
+    void shouldRejectMalformedAddress()
     {
         assertEquals(PacketTransport.NULL_ADDRESS, a.resolve("malformed"));
         assertEquals(PacketTransport.NULL_ADDRESS, a.resolve("10.0.0.1:0"));
@@ -246,7 +246,7 @@ class SimulatedNetworkTest
     }
 
     @Test
-    void shouldShowEveryDatagramToTheObserver()
+    void shouldNotifyObserverOfEveryEvent()
     {
         final List<String> seen = new ArrayList<>();
         network.observer((nowNs, event, from, to, packet) ->
@@ -260,7 +260,7 @@ class SimulatedNetworkTest
     }
 
     @Test
-    void shouldDoThingsAtTheirTimeInTheOrderOfScheduling()
+    void shouldRunActionsByTimeThenSchedulingOrder()
     {
         final List<String> done = new ArrayList<>();
         network.schedule(20, () -> done.add("c@" + network.nowNs()));
@@ -274,7 +274,7 @@ class SimulatedNetworkTest
     }
 
     @Test
-    void shouldGiveTheSameTraceFromTheSameSeedAlone()
+    void shouldDeriveTraceHashFromSeed()
     {
         assertEquals(traceHash(1), traceHash(1));
         assertNotEquals(traceHash(1), traceHash(2));

@@ -14,7 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class SimulatedTraceTest
 {
     @Test
-    void shouldBeTheSameByteForByteFromTheSameSeed()
+    void shouldProduceIdenticalTraceForSameSeed()
     {
         final String trace = trace(1);
         assertEquals(trace, trace(1));
@@ -22,7 +22,7 @@ class SimulatedTraceTest
     }
 
     @Test
-    void shouldSayWhoSentWhatToWhomAndWhen()
+    void shouldTraceTimeAddressesAndContent()
     {
         final SimulatedCluster cluster = new SimulatedCluster(3).start(2);
         cluster.run(300 * MS_NS);
@@ -36,15 +36,15 @@ class SimulatedTraceTest
 
         final String a = Long.toHexString(cluster.node(0).nodeId());
         final String b = Long.toHexString(cluster.node(1).nodeId());
-        final String there = cluster.node(0).address() + " > " + cluster.node(1).address() + " ";
-        final String back = cluster.node(1).address() + " > " + cluster.node(0).address() + " ";
+        final String outbound = cluster.node(0).address() + " > " + cluster.node(1).address() + " ";
+        final String inbound = cluster.node(1).address() + " > " + cluster.node(0).address() + " ";
         final List<String> lines = out.toString().lines().toList();
         assertEquals("    300.000000 ms  node      10.0.0.0:7400 client 1 offers 5 bytes on topic 0", lines.get(0));
-        assertTrue(lines.get(1).startsWith("    300.000000 ms  sent      " + there + "push #"), lines.get(1));
+        assertTrue(lines.get(1).startsWith("    300.000000 ms  sent      " + outbound + "push #"), lines.get(1));
         assertTrue(lines.get(1).endsWith(" of " + a + " batch " + a + "/2-2 topic 0 hops 1"), lines.get(1));
-        assertTrue(lines.get(2).contains(" ms  arrived   " + there + "push #"), lines.get(2));
+        assertTrue(lines.get(2).contains(" ms  arrived   " + outbound + "push #"), lines.get(2));
         assertHas(lines, "node      10.0.0.1:7400 client 1 receives " + a + "/2-2");
-        assertHas(lines, "sent      " + back + "ack #", " of " + b + " to " + a + ", #", " 1");
+        assertHas(lines, "sent      " + inbound + "ack #", " of " + b + " to " + a + ", #", " 1");
         assertHas(lines, "sent      ", "sync #", " advertises ", a + "/1-2");
         assertHas(lines, "arrived   10.9.9.9:1 > 10.0.0.0:7400 3 malformed bytes");
         assertTrue(lines.get(lines.size() - 1).endsWith("ms  node      10.0.0.1:7400 crashes"), "" + lines);

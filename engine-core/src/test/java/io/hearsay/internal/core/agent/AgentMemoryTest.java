@@ -1,8 +1,5 @@
 package io.hearsay.internal.core.agent;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -12,6 +9,9 @@ import io.hearsay.internal.core.testing.MemoryGrowth;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Enforces upper bounds on the memory used per peer, per origin and per retained message. The bounds include the worst
@@ -35,25 +35,25 @@ class AgentMemoryTest
     {
         final MemoryGrowth growth = AgentMemory.ofPeers();
         assertTrue(growth.typical() >= 100, "The measured size is implausibly small: " + growth.typical());
-        assertTrue(growth.most() <= MAX_PEER_LENGTH, growth.most() + " bytes for each peer");
+        assertTrue(growth.worstCase() <= MAX_PEER_LENGTH, growth.worstCase() + " bytes for each peer");
     }
 
     @Test
     void shouldUseAtMost400BytesPerIdleOriginIncludingTableSlot()
     {
         final MemoryGrowth origin = AgentMemory.ofIdleOrigins();
-        final MemoryGrowth tableSlot = AgentMemory.ofRoomForOrigins();
+        final MemoryGrowth tableSlot = AgentMemory.ofOriginCapacity();
         assertTrue(origin.typical() >= 100 && tableSlot.typical() >= 8, "The measured size is implausibly small");
         assertTrue(
-            origin.most() + tableSlot.most() <= MAX_IDLE_ORIGIN_LENGTH,
-            origin.most() + " and " + tableSlot.most() + " bytes for each idle origin");
+            origin.worstCase() + tableSlot.worstCase() <= MAX_IDLE_ORIGIN_LENGTH,
+            origin.worstCase() + " and " + tableSlot.worstCase() + " bytes for each idle origin");
     }
 
     @ParameterizedTest
     @ValueSource(ints = {8, 20, 113})
     void shouldAddAtMost16BytesPerBatchedMessage(final int batchSize)
     {
-        final double maxOverhead = AgentMemory.ofRetainedMessages(batchSize).most();
+        final double maxOverhead = AgentMemory.ofRetainedMessages(batchSize).worstCase();
         assertTrue(maxOverhead >= 4, "The measured size is implausibly small: " + maxOverhead);
         assertTrue(
             maxOverhead <= MAX_BATCHED_OVERHEAD,
@@ -63,7 +63,7 @@ class AgentMemoryTest
     @Test
     void shouldAddLittleMoreThanHeadersPerUnbatchedMessage()
     {
-        final double maxOverhead = AgentMemory.ofRetainedMessages(1).most();
+        final double maxOverhead = AgentMemory.ofRetainedMessages(1).worstCase();
         assertTrue(maxOverhead <= MAX_UNBATCHED_OVERHEAD, maxOverhead + " bytes beyond the payload");
     }
 
@@ -71,7 +71,7 @@ class AgentMemoryTest
     void shouldCreateThePeersOriginsAndMessagesBeingMeasured()
     {
         final MeasuredNode node = new MeasuredNode(new Settings().set(EngineOption.LOG_LENGTH, 1 << 20));
-        node.meet(100);
+        node.addPeers(100);
         assertEquals(100, node.count(CounterDescriptor.PEERS_LIVE));
         assertEquals(100, node.count(CounterDescriptor.PACKETS_RECEIVED));
         for (int i = 0; i < 100; i++)

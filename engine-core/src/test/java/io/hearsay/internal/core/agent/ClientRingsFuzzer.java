@@ -84,10 +84,10 @@ class ClientRingsFuzzer
     {
         PUBLICATION.assertIntact();
         DELIVERY.assertIntact();
-        PUBLICATION.renew();
-        DELIVERY.renew();
+        PUBLICATION.reset();
+        DELIVERY.reset();
         port = new TestPort(PUBLICATION.ring(), DELIVERY.ring())
-            .ordered((choice & 1) != 0).own(true).retained(true);
+            .ordered((choice & 1) != 0).deliverLocal(true).retained(true);
         if ((choice & 2) != 0)
         {
             overwritePosition((choice & 4) != 0 ? PUBLICATION : DELIVERY, RingBufferDescriptor.HEAD_POSITION_OFFSET);

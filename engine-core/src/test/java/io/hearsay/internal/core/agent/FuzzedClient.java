@@ -42,7 +42,7 @@ final class FuzzedClient
         publicationMemory.setMemory(0, publicationMemory.capacity(), (byte)0);
         deliveryMemory.setMemory(0, deliveryMemory.capacity(), (byte)0);
         port = new TestPort(new ManyToOneRingBuffer(publicationMemory), new ManyToOneRingBuffer(deliveryMemory))
-            .id(id).ordered(isOrdered).retained(isRetained).own(deliversLocal);
+            .id(id).ordered(isOrdered).retained(isRetained).deliverLocal(deliversLocal);
         received.clear();
         lastSequences.clear();
         finalMessageCounts.clear();

@@ -46,7 +46,7 @@ class RingFuzzer implements ControlledMessageHandler
     void shouldTolerateArbitraryProducers(final byte[] input)
     {
         bytes = new FuzzBytes(input);
-        RING.renew();
+        RING.reset();
         ring = RING.ring();
         expected.clear();
         isCorrupted = false;

@@ -9,10 +9,10 @@ import org.agrona.DirectBuffer;
  */
 public class AcceptingJournal implements MessageJournal
 {
-    private static final int MAX_QUESTIONS = 8;
+    private static final int MAX_PENDING_READS = 8;
 
-    private final long[] questions = new long[MAX_QUESTIONS];
-    private int questionCount;
+    private final long[] pendingReads = new long[MAX_PENDING_READS];
+    private int pendingReadCount;
     private long position;
     private long appendCount;
 
@@ -29,7 +29,7 @@ public class AcceptingJournal implements MessageJournal
 
     @Override
     public long append(
-        final DirectBuffer buffer, final int offset, final int length, final boolean isOwn, final long timeMs)
+        final DirectBuffer buffer, final int offset, final int length, final boolean isLocal, final long timeMs)
     {
         appendCount++;
         position += length;
@@ -57,23 +57,23 @@ public class AcceptingJournal implements MessageJournal
     @Override
     public boolean requestRead(final long token, final long origin, final long first, final long last)
     {
-        if (questionCount == MAX_QUESTIONS)
+        if (pendingReadCount == MAX_PENDING_READS)
         {
             return false;
         }
 
-        questions[questionCount++] = token;
+        pendingReads[pendingReadCount++] = token;
         return true;
     }
 
     @Override
     public int poll(final ReadHandler handler, final int limit)
     {
-        final int count = questionCount;
-        questionCount = 0;
+        final int count = pendingReadCount;
+        pendingReadCount = 0;
         for (int i = 0; i < count; i++)
         {
-            handler.onEnd(questions[i]);
+            handler.onEnd(pendingReads[i]);
         }
 
         return count;

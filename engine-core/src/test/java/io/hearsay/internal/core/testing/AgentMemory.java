@@ -14,7 +14,7 @@ public final class AgentMemory
 
     private static final int FIRST_COUNT = 64;
     private static final int LAST_COUNT = 4_096;
-    private static final int ROOM_FOR_ORIGINS = 2 * LAST_COUNT;
+    private static final int ORIGIN_CAPACITY = 2 * LAST_COUNT;
     private static final int SMALL_LOG_LENGTH = 64 * 1_024;
     private static final int LARGE_LOG_LENGTH = 16 * 1_024 * 1_024;
     private static final int FIRST_LOG_LENGTH = LARGE_LOG_LENGTH / 2;
@@ -23,12 +23,12 @@ public final class AgentMemory
     private static final int LAST_RETAINED = 32 * FIRST_RETAINED;
     private static final int EVICTING_COUNT = 100;
     private static final int EVICTING_LENGTH = 1_000;
-    private static final int MET_AT_ONCE = 32;
+    private static final int ORIGINS_PER_STEP = 32;
 
     /**
      * The time after which a new origin is idle and its receive window is fixed. It is shorter than the gap timeout.
      */
-    private static final int REST_MS = 3_000;
+    private static final int IDLE_MS = 3_000;
 
     private AgentMemory()
     {
@@ -40,7 +40,7 @@ public final class AgentMemory
         final MeasuredNode node = new MeasuredNode(settings(SMALL_LOG_LENGTH, FIRST_COUNT));
         return MemoryGrowth.measure(FIRST_COUNT, LAST_COUNT, (count) ->
         {
-            node.meet(count);
+            node.addPeers(count);
             return node.footprint().length();
         });
     }
@@ -48,8 +48,8 @@ public final class AgentMemory
     /** Measures the memory per origin without retained or missing messages, excluding preallocated capacity. */
     public static MemoryGrowth ofIdleOrigins()
     {
-        final MeasuredNode node = new MeasuredNode(settings(SMALL_LOG_LENGTH, ROOM_FOR_ORIGINS));
-        node.meet(1);
+        final MeasuredNode node = new MeasuredNode(settings(SMALL_LOG_LENGTH, ORIGIN_CAPACITY));
+        node.addPeers(1);
         final long evicting = node.newOrigin();
         final int[] known = {0};
         final long[] evicted = {0};
@@ -67,18 +67,18 @@ public final class AgentMemory
     /** Measures the memory per tombstone of an evicted origin. */
     public static MemoryGrowth ofTombstones()
     {
-        final MeasuredNode node = new MeasuredNode(settings(SMALL_LOG_LENGTH, ROOM_FOR_ORIGINS)
+        final MeasuredNode node = new MeasuredNode(settings(SMALL_LOG_LENGTH, ORIGIN_CAPACITY)
             .set(EngineOption.ORIGIN_LINGER, EngineOption.ORIGIN_LINGER.min()));
-        node.meet(1);
-        final int[] buried = {0};
+        node.addPeers(1);
+        final int[] tombstones = {0};
         final long[] evicted = {0};
         return MemoryGrowth.measure(FIRST_COUNT, LAST_COUNT, (count) ->
         {
-            while (buried[0] < count)
+            while (tombstones[0] < count)
             {
                 // Add origins in small groups, so that each group reuses the memory of the previously evicted group.
-                final int end = Math.min(count, buried[0] + MET_AT_ONCE);
-                for (; buried[0] < end; buried[0]++)
+                final int end = Math.min(count, tombstones[0] + ORIGINS_PER_STEP);
+                for (; tombstones[0] < end; tombstones[0]++)
                 {
                     node.push(node.newOrigin(), 1, 1, MESSAGE_LENGTH);
                 }
@@ -91,7 +91,7 @@ public final class AgentMemory
     /** Measures the memory per origin with one retained message, excluding the log and preallocated capacity. */
     public static MemoryGrowth ofOriginsWithOneRetained()
     {
-        return ofOrigins(new MeasuredNode(settings(LARGE_LOG_LENGTH, ROOM_FOR_ORIGINS)), 1);
+        return ofOrigins(new MeasuredNode(settings(LARGE_LOG_LENGTH, ORIGIN_CAPACITY)), 1);
     }
 
     /**
@@ -100,7 +100,7 @@ public final class AgentMemory
      */
     public static MemoryGrowth ofOriginsWithOneMissing()
     {
-        return ofOrigins(new MeasuredNode(settings(LARGE_LOG_LENGTH, ROOM_FOR_ORIGINS)), 1, 3);
+        return ofOrigins(new MeasuredNode(settings(LARGE_LOG_LENGTH, ORIGIN_CAPACITY)), 1, 3);
     }
 
     /**
@@ -109,14 +109,14 @@ public final class AgentMemory
      */
     public static MemoryGrowth ofOriginsOfAnOrderedClient()
     {
-        final MeasuredNode node = new MeasuredNode(settings(LARGE_LOG_LENGTH, ROOM_FOR_ORIGINS));
+        final MeasuredNode node = new MeasuredNode(settings(LARGE_LOG_LENGTH, ORIGIN_CAPACITY));
         node.attachOrdered();
         return ofOrigins(node, 1);
     }
 
     private static MemoryGrowth ofOrigins(final MeasuredNode node, final int... sequences)
     {
-        node.meet(1);
+        node.addPeers(1);
         final int[] known = {0};
         return MemoryGrowth.measure(FIRST_COUNT, LAST_COUNT, (count) ->
         {
@@ -133,7 +133,7 @@ public final class AgentMemory
     }
 
     /** Measures the memory that is preallocated per unused slot of the origin table, with the default log length. */
-    public static MemoryGrowth ofRoomForOrigins()
+    public static MemoryGrowth ofOriginCapacity()
     {
         return MemoryGrowth.measure(FIRST_COUNT, LAST_COUNT, (count) ->
             new MeasuredNode(settings(LARGE_LOG_LENGTH, count)).footprint().length());
@@ -143,27 +143,27 @@ public final class AgentMemory
      * Measures the overhead per retained 64-byte message when messages arrive in batches of the given size. The
      * overhead consists of record headers, index entries and preallocated index capacity.
      */
-    public static MemoryGrowth ofRetainedMessages(final int runCount)
+    public static MemoryGrowth ofRetainedMessages(final int batchSize)
     {
         final MeasuredNode node = new MeasuredNode(settings(LARGE_LOG_LENGTH, FIRST_COUNT));
-        node.meet(1);
+        node.addPeers(1);
         final long origin = node.newOrigin();
         final int[] last = {0};
-        final double roomPerLogByte = ofRoomForLogBytes().most();
+        final double indexBytesPerLogByte = ofLogCapacity().worstCase();
         return MemoryGrowth.measure(FIRST_RETAINED, LAST_RETAINED, (count) ->
         {
-            for (; last[0] + runCount <= count; last[0] += runCount)
+            for (; last[0] + batchSize <= count; last[0] += batchSize)
             {
-                node.push(origin, last[0] + 1, runCount, MESSAGE_LENGTH);
+                node.push(origin, last[0] + 1, batchSize, MESSAGE_LENGTH);
             }
             // Scale by the average, because the message count may not be a multiple of the batch size.
-            final double perMessage = node.retainedLength() * (1 + roomPerLogByte) / last[0] - MESSAGE_LENGTH;
+            final double perMessage = node.retainedLength() * (1 + indexBytesPerLogByte) / last[0] - MESSAGE_LENGTH;
             return node.footprint().length() + perMessage * count;
         });
     }
 
     /** Measures the index memory that is preallocated per byte of an empty message log. */
-    public static MemoryGrowth ofRoomForLogBytes()
+    public static MemoryGrowth ofLogCapacity()
     {
         return MemoryGrowth.measureDoublings(FIRST_LOG_LENGTH, LAST_LOG_LENGTH, (length) ->
             new MeasuredNode(settings(length, FIRST_COUNT)).footprint().length());
@@ -175,7 +175,7 @@ public final class AgentMemory
         {
             node.push(origin, last + i, 1, EVICTING_LENGTH);
         }
-        node.run(REST_MS);
+        node.run(IDLE_MS);
         return last + EVICTING_COUNT;
     }
 

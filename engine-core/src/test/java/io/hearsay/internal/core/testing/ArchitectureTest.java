@@ -11,13 +11,13 @@ class ArchitectureTest
     private static final JavaClasses CLASSES = ArchitectureRules.mainClasses();
 
     @Test
-    void shouldSeeTheModule()
+    void shouldImportModuleClasses()
     {
         assertTrue(CLASSES.contain(GossipAgent.class));
     }
 
     @Test
-    void shouldUseOnlyWhatTheModuleMay()
+    void shouldUseOnlyPermittedDependencies()
     {
         ArchitectureRules.checkModules(CLASSES);
     }

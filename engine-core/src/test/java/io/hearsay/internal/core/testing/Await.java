@@ -20,10 +20,10 @@ public final class Await
      * Polls a condition until it holds.
      *
      * @param condition the condition, which may also perform work.
-     * @param what a description of the awaited state for the failure message.
+     * @param description a description of the awaited state for the failure message.
      * @throws AssertionError if {@link #TIMEOUT_NS} elapses or the thread is interrupted.
      */
-    public static void until(final BooleanSupplier condition, final String what)
+    public static void until(final BooleanSupplier condition, final String description)
     {
         final long deadlineNs = System.nanoTime() + TIMEOUT_NS;
         while (!condition.getAsBoolean())
@@ -31,11 +31,11 @@ public final class Await
             if (deadlineNs - System.nanoTime() < 0)
             {
                 throw new AssertionError(
-                    "Timed out after " + TimeUnit.NANOSECONDS.toSeconds(TIMEOUT_NS) + " s waiting for " + what);
+                    "Timed out after " + TimeUnit.NANOSECONDS.toSeconds(TIMEOUT_NS) + " s waiting for " + description);
             }
             if (Thread.currentThread().isInterrupted())
             {
-                throw new AssertionError("Interrupted while waiting for " + what);
+                throw new AssertionError("Interrupted while waiting for " + description);
             }
             Thread.onSpinWait();
             Thread.yield();

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.TestFactory;
 class FuzzCorpusTest
 {
     @TestFactory
-    List<DynamicTest> shouldHoldForTheCorpus()
+    List<DynamicTest> shouldPassSavedFuzzInputs()
     {
         return FuzzCorpus.tests(FuzzCorpusTest.class);
     }

@@ -34,11 +34,11 @@ public final class GuardedRing
         memory = new UnsafeBuffer(ByteBuffer.allocateDirect(length + 2 * GUARD_LENGTH));
         buffer = new UnsafeBuffer(memory, GUARD_LENGTH, length);
         ring = new ManyToOneRingBuffer(buffer);
-        renew();
+        reset();
     }
 
     /** Clears the ring buffer and restores the guard regions. */
-    public void renew()
+    public void reset()
     {
         memory.setMemory(0, memory.capacity(), GUARD);
         memory.setMemory(GUARD_LENGTH, buffer.capacity(), (byte)0);

@@ -34,7 +34,7 @@ public final class MeasuredNode implements PacketTransport
     private static final long FIRST_ORIGIN = 1L << 40;
     private static final long CYCLE_NS = 1_000_000;
     private static final long START_US = 1_700_000_000_000_000L;
-    private static final int BATCH_LENGTH = 8_192;
+    private static final int MAX_DATAGRAM_LENGTH = 8_192;
 
     private final EngineCounters counters = TestCounters.create();
     private final PassThroughProtection protection = new PassThroughProtection();
@@ -110,7 +110,7 @@ public final class MeasuredNode implements PacketTransport
     }
 
     /** Adds peers until there are {@code count} in total. Each new peer appears in discovery and sends one packet. */
-    public void meet(final int count)
+    public void addPeers(final int count)
     {
         discovered = addresses(count);
         agent.discovered(discovered);
@@ -184,7 +184,7 @@ public final class MeasuredNode implements PacketTransport
     @Override
     public int maxDatagramLength()
     {
-        return BATCH_LENGTH;
+        return MAX_DATAGRAM_LENGTH;
     }
 
     @Override

@@ -26,7 +26,7 @@ public final class MemoryFootprint
 {
     private static final int ALIGNMENT = 8;
     private static final int MIN_OBJECT_LENGTH = 16;
-    private static final String OWN_PACKAGES = "io.hearsay.";
+    private static final String PROJECT_PACKAGE_PREFIX = "io.hearsay.";
 
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Map<Class<?>, Layout> layouts = new HashMap<>();
@@ -62,7 +62,7 @@ public final class MemoryFootprint
         {
             final Found next = open.poll();
             final Class<?> type = next.object().getClass();
-            final String owner = type.getName().startsWith(OWN_PACKAGES) && !type.isArray() ?
+            final String owner = type.getName().startsWith(PROJECT_PACKAGE_PREFIX) && !type.isArray() ?
                 type.getName().replaceFirst("[$/].*", "").replaceFirst(".*\\.", "") : next.owner();
             if (type.isArray())
             {

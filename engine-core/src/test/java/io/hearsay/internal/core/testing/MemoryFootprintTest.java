@@ -25,7 +25,7 @@ class MemoryFootprintTest
     }
 
     @Test
-    void shouldCountAnArrayInItsLength()
+    void shouldCountArraySize()
     {
         assertEquals(ARRAY_HEADER + 104, new MemoryFootprint().add(new byte[100]).heapLength());
         assertEquals(ARRAY_HEADER + 800, new MemoryFootprint().add(new long[100]).heapLength());
@@ -45,7 +45,7 @@ class MemoryFootprintTest
     }
 
     @Test
-    void shouldNotCountWhatAllShare()
+    void shouldSkipJvmWideObjects()
     {
         final Node node = new Node();
         for (final Object shared : new Object[]{
@@ -57,7 +57,7 @@ class MemoryFootprintTest
     }
 
     @Test
-    void shouldCountADirectBufferOnceWhateverViewsThereAre()
+    void shouldCountDirectBufferOnceAcrossViews()
     {
         final ByteBuffer buffer = ByteBuffer.allocateDirect(1 << 20);
         final Node node = new Node();
@@ -70,7 +70,7 @@ class MemoryFootprintTest
     }
 
     @Test
-    void shouldTellWhoHasIt()
+    void shouldAttributeMemoryToOwningClass()
     {
         final Node node = new LongNode();
         node.next = new Object[]{new long[10]};

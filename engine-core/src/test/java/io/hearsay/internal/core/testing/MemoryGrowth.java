@@ -5,10 +5,10 @@ package io.hearsay.internal.core.testing;
  * resize.
  *
  * @param typical the average bytes per item between two powers of two, at which tables have the same load factor.
- * @param most the bytes per item in the worst case, just after a resize.
+ * @param worstCase the bytes per item in the worst case, just after a resize.
  * @param count the highest item count that was measured.
  */
-public record MemoryGrowth(double typical, double most, int count)
+public record MemoryGrowth(double typical, double worstCase, int count)
 {
     /**
      * The worst case is measured only from this multiple of the first item count, where initial spare capacity is
@@ -36,7 +36,7 @@ public record MemoryGrowth(double typical, double most, int count)
     {
         final double first = measure.length(firstCount);
         double last = first;
-        double most = 0;
+        double worstCase = 0;
         int count = firstCount;
         for (int step = 1; count < lastCount; step++)
         {
@@ -44,11 +44,11 @@ public record MemoryGrowth(double typical, double most, int count)
             last = measure.length(count);
             if (count >= STEADY_FACTOR * firstCount)
             {
-                most = Math.max(most, (last - first) / (count - firstCount));
+                worstCase = Math.max(worstCase, (last - first) / (count - firstCount));
             }
         }
 
-        return new MemoryGrowth((last - first) / (lastCount - firstCount), most, lastCount);
+        return new MemoryGrowth((last - first) / (lastCount - firstCount), worstCase, lastCount);
     }
 
     /** Measures the memory per item only at powers of two. The worst case is the most expensive doubling. */
@@ -56,14 +56,14 @@ public record MemoryGrowth(double typical, double most, int count)
     {
         final double first = measure.length(firstCount);
         double last = first;
-        double most = 0;
+        double worstCase = 0;
         for (int count = firstCount; count < lastCount; count *= 2)
         {
             final double before = last;
             last = measure.length(2 * count);
-            most = Math.max(most, (last - before) / count);
+            worstCase = Math.max(worstCase, (last - before) / count);
         }
 
-        return new MemoryGrowth((last - first) / (lastCount - firstCount), most, lastCount);
+        return new MemoryGrowth((last - first) / (lastCount - firstCount), worstCase, lastCount);
     }
 }

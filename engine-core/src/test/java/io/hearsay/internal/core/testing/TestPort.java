@@ -21,7 +21,7 @@ public final class TestPort implements ClientPort
     private final ManyToOneRingBuffer delivery;
     private long id = 1_000; // The default ID does not collide with the IDs of simulated clients.
     private boolean isOrdered;
-    private boolean deliversOwn;
+    private boolean deliversLocal;
     private boolean fromRetained;
     private boolean isFollowing;
     private int[] topics;
@@ -64,9 +64,9 @@ public final class TestPort implements ClientPort
         return this;
     }
 
-    public TestPort own(final boolean wantsOwn)
+    public TestPort deliverLocal(final boolean isEnabled)
     {
-        deliversOwn = wantsOwn;
+        deliversLocal = isEnabled;
         return this;
     }
 
@@ -166,7 +166,7 @@ public final class TestPort implements ClientPort
     @Override
     public boolean deliversLocal()
     {
-        return deliversOwn;
+        return deliversLocal;
     }
 
     @Override

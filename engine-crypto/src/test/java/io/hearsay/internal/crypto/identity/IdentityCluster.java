@@ -50,7 +50,7 @@ final class IdentityCluster implements AutoCloseable
             list = list.add("node-" + i, identities.get(i).publicKey(), operator);
         }
         firstList = list;
-        nodes.proofs(MacVector.MAX_MEMBERS, index -> newestAuthenticator.get());
+        nodes.originAuthentication(MacVector.MAX_MEMBERS, index -> newestAuthenticator.get());
         nodes.protections(settings -> protection(identities.get(startedCount++), list, settings));
     }
 

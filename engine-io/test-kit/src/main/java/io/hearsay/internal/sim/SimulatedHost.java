@@ -264,7 +264,7 @@ public final class SimulatedHost implements Host
         transport.onArrival(this::wake);
         if (properties.containsKey(EngineProperty.MULTICAST.key()))
         {
-            transport.group(SimulatedNetwork.MAX_DATAGRAM_LENGTH);
+            transport.multicast(SimulatedNetwork.MAX_DATAGRAM_LENGTH);
         }
         return new Endpoint(transport, address, other -> address);
     }

@@ -132,7 +132,7 @@ public final class PublicationRingStress
         }
 
         @Arbiter
-        public void rest(final III_Result result)
+        public void check(final III_Result result)
         {
             drain();
             result.r1 = seen[1];
@@ -182,7 +182,7 @@ public final class PublicationRingStress
         }
 
         @Arbiter
-        public void rest(final III_Result result)
+        public void check(final III_Result result)
         {
             drain();
             result.r1 = accepted - seen[1] - seen[2];
@@ -233,7 +233,7 @@ public final class PublicationRingStress
         }
 
         @Arbiter
-        public void rest(final II_Result result)
+        public void check(final II_Result result)
         {
             drain();
             result.r1 = seen[1];

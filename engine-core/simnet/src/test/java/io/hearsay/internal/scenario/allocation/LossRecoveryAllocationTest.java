@@ -63,7 +63,7 @@ class LossRecoveryAllocationTest
                     .set(EngineOption.MAX_ORIGINS, 64)
                     .set(EngineOption.MAX_PEERS, 64),
                 null,
-                new TestPort(1 << 16).own(true).retained(true));
+                new TestPort(1 << 16).deliverLocal(true).retained(true));
         }
         run(PAUSE_CYCLES);
 

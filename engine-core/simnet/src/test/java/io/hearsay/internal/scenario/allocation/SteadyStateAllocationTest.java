@@ -47,7 +47,7 @@ class SteadyStateAllocationTest
                     .set(EngineOption.MAX_ORIGINS, 64)
                     .set(EngineOption.MAX_PEERS, 64),
                 isJournaled ? new AcceptingJournal() : null,
-                new TestPort(1 << 18).own(true).retained(true).ordered(isOrdered)
+                new TestPort(1 << 18).deliverLocal(true).retained(true).ordered(isOrdered)
                     .onlyTopics(isOrdered ? new int[]{0, 7} : null));
         }
 

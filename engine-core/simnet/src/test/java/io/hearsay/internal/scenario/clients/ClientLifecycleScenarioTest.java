@@ -81,7 +81,7 @@ class ClientLifecycleScenarioTest
         for (int i = 0; i < 20; i++)
         {
             final SimulatedClient temporaryClient = node.attach(
-                new SimulatedClient().ordered(i % 2 == 0).own(i % 3 == 0).retained(i % 5 == 0).rate(5_000));
+                new SimulatedClient().ordered(i % 2 == 0).deliverLocal(i % 3 == 0).retained(i % 5 == 0).rate(5_000));
             detached.add(temporaryClient);
             cluster.run(2 * MS_NS);
             assertTrue(temporaryClient.offer("from " + i));
@@ -178,9 +178,10 @@ class ClientLifecycleScenarioTest
         for (int i = 0; i < 2; i++)
         {
             final SimulatedNode node = cluster.add();
-            node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, lengths[i]).own(true));
+            node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, lengths[i]).deliverLocal(true));
             // This client's delivery ring limits a record to 4 KiB, which is smaller than a datagram.
-            node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH / 2).own(true).ordered(true));
+            node.attach(
+                new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH / 2).deliverLocal(true).ordered(true));
         }
         cluster.discoverAll();
         cluster.run(10 * MS_NS);
@@ -201,8 +202,8 @@ class ClientLifecycleScenarioTest
     {
         final SimulatedCluster cluster = cluster(8);
         final SimulatedNode node = cluster.node(0);
-        final SimulatedClient localSubscriber = node.attach(new SimulatedClient().own(true));
-        final SimulatedClient ordered = node.attach(new SimulatedClient().own(true).ordered(true));
+        final SimulatedClient localSubscriber = node.attach(new SimulatedClient().deliverLocal(true));
+        final SimulatedClient ordered = node.attach(new SimulatedClient().deliverLocal(true).ordered(true));
         final SimulatedClient other = node.attach(new SimulatedClient());
         final Traffic traffic =
             new Traffic(cluster).from(node.client(), 500).from(other, 500).from(localSubscriber, 500);

@@ -292,7 +292,7 @@ class ClientTerminationScenarioTest
     {
         final SimulatedCluster cluster = cluster(9);
         final SimulatedNode node = cluster.node(0);
-        final TestPort hostile = new TestPort(1 << 12).own(true);
+        final TestPort hostile = new TestPort(1 << 12).deliverLocal(true);
         assertTrue(node.agent().attach(hostile));
         hostile.publication().buffer().putInt(0, 5);
         hostile.delivery().buffer().putLong((1 << 12) + RingBufferDescriptor.HEAD_POSITION_OFFSET, 5);
@@ -314,7 +314,7 @@ class ClientTerminationScenarioTest
     {
         final SimulatedCluster cluster = cluster(10);
         final SimulatedNode node = cluster.node(0);
-        final TestPort hostile = new TestPort(1 << 12).own(true).ordered(true);
+        final TestPort hostile = new TestPort(1 << 12).deliverLocal(true).ordered(true);
         assertTrue(node.agent().attach(hostile));
         for (int i = 0; i < 200; i++)
         {

@@ -49,7 +49,7 @@ class OrderedBackPressureScenarioTest
         cluster.runUntil(
             () -> cluster.nodes().stream().allMatch((node) -> node.clients().get(1).messages().size() == MESSAGES),
             20 * SECOND_NS);
-        cluster.rest(2 * SECOND_NS);
+        cluster.runIdle(2 * SECOND_NS);
 
         assertTrue(cluster.sum(CounterDescriptor.REJECTED_LOG_FULL) > 0, "No log was ever full");
         long skipped = 0;
@@ -86,7 +86,7 @@ class OrderedBackPressureScenarioTest
             .fromAll(4 * MESSAGES);
 
         cluster.runUntil(traffic::isOffered, 2 * SECOND_NS);
-        cluster.rest(15 * SECOND_NS);
+        cluster.runIdle(15 * SECOND_NS);
 
         for (final SimulatedNode node : cluster.nodes())
         {
@@ -139,7 +139,7 @@ class OrderedBackPressureScenarioTest
         cluster.discoverAll();
         cluster.run(50 * MS_NS);
         cluster.nodes().forEach((node) -> assertTrue(node.client().offer("the first")));
-        cluster.rest(2 * SECOND_NS);
+        cluster.runIdle(2 * SECOND_NS);
         assertTrue(cluster.isComplete());
         return cluster;
     }

@@ -40,7 +40,7 @@ class OrderedClientScenarioTest
         {
             final SimulatedNode node = cluster.add();
             node.attach(new SimulatedClient().ordered(true));
-            node.attach(new SimulatedClient().ordered(true).own(true).retained(true).rate(20_000));
+            node.attach(new SimulatedClient().ordered(true).deliverLocal(true).retained(true).rate(20_000));
         }
         cluster.discoverAll();
         cluster.run(50 * MS_NS);
@@ -295,10 +295,10 @@ class OrderedClientScenarioTest
         assertTrue(cluster.isComplete());
 
         final SimulatedNode node = cluster.node(0);
-        final SimulatedClient newOnly = node.attach(new SimulatedClient().ordered(true).own(true));
-        final SimulatedClient all = node.attach(new SimulatedClient().ordered(true).own(true).retained(true));
+        final SimulatedClient newOnly = node.attach(new SimulatedClient().ordered(true).deliverLocal(true));
+        final SimulatedClient all = node.attach(new SimulatedClient().ordered(true).deliverLocal(true).retained(true));
         final SimulatedClient remote = node.attach(new SimulatedClient().ordered(true).retained(true));
-        final SimulatedClient unordered = node.attach(new SimulatedClient().own(true).retained(true));
+        final SimulatedClient unordered = node.attach(new SimulatedClient().deliverLocal(true).retained(true));
         new Traffic(cluster).fromAll(10);
         cluster.run(SECOND_NS);
 

@@ -121,7 +121,7 @@ class SlowClientScenarioTest
         final SimulatedClient publisher =
             node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH));
         final SimulatedClient stalled =
-            node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).own(true).rate(0));
+            node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).deliverLocal(true).rate(0));
         cluster.discoverAll(); // Discovery lists no other node, so messages are not retained for future peers.
         cluster.run(MS_NS);
         final Traffic traffic = new Traffic(cluster).lengths(200, 200).from(publisher, 2_000);

@@ -42,7 +42,7 @@ class TopicFilterScenarioTest
             final SimulatedNode node = cluster.add();
             node.attach(new SimulatedClient());
             node.attach(new SimulatedClient().onlyTopics(1));
-            node.attach(new SimulatedClient().onlyTopics(4, 2, 2, 99).ordered(true).own(true));
+            node.attach(new SimulatedClient().onlyTopics(4, 2, 2, 99).ordered(true).deliverLocal(true));
             node.attach(new SimulatedClient().onlyTopics(nearlyAll).ordered(true).rate(20_000));
             node.attach(new SimulatedClient().onlyTopics(99).ordered(true));
             node.attach(new SimulatedClient().onlyTopics());
@@ -110,9 +110,11 @@ class TopicFilterScenarioTest
             final SimulatedNode node = cluster.add();
             node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH));
             node.attach(
-                new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).onlyTopics(7).own(true).rate(0));
+                new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).onlyTopics(7).deliverLocal(true)
+                    .rate(0));
             node.attach(
-                new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).onlyTopics(7).own(true).ordered(true)
+                new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).onlyTopics(7).deliverLocal(true)
+                    .ordered(true)
                     .rate(0));
         }
         cluster.discoverAll();
@@ -136,9 +138,11 @@ class TopicFilterScenarioTest
             final SimulatedNode node = cluster.add();
             node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH));
             node.attach(
-                new SimulatedClient().rings(MIN_BUFFER_LENGTH, 1 << 10).onlyTopics().own(true).retained(true).rate(0));
+                new SimulatedClient().rings(MIN_BUFFER_LENGTH, 1 << 10).onlyTopics().deliverLocal(true).retained(true)
+                    .rate(0));
             node.attach(
-                new SimulatedClient().rings(MIN_BUFFER_LENGTH, 1 << 10).onlyTopics().ordered(true).own(true).rate(0));
+                new SimulatedClient().rings(MIN_BUFFER_LENGTH, 1 << 10).onlyTopics().ordered(true).deliverLocal(true)
+                    .rate(0));
         }
         cluster.discoverAll();
         cluster.run(50 * MS_NS);

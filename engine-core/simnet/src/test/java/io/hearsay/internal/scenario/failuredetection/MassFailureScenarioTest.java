@@ -38,7 +38,7 @@ class MassFailureScenarioTest
         {
             cluster.crash(i);
         }
-        cluster.rest(20 * SECOND_NS);
+        cluster.runIdle(20 * SECOND_NS);
         assertEquals(SURVIVORS - 1, node.counter(CounterDescriptor.PEERS_LIVE));
         final WireTap tap = WireTap.on(cluster);
 
@@ -51,7 +51,7 @@ class MassFailureScenarioTest
         cluster.crash(1);
         cluster.network().block(node.address(), joiner.address());
         cluster.network().block(joiner.address(), node.address());
-        cluster.rest(7 * SECOND_NS);
+        cluster.runIdle(7 * SECOND_NS);
         assertEquals(
             SURVIVORS - 2, node.counter(CounterDescriptor.PEERS_LIVE),
             "The crashed node and the partitioned node should both be detected");

@@ -35,7 +35,7 @@ class JoinHistoryScenarioTest
     {
         final SimulatedCluster cluster = clusterWithDeadOrigin(seed, nodeCount, loss);
         final SimulatedNode joiner = join(cluster, 0);
-        cluster.rest(20 * SECOND_NS);
+        cluster.runIdle(20 * SECOND_NS);
         assertEquals(0, joiner.client().receivedCount());
         assertEquals(2 * COUNT, joiner.messages(CounterDescriptor.HISTORY_SKIPPED));
 
@@ -56,7 +56,7 @@ class JoinHistoryScenarioTest
 
         publish(cluster, 0, COUNT);
 
-        cluster.rest(20 * SECOND_NS);
+        cluster.runIdle(20 * SECOND_NS);
         assertEquals(3 * COUNT, joiner.client().receivedCount() + joiner.messages(CounterDescriptor.HISTORY_SKIPPED));
         assertTrue(
             joiner.client().receivedCount() > COUNT - 100,
@@ -75,7 +75,7 @@ class JoinHistoryScenarioTest
         final SimulatedNode joiner = join(cluster, 300);
 
         cluster.runUntil(() -> joiner.client().receivedCount() == 600, 20 * SECOND_NS);
-        cluster.rest(20 * SECOND_NS);
+        cluster.runIdle(20 * SECOND_NS);
         assertEquals(600, joiner.client().receivedCount());
         assertEquals(2 * COUNT - 600, joiner.messages(CounterDescriptor.HISTORY_SKIPPED));
         assertNoGaps(cluster, joiner);
@@ -99,8 +99,8 @@ class JoinHistoryScenarioTest
     {
         final SimulatedCluster cluster = clusterWithDeadOrigin(32, 3, 0);
         publish(cluster, 0, 2 * COUNT);
-        cluster.journal(0).answerAfter(20 * MS_NS);
-        cluster.journal(2).answerAfter(20 * MS_NS);
+        cluster.journal(0).readDelay(20 * MS_NS);
+        cluster.journal(2).readDelay(20 * MS_NS);
         cluster.set(EngineOption.RECEIVE_WINDOW, 1_024);
 
         final SimulatedNode joiner = join(cluster, 10 * COUNT);
@@ -121,13 +121,13 @@ class JoinHistoryScenarioTest
         final SimulatedCluster cluster = clusterWithDeadOrigin(33, 3, 0);
         final SimulatedNode joiner = join(cluster, 300);
         cluster.runUntil(() -> joiner.client().receivedCount() == 600, 20 * SECOND_NS);
-        cluster.rest(10 * SECOND_NS);
+        cluster.runIdle(10 * SECOND_NS);
         final int index = cluster.nodes().indexOf(joiner);
         for (int i = 0; i < 2; i++)
         {
             cluster.crash(index);
             final SimulatedNode restarted = cluster.restart(index);
-            cluster.rest(20 * SECOND_NS);
+            cluster.runIdle(20 * SECOND_NS);
             assertEquals(600, restarted.messages(CounterDescriptor.JOURNAL_RESTORED));
             assertEquals(0, restarted.client().receivedCount());
             assertEquals(2 * COUNT - 600, restarted.messages(CounterDescriptor.HISTORY_SKIPPED));
@@ -161,7 +161,7 @@ class JoinHistoryScenarioTest
     void shouldReceiveAllMessagesOfOriginThatStartedAfterJoin()
     {
         final SimulatedCluster cluster = start(new SimulatedCluster(42).set(EngineOption.JOIN_HISTORY, 0), 3, 0);
-        cluster.rest(61 * SECOND_NS);
+        cluster.runIdle(61 * SECOND_NS);
         final SimulatedNode partitioned = cluster.node(2);
         cluster.network().block(cluster.node(0).address(), partitioned.address());
         cluster.network().block(cluster.node(1).address(), partitioned.address());
@@ -199,7 +199,7 @@ class JoinHistoryScenarioTest
 
     private static SimulatedCluster start(final SimulatedCluster cluster, final int nodeCount, final double loss)
     {
-        cluster.set(EngineOption.LOG_LENGTH, LOG_LENGTH).rings(1 << 16, 1 << 18).forgetful().journals()
+        cluster.set(EngineOption.LOG_LENGTH, LOG_LENGTH).rings(1 << 16, 1 << 18).discardMessages().journals()
             .link(SimulatedLink.LAN.withLoss(loss)).start(nodeCount);
         cluster.run(300 * MS_NS);
         return cluster;

@@ -94,8 +94,8 @@ class JournalCatchUpScenarioTest
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
         cluster.crash(2);
         publish(cluster, 0, 40 * MESSAGES_PER_LOG);
-        cluster.journal(0).answerAfter(5 * MS_NS);
-        cluster.journal(1).answerAfter(5 * MS_NS);
+        cluster.journal(0).readDelay(5 * MS_NS);
+        cluster.journal(1).readDelay(5 * MS_NS);
         final SimulatedNode restarted = cluster.restart(2);
 
         publish(cluster, 0, 2 * MESSAGES_PER_LOG);
@@ -121,8 +121,8 @@ class JournalCatchUpScenarioTest
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
         cluster.crash(2);
         publish(cluster, 0, 30 * MESSAGES_PER_LOG);
-        cluster.journal(0).answerAfter(30 * MS_NS);
-        cluster.journal(1).answerAfter(30 * MS_NS);
+        cluster.journal(0).readDelay(30 * MS_NS);
+        cluster.journal(1).readDelay(30 * MS_NS);
         final SimulatedNode restarted = cluster.restart(2);
 
         publish(cluster, 0, 4 * MESSAGES_PER_LOG);
@@ -170,7 +170,7 @@ class JournalCatchUpScenarioTest
         appendBatch(cluster.journal(2), cluster.node(0).nodeId(), 61, 10);
         cluster.nodes().forEach((node) -> cluster.network().block(node.address(), cluster.node(2).address()));
         final SimulatedNode restarted = cluster.restart(2);
-        cluster.rest(30 * SECOND_NS);
+        cluster.runIdle(30 * SECOND_NS);
         assertEquals(60, restarted.messages(CounterDescriptor.JOURNAL_RESTORED));
         cluster.network().heal();
 
@@ -194,14 +194,14 @@ class JournalCatchUpScenarioTest
         appendBatch(cluster.journal(2), cluster.node(0).nodeId(), 22, 10);
         cluster.nodes().forEach((node) -> cluster.network().block(node.address(), cluster.node(2).address()));
         final SimulatedNode restarted = cluster.restart(2);
-        cluster.rest(30 * SECOND_NS);
+        cluster.runIdle(30 * SECOND_NS);
         assertEquals(
             skipped, restarted.messages(CounterDescriptor.HISTORY_SKIPPED),
             "Only messages beyond the history limit should be skipped");
         cluster.network().heal();
 
         cluster.runUntil(() -> restarted.client().receivedCount() == received, 20 * SECOND_NS);
-        cluster.rest(5 * SECOND_NS);
+        cluster.runIdle(5 * SECOND_NS);
 
         assertEquals(received, restarted.client().receivedCount());
         assertEquals(List.of(), restarted.client().gaps());
@@ -222,11 +222,11 @@ class JournalCatchUpScenarioTest
         cluster.run(10 * MS_NS);
         cluster.crash(0);
         cluster.network().heal();
-        cluster.rest(20 * SECOND_NS);
+        cluster.runIdle(20 * SECOND_NS);
 
         final SimulatedNode restarted = cluster.restart(0);
         assertEquals(
-            1 + 30, cluster.journal(0).ownCount(), "The journal should hold 30 local messages and the member entry");
+            1 + 30, cluster.journal(0).localCount(), "The journal should hold 30 local messages and the member entry");
 
         cluster.runUntil(() -> received(cluster, 1, previousId) == 30 && received(cluster, 2, previousId) == 30,
             10 * SECOND_NS);
@@ -256,7 +256,7 @@ class JournalCatchUpScenarioTest
         cluster.runUntil(() -> received(cluster, 1, dead) == 4 * MESSAGES_PER_LOG, 20 * SECOND_NS);
 
         assertEquals(0, received(cluster, 2, dead));
-        cluster.rest(15 * SECOND_NS);
+        cluster.runIdle(15 * SECOND_NS);
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
     }
 
@@ -309,7 +309,7 @@ class JournalCatchUpScenarioTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(45)
             .set(EngineOption.CLIENT_LIVENESS_TIMEOUT, SECOND_NS).set(EngineOption.LOG_LENGTH, 64 * LOG_LENGTH)
-            .rings(1 << 16, 1 << 18).forgetful().journals().start(1);
+            .rings(1 << 16, 1 << 18).discardMessages().journals().start(1);
         final SimulatedNode node = cluster.node(0);
         final SimulatedJournal journal = cluster.journal(0);
         journal.full(true);
@@ -385,8 +385,8 @@ class JournalCatchUpScenarioTest
         publish(cluster, 0, 10 * MESSAGES_PER_LOG);
         for (int i = 0; i < nodeCount; i++)
         {
-            cluster.journal(i).answerAfter(readDelayMs * MS_NS);
-            cluster.journal(i).maxQuestions(1);
+            cluster.journal(i).readDelay(readDelayMs * MS_NS);
+            cluster.journal(i).maxPendingReads(1);
         }
         final SimulatedNode restarted = cluster.restart(2);
         final long copies = restarted.counter(CounterDescriptor.PAYLOAD_COPIES);
@@ -406,14 +406,14 @@ class JournalCatchUpScenarioTest
         publish(cluster, 0, 10);
         cluster.crash(2);
         publish(cluster, 0, 10 * MESSAGES_PER_LOG);
-        cluster.journal(0).maxQuestions(0);
-        cluster.journal(1).maxQuestions(0);
+        cluster.journal(0).maxPendingReads(0);
+        cluster.journal(1).maxPendingReads(0);
         final SimulatedNode restarted = cluster.restart(2);
         cluster.run(SECOND_NS);
         assertTrue(restarted.client().receivedCount() < 3 * MESSAGES_PER_LOG);
         assertTrue(cluster.sum(CounterDescriptor.JOURNAL_READS_REJECTED) > 0);
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
-        cluster.journal(0).maxQuestions(1);
+        cluster.journal(0).maxPendingReads(1);
 
         cluster.runUntil(cluster::isComplete, 20 * SECOND_NS);
 
@@ -431,13 +431,13 @@ class JournalCatchUpScenarioTest
         publish(cluster, 0, 10 * MESSAGES_PER_LOG);
         for (int i = 0; i < 2; i++)
         {
-            cluster.journal(i).answerAfter(5 * MS_NS);
+            cluster.journal(i).readDelay(5 * MS_NS);
         }
         final SimulatedNode restarted = cluster.restart(2);
         for (int i = 0; i < 3; i++)
         {
             cluster.runUntil(
-                () -> cluster.journal(0).forgetQuestions() | cluster.journal(1).forgetQuestions(), 20 * SECOND_NS);
+                () -> cluster.journal(0).dropPendingReads() | cluster.journal(1).dropPendingReads(), 20 * SECOND_NS);
         }
 
         cluster.runUntil(cluster::isComplete, 60 * SECOND_NS);
@@ -460,8 +460,8 @@ class JournalCatchUpScenarioTest
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
         cluster.crash(2);
         publish(cluster, 0, 10 * MESSAGES_PER_LOG);
-        cluster.journal(0).answerAfter(20 * MS_NS);
-        cluster.journal(1).answerAfter(20 * MS_NS);
+        cluster.journal(0).readDelay(20 * MS_NS);
+        cluster.journal(1).readDelay(20 * MS_NS);
         final SimulatedNode restarted = cluster.restart(2);
         cluster.runUntil(() -> restarted.client().receivedCount() > 0, 10 * SECOND_NS);
         assertTrue(restarted.client().receivedCount() < 5 * MESSAGES_PER_LOG);
@@ -469,7 +469,7 @@ class JournalCatchUpScenarioTest
         cluster.journal(0).retain(2 * LOG_LENGTH);
         cluster.journal(1).retain(2 * LOG_LENGTH);
         cluster.network().schedule(5 * SECOND_NS, () -> publish(cluster, 0, 1));
-        cluster.rest(6 * SECOND_NS);
+        cluster.runIdle(6 * SECOND_NS);
 
         cluster.settle(20 * SECOND_NS);
         assertEquals(10 * MESSAGES_PER_LOG + 1, restarted.client().receivedCount() + lostCount(restarted));
@@ -483,7 +483,7 @@ class JournalCatchUpScenarioTest
     void shouldServeNodesWithoutAJournal()
     {
         final SimulatedCluster cluster = new SimulatedCluster(91).set(EngineOption.LOG_LENGTH, LOG_LENGTH)
-            .rings(1 << 16, 1 << 18).forgetful().journals().start(2).withoutJournals().start(1);
+            .rings(1 << 16, 1 << 18).discardMessages().journals().start(2).withoutJournals().start(1);
         cluster.run(300 * MS_NS);
         publish(cluster, 0, 4 * MESSAGES_PER_LOG);
         cluster.runUntil(cluster::isComplete, 10 * SECOND_NS);
@@ -535,7 +535,7 @@ class JournalCatchUpScenarioTest
 
     private static SimulatedCluster start(final SimulatedCluster cluster, final int nodeCount, final double loss)
     {
-        cluster.set(EngineOption.LOG_LENGTH, LOG_LENGTH).rings(1 << 16, 1 << 18).forgetful().journals()
+        cluster.set(EngineOption.LOG_LENGTH, LOG_LENGTH).rings(1 << 16, 1 << 18).discardMessages().journals()
             .link(SimulatedLink.LAN.withLoss(loss)).start(nodeCount);
         cluster.run(300 * MS_NS);
         return cluster;

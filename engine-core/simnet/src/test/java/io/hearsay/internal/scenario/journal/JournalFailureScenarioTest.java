@@ -24,7 +24,7 @@ class JournalFailureScenarioTest
     void shouldContinueWithoutFailedJournalAndCatchUpAfterRestart()
     {
         final SimulatedCluster cluster = new SimulatedCluster(1)
-            .set(EngineOption.LOG_LENGTH, LOG_LENGTH).rings(1 << 16, 1 << 18).forgetful().journals().start(3);
+            .set(EngineOption.LOG_LENGTH, LOG_LENGTH).rings(1 << 16, 1 << 18).discardMessages().journals().start(3);
         final SimulatedNode node = cluster.node(2);
         publish(cluster, 100);
         cluster.journal(2).fail();

@@ -121,7 +121,7 @@ class FirstContactScenarioTest
         stream(cluster, 900);
         final long offered = cluster.node(0).counter(CounterDescriptor.MESSAGES_PUBLISHED);
         cluster.runUntil(() -> last(late.clients().get(1)) == offered, 5 * SECOND_NS);
-        cluster.rest(12 * SECOND_NS);
+        cluster.runIdle(12 * SECOND_NS);
 
         for (final SimulatedClient client : late.clients())
         {
@@ -219,7 +219,7 @@ class FirstContactScenarioTest
         assertTrue(cluster.node(0).client().offer("second"));
         cluster.run(MS_NS / 5);
         cluster.crash(0);
-        cluster.rest(11 * SECOND_NS);
+        cluster.runIdle(11 * SECOND_NS);
 
         assertEquals(1, client.messages().size());
         assertEquals(1, client.gaps().size());

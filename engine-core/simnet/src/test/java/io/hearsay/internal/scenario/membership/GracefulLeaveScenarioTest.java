@@ -34,7 +34,7 @@ class GracefulLeaveScenarioTest
             .link(SimulatedLink.LAN.withLoss(0.05))
             .rings(1 << 19, 1 << 18)
             .dutyCycle(MS_NS)
-            .forgetful()
+            .discardMessages()
             .start(3);
         for (int i = 0; i < CLOSES; i++)
         {
@@ -68,7 +68,7 @@ class GracefulLeaveScenarioTest
 
         cluster.run(100 * MS_NS); // Reordered datagrams from the departed node arrive during this interval.
         assertLive(3, cluster);
-        cluster.rest(10 * SECOND_NS);
+        cluster.runIdle(10 * SECOND_NS);
         assertLive(3, cluster);
         assertTrue(cluster.isComplete());
 
@@ -103,7 +103,7 @@ class GracefulLeaveScenarioTest
         final SimulatedCluster cluster = new SimulatedCluster(1).start(1);
         cluster.discoverOthers("10.9.9.9:1");
         final SimulatedNode node = cluster.node(0);
-        cluster.rest(5 * SECOND_NS);
+        cluster.runIdle(5 * SECOND_NS);
         offer(node, 10);
         final long startNs = cluster.network().nowNs();
 
@@ -124,7 +124,7 @@ class GracefulLeaveScenarioTest
         final SimulatedNode node = cluster.node(0);
         cluster.run(300 * MS_NS);
         cluster.crash(1);
-        cluster.rest(6 * SECOND_NS);
+        cluster.runIdle(6 * SECOND_NS);
         offer(node, 10);
 
         cluster.stop(0);
@@ -140,7 +140,7 @@ class GracefulLeaveScenarioTest
         final SimulatedNode node = cluster.node(0);
         cluster.run(300 * MS_NS);
         cluster.crash(1);
-        cluster.rest(6 * SECOND_NS);
+        cluster.runIdle(6 * SECOND_NS);
         offer(node, 10);
         cluster.restart(1);
         cluster.run(SECOND_NS);

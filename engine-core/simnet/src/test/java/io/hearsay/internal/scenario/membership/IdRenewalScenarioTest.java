@@ -113,7 +113,7 @@ class IdRenewalScenarioTest
             new SimulatedCluster(seed).link(SimulatedLink.LAN.withLoss(0.02)).start(NODES);
         cluster.node(1).attach(new SimulatedClient().ordered(true));
         cluster.node(0).attach(new SimulatedClient().ordered(true));
-        cluster.node(0).attach(new SimulatedClient().own(true));
+        cluster.node(0).attach(new SimulatedClient().deliverLocal(true));
         cluster.run(SECOND_NS);
         publish(cluster);
         return cluster;

@@ -64,7 +64,7 @@ class IncarnationScenarioTest
             assertEquals(MESSAGES, last(node.client(), cluster.node(1 - i).nodeId(), MESSAGES));
             assertPrefix(old[i], before[1 - i]);
         }
-        cluster.rest(12 * SECOND_NS);
+        cluster.runIdle(12 * SECOND_NS);
         assertEquals(0, cluster.sum(CounterDescriptor.DELIVERY_TIMEOUTS));
         final long retransmits = cluster.sum(CounterDescriptor.RETRANSMITS);
         assertTrue(retransmits < MESSAGES / 4, "Too many retransmissions after the restart: " + retransmits);

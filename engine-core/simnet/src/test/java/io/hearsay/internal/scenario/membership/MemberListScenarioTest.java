@@ -158,7 +158,7 @@ class MemberListScenarioTest
         cluster.runUntil(() -> hasMembers(cluster, 6), 2 * SECOND_NS);
         cluster.network().group("island", List.of(cluster.node(4).address(), cluster.node(5).address()));
         cluster.network().separate("island", SimulatedNetwork.OTHERS);
-        cluster.rest(60 * SECOND_NS);
+        cluster.runIdle(60 * SECOND_NS);
         assertEquals(4, cluster.node(0).counter(CounterDescriptor.MEMBERS));
         assertEquals(2, cluster.node(5).counter(CounterDescriptor.MEMBERS));
 

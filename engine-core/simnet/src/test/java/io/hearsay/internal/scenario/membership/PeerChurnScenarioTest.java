@@ -74,7 +74,7 @@ class PeerChurnScenarioTest
         final WireTap tap = WireTap.on(cluster);
         cluster.node(0).client().offer("ignores the unused seed");
         final long elapsedNs = cluster.runUntil(cluster::isComplete, MS_NS);
-        cluster.rest(10 * SECOND_NS);
+        cluster.runIdle(10 * SECOND_NS);
 
         assertTrue(elapsedNs < ROUND_TRIP_NS, "Elapsed time: " + elapsedNs);
         assertEquals(0, cluster.sum(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
@@ -91,12 +91,12 @@ class PeerChurnScenarioTest
         assertEquals(6, cluster.sum(CounterDescriptor.PEERS_LIVE));
         cluster.crash(2);
 
-        cluster.rest(6 * SECOND_NS);
+        cluster.runIdle(6 * SECOND_NS);
         assertEquals(1, cluster.node(0).counter(CounterDescriptor.PEERS_LIVE));
         assertEquals(1, cluster.node(1).counter(CounterDescriptor.PEERS_LIVE));
 
         final WireTap tap = WireTap.on(cluster);
-        cluster.rest(10 * SECOND_NS);
+        cluster.runIdle(10 * SECOND_NS);
         final String dead = cluster.node(2).address();
         final int sent = tap.select((packet) -> packet.to().equals(dead)).size();
         assertTrue(sent >= 18 && sent <= 22, "Datagrams sent to the crashed node: " + sent);
@@ -106,7 +106,7 @@ class PeerChurnScenarioTest
     void shouldKeepIdlePeersLive()
     {
         final SimulatedCluster cluster = new SimulatedCluster(4).start(4);
-        cluster.rest(30 * SECOND_NS);
+        cluster.runIdle(30 * SECOND_NS);
 
         assertEquals(12, cluster.sum(CounterDescriptor.PEERS_LIVE));
     }
@@ -125,7 +125,7 @@ class PeerChurnScenarioTest
 
         cluster.runUntil(cluster::isComplete, SECOND_NS);
 
-        cluster.rest(10 * SECOND_NS);
+        cluster.runIdle(10 * SECOND_NS);
         assertEquals(12, cluster.sum(CounterDescriptor.PEERS_LIVE));
         cluster.assertNoErrors();
     }
@@ -162,7 +162,7 @@ class PeerChurnScenarioTest
         for (int i = 0; i < 2; i++)
         {
             cluster.node(3).pause(30 * SECOND_NS);
-            cluster.rest(31 * SECOND_NS);
+            cluster.runIdle(31 * SECOND_NS);
         }
 
         assertEquals(3, cluster.node(0).counter(CounterDescriptor.PEERS_LIVE));
@@ -220,7 +220,7 @@ class PeerChurnScenarioTest
         cluster.stop(2);
         cluster.node(0).agent().discovered(remaining);
         cluster.node(1).agent().discovered(remaining);
-        cluster.rest(12 * SECOND_NS);
+        cluster.runIdle(12 * SECOND_NS);
         assertEquals(1, cluster.node(0).counter(CounterDescriptor.PEERS_LIVE));
         assertEquals(1, cluster.node(0).counter(CounterDescriptor.PEERS_EVICTED));
         assertEquals(2, cluster.node(0).transport().retainedCount());
@@ -251,12 +251,12 @@ class PeerChurnScenarioTest
         }
 
         cluster.runUntil(cluster::isComplete, SECOND_NS);
-        cluster.rest(20 * SECOND_NS);
+        cluster.runIdle(20 * SECOND_NS);
         assertEquals(1, a.counter(CounterDescriptor.PEERS_LIVE));
         assertEquals(1, b.counter(CounterDescriptor.PEERS_LIVE));
 
         cluster.crash(0);
-        cluster.rest(15 * SECOND_NS);
+        cluster.runIdle(15 * SECOND_NS);
         assertEquals(0, b.counter(CounterDescriptor.PEERS_LIVE));
         assertEquals(1, b.transport().retainedCount(), "a failed member is probed for an hour");
         cluster.dutyCycle(100 * MS_NS).run(3_610 * SECOND_NS);
@@ -285,7 +285,7 @@ class PeerChurnScenarioTest
 
         assertEquals(1, cluster.node(0).counter(CounterDescriptor.PEERS_MOVED));
         assertEquals(1, cluster.node(2).counter(CounterDescriptor.PEERS_MOVED));
-        cluster.rest(10 * SECOND_NS);
+        cluster.runIdle(10 * SECOND_NS);
         assertEquals(2, cluster.node(0).counter(CounterDescriptor.PEERS_LIVE));
         cluster.assertNoErrors();
     }

@@ -54,7 +54,7 @@ class BelowMinimumMtuScenarioTest
         assertEquals(HEALTHY * EACH, cluster.messages(CounterDescriptor.MESSAGES_PUBLISHED));
         assertTrue(slowestNs < MS_NS, "The slowest delivery between healthy nodes took " + slowestNs + " ns");
         assertEquals(HEALTHY * EACH / 2, lowMtuNode.client().receivedCount());
-        cluster.rest(12 * SECOND_NS);
+        cluster.runIdle(12 * SECOND_NS);
         assertEquals(HEALTHY * EACH / 2, lost(lowMtuNode.client()));
         assertEquals(HEALTHY * EACH / 2, lost(ordered));
         cluster.assertNoErrors();

@@ -44,7 +44,7 @@ class BridgedPartitionsScenarioTest
         final SimulatedNode dead = cluster.node(BRIDGE);
         cluster.crash(BRIDGE);
         offerAll(cluster, "alone");
-        cluster.rest(absenceSeconds * SECOND_NS);
+        cluster.runIdle(absenceSeconds * SECOND_NS);
         for (int i = 0; i < BRIDGE; i++)
         {
             final SimulatedClient client = cluster.node(i).client();
@@ -60,7 +60,7 @@ class BridgedPartitionsScenarioTest
         offerAll(cluster, "after");
         cluster.runUntil(cluster::isComplete, 20 * SECOND_NS);
 
-        cluster.rest(12 * SECOND_NS);
+        cluster.runIdle(12 * SECOND_NS);
         for (final SimulatedNode node : cluster.nodes().subList(0, BRIDGE))
         {
             assertEquals(List.of(), node.client().gaps());

@@ -49,7 +49,7 @@ class GapDeclarationScenarioTest
         cluster.crash(0);
         cluster.network().filter(null);
 
-        cluster.rest(15 * SECOND_NS);
+        cluster.runIdle(15 * SECOND_NS);
 
         for (final SimulatedNode node : cluster.nodes().subList(1, 4))
         {
@@ -186,7 +186,7 @@ class GapDeclarationScenarioTest
         }
         cluster.network().heal();
 
-        cluster.rest(15 * SECOND_NS);
+        cluster.runIdle(15 * SECOND_NS);
 
         final long origin = cluster.node(0).nodeId();
         final SimulatedClient client = cluster.node(2).client();
@@ -244,7 +244,7 @@ class GapDeclarationScenarioTest
             (WireTap.type(packet) != PacketFlyweight.PUSH_MESSAGE || WireTap.isProbe(packet)));
         offerUnbatched(cluster, "one");
         offerUnbatched(cluster, "two");
-        cluster.rest(8 * SECOND_NS);
+        cluster.runIdle(8 * SECOND_NS);
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
 
         cluster.network().filter(null);
@@ -268,7 +268,7 @@ class GapDeclarationScenarioTest
         cluster.node(0).client().offer("true as well");
 
         cluster.runUntil(cluster::isComplete, SECOND_NS);
-        cluster.rest(5 * SECOND_NS);
+        cluster.runIdle(5 * SECOND_NS);
 
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         assertTrue(cluster.node(1).counter(CounterDescriptor.ADVERTISED_RANGES_DROPPED) > 0);
@@ -293,7 +293,7 @@ class GapDeclarationScenarioTest
         sendUnfiltered(cluster, () -> peer.advertise(victim.address(), FAKE_ORIGIN, 3, 3));
         cluster.run(10 * MS_NS);
         sendUnfiltered(cluster, () -> peer.advertise(victim.address(), FAKE_ORIGIN, 1, 3));
-        cluster.rest(5 * SECOND_NS);
+        cluster.runIdle(5 * SECOND_NS);
 
         assertEquals(1, victim.counter(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
         assertEquals(

@@ -41,7 +41,7 @@ class LateJoinerScenarioTest
         final SimulatedNode joiner = join(cluster);
 
         cluster.runUntil(() -> joiner.client().messages().size() == 200, 2 * SECOND_NS);
-        cluster.rest(12 * SECOND_NS);
+        cluster.runIdle(12 * SECOND_NS);
         assertEquals(200, joiner.client().messages().size());
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));
         cluster.assertNoErrors();
@@ -235,7 +235,7 @@ class LateJoinerScenarioTest
             .mapToLong((node) -> node.agent().state().store.origins().find(cluster.node(0).nodeId()).lowestRetained())
             .min().orElseThrow();
         final SimulatedNode joiner = join(cluster);
-        cluster.rest(15 * SECOND_NS);
+        cluster.runIdle(15 * SECOND_NS);
 
         final int received = joiner.client().messages().size();
         assertTrue(received > 50 && received < 400, "Received " + received);

@@ -87,7 +87,7 @@ class UnequalRetentionScenarioTest
         }
         // Block the other node's syncs, because their advertisements would keep the origin from expiring.
         cluster.network().block(largeLogNode.address(), smallLogNode.address());
-        cluster.rest(3 * SECOND_NS);
+        cluster.runIdle(3 * SECOND_NS);
         assertNull(smallLogNode.agent().state().store.origins().find(origin.nodeId()));
         assertEquals(0, largeLogNode.counter(CounterDescriptor.ORIGINS_EVICTED));
         final long requests = smallLogNode.counter(CounterDescriptor.REQUESTS_SENT);

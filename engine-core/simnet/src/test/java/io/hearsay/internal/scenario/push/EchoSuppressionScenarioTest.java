@@ -36,7 +36,7 @@ class EchoSuppressionScenarioTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).start(3);
         final SimulatedNode node = cluster.node(0);
-        final SimulatedClient localSubscriber = node.attach(new SimulatedClient().own(true));
+        final SimulatedClient localSubscriber = node.attach(new SimulatedClient().deliverLocal(true));
         cluster.run(300 * MS_NS);
         final ScriptedPeer echo = ScriptedPeers.add(cluster, "10.9.9.9:9", 0xEC40L);
         echo.probe(node.address());

@@ -231,7 +231,7 @@ class FragmentationScenarioTest
         cluster.crash(0);
         cluster.network().filter(null);
 
-        cluster.rest(15 * SECOND_NS);
+        cluster.runIdle(15 * SECOND_NS);
 
         for (final SimulatedNode node : cluster.nodes().subList(1, 4))
         {

@@ -29,7 +29,7 @@ class MulticastScenarioTest
     @Test
     void shouldSendOneDatagramForAllMulticastReachablePeers()
     {
-        start((transport) -> transport.group(Integer.MAX_VALUE));
+        start((transport) -> transport.multicast(Integer.MAX_VALUE));
 
         assertEquals(COUNT, datagramsFor(COUNT));
         cluster.assertNoErrors();
@@ -38,7 +38,7 @@ class MulticastScenarioTest
     @Test
     void shouldUnicastToPeersWithoutMulticast()
     {
-        start((transport) -> transport.group(transport.address().contains("0.2:") ? 0 : Integer.MAX_VALUE));
+        start((transport) -> transport.multicast(transport.address().contains("0.2:") ? 0 : Integer.MAX_VALUE));
 
         assertEquals(2 * COUNT, datagramsFor(COUNT));
         assertEquals(1, cluster.nodes().stream().skip(1).filter((node) -> !isMulticastReachable(node)).count());
@@ -48,7 +48,7 @@ class MulticastScenarioTest
     @Test
     void shouldUnicastToAllPeersWhenMulticastMtuIsTooSmall()
     {
-        start((transport) -> transport.group(500));
+        start((transport) -> transport.multicast(500));
 
         assertEquals((NODES - 1) * COUNT, datagramsFor(COUNT));
         cluster.assertNoErrors();
@@ -58,17 +58,17 @@ class MulticastScenarioTest
     void shouldLoseNothingWhenMulticastFailsUnderLoad()
     {
         cluster.link(SimulatedLink.LAN.withLoss(0.01));
-        start((transport) -> transport.group(Integer.MAX_VALUE));
+        start((transport) -> transport.multicast(Integer.MAX_VALUE));
 
         for (int i = 0; i < 20_000; i++)
         {
             if (i == 5_000)
             {
-                cluster.nodes().forEach((node) -> node.transport().group(0));
+                cluster.nodes().forEach((node) -> node.transport().multicast(0));
             }
             if (i == 15_000)
             {
-                cluster.nodes().forEach((node) -> node.transport().group(Integer.MAX_VALUE));
+                cluster.nodes().forEach((node) -> node.transport().multicast(Integer.MAX_VALUE));
             }
             offer(i);
             cluster.run(MS_NS / 50);

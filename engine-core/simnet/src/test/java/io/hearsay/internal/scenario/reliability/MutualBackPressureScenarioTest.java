@@ -153,7 +153,7 @@ class MutualBackPressureScenarioTest
         }
 
         cluster.nodes().forEach((node) -> node.client().rate(SimulatedClient.UNLIMITED));
-        cluster.rest(12 * SECOND_NS);
+        cluster.runIdle(12 * SECOND_NS);
         assertAccountedFor(cluster.node(0), cluster.node(1));
         assertAccountedFor(cluster.node(1), cluster.node(0));
         cluster.assertNoErrors();
@@ -176,7 +176,7 @@ class MutualBackPressureScenarioTest
         }
 
         cluster.runUntil(() -> reliable.isOffered() && bestEffort.isOffered(), 10 * SECOND_NS);
-        cluster.rest(15 * SECOND_NS);
+        cluster.runIdle(15 * SECOND_NS);
 
         for (final SimulatedNode node : cluster.nodes())
         {
@@ -211,7 +211,8 @@ class MutualBackPressureScenarioTest
         }
 
         cluster.runUntil(traffic::isComplete, 10 * SECOND_NS);
-        cluster.rest(15 * SECOND_NS); // Messages that only the stopped node had are declared lost during this interval.
+        // Messages that only the stopped node had are declared lost during this interval.
+        cluster.runIdle(15 * SECOND_NS);
 
         final SimulatedClient a = cluster.node(0).client();
         final SimulatedClient b = cluster.node(1).client();

@@ -192,7 +192,7 @@ class RetransmissionScenarioTest
         final SimulatedCluster cluster = startWithPeerDown(10);
         final SimulatedNode publisher = cluster.node(0);
         final Traffic traffic = new Traffic(cluster).lengths(500, 500).from(publisher.client(), 300);
-        cluster.rest(8 * SECOND_NS);
+        cluster.runIdle(8 * SECOND_NS);
         assertFalse(traffic.isOffered(), "Unacknowledged messages should have caused back pressure");
         final long published = publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED);
         assertTrue(published > 40 && published * 500 <= MIN_BUFFER_LENGTH / 2, published + " messages");
@@ -211,11 +211,11 @@ class RetransmissionScenarioTest
         final SimulatedCluster cluster = startWithPeerDown(11);
         final SimulatedNode publisher = cluster.node(0);
         final Traffic traffic = new Traffic(cluster).lengths(500, 500).from(publisher.client(), 1_000);
-        cluster.rest(9 * SECOND_NS);
+        cluster.runIdle(9 * SECOND_NS);
         assertEquals(0, publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS));
         final long unacked = publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED);
 
-        cluster.rest(12 * SECOND_NS);
+        cluster.runIdle(12 * SECOND_NS);
 
         assertTrue(traffic.isOffered(), "Publishing should resume after the delivery timeout");
         assertEquals(1_000, publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED));
@@ -231,7 +231,7 @@ class RetransmissionScenarioTest
         final SimulatedCluster cluster = cluster(7, 1, MIN_BUFFER_LENGTH);
         final SimulatedNode node = cluster.node(0);
         final SimulatedClient reader =
-            node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).own(true).rate(0));
+            node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).deliverLocal(true).rate(0));
         final SimulatedClient bestEffort = node.attach(new SimulatedClient());
         new Traffic(cluster).lengths(500, 500).flags(PublicationDescriptor.BEST_EFFORT).from(bestEffort, 1_000);
         cluster.run(100 * MS_NS);

@@ -158,7 +158,7 @@ class ByzantinePeerScenarioTest
         }
 
         cluster.runUntil(cluster::isComplete, 100 * MS_NS);
-        cluster.rest(15 * SECOND_NS); // Run past the gap timeout so that any false gap would be declared.
+        cluster.runIdle(15 * SECOND_NS); // Run past the gap timeout so that any false gap would be declared.
 
         for (final SimulatedNode node : cluster.nodes())
         {
@@ -203,7 +203,7 @@ class ByzantinePeerScenarioTest
         // peers.
         cluster.runUntil(() -> victim.client().messages().size() == 60, 600 * MS_NS);
         cluster.network().filter(null);
-        cluster.rest(12 * SECOND_NS);
+        cluster.runIdle(12 * SECOND_NS);
 
         assertEquals(60, victim.messages(CounterDescriptor.MESSAGES_BY_PULL));
         // Count pull responses rather than received copies, because the copies also include retransmitted pushes.
@@ -233,14 +233,14 @@ class ByzantinePeerScenarioTest
         for (int i = 0; i < advertisementCount; i++)
         {
             attacker.advertise(victim.address(), FAKE_ORIGIN, 1, 1_000 + seed);
-            cluster.rest(8 * SECOND_NS); // Allow enough time for three requests at the maximum backoff.
+            cluster.runIdle(8 * SECOND_NS); // Allow enough time for three requests at the maximum backoff.
             assertEquals(3 * (i + 1), victim.since(CounterDescriptor.REQUESTS_SENT));
             assertEquals(i + 1, victim.counter(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
         }
 
         assertTrue(cluster.node(0).client().offer("all is well"));
         cluster.runUntil(cluster::isComplete, MS_NS);
-        cluster.rest(12 * SECOND_NS);
+        cluster.runIdle(12 * SECOND_NS);
         assertEquals(
             0, cluster.sum(CounterDescriptor.GAPS_DECLARED), "A range that was only advertised should not cause a gap");
         assertEquals(

@@ -69,7 +69,7 @@ class HostileClientScenarioTest
     {
         final SimulatedCluster cluster = cluster(3);
         final SimulatedNode node = cluster.node(0);
-        final SimulatedClient hostile = node.attach(new SimulatedClient().own(true));
+        final SimulatedClient hostile = node.attach(new SimulatedClient().deliverLocal(true));
         final AtomicBuffer ring = hostile.publication().buffer();
         hostile.offer("one");
         ring.putInt(0, Integer.MAX_VALUE - 16);
@@ -103,7 +103,7 @@ class HostileClientScenarioTest
         final SimulatedCluster cluster = cluster(seed);
         final SimulatedNode node = cluster.node(0);
         cluster.ledger().expectForgeries(node.nodeId());
-        final TestPort hostile = new TestPort(1 << 12).ordered(random.nextBoolean()).own(true).retained(true);
+        final TestPort hostile = new TestPort(1 << 12).ordered(random.nextBoolean()).deliverLocal(true).retained(true);
         assertTrue(node.agent().attach(hostile));
         for (int round = 0; round < 20; round++)
         {

@@ -34,7 +34,7 @@ class OriginAuthenticationScenarioTest
     void shouldFragmentMessageThatDoesNotFitWithAuthenticator()
     {
         final SimulatedCluster cluster =
-            new SimulatedCluster(2).proofs(8).link(SimulatedLink.LAN.withLoss(0.1)).start(3);
+            new SimulatedCluster(2).originAuthentication(8).link(SimulatedLink.LAN.withLoss(0.1)).start(3);
         cluster.run(SECOND_NS);
         for (int length = 900; length <= 1_050; length += 10)
         {
@@ -133,7 +133,7 @@ class OriginAuthenticationScenarioTest
 
     private static SimulatedCluster clusterWith(final TamperingProtection tampering, final DatagramFilter filter)
     {
-        final SimulatedCluster cluster = new SimulatedCluster(3).proofs(4).start(1);
+        final SimulatedCluster cluster = new SimulatedCluster(3).originAuthentication(4).start(1);
         cluster.protections((settings) -> tampering).add().attach(new SimulatedClient());
         cluster.protections((settings) -> new ClearProtection(TamperingProtection.KEY_ID, Long.MAX_VALUE));
         cluster.add().attach(new SimulatedClient());
@@ -146,7 +146,7 @@ class OriginAuthenticationScenarioTest
     @Test
     void shouldSkipMessagesPublishedBeforeNodeBecameMember()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(4).proofs(2).journals()
+        final SimulatedCluster cluster = new SimulatedCluster(4).originAuthentication(2).journals()
             .set(EngineOption.LOG_LENGTH, 1 << 17).start(2);
         cluster.run(SECOND_NS);
         offer(cluster, 2_000);
@@ -172,7 +172,8 @@ class OriginAuthenticationScenarioTest
     @Test
     void shouldRetainWholeBatchWhenHistoryStartsMidBatch()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(5).proofs(4).set(EngineOption.JOIN_HISTORY, 10).start(2);
+        final SimulatedCluster cluster =
+            new SimulatedCluster(5).originAuthentication(4).set(EngineOption.JOIN_HISTORY, 10).start(2);
         cluster.run(SECOND_NS);
         for (int i = 0; i < 100; i++)
         {

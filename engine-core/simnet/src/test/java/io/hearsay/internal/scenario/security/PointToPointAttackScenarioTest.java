@@ -98,7 +98,7 @@ class PointToPointAttackScenarioTest
         attacker.send(
             bob.address(),
             attacker.packet(PacketFlyweight.PUSH_MESSAGE).batch(bob.nodeId(), FIRST + 1, 1, bytes("second")));
-        cluster.directedLedger().onOffered(attacker.nodeId(), bob.nodeId(), 0, bytes("second"));
+        cluster.pointToPointLedger().onOffered(attacker.nodeId(), bob.nodeId(), 0, bytes("second"));
         alice.client().offerTo(bob, "first of Alice");
         cluster.runUntil(() -> bob.client().receivedCount() == 2, SECOND_NS);
         cluster.run(15 * SECOND_NS); // The attacker never sends its first message, so the gap timeout expires.

@@ -44,12 +44,12 @@ final class BaseOracle
         {
             for (int at = PacketFlyweight.BODY_OFFSET; at + RangeFlyweight.LENGTH <= end; at += RangeFlyweight.LENGTH)
             {
-                onNamed(packet, RangeFlyweight.origin(view, at), RangeFlyweight.first(view, at));
+                onSequence(packet, RangeFlyweight.origin(view, at), RangeFlyweight.first(view, at));
             }
         }
         else if (PacketFlyweight.hasBatches(type))
         {
-            onRuns(packet, end);
+            onBatches(packet, end);
         }
     }
 
@@ -57,26 +57,26 @@ final class BaseOracle
      * Returns the lowest sequence seen before the start of the origin's receive window became fixed, or the default
      * value if the origin is unknown.
      */
-    long lowest(final long origin, final long otherwise)
+    long lowest(final long origin, final long defaultValue)
     {
-        return firstNs.containsKey(origin) ? lowest.get(origin) : otherwise;
+        return firstNs.containsKey(origin) ? lowest.get(origin) : defaultValue;
     }
 
-    private void onRuns(final byte[] packet, final int end)
+    private void onBatches(final byte[] packet, final int end)
     {
         int at = PacketFlyweight.BODY_OFFSET;
         while (at >= 0 && at < end)
         {
-            final int runEnd = PacketValidator.endOfBatch(view, at, end);
-            if (runEnd >= 0)
+            final int batchEnd = PacketValidator.endOfBatch(view, at, end);
+            if (batchEnd >= 0)
             {
-                onNamed(packet, BatchFlyweight.origin(view, at), BatchFlyweight.firstSequence(view, at));
+                onSequence(packet, BatchFlyweight.origin(view, at), BatchFlyweight.firstSequence(view, at));
             }
-            at = runEnd;
+            at = batchEnd;
         }
     }
 
-    private void onNamed(final byte[] packet, final long origin, final long sequence)
+    private void onSequence(final byte[] packet, final long origin, final long sequence)
     {
         if (sequence >= lowest.get(origin) || !ClearProtection.isIntact(packet))
         {

@@ -14,45 +14,45 @@ class BaseOracleTest
     private static final long OPEN_NS = 1_000;
 
     private final SimulatedCluster cluster = new SimulatedCluster(1);
-    private final BaseOracle evidence = new BaseOracle(cluster.add().clock(), OPEN_NS);
+    private final BaseOracle oracle = new BaseOracle(cluster.add().clock(), OPEN_NS);
     private final UnsafeBuffer packet = new UnsafeBuffer(new byte[1_024]);
     private long packetNumber;
 
     @Test
-    void shouldKnowNothingUnheard()
+    void shouldReturnDefaultForUnknownOrigin()
     {
         sync(ORIGIN + 1, 3);
-        assertEquals(42, evidence.lowest(ORIGIN, 42));
+        assertEquals(42, oracle.lowest(ORIGIN, 42));
     }
 
     @Test
-    void shouldFindTheLowestThatCameOrWasNamedInTime()
+    void shouldFindLowestSequenceBeforeWindowStartIsFixed()
     {
         push(ORIGIN, 9);
-        assertEquals(9, evidence.lowest(ORIGIN, 42));
+        assertEquals(9, oracle.lowest(ORIGIN, 42));
         cluster.network().advance(OPEN_NS - 1);
         sync(ORIGIN, 5);
         push(ORIGIN, 7);
-        assertEquals(5, evidence.lowest(ORIGIN, 42));
+        assertEquals(5, oracle.lowest(ORIGIN, 42));
         cluster.network().advance(1);
         push(ORIGIN, 4);
         sync(ORIGIN, 3);
-        assertEquals(5, evidence.lowest(ORIGIN, 42), "The start of the receive window should no longer move.");
+        assertEquals(5, oracle.lowest(ORIGIN, 42), "The start of the receive window should no longer move.");
     }
 
     @Test
-    void shouldNotBelieveWhatIsNotIntact()
+    void shouldIgnoreCorruptPackets()
     {
         sync(ORIGIN, 5);
         final byte[] broken = sealed(PacketFlyweight.PULL_SYNC, range(ORIGIN, 3));
         broken[broken.length - 1]++;
-        evidence.onPacket(broken);
-        assertEquals(5, evidence.lowest(ORIGIN, 42));
+        oracle.onPacket(broken);
+        assertEquals(5, oracle.lowest(ORIGIN, 42));
     }
 
     private void sync(final long origin, final long sequence)
     {
-        evidence.onPacket(sealed(PacketFlyweight.PULL_SYNC, range(origin, sequence)));
+        oracle.onPacket(sealed(PacketFlyweight.PULL_SYNC, range(origin, sequence)));
     }
 
     private void push(final long origin, final long sequence)
@@ -60,7 +60,7 @@ class BaseOracleTest
         final int body = PacketFlyweight.BODY_OFFSET;
         BatchFlyweight.putHeader(packet, body, origin, sequence, 0, 1, 1);
         BatchFlyweight.entryLength(packet, body + BatchFlyweight.HEADER_LENGTH, 0);
-        evidence.onPacket(sealed(
+        oracle.onPacket(sealed(
             PacketFlyweight.PUSH_MESSAGE, BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH));
     }
 

@@ -62,8 +62,8 @@ public final class ClearProtection implements PacketProtection
     /** Returns the length of header and body, which excludes the checksum and any trailing sender MACs. */
     private static int clearLength(final byte[] packet)
     {
-        final int codesLength = PacketFlyweight.macsLength(new UnsafeBuffer(packet), 0, packet.length);
-        return packet.length - codesLength - CHECKSUM_LENGTH;
+        final int macsLength = PacketFlyweight.macsLength(new UnsafeBuffer(packet), 0, packet.length);
+        return packet.length - macsLength - CHECKSUM_LENGTH;
     }
 
     @Override
@@ -208,12 +208,12 @@ public final class ClearProtection implements PacketProtection
      */
     private static final class ReplayWindow
     {
-        private static final int FEW = 8;
+        private static final int MAX_LIST_SIZE = 8;
 
         private long highest;
         private long[] numbers;
         private int count;
-        private boolean isBits;
+        private boolean isBitmap;
 
         ReplayWindow(final long first)
         {
@@ -241,12 +241,12 @@ public final class ClearProtection implements PacketProtection
                 numbers = new long[]{highest, 0};
                 count = 1;
             }
-            if (!isBits && count == FEW)
+            if (!isBitmap && count == MAX_LIST_SIZE)
             {
-                final long[] few = numbers;
+                final long[] listed = numbers;
                 numbers = new long[REPLAY_WINDOW / Long.SIZE];
-                isBits = true;
-                for (final long seen : few)
+                isBitmap = true;
+                for (final long seen : listed)
                 {
                     if (seen > highest - REPLAY_WINDOW)
                     {
@@ -255,7 +255,7 @@ public final class ClearProtection implements PacketProtection
                 }
             }
 
-            if (isBits)
+            if (isBitmap)
             {
                 for (long next = Math.max(highest + 1, number - REPLAY_WINDOW + 1); next <= number; next++)
                 {
@@ -277,7 +277,7 @@ public final class ClearProtection implements PacketProtection
             {
                 return number == highest;
             }
-            if (isBits)
+            if (isBitmap)
             {
                 return (numbers[word(number)] & bit(number)) != 0;
             }

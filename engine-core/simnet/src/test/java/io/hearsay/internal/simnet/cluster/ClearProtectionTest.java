@@ -17,7 +17,7 @@ class ClearProtectionTest
     private static final long SENDER = 99;
 
     @Test
-    void shouldAcceptEachNumberOnceAndNothingBehindTheWindow()
+    void shouldRejectReplayedAndTooOldPackets()
     {
         Seeded.run(10, (random) ->
         {

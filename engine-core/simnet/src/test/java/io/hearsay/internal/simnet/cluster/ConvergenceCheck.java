@@ -38,17 +38,17 @@ final class ConvergenceCheck
         network.filter(null);
         cluster.nodes().forEach((node) -> node.clients().forEach(SimulatedClient::resume));
         final long startNs = network.nowNs();
-        String owed = missing();
-        while (owed != null && network.nowNs() - startNs < maxDurationNs)
+        String outstanding = firstProblem();
+        while (outstanding != null && network.nowNs() - startNs < maxDurationNs)
         {
             cluster.run(INTERVAL_NS);
-            owed = missing();
+            outstanding = firstProblem();
         }
         checkInvariants();
-        if (owed != null)
+        if (outstanding != null)
         {
             throw cluster.failure(
-                "The cluster did not converge within " + maxDurationNs / 1_000 + " µs: " + owed, null);
+                "The cluster did not converge within " + maxDurationNs / 1_000 + " µs: " + outstanding, null);
         }
 
         return network.nowNs() - startNs;
@@ -67,23 +67,24 @@ final class ConvergenceCheck
     }
 
     /** Describes the first outstanding delivery or counter mismatch, or returns null if the cluster has converged. */
-    private String missing()
+    private String firstProblem()
     {
-        final String owed = owed();
-        final String owedDirected = owed == null ? cluster.directedLedger().owed(cluster.nodes()) : null;
-        if (owed != null || owedDirected != null)
+        final String outstanding = outstanding();
+        final String outstandingPointToPoint =
+            outstanding == null ? cluster.pointToPointLedger().outstanding(cluster.nodes()) : null;
+        if (outstanding != null || outstandingPointToPoint != null)
         {
-            return owed == null ? owedDirected : owed;
+            return outstanding == null ? outstandingPointToPoint : outstanding;
         }
 
         for (final SimulatedNode node : cluster.nodes())
         {
             if (node.isRunning())
             {
-                final String sum = wrongSum(node);
-                if (sum != null)
+                final String mismatch = counterMismatch(node);
+                if (mismatch != null)
                 {
-                    return sum;
+                    return mismatch;
                 }
             }
         }
@@ -92,33 +93,33 @@ final class ConvergenceCheck
     }
 
     /** Describes the first outstanding broadcast delivery, or returns null if there is none. */
-    private String owed()
+    private String outstanding()
     {
         isDisturbed = cluster.isDisturbed();
         final List<SimulatedNode> origins = cluster.nodes().stream()
             .filter((node) -> node.isRunning() && node.counter(CounterDescriptor.MESSAGES_PUBLISHED) > 0).toList();
         for (final SimulatedNode node : cluster.nodes())
         {
-            final String owed = node.isRunning() ? owedAt(node, origins) : null;
-            if (owed != null)
+            final String outstanding = node.isRunning() ? outstandingAt(node, origins) : null;
+            if (outstanding != null)
             {
-                return node.address() + " " + owed;
+                return node.address() + " " + outstanding;
             }
         }
 
         return null;
     }
 
-    private String owedAt(final SimulatedNode node, final List<SimulatedNode> origins)
+    private String outstandingAt(final SimulatedNode node, final List<SimulatedNode> origins)
     {
         final DeliveryLedger ledger = cluster.ledger();
         final long offered =
-            ledger.offeredCount(node.nodeId()) + cluster.directedLedger().offeredCount(node.nodeId());
-        final long taken = node.invariants().takenCount();
-        if (taken < offered && !ledger.hasForgeries(node.nodeId()) &&
-            node.counter(CounterDescriptor.PUBLICATIONS_ABANDONED) == 0 && !hasDead(node))
+            ledger.offeredCount(node.nodeId()) + cluster.pointToPointLedger().offeredCount(node.nodeId());
+        final long consumed = node.invariants().consumedCount();
+        if (consumed < offered && !ledger.hasForgeries(node.nodeId()) &&
+            node.counter(CounterDescriptor.PUBLICATIONS_ABANDONED) == 0 && !hasCrashedClient(node))
         {
-            return "consumed only " + taken + " of " + offered + " messages from its clients";
+            return "consumed only " + consumed + " of " + offered + " messages from its clients";
         }
 
         for (final SimulatedClient client : node.clients())
@@ -130,18 +131,20 @@ final class ConvergenceCheck
                 final SimulatedNode origin = origins.get(i);
                 final long published = publishedFor(client, origin);
                 final long first =
-                    origin == node && !client.deliversLocal() ? published + 1 : firstOwed(client, origin);
-                final long owed = ledger.nextOwed(client, origin.nodeId(), first, published);
-                if (owed <= published)
+                    origin == node && !client.deliversLocal() ? published + 1 : firstRequired(client, origin);
+                final long outstanding = ledger.nextOutstanding(client, origin.nodeId(), first, published);
+                if (outstanding <= published)
                 {
-                    return "has not delivered to client " + client.id() + " message " + owed + " of " + published +
+                    return "has not delivered to client " + client.id() + " message " + outstanding + " of " +
+                        published +
                         " of " +
                         origin.address();
                 }
-                final long part = isWholePublished(origin) ? ledger.incomplete(client, origin.nodeId(), published) : 0;
-                if (part > 0)
+                final long fragment =
+                    hasPublishedAllFragments(origin) ? ledger.incomplete(client, origin.nodeId(), published) : 0;
+                if (fragment > 0)
                 {
-                    return "delivered to client " + client.id() + " some fragments of message " + part + " of " +
+                    return "delivered to client " + client.id() + " some fragments of message " + fragment + " of " +
                         origin.address() +
                         " but neither the rest nor a gap";
                 }
@@ -152,14 +155,14 @@ final class ConvergenceCheck
     }
 
     /** Returns true if the node published all fragments of every fragmented message. */
-    private static boolean isWholePublished(final SimulatedNode origin)
+    private static boolean hasPublishedAllFragments(final SimulatedNode origin)
     {
         return origin.counter(CounterDescriptor.IDS_RENEWED) == 0 &&
             origin.counter(CounterDescriptor.PUBLICATIONS_ABANDONED) == 0 &&
             origin.counter(CounterDescriptor.PUBLICATIONS_REJECTED) == 0;
     }
 
-    private long firstOwed(final SimulatedClient client, final SimulatedNode origin)
+    private long firstRequired(final SimulatedClient client, final SimulatedNode origin)
     {
         final SimulatedNode node = client.node();
         final long published = origin.counter(CounterDescriptor.MESSAGES_PUBLISHED);
@@ -167,15 +170,15 @@ final class ConvergenceCheck
         if (!isDisturbed)
         {
             final long joinedNs = Math.max(Math.max(node.startNs(), origin.startNs()), client.attachedNs()) + JOIN_NS;
-            final long heardOf = node.windowBegin(origin.nodeId(), published);
-            first = Math.min(first, Math.max(heardOf, origin.publishedBefore(joinedNs) + 1));
+            final long windowStart = node.windowStart(origin.nodeId(), published);
+            first = Math.min(first, Math.max(windowStart, origin.publishedBefore(joinedNs) + 1));
         }
 
         return client.attachedNs() == node.startNs() ?
             first : Math.max(first, origin.publishedBefore(client.attachedNs() + JOIN_NS) + 1);
     }
 
-    private String wrongSum(final SimulatedNode node)
+    private String counterMismatch(final SimulatedNode node)
     {
         final long accepted =
             node.messages(CounterDescriptor.MESSAGES_BY_PUSH) + node.messages(CounterDescriptor.MESSAGES_BY_PULL);
@@ -184,39 +187,39 @@ final class ConvergenceCheck
         for (final SimulatedClient client : node.clients())
         {
             received += client.receivedCount();
-            final boolean getsAll = client.attachedNs() == node.startNs() && client.topics() == null &&
+            final boolean receivesAll = client.attachedNs() == node.startNs() && client.topics() == null &&
                 !client.deliversLocal() && !client.isClosed() && !client.isDead() &&
                 node.counter(CounterDescriptor.GAPS_ORDER) == 0;
             final long reported = client.lostCount(DeliveryDescriptor.GAP_CAUSE_LOST) + missedCount(client);
-            if (getsAll && accepted + declared != client.receivedCount() + reported)
+            if (receivesAll && accepted + declared != client.receivedCount() + reported)
             {
                 return node.address() + " accepted " + accepted + " and declared " + declared + " lost, but client " +
                     client.id() + " received " + client.receivedCount() + " messages and gap notifications for " +
                     reported;
             }
-            if (getsAll && untoldCount(client) > node.counter(CounterDescriptor.HISTORY_SKIPPED))
+            if (receivesAll && unaccountedCount(client) > node.counter(CounterDescriptor.HISTORY_SKIPPED))
             {
                 return node.address() + " counts " + node.counter(CounterDescriptor.HISTORY_SKIPPED) +
                     " messages as skipped history, but client " + client.id() +
                     " has neither a message nor a gap for " +
-                    untoldCount(client);
+                    unaccountedCount(client);
             }
         }
 
         final long delivered = node.counter(CounterDescriptor.MESSAGES_DELIVERED);
-        return received != delivered && !hasDead(node) ?
+        return received != delivered && !hasCrashedClient(node) ?
             node.address() + " delivered " + delivered + " messages, but its clients received " + received : null;
     }
 
     /**
      * Returns the number of messages from running nodes that were neither delivered to a client nor reported as lost.
      */
-    private long untoldCount(final SimulatedClient client)
+    private long unaccountedCount(final SimulatedClient client)
     {
         final DeliveryLedger ledger = cluster.ledger();
         return cluster.nodes().stream()
             .filter((origin) -> origin.isRunning() && origin != client.node() && !ledger.hasForgeries(origin.nodeId()))
-            .mapToLong((origin) -> ledger.untoldCount(client, origin.nodeId(), publishedFor(client, origin)))
+            .mapToLong((origin) -> ledger.unaccountedCount(client, origin.nodeId(), publishedFor(client, origin)))
             .sum() - missedCount(client);
     }
 
@@ -229,7 +232,7 @@ final class ConvergenceCheck
         final DeliveryLedger ledger = cluster.ledger();
         final long published = origin.counter(CounterDescriptor.MESSAGES_PUBLISHED);
         final boolean isUnknown =
-            ledger.toldCount(client, origin.nodeId()) == 0 && ledger.isOfFormerId(origin.nodeId(), published);
+            ledger.accountedCount(client, origin.nodeId()) == 0 && ledger.isOfFormerId(origin.nodeId(), published);
         return isUnknown ? 0 : published;
     }
 
@@ -238,7 +241,7 @@ final class ConvergenceCheck
         return client.lostCount(DeliveryDescriptor.GAP_CAUSE_SLOW_CONSUMER);
     }
 
-    private static boolean hasDead(final SimulatedNode node)
+    private static boolean hasCrashedClient(final SimulatedNode node)
     {
         return node.clients().stream().anyMatch(SimulatedClient::isDead);
     }

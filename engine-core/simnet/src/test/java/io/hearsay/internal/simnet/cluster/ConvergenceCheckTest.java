@@ -27,40 +27,40 @@ class ConvergenceCheckTest
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-    void shouldOweNothingInSpiteOfLossAndSlowApplications(final long seed)
+    void shouldConvergeDespiteLossAndSlowClients(final long seed)
     {
-        final boolean isRoomy = seed % 2 == 1;
+        final boolean hasLargeLog = seed % 2 == 1;
         final SimulatedCluster cluster = new SimulatedCluster(seed)
             .link(SimulatedLink.LAN.withTailedDelay(50_000, 20 * MS_NS, 1.5).withLoss(0.1).withDuplication(0.05)
                 .withCorruption(0.02).withBandwidth(50_000_000, 100_000))
-            .set(EngineOption.LOG_LENGTH, isRoomy ? 1 << 20 : SMALLEST)
+            .set(EngineOption.LOG_LENGTH, hasLargeLog ? 1 << 20 : SMALLEST)
             .start(5);
         cluster.node(1).attach(new SimulatedClient().ordered(true));
         cluster.node(2).attach(new SimulatedClient().rings(SMALLEST, SMALLEST).rate(500));
         cluster.node(3).slow(20);
         cluster.node(4).clock().driftPpm(500).jumpUs(-3_000_000);
         cluster.run(300 * MS_NS);
-        flood(cluster, 300);
+        publishBurst(cluster, 300);
 
         cluster.settle(60 * SECOND_NS);
 
-        assertEquals(isRoomy, cluster.sum(CounterDescriptor.GAPS_DECLARED) == 0);
+        assertEquals(hasLargeLog, cluster.sum(CounterDescriptor.GAPS_DECLARED) == 0);
         cluster.assertNoErrors();
     }
 
     @ParameterizedTest
     @ValueSource(longs = {11, 12, 13, 14})
-    void shouldReportWhatLeftAllLogsWhileItWasAway(final long seed)
+    void shouldReportGapsForMessagesEvictedDuringPartition(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).set(EngineOption.LOG_LENGTH, SMALLEST)
             .set(EngineOption.DELIVERY_TIMEOUT, 100 * MS_NS).start(5);
         cluster.run(300 * MS_NS);
-        flood(cluster, 5);
+        publishBurst(cluster, 5);
         cluster.run(2 * SECOND_NS);
         cluster.network().group("island", List.of(cluster.node(0).address(), cluster.node(1).address()));
         cluster.network().separate("island", SimulatedNetwork.OTHERS);
-        flood(cluster, 200);
-        cluster.rest(6 * SECOND_NS);
+        publishBurst(cluster, 200);
+        cluster.runIdle(6 * SECOND_NS);
 
         cluster.settle(30 * SECOND_NS);
 
@@ -73,19 +73,19 @@ class ConvergenceCheckTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(21).link(SimulatedLink.LAN.withLoss(0.05)).start(4);
         cluster.run(300 * MS_NS);
-        flood(cluster, 20);
+        publishBurst(cluster, 20);
         cluster.crash(3);
-        flood(cluster, 20);
+        publishBurst(cluster, 20);
         cluster.restart(3);
         cluster.node(3).client().offer("again");
         cluster.node(2).pause(200 * MS_NS);
-        flood(cluster, 20);
+        publishBurst(cluster, 20);
 
         cluster.settle(10 * SECOND_NS);
     }
 
     @Test
-    void shouldSayWhatIsOwedToWhom()
+    void shouldDescribeOutstandingDelivery()
     {
         final SimulatedCluster cluster = new SimulatedCluster(31).start(2);
         cluster.run(300 * MS_NS);
@@ -100,7 +100,7 @@ class ConvergenceCheckTest
             error.getMessage());
     }
 
-    private static void flood(final SimulatedCluster cluster, final int count)
+    private static void publishBurst(final SimulatedCluster cluster, final int count)
     {
         final SplittableRandom random = new SplittableRandom(cluster.network().seed());
         for (int i = 0; i < count; i++)

@@ -46,7 +46,7 @@ public final class DeliveryLedger
     }
 
     /** Returns the number of messages that were offered on a node and match a client's topic filter. */
-    public long wantedCount(final SimulatedClient client, final long nodeId)
+    public long subscribedCount(final SimulatedClient client, final long nodeId)
     {
         final Offers known = offers.get(nodeId);
         if (client.topics() == null || known == null)
@@ -66,7 +66,7 @@ public final class DeliveryLedger
     }
 
     /** Returns true if a client received a gap notification that covers a message. */
-    boolean isToldLost(final SimulatedClient client, final long id, final long sequence)
+    boolean isReportedLost(final SimulatedClient client, final long id, final long sequence)
     {
         final Renewal renewal = renewalOf(id);
         final Account account = find(client, renewal.firstId);
@@ -77,14 +77,14 @@ public final class DeliveryLedger
      * Returns how many of an origin's messages were delivered to a client, reported as lost, or restored from the
      * journal.
      */
-    long toldCount(final SimulatedClient client, final long origin)
+    long accountedCount(final SimulatedClient client, final long origin)
     {
         final Account account = find(client, origin);
         return account == null ? 0 : account.received.total() + account.gaps.total() + account.restored.total();
     }
 
     /** Returns the number of published application messages that a client neither received nor has a gap for. */
-    long untoldCount(final SimulatedClient client, final long origin, final long published)
+    long unaccountedCount(final SimulatedClient client, final long origin, final long published)
     {
         final Account account = account(client, origin);
         final SequenceSet table = offersOf(origin).table;
@@ -166,14 +166,14 @@ public final class DeliveryLedger
     /** Registers a message offered by a client or a scripted peer. Each fragment counts as one message. */
     public void onOffered(final long nodeId, final int topic, final byte[] payload)
     {
-        final List<byte[]> parts = partsOf(payload);
-        if (parts.size() > 1)
+        final List<byte[]> fragments = fragmentsOf(payload);
+        if (fragments.size() > 1)
         {
-            offersOf(nodeId).wholes.add(new Content(topic, ByteBuffer.wrap(payload)));
+            offersOf(nodeId).fragmentedMessages.add(new Content(topic, ByteBuffer.wrap(payload)));
         }
-        for (final byte[] part : parts)
+        for (final byte[] fragment : fragments)
         {
-            onOfferedOne(nodeId, topic, part);
+            recordOffer(nodeId, topic, fragment);
         }
     }
 
@@ -187,27 +187,27 @@ public final class DeliveryLedger
      * Splits a payload into fragments as a client would, leaving each fragment's sequence distance at 0. A payload that
      * needs no fragmentation is returned as the only element.
      */
-    List<byte[]> partsOf(final byte[] payload)
+    List<byte[]> fragmentsOf(final byte[] payload)
     {
         if (payload.length <= maxPayloadLength)
         {
             return List.of(payload);
         }
 
-        final List<byte[]> parts = new ArrayList<>();
+        final List<byte[]> fragments = new ArrayList<>();
         for (int at = 0; at < payload.length; at += FragmentFlyweight.BYTES_LENGTH)
         {
             final int length = Math.min(FragmentFlyweight.BYTES_LENGTH, payload.length - at);
-            final byte[] part = new byte[FragmentFlyweight.HEADER_LENGTH + length];
-            FragmentFlyweight.putHeader(new UnsafeBuffer(part), 0, 0, at, payload.length);
-            System.arraycopy(payload, at, part, FragmentFlyweight.HEADER_LENGTH, length);
-            parts.add(part);
+            final byte[] fragment = new byte[FragmentFlyweight.HEADER_LENGTH + length];
+            FragmentFlyweight.putHeader(new UnsafeBuffer(fragment), 0, 0, at, payload.length);
+            System.arraycopy(payload, at, fragment, FragmentFlyweight.HEADER_LENGTH, length);
+            fragments.add(fragment);
         }
 
-        return parts;
+        return fragments;
     }
 
-    private void onOfferedOne(final long nodeId, final int topic, final byte[] payload)
+    private void recordOffer(final long nodeId, final int topic, final byte[] payload)
     {
         final Offers known = offersOf(nodeId);
         known.count++;
@@ -244,16 +244,17 @@ public final class DeliveryLedger
             order.advance(sequence, sequence);
         }
         require(
-            isWanted(client, message.topic()), client, "received a message on an unsubscribed topic", origin, sequence);
+            isSubscribed(client, message.topic()), client, "received a message on an unsubscribed topic", origin,
+            sequence);
     }
 
     /** Checks that a message that a client reassembled from fragments matches an offered message. */
-    void onWhole(final SimulatedClient client, final ReceivedMessage message)
+    void onReassembled(final SimulatedClient client, final ReceivedMessage message)
     {
         final Offers known = offersOf(renewalOf(message.origin()).firstId);
         final Content content = new Content(message.topic(), ByteBuffer.wrap(message.payload()));
         require(
-            known.hasForgeries || known.wholes.contains(content), client,
+            known.hasForgeries || known.fragmentedMessages.contains(content), client,
             "reassembled a message that was never offered",
             message.origin(), message.sequence());
     }
@@ -265,7 +266,7 @@ public final class DeliveryLedger
     long incomplete(final SimulatedClient client, final long origin, final long published)
     {
         return client.incomplete(origin).stream()
-            .filter((first) -> account(client, origin).received.nextLacking(first, offersOf(origin).table) > published)
+            .filter((first) -> account(client, origin).received.nextMissing(first, offersOf(origin).table) > published)
             .findFirst().orElse(0L);
     }
 
@@ -297,35 +298,35 @@ public final class DeliveryLedger
             requireOrder(client, order, origin, first);
             order.advance(first, last);
         }
-        final boolean wantsNothing = client.topics() != null && client.topics().length == 0;
-        require(!wantsNothing, client, "is publish-only but received a gap", origin, first);
+        final boolean isPublishOnly = client.topics() != null && client.topics().length == 0;
+        require(!isPublishOnly, client, "is publish-only but received a gap", origin, first);
     }
 
     /**
      * Returns the lowest sequence that was delivered to a client or reported as lost, or the default value if there is
      * none.
      */
-    long lowest(final SimulatedClient client, final long origin, final long otherwise)
+    long lowest(final SimulatedClient client, final long origin, final long defaultValue)
     {
         final Account account = find(client, origin);
-        return account == null ? otherwise :
-            Math.min(account.received.lowest(otherwise), account.gaps.lowest(otherwise));
+        return account == null ? defaultValue :
+            Math.min(account.received.lowest(defaultValue), account.gaps.lowest(defaultValue));
     }
 
     /**
      * Returns the lowest sequence in a range for which a client still expects a message or a gap notification. The
      * result exceeds <code>last</code> if nothing is outstanding.
      */
-    long nextOwed(final SimulatedClient client, final long origin, final long first, final long last)
+    long nextOutstanding(final SimulatedClient client, final long origin, final long first, final long last)
     {
         final Account account = account(client, origin);
         final Offers known = offersOf(origin);
         long sequence = first;
         while (sequence <= last)
         {
-            final long next = account.restored.nextLacking(
-                account.gaps.nextLacking(account.received.nextLacking(known.table.nextLacking(sequence))));
-            if (next == sequence && isOwed(client, known.contents.get(sequence)))
+            final long next = account.restored.nextMissing(
+                account.gaps.nextMissing(account.received.nextMissing(known.table.nextMissing(sequence))));
+            if (next == sequence && isRequired(client, known.contents.get(sequence)))
             {
                 return sequence;
             }
@@ -339,9 +340,9 @@ public final class DeliveryLedger
      * Returns true if a message is known to match the client's topic filter. The content is null, and the topic
      * unknown, until some client has received the message.
      */
-    private static boolean isOwed(final SimulatedClient client, final Content content)
+    private static boolean isRequired(final SimulatedClient client, final Content content)
     {
-        return client.topics() == null || content != null && isWanted(client, content.topic);
+        return client.topics() == null || content != null && isSubscribed(client, content.topic);
     }
 
     private void checkContent(
@@ -388,23 +389,23 @@ public final class DeliveryLedger
             return;
         }
 
-        final String what = "received a message out of order after sequence " + last;
-        require(sequence > last, client, what, origin, sequence);
+        final String description = "received a message out of order after sequence " + last;
+        require(sequence > last, client, description, origin, sequence);
         if (client.lostCount(DeliveryDescriptor.GAP_CAUSE_SLOW_CONSUMER) > 0)
         {
             return; // A slow-consumer gap does not identify the origins of the skipped messages.
         }
 
-        final long next = account.restored.nextLacking(last + 1, offersOf(origin).table);
-        require(client.topics() != null || sequence <= next, client, what, origin, sequence);
+        final long next = account.restored.nextMissing(last + 1, offersOf(origin).table);
+        require(client.topics() != null || sequence <= next, client, description, origin, sequence);
         for (long skipped = next; skipped < sequence; skipped++)
         {
             final Content content = offersOf(origin).contents.get(skipped);
-            require(content == null || !isWanted(client, content.topic), client, what, origin, sequence);
+            require(content == null || !isSubscribed(client, content.topic), client, description, origin, sequence);
         }
     }
 
-    private static boolean isWanted(final SimulatedClient client, final int topic)
+    private static boolean isSubscribed(final SimulatedClient client, final int topic)
     {
         return client.topics() == null || Arrays.stream(client.topics()).anyMatch((wanted) -> wanted == topic);
     }
@@ -432,11 +433,13 @@ public final class DeliveryLedger
     }
 
     private static void require(
-        final boolean isTrue, final SimulatedClient client, final String what, final long origin, final long sequence)
+        final boolean isTrue, final SimulatedClient client, final String description, final long origin,
+        final long sequence)
     {
         if (!isTrue)
         {
-            throw new AssertionError("Client " + client.id() + " of " + client.node().address() + " " + what + ": " +
+            throw new AssertionError(
+                "Client " + client.id() + " of " + client.node().address() + " " + description + ": " +
                 Long.toHexString(origin) + "/" + sequence);
         }
     }
@@ -458,7 +461,7 @@ public final class DeliveryLedger
         private final Long2ObjectHashMap<Content> contents = new Long2ObjectHashMap<>();
         private final Long2LongHashMap times = new Long2LongHashMap(-1);
         private final Map<Integer, Long> topicCounts = new HashMap<>();
-        private final Set<Content> wholes = new HashSet<>();
+        private final Set<Content> fragmentedMessages = new HashSet<>();
         /** Sequences of table messages, which no client receives. */
         private final SequenceSet table = new SequenceSet();
         private long count;

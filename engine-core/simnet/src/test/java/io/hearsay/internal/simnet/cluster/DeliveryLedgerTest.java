@@ -29,7 +29,7 @@ class DeliveryLedgerTest
     }
 
     @Test
-    void shouldCountWhatIsRight()
+    void shouldCountValidDeliveries()
     {
         ledger.onReceived(client, message(2, 2));
         ledger.onReceived(client, message(1, 1));
@@ -39,7 +39,7 @@ class DeliveryLedgerTest
     }
 
     @Test
-    void shouldFindAMessageThatCameTwice()
+    void shouldDetectDuplicate()
     {
         ledger.onReceived(client, message(1, 1));
         assertDoesNotThrow(() -> ledger.onReceived(ordered, message(1, 1)));
@@ -47,7 +47,7 @@ class DeliveryLedgerTest
     }
 
     @Test
-    void shouldFindAMessageThatNobodyOffered()
+    void shouldDetectMessageThatWasNeverOffered()
     {
         assertFails("never offered", () -> ledger.onReceived(client, message(1, 10)));
         assertFails("never offered", () -> ledger.onReceived(client, message(10, 1)));
@@ -58,23 +58,24 @@ class DeliveryLedgerTest
     }
 
     @Test
-    void shouldFindAnIdentityWithTwoContents()
+    void shouldDetectConflictingContent()
     {
         ledger.onReceived(client, message(1, 1));
         assertFails("different content", () -> ledger.onReceived(ordered, message(1, 2)));
     }
 
     @Test
-    void shouldFindAnOwnMessage()
+    void shouldDetectUnrequestedLocalMessage()
     {
-        final long own = client.node().nodeId();
-        ledger.onOffered(own, 0, new byte[]{1});
+        final long localId = client.node().nodeId();
+        ledger.onOffered(localId, 0, new byte[]{1});
         assertFails(
-            "a local message", () -> ledger.onReceived(client, new ReceivedMessage(own, 1, 0, 0, new byte[]{1}, 0)));
+            "a local message",
+            () -> ledger.onReceived(client, new ReceivedMessage(localId, 1, 0, 0, new byte[]{1}, 0)));
     }
 
     @Test
-    void shouldFindAHoleInAnOrderThatNoGapExplains()
+    void shouldDetectSkippedMessageWithoutGap()
     {
         ledger.onReceived(ordered, message(2, 2));
         ledger.onReceived(ordered, message(3, 3));
@@ -85,7 +86,7 @@ class DeliveryLedgerTest
     }
 
     @Test
-    void shouldFindAMessageUnderTwoIdentities()
+    void shouldDetectMessageUnderTwoSequences()
     {
         ledger.onReceived(client, message(1, 1));
         assertFails("never offered", () -> ledger.onReceived(client, message(2, 1)));
@@ -94,7 +95,7 @@ class DeliveryLedgerTest
     }
 
     @Test
-    void shouldFindALossOfWhatCameOrThatWasToldBefore()
+    void shouldDetectInconsistentGaps()
     {
         ledger.onReceived(client, message(2, 2));
         ledger.onGap(client, new ReceivedGap(ORIGIN, 3, 5, 1, 0));
@@ -105,15 +106,15 @@ class DeliveryLedgerTest
     }
 
     @Test
-    void shouldSayWhatIsOwed()
+    void shouldFindOutstandingMessages()
     {
         ledger.onReceived(client, message(2, 2));
         ledger.onGap(client, new ReceivedGap(ORIGIN, 3, 5, 1, 0));
         ledger.onReceived(client, message(7, 7));
-        assertEquals(1, ledger.nextOwed(client, ORIGIN, 1, 9));
-        assertEquals(6, ledger.nextOwed(client, ORIGIN, 2, 9));
-        assertEquals(8, ledger.nextOwed(client, ORIGIN, 7, 9));
-        assertEquals(8, ledger.nextOwed(client, ORIGIN, 7, 7));
+        assertEquals(1, ledger.nextOutstanding(client, ORIGIN, 1, 9));
+        assertEquals(6, ledger.nextOutstanding(client, ORIGIN, 2, 9));
+        assertEquals(8, ledger.nextOutstanding(client, ORIGIN, 7, 9));
+        assertEquals(8, ledger.nextOutstanding(client, ORIGIN, 7, 7));
         assertEquals(2, ledger.lowest(client, ORIGIN, 99));
         assertEquals(99, ledger.lowest(ordered, ORIGIN, 99));
     }
@@ -123,9 +124,9 @@ class DeliveryLedgerTest
         return new ReceivedMessage(ORIGIN, sequence, 0, 0, new byte[]{(byte)content}, 0);
     }
 
-    private static void assertFails(final String why, final Runnable action)
+    private static void assertFails(final String expectedText, final Runnable action)
     {
         final AssertionError error = assertThrows(AssertionError.class, action::run);
-        assertTrue(error.getMessage().contains(why), error.getMessage());
+        assertTrue(error.getMessage().contains(expectedText), error.getMessage());
     }
 }

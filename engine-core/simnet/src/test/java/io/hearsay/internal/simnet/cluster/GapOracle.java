@@ -26,8 +26,8 @@ final class GapOracle
 {
     private static final long NEVER = Long.MIN_VALUE;
     private static final long LONG_AGO = Long.MIN_VALUE / 2;
-    private static final int MAX_RISES = 256;
-    private static final int MAX_LOOKED_AT = 33;
+    private static final int MAX_DECLARATIONS = 256;
+    private static final int MAX_SAMPLES = 33;
     /** Messages that go missing within 1/16 of the gap timeout may be declared lost together. */
     private static final int GAP_STEPS = 16;
 
@@ -39,13 +39,13 @@ final class GapOracle
     private final long granularityNs;
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private final ArrayDeque<Sync> syncs = new ArrayDeque<>(1);
-    private final Long2ObjectHashMap<Trail> trails = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<SequenceHistory> histories = new Long2ObjectHashMap<>();
     private final Long2LongHashMap respondedNs = new Long2LongHashMap(NEVER);
-    private final LongHashSet parted = new LongHashSet();
-    private long[] riseNs;
-    private int riseCount;
+    private final LongHashSet departed = new LongHashSet();
+    private long[] declarationTimesNs;
+    private int declarationCount;
     private long declaredCount;
-    private long forgottenNs = NEVER;
+    private long lastEvictedSyncNs = NEVER;
     private long liveCount = Long.MAX_VALUE;
     private long liveBefore = Long.MAX_VALUE;
 
@@ -70,7 +70,7 @@ final class GapOracle
         if (packet.length >= PacketFlyweight.BODY_OFFSET && PacketFlyweight.isLeaving(view, 0) &&
             ClearProtection.isIntact(packet))
         {
-            parted.add(PacketFlyweight.sender(view, 0));
+            departed.add(PacketFlyweight.sender(view, 0));
         }
         if (ClearProtection.endOfBody(packet) <= PacketFlyweight.BODY_OFFSET)
         {
@@ -83,10 +83,10 @@ final class GapOracle
         {
             if (syncs.size() >= maxSyncs)
             {
-                forgottenNs = syncs.remove().atNs;
+                lastEvictedSyncNs = syncs.remove().atNs;
             }
             syncs.add(new Sync(node.clock().nanoTime(), sender, packet));
-            onNamed(sender, packet);
+            onAdvertised(sender, packet);
         }
         else if (PacketFlyweight.hasBatches(type))
         {
@@ -101,7 +101,7 @@ final class GapOracle
     /** Records a message that the node restored from its journal. */
     void onRestored(final long origin, final long sequence)
     {
-        trails.computeIfAbsent(origin, (key) -> new Trail())
+        histories.computeIfAbsent(origin, (key) -> new SequenceHistory())
             .onArrived(sequence, node.clock().nanoTime(), granularityNs, gapTimeoutNs);
     }
 
@@ -116,8 +116,8 @@ final class GapOracle
         if (declared != declaredCount)
         {
             declaredCount = declared;
-            riseNs = riseNs == null ? new long[MAX_RISES] : riseNs;
-            riseNs[riseCount++ % MAX_RISES] = node.clock().nanoTime();
+            declarationTimesNs = declarationTimesNs == null ? new long[MAX_DECLARATIONS] : declarationTimesNs;
+            declarationTimesNs[declarationCount++ % MAX_DECLARATIONS] = node.clock().nanoTime();
             // The engine counts live peers at the start of a duty cycle, so a peer that just recovered is excluded.
             liveCount = Math.min(liveCount, Math.min(live, liveBefore));
         }
@@ -133,13 +133,13 @@ final class GapOracle
      */
     void check(final ReceivedGap gap, final boolean isPrompt)
     {
-        if (riseCount > MAX_RISES && !isPrompt)
+        if (declarationCount > MAX_DECLARATIONS && !isPrompt)
         {
             return; // The gap may belong to a loss declaration that this oracle no longer stores.
         }
 
         final long length = gap.last() - gap.first() + 1;
-        final long step = Math.max(1, length / (MAX_LOOKED_AT - 1));
+        final long step = Math.max(1, length / (MAX_SAMPLES - 1));
         for (long sequence = gap.first(); sequence <= gap.last(); sequence += step)
         {
             require(gap.origin(), sequence);
@@ -150,23 +150,23 @@ final class GapOracle
     private void require(final long origin, final long sequence)
     {
         String newest = "the node never counted a loss";
-        for (int i = riseCount - 1; i >= Math.max(0, riseCount - MAX_RISES); i--)
+        for (int i = declarationCount - 1; i >= Math.max(0, declarationCount - MAX_DECLARATIONS); i--)
         {
-            final String objection = objection(origin, sequence, riseNs[i % MAX_RISES]);
-            if (objection == null)
+            final String violation = violation(origin, sequence, declarationTimesNs[i % MAX_DECLARATIONS]);
+            if (violation == null)
             {
                 return;
             }
-            newest = i == riseCount - 1 ? objection : newest;
+            newest = i == declarationCount - 1 ? violation : newest;
         }
         throw new AssertionError(node.address() + " declared " + Long.toHexString(origin) + "/" + sequence +
             " lost without justification: " + newest);
     }
 
-    private String objection(final long origin, final long sequence, final long atNs)
+    private String violation(final long origin, final long sequence, final long atNs)
     {
-        final Trail trail = trails.get(origin);
-        final long missingNs = trail == null ? NEVER : trail.firstNsAbove(sequence);
+        final SequenceHistory history = histories.get(origin);
+        final long missingNs = history == null ? NEVER : history.firstNsAbove(sequence);
         if (missingNs == LONG_AGO)
         {
             return null; // The message has been missing for longer than the gap timeout.
@@ -176,25 +176,25 @@ final class GapOracle
             return "no later message was received, and the origin did not advertise this message";
         }
         if (atNs - missingNs >= gapTimeoutNs - gapTimeoutNs / GAP_STEPS ||
-            forgottenNs != NEVER && forgottenNs >= missingNs)
+            lastEvictedSyncNs != NEVER && lastEvictedSyncNs >= missingNs)
         {
             return null;
         }
 
-        final LongHashSet deniers = new LongHashSet();
-        final LongHashSet claimers = new LongHashSet();
-        hear(origin, sequence, atNs, deniers, claimers);
+        final LongHashSet peersWithoutMessage = new LongHashSet();
+        final LongHashSet advertisers = new LongHashSet();
+        collectAdvertisements(origin, sequence, atNs, peersWithoutMessage, advertisers);
         final int rounds = (int)Math.ceil(Math.log(liveCount + 1)) + 3;
         final long needed = Math.max(1, Math.min(liveCount, rounds));
-        if (deniers.size() < needed)
+        if (peersWithoutMessage.size() < needed)
         {
-            return deniers.size() + " of " + needed + " live peers reported the message as unavailable";
+            return peersWithoutMessage.size() + " of " + needed + " live peers reported the message as unavailable";
         }
-        if (!claimers.isEmpty() && isClaimCertain())
+        if (!advertisers.isEmpty() && hasKeptAllAdvertisements())
         {
-            return claimers.size() + " live peers still advertise the message";
+            return advertisers.size() + " live peers still advertise the message";
         }
-        if (!deniers.contains(origin) && atNs - missingNs < ackTimeoutNs)
+        if (!peersWithoutMessage.contains(origin) && atNs - missingNs < ackTimeoutNs)
         {
             return "the message was missing for only " + (atNs - missingNs) + " ns";
         }
@@ -203,7 +203,7 @@ final class GapOracle
     }
 
     /** Returns true if the node's counters show that it has not discarded any range that a peer advertised. */
-    private boolean isClaimCertain()
+    private boolean hasKeptAllAdvertisements()
     {
         return node.counter(CounterDescriptor.ADVERTISED_RANGES_DROPPED) == 0 &&
             node.counter(CounterDescriptor.SYNC_RECORDS_IGNORED) == 0 &&
@@ -219,35 +219,36 @@ final class GapOracle
      * Collects the peers that ever reported a sequence as unavailable, and the peers whose latest PullSync advertises
      * it. An advertisement is ignored once it is old, or once the peer has sent a pull response or left.
      */
-    private void hear(
+    private void collectAdvertisements(
         final long origin,
         final long sequence,
         final long atNs,
-        final LongHashSet deniers,
-        final LongHashSet claimers)
+        final LongHashSet peersWithoutMessage,
+        final LongHashSet advertisers)
     {
-        final Set<List<Long>> heard = new HashSet<>();
+        final Set<List<Long>> seen = new HashSet<>();
         for (final Sync sync : syncs)
         {
             view.wrap(sync.packet);
             final boolean isAccepted = sync.atNs <= atNs && ClearProtection.isIntact(sync.packet) &&
-                heard.add(List.of(sync.sender, PacketFlyweight.packetNumber(view, 0)));
-            final int word = !isAccepted ? 0 : statement(sync.packet, origin, sequence);
-            if (word < 0)
+                seen.add(List.of(sync.sender, PacketFlyweight.packetNumber(view, 0)));
+            final int availability = !isAccepted ? 0 : availability(sync.packet, origin, sequence);
+            if (availability < 0)
             {
-                deniers.add(sync.sender);
-                claimers.remove(sync.sender);
+                peersWithoutMessage.add(sync.sender);
+                advertisers.remove(sync.sender);
             }
-            else if (word > 0 && atNs - sync.atNs < peerTimeoutNs / 2 && respondedNs.get(sync.sender) < sync.atNs &&
-                !parted.contains(sync.sender))
+            else if (availability > 0 && atNs - sync.atNs < peerTimeoutNs / 2 &&
+                respondedNs.get(sync.sender) < sync.atNs &&
+                !departed.contains(sync.sender))
             {
-                claimers.add(sync.sender);
+                advertisers.add(sync.sender);
             }
         }
     }
 
     /** Returns 1 if a PullSync advertises a sequence, -1 if it shows the sequence as unavailable, and 0 otherwise. */
-    private int statement(final byte[] packet, final long origin, final long sequence)
+    private int availability(final byte[] packet, final long origin, final long sequence)
     {
         view.wrap(packet);
         final int end = ClearProtection.endOfBody(packet);
@@ -279,7 +280,7 @@ final class GapOracle
     }
 
     /** Records the sequences that an origin advertises for itself, because those messages certainly exist. */
-    private void onNamed(final long sender, final byte[] packet)
+    private void onAdvertised(final long sender, final byte[] packet)
     {
         final int end = packet.length - ClearProtection.CHECKSUM_LENGTH;
         for (int at = PacketFlyweight.BODY_OFFSET; at + RangeFlyweight.LENGTH <= end; at += RangeFlyweight.LENGTH)
@@ -311,55 +312,55 @@ final class GapOracle
 
     private void onHighest(final long origin, final long sequence)
     {
-        Trail trail = trails.get(origin);
-        if (trail == null)
+        SequenceHistory history = histories.get(origin);
+        if (history == null)
         {
-            trail = new Trail();
-            trails.put(origin, trail);
+            history = new SequenceHistory();
+            histories.put(origin, history);
         }
-        trail.onArrived(sequence, node.clock().nanoTime(), granularityNs, gapTimeoutNs);
+        history.onArrived(sequence, node.clock().nanoTime(), granularityNs, gapTimeoutNs);
     }
 
     /** The history of the highest sequence received from one origin. Timestamps may be rounded down. */
-    private static final class Trail
+    private static final class SequenceHistory
     {
         private long[] timesNs = new long[1];
-        private long[] highests = new long[1];
+        private long[] highestSequences = new long[1];
         private int count;
-        private boolean isCut;
+        private boolean isTruncated;
 
         void onArrived(final long sequence, final long nowNs, final long granularityNs, final long keptNs)
         {
-            if (count > 0 && sequence <= highests[count - 1])
+            if (count > 0 && sequence <= highestSequences[count - 1])
             {
                 return;
             }
             if (count > 0 && nowNs - timesNs[count - 1] < granularityNs)
             {
-                highests[count - 1] = sequence;
+                highestSequences[count - 1] = sequence;
                 return;
             }
 
             if (count == timesNs.length)
             {
-                forget(nowNs - keptNs - granularityNs);
+                evictBefore(nowNs - keptNs - granularityNs);
             }
             if (count == timesNs.length)
             {
                 timesNs = Arrays.copyOf(timesNs, 2 * count);
-                highests = Arrays.copyOf(highests, 2 * count);
+                highestSequences = Arrays.copyOf(highestSequences, 2 * count);
             }
             timesNs[count] = nowNs;
-            highests[count++] = sequence;
+            highestSequences[count++] = sequence;
         }
 
         long firstNsAbove(final long sequence)
         {
             for (int i = 0; i < count; i++)
             {
-                if (highests[i] > sequence)
+                if (highestSequences[i] > sequence)
                 {
-                    return i == 0 && isCut ? LONG_AGO : timesNs[i];
+                    return i == 0 && isTruncated ? LONG_AGO : timesNs[i];
                 }
             }
 
@@ -367,17 +368,17 @@ final class GapOracle
         }
 
         /** Discards the entries that are older than a given time, except for the newest such entry. */
-        private void forget(final long beforeNs)
+        private void evictBefore(final long beforeNs)
         {
             int from = 0;
             while (from + 1 < count && timesNs[from + 1] - beforeNs < 0)
             {
                 from++;
             }
-            isCut |= from > 0;
+            isTruncated |= from > 0;
             count -= from;
             System.arraycopy(timesNs, from, timesNs, 0, count);
-            System.arraycopy(highests, from, highests, 0, count);
+            System.arraycopy(highestSequences, from, highestSequences, 0, count);
         }
     }
 }

@@ -23,118 +23,118 @@ class GapOracleTest
     private static final int NEEDED = 6;
 
     private final SimulatedCluster cluster = new SimulatedCluster(1);
-    private final GapOracle evidence = new GapOracle(cluster.add(), 11);
+    private final GapOracle oracle = new GapOracle(cluster.add(), 11);
     private final UnsafeBuffer packet = new UnsafeBuffer(new byte[1_024]);
     private byte flags;
     private long packetNumber;
 
     @Test
-    void shouldAcquitAfterEnoughDenialsAndTime()
+    void shouldAcceptGapWhenEnoughPeersReportUnavailable()
     {
-        missing();
-        deny(NEEDED);
+        createHole();
+        reportUnavailable(NEEDED);
         cluster.network().advance(301 * MS_NS);
         assertDoesNotThrow(() -> declare(2, 3));
     }
 
     @Test
-    void shouldAcquitAtOnceIfTheOriginIsAmongThem()
+    void shouldAcceptGapEarlyWhenOriginReportsUnavailable()
     {
-        missing();
-        deny(NEEDED - 1);
+        createHole();
+        reportUnavailable(NEEDED - 1);
         sync(ORIGIN, 1, 1, 4, 4, 6, 6); // This PullSync carries no information about sequences 2 and 3.
         cluster.network().advance(MS_NS);
-        assertObjection("5 of 6 live peers", 2, 3);
+        assertViolation("5 of 6 live peers", 2, 3);
         sync(ORIGIN, 4, 4);
         assertDoesNotThrow(() -> declare(2, 3));
     }
 
     @Test
-    void shouldAcquitAfterTheTimeoutWhateverWasSaid()
+    void shouldAlwaysAcceptGapAfterTimeout()
     {
-        missing();
+        createHole();
         sync(77, 1, 4);
         cluster.network().advance(9_374 * MS_NS);
-        assertObjection("0 of 6", 2, 3);
+        assertViolation("0 of 6", 2, 3);
         cluster.network().advance(MS_NS);
         assertDoesNotThrow(() -> declare(2, 3));
     }
 
     @Test
-    void shouldObjectToWhatWasNeverMissing()
+    void shouldRejectGapForMessageThatWasNeverMissing()
     {
-        missing();
-        deny(NEEDED);
+        createHole();
+        reportUnavailable(NEEDED);
         cluster.network().advance(301 * MS_NS);
-        assertObjection("no later message was received", 2, 4);
+        assertViolation("no later message was received", 2, 4);
     }
 
     @Test
-    void shouldObjectBeforeItsTime()
+    void shouldRejectPrematureGap()
     {
-        missing();
-        deny(NEEDED);
+        createHole();
+        reportUnavailable(NEEDED);
         cluster.network().advance(299 * MS_NS);
-        assertObjection("missing for only 299000000 ns", 2, 3);
+        assertViolation("missing for only 299000000 ns", 2, 3);
     }
 
     @Test
-    void shouldObjectWhileALivePeerClaims()
+    void shouldRejectGapWhileLivePeerAdvertisesMessage()
     {
-        missing();
-        deny(NEEDED);
+        createHole();
+        reportUnavailable(NEEDED);
         cluster.network().advance(301 * MS_NS);
         sync(77, 1, 1, 3, 4);
         assertDoesNotThrow(() -> declare(2, 2));
-        assertObjection("1 live peers still advertise the message", 2, 3);
+        assertViolation("1 live peers still advertise the message", 2, 3);
         sync(77, 4, 4);
         assertDoesNotThrow(() -> declare(2, 3));
     }
 
     @Test
-    void shouldForgetTheClaimOfAPeerThatLeft()
+    void shouldIgnoreAdvertisementOfDepartedPeer()
     {
-        missing();
-        deny(NEEDED);
+        createHole();
+        reportUnavailable(NEEDED);
         sync(77, 1, 4);
         cluster.network().advance(301 * MS_NS);
-        assertObjection("1 live peers still advertise the message", 2, 3);
+        assertViolation("1 live peers still advertise the message", 2, 3);
         flags = PacketFlyweight.LEAVING;
-        evidence.onPacket(sealed(PacketFlyweight.PUSH_MESSAGE, 77, 0));
+        oracle.onPacket(sealed(PacketFlyweight.PUSH_MESSAGE, 77, 0));
         assertDoesNotThrow(() -> declare(2, 3));
     }
 
     @Test
-    void shouldCountNobodyTwiceAndNothingThatIsNotIntact()
+    void shouldIgnoreDuplicateAndCorruptReports()
     {
-        missing();
-        deny(NEEDED - 1);
+        createHole();
+        reportUnavailable(NEEDED - 1);
         sync(1, 4, 4);
         final byte[] broken = sealed(PacketFlyweight.PULL_SYNC, 99, ranges(4, 4));
         broken[broken.length - 1]++;
-        evidence.onPacket(broken);
+        oracle.onPacket(broken);
         cluster.network().advance(301 * MS_NS);
-        assertObjection("5 of 6", 2, 3);
+        assertViolation("5 of 6", 2, 3);
     }
 
     @Test
-    void shouldObjectIfTheNodeDeclaredNothing()
+    void shouldRejectUndeclaredGap()
     {
-        missing();
-        deny(NEEDED);
+        createHole();
+        reportUnavailable(NEEDED);
         cluster.network().advance(301 * MS_NS);
-        final AssertionError error = assertThrows(AssertionError.class, () -> evidence.check(gap(2, 3), true));
+        final AssertionError error = assertThrows(AssertionError.class, () -> oracle.check(gap(2, 3), true));
         assertTrue(error.getMessage().contains("never counted a loss"), error.getMessage());
     }
 
-    private void missing()
+    private void createHole()
     {
         push(1);
         push(4);
     }
 
     /** Makes peers advertise only later sequences, which implies that they do not have sequences 2 and 3. */
-    private void deny(final int count)
+    private void reportUnavailable(final int count)
     {
         for (int peer = 1; peer <= count; peer++)
         {
@@ -151,14 +151,14 @@ class GapOracleTest
 
     private void declare(final long first, final long last)
     {
-        evidence.onCycle(packetNumber++, LIVE);
-        evidence.check(gap(first, last), true);
+        oracle.onCycle(packetNumber++, LIVE);
+        oracle.check(gap(first, last), true);
     }
 
-    private void assertObjection(final String why, final long first, final long last)
+    private void assertViolation(final String expectedText, final long first, final long last)
     {
         final AssertionError error = assertThrows(AssertionError.class, () -> declare(first, last));
-        assertTrue(error.getMessage().contains(why), error.getMessage());
+        assertTrue(error.getMessage().contains(expectedText), error.getMessage());
     }
 
     private ReceivedGap gap(final long first, final long last)
@@ -171,13 +171,13 @@ class GapOracleTest
         final int at = PacketFlyweight.BODY_OFFSET;
         BatchFlyweight.putHeader(packet, at, ORIGIN, sequence, 0, 1, 1);
         BatchFlyweight.entryLength(packet, at + BatchFlyweight.HEADER_LENGTH, 0);
-        evidence.onPacket(sealed(
+        oracle.onPacket(sealed(
             PacketFlyweight.PUSH_MESSAGE, 1, BatchFlyweight.HEADER_LENGTH + BatchFlyweight.ENTRY_HEADER_LENGTH));
     }
 
     private void sync(final long sender, final long... firstsAndLasts)
     {
-        evidence.onPacket(sealed(PacketFlyweight.PULL_SYNC, sender, ranges(firstsAndLasts)));
+        oracle.onPacket(sealed(PacketFlyweight.PULL_SYNC, sender, ranges(firstsAndLasts)));
     }
 
     private int ranges(final long... firstsAndLasts)

@@ -13,7 +13,7 @@ final class NodeInvariants
 {
     private static final long INTERVAL_NS = 1_000_000;
 
-    private static final CounterDescriptor[] FATES_OF_COPIES =
+    private static final CounterDescriptor[] RECEIVE_OUTCOMES =
     {
         CounterDescriptor.MESSAGES_BY_PUSH,
         CounterDescriptor.MESSAGES_BY_PULL,
@@ -48,23 +48,23 @@ final class NodeInvariants
     void check()
     {
         checkBounds();
-        long fates = 0;
-        for (final CounterDescriptor fate : FATES_OF_COPIES)
+        long outcomes = 0;
+        for (final CounterDescriptor outcome : RECEIVE_OUTCOMES)
         {
-            fates += get(fate);
+            outcomes += get(outcome);
         }
         require(
-            fates == get(CounterDescriptor.PAYLOAD_COPIES),
-            "the number of received messages differs from the accepted and dropped total of", fates);
+            outcomes == get(CounterDescriptor.PAYLOAD_COPIES),
+            "the number of received messages differs from the accepted and dropped total of", outcomes);
 
         final long published =
             get(CounterDescriptor.MESSAGES_PUBLISHED) + get(CounterDescriptor.MESSAGES_POINT_TO_POINT);
         // Rejected records are subtracted because they may not be valid messages.
-        final long used = takenCount() - get(CounterDescriptor.PUBLICATIONS_REJECTED);
+        final long used = consumedCount() - get(CounterDescriptor.PUBLICATIONS_REJECTED);
         if (used > 0 && !node.ledger().hasForgeries(node.nodeId()))
         {
             final long offered = node.ledger().offeredCount(node.nodeId()) +
-                node.directedLedger().offeredCount(node.nodeId());
+                node.pointToPointLedger().offeredCount(node.nodeId());
             require(used <= offered, "consumed more messages than the offered total of", offered);
         }
         require(
@@ -91,7 +91,7 @@ final class NodeInvariants
     }
 
     /** Returns the number of messages that the node consumed from its clients' publication rings. */
-    long takenCount()
+    long consumedCount()
     {
         return node.messages(CounterDescriptor.MESSAGES_PUBLISHED) +
             node.messages(CounterDescriptor.MESSAGES_POINT_TO_POINT) +
@@ -131,11 +131,11 @@ final class NodeInvariants
         return node.counter(descriptor);
     }
 
-    private void require(final boolean isTrue, final String what, final long value)
+    private void require(final boolean isTrue, final String description, final long value)
     {
         if (!isTrue)
         {
-            throw new AssertionError(node.address() + ": " + what + " " + value);
+            throw new AssertionError(node.address() + ": " + description + " " + value);
         }
     }
 }

@@ -33,7 +33,7 @@ final class NodeOptions
     /** Returns the journal for a node index, or null if the node has no journal. */
     IntFunction<SimulatedJournal> journals = (index) -> null;
     /** Returns the origin authenticator for a node index, or null if origin authentication is disabled. */
-    IntFunction<OriginAuthenticator> proofs = (index) -> null;
+    IntFunction<OriginAuthenticator> authenticators = (index) -> null;
 
     /** Creates a node's settings with reduced memory limits, then applies the test's overrides. */
     Settings newSettings()

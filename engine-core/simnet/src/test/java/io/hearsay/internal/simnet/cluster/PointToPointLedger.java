@@ -18,8 +18,8 @@ public final class PointToPointLedger
     private final DeliveryLedger broadcasts;
     /** Maps every ID that a node has used to the ID with which the node started. */
     private final Map<Long, Long> firstIds = new HashMap<>();
-    private final Map<Way, Offers> offers = new HashMap<>();
-    private final Map<Way, Map<SimulatedClient, Account>> accounts = new HashMap<>();
+    private final Map<Route, Offers> offers = new HashMap<>();
+    private final Map<Route, Map<SimulatedClient, Account>> accounts = new HashMap<>();
 
     PointToPointLedger(final DeliveryLedger broadcasts)
     {
@@ -27,7 +27,7 @@ public final class PointToPointLedger
     }
 
     /** A sender and a receiver, identified by the node IDs with which they started. */
-    private record Way(long from, long to)
+    private record Route(long from, long to)
     {
     }
 
@@ -39,14 +39,14 @@ public final class PointToPointLedger
     public long offeredCount(final long from)
     {
         return offers.entrySet().stream()
-            .filter((entry) -> entry.getKey().from == from).mapToLong((entry) -> entry.getValue().partCount).sum();
+            .filter((entry) -> entry.getKey().from == from).mapToLong((entry) -> entry.getValue().fragmentCount).sum();
     }
 
     /** Returns the number of point-to-point messages that a client received from a node. */
     public long receivedCount(final SimulatedClient client, final long from)
     {
         final Account account =
-            accounts.getOrDefault(new Way(from, client.node().nodeId()), Map.of()).get(client);
+            accounts.getOrDefault(new Route(from, client.node().nodeId()), Map.of()).get(client);
         return account == null ? 0 : account.receivedCount;
     }
 
@@ -56,24 +56,25 @@ public final class PointToPointLedger
         onOffered(from, to, topic, payload, true);
     }
 
-    void onOffered(final long from, final long to, final int topic, final byte[] payload, final boolean isThere)
+    void onOffered(
+        final long from, final long to, final int topic, final byte[] payload, final boolean isDestinationRunning)
     {
-        final Offers known = offers.computeIfAbsent(way(from, to), (key) -> new Offers());
+        final Offers known = offers.computeIfAbsent(route(from, to), (key) -> new Offers());
         known.count++;
-        known.partCount += broadcasts.partsOf(payload).size();
-        known.vainCount += isThere ? 0 : 1;
+        known.fragmentCount += broadcasts.fragmentsOf(payload).size();
+        known.toStoppedNodeCount += isDestinationRunning ? 0 : 1;
         known.contents.merge(new Content(topic, ByteBuffer.wrap(payload)), 1, Integer::sum);
     }
 
     /** Checks a point-to-point message or fragment that a client received. */
     void onReceived(final SimulatedClient client, final ReceivedMessage message)
     {
-        final Way way = way(message.origin(), client.node().nodeId());
-        require(offers.containsKey(way), client, "received a message that was not sent to its node", message);
+        final Route route = route(message.origin(), client.node().nodeId());
+        require(offers.containsKey(route), client, "received a message that was not sent to its node", message);
         final Account account = account(client, message);
         final long sequence = message.sequence() - Origin.MAX_SEQUENCE;
         // Sequences restart when either node changes its ID.
-        if (client.node().ids().size() == 1 && message.origin() == way.from)
+        if (client.node().ids().size() == 1 && message.origin() == route.from)
         {
             require(account.received.add(sequence, sequence), client, "received a message twice", message);
             require(!client.isOrdered() || sequence > account.last, client, "received a message out of order", message);
@@ -82,9 +83,9 @@ public final class PointToPointLedger
     }
 
     /** Checks a complete message, after any reassembly, against the offered messages. */
-    void onWhole(final SimulatedClient client, final ReceivedMessage message)
+    void onComplete(final SimulatedClient client, final ReceivedMessage message)
     {
-        final Offers known = offers.get(way(message.origin(), client.node().nodeId()));
+        final Offers known = offers.get(route(message.origin(), client.node().nodeId()));
         final Content content = new Content(message.topic(), ByteBuffer.wrap(message.payload()));
         require(
             known.contents.containsKey(content), client, "received a message that was not sent to its node", message);
@@ -96,7 +97,7 @@ public final class PointToPointLedger
 
     private Account account(final SimulatedClient client, final ReceivedMessage message)
     {
-        return accounts.computeIfAbsent(way(message.origin(), client.node().nodeId()), (key) -> new HashMap<>())
+        return accounts.computeIfAbsent(route(message.origin(), client.node().nodeId()), (key) -> new HashMap<>())
             .computeIfAbsent(client, (key) -> new Account());
     }
 
@@ -105,27 +106,27 @@ public final class PointToPointLedger
         firstIds.put(id, firstId);
     }
 
-    private Way way(final long from, final long to)
+    private Route route(final long from, final long to)
     {
-        return new Way(firstIds.getOrDefault(from, from), firstIds.getOrDefault(to, to));
+        return new Route(firstIds.getOrDefault(from, from), firstIds.getOrDefault(to, to));
     }
 
     /** Checks that a sender is not notified of more undeliverable messages than it sent. */
     void onUndeliverable(final SimulatedNode from, final long to)
     {
-        final Offers known = offers.get(way(from.nodeId(), to));
-        final long told = from.clients().stream().mapToLong((sender) -> sender.undeliverableCount(to)).sum();
-        if (known != null && told > known.count)
+        final Offers known = offers.get(route(from.nodeId(), to));
+        final long reported = from.clients().stream().mapToLong((sender) -> sender.undeliverableCount(to)).sum();
+        if (known != null && reported > known.count)
         {
             throw new AssertionError(from.address() + " reported that " + Long.toHexString(to) + " did not receive " +
-                told + " messages, but sent " + known.count);
+                reported + " messages, but sent " + known.count);
         }
     }
 
     /** Records a gap in the point-to-point stream to the client's node. */
     void onGap(final SimulatedClient client, final ReceivedGap gap)
     {
-        accounts.computeIfAbsent(way(gap.origin(), client.node().nodeId()), (key) -> new HashMap<>())
+        accounts.computeIfAbsent(route(gap.origin(), client.node().nodeId()), (key) -> new HashMap<>())
             .computeIfAbsent(client, (key) -> new Account()).lostCount += gap.last() - gap.first() + 1;
     }
 
@@ -133,20 +134,20 @@ public final class PointToPointLedger
      * Describes the first point-to-point stream with messages that were neither delivered nor reported as lost to the
      * sender or the receiver. Returns null if there is no such stream.
      */
-    String owed(final List<SimulatedNode> nodes)
+    String outstanding(final List<SimulatedNode> nodes)
     {
         final List<SimulatedNode> running = new ArrayList<>(nodes);
         running.removeIf((node) -> !node.isRunning() || node.clients().isEmpty() || node.ids().size() > 1);
         for (final SimulatedNode from : running)
         {
-            final String untold = untold(from);
-            if (untold != null)
+            final String unreported = unreported(from);
+            if (unreported != null)
             {
-                return untold;
+                return unreported;
             }
             for (final SimulatedNode to : running)
             {
-                final Offers known = offers.get(new Way(from.nodeId(), to.nodeId()));
+                final Offers known = offers.get(new Route(from.nodeId(), to.nodeId()));
                 final SimulatedClient client = to.client();
                 if (known == null || client.isClosed() || client.isDead() || client.topics() != null ||
                     from.clients().stream().anyMatch(PointToPointLedger::mayMissReports))
@@ -155,15 +156,15 @@ public final class PointToPointLedger
                 }
 
                 final Account account =
-                    accounts.getOrDefault(new Way(from.nodeId(), to.nodeId()), Map.of()).get(client);
-                final long told = from.clients().stream()
+                    accounts.getOrDefault(new Route(from.nodeId(), to.nodeId()), Map.of()).get(client);
+                final long reported = from.clients().stream()
                     .mapToLong((sender) -> sender.undeliverableCount(to.nodeId())).sum();
                 final long arrived = account == null ? 0 : account.receivedCount + account.lostCount;
-                if (arrived + told < known.count)
+                if (arrived + reported < known.count)
                 {
                     return to.address() + " received " + arrived + " of " + known.count +
                         " point-to-point messages from " +
-                        from.address() + ", and " + told + " were reported as undeliverable";
+                        from.address() + ", and " + reported + " were reported as undeliverable";
                 }
             }
         }
@@ -172,16 +173,16 @@ public final class PointToPointLedger
     }
 
     /** Describes the messages to a stopped node that have not been reported as undeliverable, or returns null. */
-    private String untold(final SimulatedNode from)
+    private String unreported(final SimulatedNode from)
     {
-        for (final Map.Entry<Way, Offers> entry : offers.entrySet())
+        for (final Map.Entry<Route, Offers> entry : offers.entrySet())
         {
             final long to = entry.getKey().to;
-            final long told = from.clients().stream().mapToLong((sender) -> sender.undeliverableCount(to)).sum();
-            if (entry.getKey().from == from.nodeId() && told < entry.getValue().vainCount &&
+            final long reported = from.clients().stream().mapToLong((sender) -> sender.undeliverableCount(to)).sum();
+            if (entry.getKey().from == from.nodeId() && reported < entry.getValue().toStoppedNodeCount &&
                 from.clients().stream().noneMatch(PointToPointLedger::mayMissReports))
             {
-                return from.address() + " reported only " + told + " of " + entry.getValue().vainCount +
+                return from.address() + " reported only " + reported + " of " + entry.getValue().toStoppedNodeCount +
                     " undeliverable messages to the stopped node " + Long.toHexString(to);
             }
         }
@@ -196,11 +197,12 @@ public final class PointToPointLedger
     }
 
     private static void require(
-        final boolean isTrue, final SimulatedClient client, final String what, final ReceivedMessage message)
+        final boolean isTrue, final SimulatedClient client, final String description, final ReceivedMessage message)
     {
         if (!isTrue)
         {
-            throw new AssertionError("Client " + client.id() + " of " + client.node().address() + " " + what + ": " +
+            throw new AssertionError(
+                "Client " + client.id() + " of " + client.node().address() + " " + description + ": " +
                 Long.toHexString(message.origin()) + "/" + (message.sequence() - Origin.MAX_SEQUENCE));
         }
     }
@@ -210,9 +212,9 @@ public final class PointToPointLedger
     {
         private final Map<Content, Integer> contents = new HashMap<>();
         private long count;
-        private long partCount;
+        private long fragmentCount;
         /** The number of messages that were offered after the destination had stopped. */
-        private long vainCount;
+        private long toStoppedNodeCount;
     }
 
     /** The point-to-point messages that one client received from one sender. */

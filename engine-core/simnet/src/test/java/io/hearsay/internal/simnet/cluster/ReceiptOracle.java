@@ -30,11 +30,11 @@ final class ReceiptOracle
     /** Maps each live peer to the number of the peer table scan since which it has been continuously live. */
     private Map<Peer, Long> live = new IdentityHashMap<>();
     private long liveBits;
-    private long look;
-    private long publishedLook;
+    private long peerScan;
+    private long publishedPeerScan;
     private long originId;
     private long highest;
-    private boolean isDirect;
+    private boolean isFullMesh;
 
     ReceiptOracle(final SimulatedNode node)
     {
@@ -44,13 +44,13 @@ final class ReceiptOracle
     /** Records a reliable message that a client offered. */
     void onOffered(final PublishingClient client, final int topic, final byte[] payload)
     {
-        final List<byte[]> parts = node.ledger().partsOf(payload);
-        for (final byte[] part : parts)
+        final List<byte[]> fragments = node.ledger().fragmentsOf(payload);
+        for (final byte[] fragment : fragments)
         {
             offered.computeIfAbsent(client, (key) -> new ArrayDeque<>()).add(new Offer(
-                new Content(topic, ByteBuffer.wrap(part)),
+                new Content(topic, ByteBuffer.wrap(fragment)),
                 client.publication().producerPosition(),
-                parts.size() > 1));
+                fragments.size() > 1));
         }
     }
 
@@ -64,15 +64,15 @@ final class ReceiptOracle
         final NodeComponents state = node.agent().state();
         originId = state.localNode.id();
         highest = state.localNode.origin().window.highest();
-        isDirect = state.topology.isFullMesh() && state.topology.eagerHops() > 0;
-        look();
-        publishedLook = look;
+        isFullMesh = state.topology.isFullMesh() && state.topology.eagerHops() > 0;
+        peerScan();
+        publishedPeerScan = peerScan;
     }
 
     /** Updates the set of live peers from the peer table. */
-    private void look()
+    private void peerScan()
     {
-        look++;
+        peerScan++;
         final NodeComponents state = node.agent().state();
         long bits = 0;
         int count = 0;
@@ -96,7 +96,7 @@ final class ReceiptOracle
             final Peer peer = state.peers.candidatePeer(i);
             if (peer != null)
             {
-                now.put(peer, live.getOrDefault(peer, look));
+                now.put(peer, live.getOrDefault(peer, peerScan));
             }
         }
         live = now;
@@ -110,21 +110,21 @@ final class ReceiptOracle
             return;
         }
 
-        look();
+        peerScan();
         final Map<Content, Long> sequences = offered.isEmpty() ? Map.of() : publishedNow();
         for (final var entry : offered.entrySet())
         {
             final PublishingClient client = entry.getKey();
             final ArrayDeque<Offer> offers = entry.getValue();
             while (!offers.isEmpty() && (offers.peek().position <= client.publication().consumerPosition() ||
-                offers.peek().isPart && sequences.containsKey(offers.peek().content)))
+                offers.peek().isFragment && sequences.containsKey(offers.peek().content)))
             {
                 final Offer offer = offers.poll();
                 final Long sequence = sequences.get(offer.content);
                 if (sequence != null && sequence > 0)
                 {
                     published.computeIfAbsent(client, (key) -> new ArrayDeque<>()).add(new Published(
-                        node.agent().nodeId(), sequence, offer.position, isDirect, publishedLook));
+                        node.agent().nodeId(), sequence, offer.position, isFullMesh, publishedPeerScan));
                 }
             }
         }
@@ -163,9 +163,9 @@ final class ReceiptOracle
                 continue;
             }
 
-            final int run = record + RecordDescriptor.BODY_OFFSET;
-            int entry = run + BatchFlyweight.HEADER_LENGTH;
-            for (long i = BatchFlyweight.firstSequence(state.store.log().buffer(), run); i < sequence; i++)
+            final int batch = record + RecordDescriptor.BODY_OFFSET;
+            int entry = batch + BatchFlyweight.HEADER_LENGTH;
+            for (long i = BatchFlyweight.firstSequence(state.store.log().buffer(), batch); i < sequence; i++)
             {
                 entry += BatchFlyweight.ENTRY_HEADER_LENGTH +
                     BatchFlyweight.entryLength(state.store.log().buffer(), entry);
@@ -178,12 +178,12 @@ final class ReceiptOracle
                 // field.
                 Arrays.fill(payload, FragmentFlyweight.DISTANCE_OFFSET, FragmentFlyweight.OFFSET_OFFSET, (byte)0);
             }
-            if (BatchFlyweight.topic(state.store.log().buffer(), run) == BatchFlyweight.TABLE_TOPIC)
+            if (BatchFlyweight.topic(state.store.log().buffer(), batch) == BatchFlyweight.TABLE_TOPIC)
             {
                 clearVersion(new UnsafeBuffer(payload), BatchFlyweight.isFragment(state.store.log().buffer(), entry));
             }
             sequences.merge(
-                new Content(BatchFlyweight.topic(state.store.log().buffer(), run), ByteBuffer.wrap(payload)),
+                new Content(BatchFlyweight.topic(state.store.log().buffer(), batch), ByteBuffer.wrap(payload)),
                 sequence,
                 (a, b) -> 0L);
         }
@@ -192,23 +192,23 @@ final class ReceiptOracle
     }
 
     /** Clears the version and the writer of a table entry, which the engine assigns after the offer. */
-    private static void clearVersion(final UnsafeBuffer payload, final boolean isPart)
+    private static void clearVersion(final UnsafeBuffer payload, final boolean isFragment)
     {
-        if (!isPart || FragmentFlyweight.offsetInMessage(payload, 0) == 0)
+        if (!isFragment || FragmentFlyweight.offsetInMessage(payload, 0) == 0)
         {
-            EntryFlyweight.stamp(payload, isPart ? FragmentFlyweight.HEADER_LENGTH : 0, 0, 0);
+            EntryFlyweight.stamp(payload, isFragment ? FragmentFlyweight.HEADER_LENGTH : 0, 0, 0);
         }
     }
 
     private void check(final PublishingClient client, final Published message)
     {
-        final List<SimulatedNode> others = message.isForAll ? node.others() : List.of();
+        final List<SimulatedNode> others = message.isFullMesh ? node.others() : List.of();
         for (final SimulatedNode other : others)
         {
             final Peer peer = node.agent().state().peers.find(other.agent().nodeId());
-            final boolean isOwed = other.isRunning() && !other.ledger().hasForgeries(other.nodeId()) &&
-                live.getOrDefault(peer, Long.MAX_VALUE) <= message.look;
-            if (isOwed && lacks(other, message))
+            final boolean isRequired = other.isRunning() && !other.ledger().hasForgeries(other.nodeId()) &&
+                live.getOrDefault(peer, Long.MAX_VALUE) <= message.peerScan;
+            if (isRequired && isMissing(other, message))
             {
                 throw new AssertionError(
                     "Client " + client.id() + " of " + node.address() + " received a confirmation for " +
@@ -218,7 +218,7 @@ final class ReceiptOracle
         }
     }
 
-    private static boolean lacks(final SimulatedNode other, final Published message)
+    private static boolean isMissing(final SimulatedNode other, final Published message)
     {
         final NodeComponents state = other.agent().state();
         final Origin origin = state.store.origins().find(message.origin);
@@ -228,7 +228,7 @@ final class ReceiptOracle
         return !isAccepted || other.clients().stream()
             // An ordered client may skip a message that its node has received.
             .anyMatch((client) -> !client.isOrdered() &&
-                other.ledger().isToldLost(client, message.origin, message.sequence));
+                other.ledger().isReportedLost(client, message.origin, message.sequence));
     }
 
     private record Content(int topic, ByteBuffer payload)
@@ -236,11 +236,11 @@ final class ReceiptOracle
     }
 
     /** An offered message or fragment. The position is the end of the complete message in the publication ring. */
-    private record Offer(Content content, long position, boolean isPart)
+    private record Offer(Content content, long position, boolean isFragment)
     {
     }
 
-    private record Published(long origin, long sequence, long position, boolean isForAll, long look)
+    private record Published(long origin, long sequence, long position, boolean isFullMesh, long peerScan)
     {
     }
 }

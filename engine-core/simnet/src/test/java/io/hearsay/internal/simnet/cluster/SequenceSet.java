@@ -21,9 +21,9 @@ final class SequenceSet
     }
 
     /** Returns the lowest sequence, or the default value if the set is empty. */
-    long lowest(final long otherwise)
+    long lowest(final long defaultValue)
     {
-        return count == 0 ? otherwise : firsts[0];
+        return count == 0 ? defaultValue : firsts[0];
     }
 
     /** Adds an inclusive range. Returns false and leaves the set unchanged if the range overlaps the set. */
@@ -75,19 +75,19 @@ final class SequenceSet
     }
 
     /** Returns the lowest sequence, starting at <code>from</code>, that is not in this set. */
-    long nextLacking(final long from)
+    long nextMissing(final long from)
     {
         final int at = firstEndingFrom(from);
         return at < count && firsts[at] <= from ? lasts[at] + 1 : from;
     }
 
     /** Returns the lowest sequence, starting at <code>from</code>, that is in neither set. */
-    long nextLacking(final long from, final SequenceSet other)
+    long nextMissing(final long from, final SequenceSet other)
     {
-        long next = nextLacking(from);
+        long next = nextMissing(from);
         while (other.contains(next))
         {
-            next = nextLacking(other.nextLacking(next));
+            next = nextMissing(other.nextMissing(next));
         }
         return next;
     }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class SequenceSetTest
 {
     @Test
-    void shouldDoAsASetOfNumbersDoes()
+    void shouldMatchReferenceSet()
     {
         Seeded.run(50, (random) ->
         {
@@ -32,7 +32,7 @@ class SequenceSetTest
                 assertEquals(model.contains(probe), set.contains(probe));
                 assertEquals(
                     LongStream.iterate(probe, (n) -> n + 1).filter((n) -> !model.contains(n)).findFirst().orElseThrow(),
-                    set.nextLacking(probe));
+                    set.nextMissing(probe));
                 assertEquals(model.size(), set.total());
                 assertEquals(model.first(), set.lowest(0));
             }

@@ -53,21 +53,21 @@ public final class SimulatedAuthenticator implements OriginAuthenticator
         final long hash = hash(origin, buffer, offset, length);
         for (int i = 0; i < members.count; i++)
         {
-            buffer.putLong(offset + length + i * Long.BYTES, code(hash, number, i));
+            buffer.putLong(offset + length + i * Long.BYTES, pairwiseMac(hash, number, i));
         }
     }
 
     @Override
     public int verify(
-        final long origin, final DirectBuffer buffer, final int offset, final int length, final int proofLength)
+        final long origin, final DirectBuffer buffer, final int offset, final int length, final int authenticatorLength)
     {
         final int at = number * Long.BYTES;
-        if (proofLength < at + Long.BYTES)
+        if (authenticatorLength < at + Long.BYTES)
         {
             return TOO_OLD;
         }
 
-        final long expected = code(hash(origin, buffer, offset, length), (int)origin & 0xFF, number);
+        final long expected = pairwiseMac(hash(origin, buffer, offset, length), (int)origin & 0xFF, number);
         return buffer.getLong(offset + length + at) == expected ? VALID : INVALID;
     }
 
@@ -77,9 +77,9 @@ public final class SimulatedAuthenticator implements OriginAuthenticator
         final int sender = PacketFlyweight.SENDER_OFFSET;
         final byte type = PacketFlyweight.type(packet, offset);
         final long header = (long)type << Integer.SIZE | packet.getInt(offset + PacketFlyweight.VERSION_OFFSET);
-        final boolean hasRuns = PacketFlyweight.hasBatches(type);
+        final boolean hasBatches = PacketFlyweight.hasBatches(type);
         // The packet MAC excludes message batches, so that forgery tests can modify them in transit.
-        final int end = hasRuns ? PacketFlyweight.BODY_OFFSET : length;
+        final int end = hasBatches ? PacketFlyweight.BODY_OFFSET : length;
         hash.putLong(0, hash(header, packet, offset + sender, end - sender));
     }
 
@@ -87,10 +87,10 @@ public final class SimulatedAuthenticator implements OriginAuthenticator
     public long mac(final long nodeId, final DirectBuffer hash)
     {
         final int other = (int)nodeId & 0xFF;
-        return code(hash.getLong(0), Math.min(number, other), Math.max(number, other));
+        return pairwiseMac(hash.getLong(0), Math.min(number, other), Math.max(number, other));
     }
 
-    private static long code(final long hash, final int from, final int to)
+    private static long pairwiseMac(final long hash, final int from, final int to)
     {
         return mix(hash + (from << 8 | to) * FACTOR);
     }

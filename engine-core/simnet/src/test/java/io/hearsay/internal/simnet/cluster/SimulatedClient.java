@@ -58,7 +58,7 @@ public final class SimulatedClient implements PublishingClient
     private SimulatedNode node;
     private long id;
     private boolean isOrdered;
-    private boolean deliversOwn;
+    private boolean deliversLocal;
     private boolean fromRetained;
     private boolean isObserver;
     private int[] topics;
@@ -72,7 +72,7 @@ public final class SimulatedClient implements PublishingClient
     private long attachedNs;
     private boolean keepsMessages = true;
     private boolean isDead;
-    private boolean isTold;
+    private boolean isClosing;
     private long confirmedPosition;
     private long unconfirmedPosition;
     private int closedReason;
@@ -94,9 +94,9 @@ public final class SimulatedClient implements PublishingClient
     }
 
     /** Sets whether the client also receives messages that are published on the local node. */
-    public SimulatedClient own(final boolean wantsOwn)
+    public SimulatedClient deliverLocal(final boolean isEnabled)
     {
-        deliversOwn = wantsOwn;
+        deliversLocal = isEnabled;
         return this;
     }
 
@@ -177,7 +177,7 @@ public final class SimulatedClient implements PublishingClient
      */
     public boolean offer(final int topic, final int flags, final byte[] payload)
     {
-        if (isDead || isTold)
+        if (isDead || isClosing)
         {
             return false;
         }
@@ -185,13 +185,13 @@ public final class SimulatedClient implements PublishingClient
         final boolean isOffered = payload.length <= BatchFlyweight.MAX_PAYLOAD_LENGTH ?
             write(topic, flags, payload) :
             Fragmenter.write(
-                publication, topic, flags, new UnsafeBuffer(payload), 0, requireRoom(payload.length)) > 0;
+                publication, topic, flags, new UnsafeBuffer(payload), 0, requireCapacity(payload.length)) > 0;
         if (isOffered)
         {
             offeredCount++;
             if (node.network().trace() != null)
             {
-                node.note("client ", id + " offers " + payload.length + " bytes on topic " + topic);
+                node.trace("client ", id + " offers " + payload.length + " bytes on topic " + topic);
             }
             node.ledger().onOffered(node.nodeId(), topic, payload);
             if (flags == PublicationDescriptor.RELIABLE)
@@ -204,7 +204,7 @@ public final class SimulatedClient implements PublishingClient
         return isOffered;
     }
 
-    private int requireRoom(final int length)
+    private int requireCapacity(final int length)
     {
         if (length > Fragmenter.maxMessageLength(publication))
         {
@@ -226,15 +226,15 @@ public final class SimulatedClient implements PublishingClient
         final UnsafeBuffer source = new UnsafeBuffer(addressed);
         source.putLong(0, to);
         source.putBytes(PublicationDescriptor.TO_LENGTH, payload);
-        final boolean isOffered = !isDead && !isTold && (payload.length <= BatchFlyweight.MAX_PAYLOAD_LENGTH ?
+        final boolean isOffered = !isDead && !isClosing && (payload.length <= BatchFlyweight.MAX_PAYLOAD_LENGTH ?
             write(topic, PublicationDescriptor.POINT_TO_POINT, addressed) :
             Fragmenter.writeTo(publication, to, topic, new UnsafeBuffer(payload, 0, Long.BYTES),
-                source, 2 * Long.BYTES, requireRoom(payload.length) - Long.BYTES) > 0);
+                source, 2 * Long.BYTES, requireCapacity(payload.length) - Long.BYTES) > 0);
         if (isOffered)
         {
             offeredCount++;
-            node.note("client ", id + " offers " + payload.length + " bytes to " + Long.toHexString(to));
-            node.directedLedger().onOffered(node.nodeId(), to, topic, payload, node.isAnybody(to));
+            node.trace("client ", id + " offers " + payload.length + " bytes to " + Long.toHexString(to));
+            node.pointToPointLedger().onOffered(node.nodeId(), to, topic, payload, node.isRunningId(to));
             node.wake();
         }
 
@@ -368,7 +368,7 @@ public final class SimulatedClient implements PublishingClient
     @Override
     public boolean deliversLocal()
     {
-        return deliversOwn;
+        return deliversLocal;
     }
 
     @Override
@@ -390,42 +390,42 @@ public final class SimulatedClient implements PublishingClient
     }
 
     @Override
-    public void onSettled(final long confirmed, final long givenUp)
+    public void onSettled(final long confirmed, final long unconfirmed)
     {
-        if (confirmed < confirmedPosition || givenUp < unconfirmedPosition)
+        if (confirmed < confirmedPosition || unconfirmed < unconfirmedPosition)
         {
             throw new AssertionError("The confirmed or unconfirmed position moved backward.");
         }
-        node.note("client ", id + " has confirmed position " + confirmed + ", unconfirmed position " + givenUp);
+        node.trace("client ", id + " has confirmed position " + confirmed + ", unconfirmed position " + unconfirmed);
         confirmedPosition = confirmed;
-        unconfirmedPosition = givenUp;
+        unconfirmedPosition = unconfirmed;
     }
 
     @Override
     public void onClosing(final int reason)
     {
-        isTold = true;
+        isClosing = true;
     }
 
     @Override
     public void onClosed(final int reason)
     {
-        node.note("closes client ", id + ", reason " + reason);
+        node.trace("closes client ", id + ", reason " + reason);
         closedReason = reason;
         closedCount++;
     }
 
-    void onAttach(final SimulatedNode itsNode, final long itsId)
+    void onAttach(final SimulatedNode owner, final long clientId)
     {
         if (node != null)
         {
             throw new IllegalStateException("The client is already attached to a node.");
         }
-        node = itsNode;
-        id = itsId;
+        node = owner;
+        id = clientId;
         publication = TestPort.newRing(publicationLength);
         delivery = TestPort.newRing(deliveryLength);
-        budgetNs = itsNode.network().nowNs();
+        budgetNs = owner.network().nowNs();
         attachedNs = budgetNs;
     }
 
@@ -487,7 +487,7 @@ public final class SimulatedClient implements PublishingClient
     {
         if (DeliveryDescriptor.isBatch(typeId))
         {
-            onRun(buffer, offset, length);
+            onBatch(buffer, offset, length);
         }
         else if (typeId == DeliveryDescriptor.MEMBER_TYPE_ID)
         {
@@ -501,17 +501,17 @@ public final class SimulatedClient implements PublishingClient
                 buffer.getLong(offset + DeliveryDescriptor.GAP_LAST_OFFSET, ByteOrder.nativeOrder()),
                 buffer.getInt(offset + DeliveryDescriptor.GAP_CAUSE_OFFSET, ByteOrder.nativeOrder()),
                 node.network().nowNs());
-            node.note("client ", id + " receives " + gap);
+            node.trace("client ", id + " receives " + gap);
             gaps.add(gap);
             lostCounts[gap.cause()] += gap.last() - gap.first() + 1;
             if (gap.cause() == DeliveryDescriptor.GAP_CAUSE_UNDELIVERABLE)
             {
                 undeliverable.merge(gap.origin(), gap.last(), Long::sum);
-                node.directedLedger().onUndeliverable(node, gap.origin());
+                node.pointToPointLedger().onUndeliverable(node, gap.origin());
             }
             else if (gap.first() > Origin.MAX_SEQUENCE)
             {
-                node.directedLedger().onGap(this, gap);
+                node.pointToPointLedger().onGap(this, gap);
             }
             else
             {
@@ -526,7 +526,7 @@ public final class SimulatedClient implements PublishingClient
         }
     }
 
-    private void onRun(final MutableDirectBuffer buffer, final int offset, final int length)
+    private void onBatch(final MutableDirectBuffer buffer, final int offset, final int length)
     {
         if (PacketValidator.endOfBatch(buffer, offset, offset + length) != offset + length)
         {
@@ -538,14 +538,14 @@ public final class SimulatedClient implements PublishingClient
         if (node.network().trace() != null)
         {
             final long first = BatchFlyweight.firstSequence(buffer, offset);
-            node.note(
+            node.trace(
                 "client ", id + " receives " + Long.toHexString(BatchFlyweight.origin(buffer, offset)) + "/" + first +
                 "-" + (first + count - 1));
         }
         int at = offset + BatchFlyweight.HEADER_LENGTH;
         for (int i = 0; i < count; i++)
         {
-            final boolean isPart = BatchFlyweight.isFragment(buffer, at);
+            final boolean isFragment = BatchFlyweight.isFragment(buffer, at);
             final int payloadAt = at + BatchFlyweight.ENTRY_HEADER_LENGTH;
             final byte[] payload = new byte[BatchFlyweight.entryLength(buffer, at)];
             buffer.getBytes(payloadAt, payload);
@@ -558,9 +558,9 @@ public final class SimulatedClient implements PublishingClient
                 payload,
                 node.network().nowNs());
             receivedCount++;
-            if (isPart)
+            if (isFragment)
             {
-                onPart(message, buffer, payloadAt);
+                onFragment(message, buffer, payloadAt);
             }
             else if (keepsMessages)
             {
@@ -568,48 +568,49 @@ public final class SimulatedClient implements PublishingClient
             }
             if (message.isPointToPoint())
             {
-                node.directedLedger().onReceived(this, message);
+                node.pointToPointLedger().onReceived(this, message);
             }
             else
             {
                 node.ledger().onReceived(this, message);
             }
-            if (message.isPointToPoint() && !isPart)
+            if (message.isPointToPoint() && !isFragment)
             {
-                node.directedLedger().onWhole(this, message);
+                node.pointToPointLedger().onComplete(this, message);
             }
         }
     }
 
-    private void onPart(final ReceivedMessage part, final MutableDirectBuffer buffer, final int payloadAt)
+    private void onFragment(final ReceivedMessage fragment, final MutableDirectBuffer buffer, final int payloadAt)
     {
-        final long first = part.sequence() - FragmentFlyweight.distance(buffer, payloadAt);
+        final long first = fragment.sequence() - FragmentFlyweight.distance(buffer, payloadAt);
         // The engine fills in the fragment's sequence distance after the offer, so the comparison ignores that field.
-        Arrays.fill(part.payload(), FragmentFlyweight.DISTANCE_OFFSET, FragmentFlyweight.OFFSET_OFFSET, (byte)0);
-        final TreeSet<Long> begun = incomplete.computeIfAbsent(part.origin(), (key) -> new TreeSet<>());
-        if (!part.isPointToPoint())
+        Arrays.fill(fragment.payload(), FragmentFlyweight.DISTANCE_OFFSET, FragmentFlyweight.OFFSET_OFFSET, (byte)0);
+        final TreeSet<Long> begun = incomplete.computeIfAbsent(fragment.origin(), (key) -> new TreeSet<>());
+        if (!fragment.isPointToPoint())
         {
             begun.add(first);
         }
-        if (assembler.add(part.origin(), part.sequence(), buffer, payloadAt, part.payload().length))
+        if (assembler.add(fragment.origin(), fragment.sequence(), buffer, payloadAt, fragment.payload().length))
         {
             final byte[] payload = new byte[assembler.length()];
             assembler.message().getBytes(0, payload);
-            final ReceivedMessage whole = new ReceivedMessage(
-                part.origin(), assembler.sequence(), part.topic(), part.publishedMs(), payload, part.atNs());
+            final ReceivedMessage reassembled = new ReceivedMessage(
+                fragment.origin(), assembler.sequence(), fragment.topic(), fragment.publishedMs(), payload,
+                fragment.atNs());
             assembler.release();
             begun.remove(first);
-            if (whole.isPointToPoint())
+            if (reassembled.isPointToPoint())
             {
-                node.directedLedger().onWhole(this, whole);
+                node.pointToPointLedger().onComplete(this, reassembled);
             }
             else
             {
-                node.ledger().onWhole(this, whole);
+                node.ledger().onReassembled(this, reassembled);
             }
             if (keepsMessages)
             {
-                messages.add(whole);
+                messages.add(reassembled);
             }
         }
     }

@@ -42,21 +42,21 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class SimulatedCluster
 {
     private static final long CHECK_INTERVAL_NS = 10_000;
-    private static final long LAZY_CYCLE_NS = 1_000_000;
+    private static final long COARSE_CYCLE_NS = 1_000_000;
     /** The time that a slow or paused node may need to leave, in addition to the close timeout. */
     private static final long LEAVE_NS = 60_000_000_000L;
-    private static final String ALONE = "No other node ";
+    private static final String ISOLATION_PREFIX = "No other node ";
 
     private final SimulatedNetwork network;
     private final SplittableRandom random;
     private final DeliveryLedger ledger = new DeliveryLedger();
-    private final PointToPointLedger directedLedger = new PointToPointLedger(ledger);
+    private final PointToPointLedger pointToPointLedger = new PointToPointLedger(ledger);
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final List<SimulatedJournal> journals = new ArrayList<>(0);
     private final NodeOptions options = new NodeOptions();
     private final SimulatedDiscovery discovery = new SimulatedDiscovery();
     private boolean isDisturbed;
-    private Debt debt;
+    private Backlog backlog;
     private final UnsafeBuffer sharedStatus = SimulatedNode.newStatus(0);
     private final UnsafeBuffer offerBuffer = new UnsafeBuffer(BufferUtil.allocateDirectAligned(1 << 17, 64));
 
@@ -143,7 +143,7 @@ public final class SimulatedCluster
     }
 
     /** Makes the clients of new nodes discard messages after checking them, which saves memory in long tests. */
-    public SimulatedCluster forgetful()
+    public SimulatedCluster discardMessages()
     {
         options.keepsMessages = false;
         return this;
@@ -179,10 +179,10 @@ public final class SimulatedCluster
      *
      * @param members the number of initially trusted nodes. Any further node becomes trusted when it first starts.
      */
-    public SimulatedCluster proofs(final int members)
+    public SimulatedCluster originAuthentication(final int members)
     {
         final SimulatedAuthenticator.Members all = new SimulatedAuthenticator.Members(members);
-        return proofs(members, (index) -> new SimulatedAuthenticator(index, all));
+        return originAuthentication(members, (index) -> new SimulatedAuthenticator(index, all));
     }
 
     /**
@@ -191,9 +191,9 @@ public final class SimulatedCluster
      * @param members the number of members for which each authenticator contains a MAC.
      * @param factory creates the authenticator for a node index, just after the node's packet protection is created.
      */
-    public SimulatedCluster proofs(final int members, final IntFunction<OriginAuthenticator> factory)
+    public SimulatedCluster originAuthentication(final int members, final IntFunction<OriginAuthenticator> factory)
     {
-        options.proofs = factory;
+        options.authenticators = factory;
         ledger.maxPayloadLength(
             BatchFlyweight.MAX_PAYLOAD_LENGTH - BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH - members * Long.BYTES);
         return this;
@@ -247,7 +247,7 @@ public final class SimulatedCluster
     /** Sends the current discovery result to every running node. The result includes the node's local address. */
     public void discoverAll()
     {
-        discovery.tell(nodes);
+        discovery.publishTo(nodes);
     }
 
     /**
@@ -257,21 +257,21 @@ public final class SimulatedCluster
     public void discoverOthers(final String... addresses)
     {
         discovery.others(addresses);
-        discovery.tell(nodes);
+        discovery.publishTo(nodes);
     }
 
     /** Removes a node from the discovery result. The removed node still discovers the other nodes. */
     public void leaveDiscovery(final int index)
     {
         discovery.hide(index);
-        discovery.tell(nodes);
+        discovery.publishTo(nodes);
     }
 
     /** Adds a previously removed node back to the discovery result. */
     public void joinDiscovery(final int index)
     {
         discovery.show(index);
-        discovery.tell(nodes);
+        discovery.publishTo(nodes);
     }
 
     /** Stops a node gracefully and advances virtual time until the node has left. */
@@ -315,7 +315,7 @@ public final class SimulatedCluster
         {
             node.attach(options.newClient());
         }
-        discovery.tell(nodes);
+        discovery.publishTo(nodes);
         return node;
     }
 
@@ -343,9 +343,9 @@ public final class SimulatedCluster
     }
 
     /** Returns the record of offered and received point-to-point messages. */
-    public PointToPointLedger directedLedger()
+    public PointToPointLedger pointToPointLedger()
     {
-        return directedLedger;
+        return pointToPointLedger;
     }
 
     /** Returns the sum of a counter over the current incarnations of all nodes. */
@@ -383,7 +383,7 @@ public final class SimulatedCluster
         do
         {
             copies = sum(CounterDescriptor.PAYLOAD_COPIES);
-            rest(2 * EngineOption.SYNC_INTERVAL.defaultValue());
+            runIdle(2 * EngineOption.SYNC_INTERVAL.defaultValue());
         }
         while (copies != sum(CounterDescriptor.PAYLOAD_COPIES));
         return this;
@@ -396,11 +396,11 @@ public final class SimulatedCluster
     public boolean isComplete()
     {
         // The backlog found by the previous call usually still exists, which avoids a full scan.
-        if (debt == null || debt.count() == 0)
+        if (backlog == null || backlog.count() == 0)
         {
-            debt = firstDebt();
+            backlog = firstBacklog();
         }
-        return debt == null;
+        return backlog == null;
     }
 
     /** Advances virtual time by the given number of nanoseconds. */
@@ -410,10 +410,10 @@ public final class SimulatedCluster
     }
 
     /** Advances virtual time with longer idle duty cycles, which simulates a quiet period about ten times faster. */
-    public void rest(final long durationNs)
+    public void runIdle(final long durationNs)
     {
         final long dutyCycleNs = options.dutyCycleNs;
-        options.dutyCycleNs = Math.max(dutyCycleNs, LAZY_CYCLE_NS);
+        options.dutyCycleNs = Math.max(dutyCycleNs, COARSE_CYCLE_NS);
         run(durationNs);
         options.dutyCycleNs = dutyCycleNs;
     }
@@ -431,9 +431,9 @@ public final class SimulatedCluster
         final long startNs = network.nowNs();
         if (!runUntilTime(condition, startNs + maxDurationNs))
         {
-            final Debt owed = firstDebt();
+            final Backlog outstanding = firstBacklog();
             throw failure("The condition was not satisfied within " + maxDurationNs / 1_000 + " µs; " +
-                (owed == null ? "all clients have received all messages" : owed.describe()), null);
+                (outstanding == null ? "all clients have received all messages" : outstanding.describe()), null);
         }
 
         return network.nowNs() - startNs;
@@ -459,7 +459,7 @@ public final class SimulatedCluster
      */
     public void assertNoErrors()
     {
-        final boolean isThin =
+        final boolean hasMtuOrQueueDrops =
             network.count(NetworkEvent.TOO_LONG) + network.count(NetworkEvent.QUEUE_FULL) > 0;
         for (final SimulatedNode node : nodes)
         {
@@ -468,9 +468,10 @@ public final class SimulatedCluster
             {
                 final String message = String.valueOf(error.getMessage());
                 final boolean isExpected =
-                    isDisturbed() && (message.startsWith(ALONE) || message.startsWith("Rejected packet from ")) ||
+                    isDisturbed() &&
+                    (message.startsWith(ISOLATION_PREFIX) || message.startsWith("Rejected packet from ")) ||
                     node.counter(CounterDescriptor.IDS_RENEWED) > 0 && message.startsWith("Node ID changed to") ||
-                    isThin && message.contains("cannot receive messages longer than");
+                    hasMtuOrQueueDrops && message.contains("cannot receive messages longer than");
                 if (!isExpected && --allowed < 0)
                 {
                     throw failure(node.address() + " reported " + node.errors(), error);
@@ -554,7 +555,7 @@ public final class SimulatedCluster
         }
     }
 
-    private Debt firstDebt()
+    private Backlog firstBacklog()
     {
         for (final SimulatedNode node : nodes)
         {
@@ -562,10 +563,10 @@ public final class SimulatedCluster
             {
                 for (final SimulatedNode origin : nodes)
                 {
-                    final Debt owed = new Debt(client, origin);
-                    if (owed.count() > 0)
+                    final Backlog outstanding = new Backlog(client, origin);
+                    if (outstanding.count() > 0)
                     {
-                        return owed;
+                        return outstanding;
                     }
                 }
             }
@@ -575,12 +576,12 @@ public final class SimulatedCluster
     }
 
     /** The messages from one origin that a client has not yet received. */
-    private final class Debt
+    private final class Backlog
     {
         private final SimulatedClient client;
         private final SimulatedNode origin;
 
-        private Debt(final SimulatedClient client, final SimulatedNode origin)
+        private Backlog(final SimulatedClient client, final SimulatedNode origin)
         {
             this.client = client;
             this.origin = origin;
@@ -590,7 +591,7 @@ public final class SimulatedCluster
         {
             return !client.node().isRunning() || !origin.isRunning() || client.closedReason() != 0 ||
                 origin == client.node() && !client.deliversLocal() ? 0 :
-                ledger.wantedCount(client, origin.nodeId()) - received();
+                ledger.subscribedCount(client, origin.nodeId()) - received();
         }
 
         private long received()
@@ -601,7 +602,7 @@ public final class SimulatedCluster
         private String describe()
         {
             return "client " + client.id() + " of " + client.node().address() + " has " + received() + " of " +
-                ledger.wantedCount(client, origin.nodeId()) + " messages of " + origin.address() +
+                ledger.subscribedCount(client, origin.nodeId()) + " messages of " + origin.address() +
                 " and these gap notifications: " + client.gaps();
         }
     }

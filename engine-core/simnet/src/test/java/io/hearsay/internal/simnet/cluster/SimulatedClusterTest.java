@@ -13,7 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class SimulatedClusterTest
 {
     @Test
-    void shouldCarryMessagesOfEveryNodeToEveryOther()
+    void shouldDeliverFromEveryNodeToAllOthers()
     {
         final SimulatedCluster cluster = new SimulatedCluster(1).start(5);
         cluster.run(SECOND_NS / 10);
@@ -32,7 +32,7 @@ class SimulatedClusterTest
     }
 
     @Test
-    void shouldCarryMessagesInSpiteOfAllThatANetworkDoes()
+    void shouldDeliverDespiteNetworkFaults()
     {
         final SimulatedCluster cluster = new SimulatedCluster(2)
             .link(SimulatedLink.LAN.withLoss(0.05).withDuplication(0.05).withReordering(0.1, 500_000)
@@ -49,14 +49,14 @@ class SimulatedClusterTest
     }
 
     @Test
-    void shouldRunTheSameWayFromTheSameSeed()
+    void shouldBeDeterministicForSeed()
     {
         assertEquals(traceHash(3), traceHash(3));
         assertNotEquals(traceHash(3), traceHash(4));
     }
 
     @Test
-    void shouldMeetARestartedNodeUnderItsNewId()
+    void shouldDiscoverRestartedNodeWithNewId()
     {
         final SimulatedCluster cluster = new SimulatedCluster(5).start(4);
         cluster.run(SECOND_NS / 10);
@@ -64,18 +64,18 @@ class SimulatedClusterTest
         cluster.crash(1);
         cluster.run(SECOND_NS / 10);
 
-        final SimulatedNode reborn = cluster.restart(1);
+        final SimulatedNode restarted = cluster.restart(1);
         cluster.run(SECOND_NS);
-        reborn.client().offer("again");
+        restarted.client().offer("again");
         cluster.node(0).client().offer("welcome");
 
         cluster.runUntil(cluster::isComplete, SECOND_NS);
-        assertNotEquals(before, reborn.nodeId());
-        assertEquals(1, reborn.client().messages().size());
+        assertNotEquals(before, restarted.nodeId());
+        assertEquals(1, restarted.client().messages().size());
     }
 
     @Test
-    void shouldKeepTimeWhereverTheClocksStand()
+    void shouldWorkWithNegativeAndPositiveNanoTime()
     {
         final SimulatedCluster cluster = new SimulatedCluster(8).start(16);
         cluster.run(SECOND_NS / 10);
@@ -89,7 +89,7 @@ class SimulatedClusterTest
     }
 
     @Test
-    void shouldSayTheSeedWhenAConditionIsNotReached()
+    void shouldReportSeedOnTimeout()
     {
         final SimulatedCluster cluster = new SimulatedCluster(6).start(2);
         cluster.network().block(cluster.node(0).address(), cluster.node(1).address());

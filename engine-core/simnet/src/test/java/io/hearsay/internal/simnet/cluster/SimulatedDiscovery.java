@@ -33,7 +33,7 @@ final class SimulatedDiscovery
     }
 
     /** Sends the current discovery result to every running node. */
-    void tell(final List<SimulatedNode> nodes)
+    void publishTo(final List<SimulatedNode> nodes)
     {
         final String[] addresses = Stream.concat(
             nodes.stream().filter((node) -> !hidden.contains(node.index())).map(SimulatedNode::address),

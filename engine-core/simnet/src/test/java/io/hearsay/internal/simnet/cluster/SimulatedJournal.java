@@ -21,12 +21,12 @@ public final class SimulatedJournal implements MessageJournal
     private final List<Entry> entries = new ArrayList<>();
     private final Long2ObjectHashMap<SequenceSet> accepted = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<Stored> storedByOrigin = new Long2ObjectHashMap<>();
-    private final ArrayDeque<Question> questions = new ArrayDeque<>();
+    private final ArrayDeque<ReadRequest> pendingReads = new ArrayDeque<>();
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private final List<Long> gaps = new ArrayList<>();
     private long maxLength = Long.MAX_VALUE;
-    private long answerNs;
-    private int maxQuestions = 16;
+    private long readDelayNs;
+    private int maxPendingReads = 16;
     private boolean isFull;
     private boolean isFailed;
     private int firstStored;
@@ -36,7 +36,7 @@ public final class SimulatedJournal implements MessageJournal
     private long appendedCount;
     private long tableCount;
 
-    private record Entry(long origin, long first, long last, boolean isOwn, byte[] run)
+    private record Entry(long origin, long first, long last, boolean isLocal, byte[] batch)
     {
     }
 
@@ -47,7 +47,7 @@ public final class SimulatedJournal implements MessageJournal
         private long highest;
     }
 
-    private static final class Question
+    private static final class ReadRequest
     {
         private long token;
         private long origin;
@@ -63,9 +63,9 @@ public final class SimulatedJournal implements MessageJournal
     }
 
     /** Sets whether the journal is full and rejects all appends. */
-    public void full(final boolean hasNoRoom)
+    public void full(final boolean isExhausted)
     {
-        isFull = hasNoRoom;
+        isFull = isExhausted;
     }
 
     /** Makes the journal reject all appends and reads until its node restarts. */
@@ -75,30 +75,30 @@ public final class SimulatedJournal implements MessageJournal
     }
 
     /** Sets the delay in nanoseconds between a read request and its first result. */
-    public void answerAfter(final long ns)
+    public void readDelay(final long ns)
     {
-        answerNs = ns;
+        readDelayNs = ns;
     }
 
     /** Sets the maximum number of pending read requests. */
-    public void maxQuestions(final int count)
+    public void maxPendingReads(final int count)
     {
-        maxQuestions = count;
+        maxPendingReads = count;
     }
 
     /** Discards all pending read requests without completing them. Returns true if any request was pending. */
-    public boolean forgetQuestions()
+    public boolean dropPendingReads()
     {
-        final boolean wasAsked = !questions.isEmpty();
-        questions.clear();
-        return wasAsked;
+        final boolean wasPending = !pendingReads.isEmpty();
+        pendingReads.clear();
+        return wasPending;
     }
 
     /** Limits the stored data to {@code length} bytes by evicting the oldest records, now and after each append. */
     public void retain(final long length)
     {
         maxLength = length;
-        leave();
+        evict();
     }
 
     /** Returns the number of appended application messages, including evicted messages. */
@@ -127,10 +127,10 @@ public final class SimulatedJournal implements MessageJournal
     }
 
     /** Returns the number of stored messages that any incarnation of this journal's node published. */
-    public long ownCount()
+    public long localCount()
     {
         return entries.subList(firstStored, entries.size()).stream()
-            .filter(Entry::isOwn).mapToLong((entry) -> entry.last - entry.first + 1).sum();
+            .filter(Entry::isLocal).mapToLong((entry) -> entry.last - entry.first + 1).sum();
     }
 
     /** Returns the number of missing messages for each recorded gap. */
@@ -145,7 +145,7 @@ public final class SimulatedJournal implements MessageJournal
      */
     List<long[]> open()
     {
-        questions.clear();
+        pendingReads.clear();
         isFailed = false;
         final List<long[]> ranges = new ArrayList<>();
         restore((origin, first, last) -> ranges.add(new long[]{origin, first, last}));
@@ -160,15 +160,15 @@ public final class SimulatedJournal implements MessageJournal
 
     @Override
     public long append(
-        final DirectBuffer buffer, final int offset, final int length, final boolean isOwn, final long timeMs)
+        final DirectBuffer buffer, final int offset, final int length, final boolean isLocal, final long timeMs)
     {
         if (isFull || isFailed)
         {
             return FULL;
         }
 
-        final byte[] run = new byte[length];
-        buffer.getBytes(offset, run);
+        final byte[] batch = new byte[length];
+        buffer.getBytes(offset, batch);
         final long origin = BatchFlyweight.origin(buffer, offset);
         final long first = BatchFlyweight.firstSequence(buffer, offset);
         final long last = first + BatchFlyweight.count(buffer, offset) - 1;
@@ -177,7 +177,7 @@ public final class SimulatedJournal implements MessageJournal
             throw new AssertionError("A message was journaled twice: " + Long.toHexString(origin) + "/" + first);
         }
 
-        final Entry entry = new Entry(origin, first, last, isOwn, run);
+        final Entry entry = new Entry(origin, first, last, isLocal, batch);
         final Stored stored = storedByOrigin.computeIfAbsent(origin, (key) -> new Stored());
         stored.highest = Math.max(stored.highest, last);
         entries.add(entry);
@@ -187,7 +187,7 @@ public final class SimulatedJournal implements MessageJournal
         storedCount += last - first + 1;
         storedLength += length;
         position += length;
-        leave();
+        evict();
         return position;
     }
 
@@ -225,19 +225,19 @@ public final class SimulatedJournal implements MessageJournal
     @Override
     public boolean requestRead(final long token, final long origin, final long first, final long last)
     {
-        if (isFailed || questions.size() >= maxQuestions)
+        if (isFailed || pendingReads.size() >= maxPendingReads)
         {
             return false;
         }
 
-        final Question question = new Question();
-        question.token = token;
-        question.origin = origin;
-        question.first = first;
-        question.last = last;
-        question.dueNs = clock.getAsLong() + answerNs;
-        question.next = firstStored;
-        questions.add(question);
+        final ReadRequest request = new ReadRequest();
+        request.token = token;
+        request.origin = origin;
+        request.first = first;
+        request.last = last;
+        request.dueNs = clock.getAsLong() + readDelayNs;
+        request.next = firstStored;
+        pendingReads.add(request);
         return true;
     }
 
@@ -245,23 +245,23 @@ public final class SimulatedJournal implements MessageJournal
     public int poll(final ReadHandler handler, final int limit)
     {
         int taken = 0;
-        while (!isFailed && taken < limit && !questions.isEmpty() && questions.peek().dueNs <= clock.getAsLong())
+        while (!isFailed && taken < limit && !pendingReads.isEmpty() && pendingReads.peek().dueNs <= clock.getAsLong())
         {
-            final Question question = questions.peek();
-            final Entry entry = nextOf(question);
+            final ReadRequest request = pendingReads.peek();
+            final Entry entry = nextOf(request);
             if (entry == null)
             {
-                questions.poll();
-                handler.onEnd(question.token);
+                pendingReads.poll();
+                handler.onEnd(request.token);
             }
             else
             {
-                view.wrap(entry.run);
-                if (!handler.onBatch(question.token, view, 0, entry.run.length))
+                view.wrap(entry.batch);
+                if (!handler.onBatch(request.token, view, 0, entry.batch.length))
                 {
                     return taken;
                 }
-                question.next++;
+                request.next++;
             }
             taken++;
         }
@@ -269,13 +269,13 @@ public final class SimulatedJournal implements MessageJournal
         return taken;
     }
 
-    private Entry nextOf(final Question question)
+    private Entry nextOf(final ReadRequest request)
     {
-        question.next = Math.max(question.next, firstStored);
-        for (; question.next < entries.size(); question.next++)
+        request.next = Math.max(request.next, firstStored);
+        for (; request.next < entries.size(); request.next++)
         {
-            final Entry entry = entries.get(question.next);
-            if (entry.origin == question.origin && entry.first <= question.last && entry.last >= question.first)
+            final Entry entry = entries.get(request.next);
+            if (entry.origin == request.origin && entry.first <= request.last && entry.last >= request.first)
             {
                 return entry;
             }
@@ -284,14 +284,14 @@ public final class SimulatedJournal implements MessageJournal
         return null;
     }
 
-    private void leave()
+    private void evict()
     {
         while (storedLength > maxLength)
         {
             final Entry entry = entries.get(firstStored);
             final Stored stored = storedByOrigin.get(entry.origin);
             stored.from = Math.max(stored.from, entry.last + 1);
-            storedLength -= entry.run.length;
+            storedLength -= entry.batch.length;
             storedCount -= entry.last - entry.first + 1;
             entries.set(firstStored++, null);
         }

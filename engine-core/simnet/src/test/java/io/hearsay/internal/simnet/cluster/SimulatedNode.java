@@ -61,8 +61,8 @@ public final class SimulatedNode
     private final NodeInvariants invariants = new NodeInvariants(this);
     private final ReceiptOracle receipts = new ReceiptOracle(this);
     private final TableTraffic tableTraffic = new TableTraffic();
-    private final GapOracle evidence;
-    private final BaseOracle baseEvidence;
+    private final GapOracle gapOracle;
+    private final BaseOracle baseOracle;
     private long[] publishedNs = new long[0];
     private long[] publishedCounts = new long[0];
     private Map<CounterDescriptor, Long> baseline = Map.of();
@@ -102,24 +102,24 @@ public final class SimulatedNode
         journal = options.journals.apply(index);
         restored = journal == null ? List.of() : journal.open();
         restoredTableCount = journal == null ? 0 : journal.tableCount();
-        final OriginAuthenticator proof = options.proofs.apply(index);
+        final OriginAuthenticator authenticator = options.authenticators.apply(index);
         final long id = random.nextLong();
         agent = new GossipAgent(new GossipContext(
-            proof == null ? id : SimulatedAuthenticator.nodeId(id, index), transport, protection, clock, clock,
+            authenticator == null ? id : SimulatedAuthenticator.nodeId(id, index), transport, protection, clock, clock,
             random.split(), settings, counters, errors::add,
             options.logMemory.apply((int)settings.get(EngineOption.LOG_LENGTH) + MessageLog.TRAILER_LENGTH), null,
-            journal, proof), TestMembers.entry("node-" + index, address));
+            journal, authenticator), TestMembers.entry("node-" + index, address));
         nodeId = agent.nodeId();
         onId(nodeId);
-        evidence = protection instanceof ClearProtection ? new GapOracle(this, cluster.nodes().size() + 1) : null;
-        baseEvidence = evidence == null ? null :
+        gapOracle = protection instanceof ClearProtection ? new GapOracle(this, cluster.nodes().size() + 1) : null;
+        baseOracle = gapOracle == null ? null :
             new BaseOracle(clock, BASE_OPEN_INTERVALS * settings.get(EngineOption.SYNC_INTERVAL));
-        if (evidence != null)
+        if (gapOracle != null)
         {
-            restored.forEach((range) -> evidence.onRestored(range[0], range[2]));
+            restored.forEach((range) -> gapOracle.onRestored(range[0], range[2]));
         }
-        transport.witness(this::onHandedOver);
-        note("starts as ", Long.toHexString(nodeId()));
+        transport.pollObserver(this::onPacketPolled);
+        trace("starts as ", Long.toHexString(nodeId()));
     }
 
     /** Returns the zero-based index of this node in its cluster. */
@@ -243,7 +243,7 @@ public final class SimulatedNode
         }
         clients.add(client);
         restored.forEach((range) -> cluster.ledger().onRestored(client, range[0], range[1], range[2]));
-        note("attaches client ", client.id());
+        trace("attaches client ", client.id());
         wake();
         return client;
     }
@@ -253,7 +253,7 @@ public final class SimulatedNode
     {
         isPaused = true;
         cluster.onDisturbed();
-        note("pauses for ns: ", durationNs);
+        trace("pauses for ns: ", durationNs);
         cluster.network().schedule(
             durationNs,
             () ->
@@ -267,14 +267,14 @@ public final class SimulatedNode
      * Simulates an overloaded machine by multiplying the duration of each duty cycle by a factor of at least 1.
      * Arriving datagrams wait until the current duty cycle ends.
      */
-    public void slow(final double times)
+    public void slow(final double factor)
     {
-        if (!(times >= 1))
+        if (!(factor >= 1))
         {
-            throw new IllegalArgumentException("The slowdown factor must be at least 1, but is " + times);
+            throw new IllegalArgumentException("The slowdown factor must be at least 1, but is " + factor);
         }
-        slowness = times;
-        note("is slower by ", times);
+        slowness = factor;
+        trace("is slower by ", factor);
     }
 
     /** Schedules a duty cycle at the current virtual time. */
@@ -289,7 +289,7 @@ public final class SimulatedNode
      */
     public void discover(final String... addresses)
     {
-        note("discovers addresses: ", addresses.length);
+        trace("discovers addresses: ", addresses.length);
         if (addresses.length < LONG_DISCOVERY)
         {
             agent.discovered(addresses);
@@ -345,17 +345,17 @@ public final class SimulatedNode
      * Returns the latest sequence at which the receive window for an origin may start, or the default value if the
      * origin is unknown. Returns 1 if the packets are encrypted and cannot be inspected.
      */
-    long windowBegin(final long origin, final long otherwise)
+    long windowStart(final long origin, final long defaultValue)
     {
-        return baseEvidence == null ? 1 : baseEvidence.lowest(origin, otherwise);
+        return baseOracle == null ? 1 : baseOracle.lowest(origin, defaultValue);
     }
 
     /** Checks that a gap notification received by a client of this node is justified. */
     void onGap(final ReceivedGap gap, final boolean isPrompt)
     {
-        if (evidence != null && gap.cause() == DeliveryDescriptor.GAP_CAUSE_LOST)
+        if (gapOracle != null && gap.cause() == DeliveryDescriptor.GAP_CAUSE_LOST)
         {
-            evidence.check(gap, isPrompt);
+            gapOracle.check(gap, isPrompt);
         }
     }
 
@@ -372,16 +372,16 @@ public final class SimulatedNode
     private void onId(final long id)
     {
         ids.add(id);
-        directedLedger().onId(id, nodeId);
+        pointToPointLedger().onId(id, nodeId);
     }
 
-    PointToPointLedger directedLedger()
+    PointToPointLedger pointToPointLedger()
     {
-        return cluster.directedLedger();
+        return cluster.pointToPointLedger();
     }
 
     /** Returns true if a running node of the cluster has used the given ID. */
-    boolean isAnybody(final long id)
+    boolean isRunningId(final long id)
     {
         return cluster.nodes().stream().anyMatch((node) -> node.isRunning() && node.ids.contains(id));
     }
@@ -412,7 +412,7 @@ public final class SimulatedNode
     {
         if (isRunning && !agent.hasLeft())
         {
-            note("leaves", "");
+            trace("leaves", "");
             isLeaving = true;
             agent.leave();
             wake();
@@ -428,7 +428,7 @@ public final class SimulatedNode
         if (isRunning)
         {
             isRunning = false;
-            note("stops", "");
+            trace("stops", "");
         }
         agent.onClose();
         poll();
@@ -437,7 +437,7 @@ public final class SimulatedNode
     void crash()
     {
         isRunning = false;
-        note("crashes", "");
+        trace("crashes", "");
         transport.close();
     }
 
@@ -469,15 +469,15 @@ public final class SimulatedNode
         {
             onId(agent.nodeId());
             ledger().onRenewed(agent.nodeId(), nodeId, publishedBefore);
-            note("changes its ID to ", Long.toHexString(agent.nodeId()));
+            trace("changes its ID to ", Long.toHexString(agent.nodeId()));
         }
-        if (evidence != null)
+        if (gapOracle != null)
         {
-            evidence.onCycle(counter(CounterDescriptor.GAPS_DECLARED), counter(CounterDescriptor.PEERS_LIVE));
+            gapOracle.onCycle(counter(CounterDescriptor.GAPS_DECLARED), counter(CounterDescriptor.PEERS_LIVE));
         }
         tableTraffic.scan(agent.state().store.log(), ledger());
         receipts.afterCycle();
-        notePublished(timeNs);
+        samplePublishedCount(timeNs);
         work += poll();
         invariants.onCycle(timeNs);
         if (agent.hasLeft())
@@ -495,26 +495,26 @@ public final class SimulatedNode
     }
 
     /** Writes a node event to the trace if tracing is enabled. */
-    void note(final String what, final Object detail)
+    void trace(final String description, final Object detail)
     {
         final SimulatedTrace trace = cluster.network().trace();
         if (trace != null)
         {
-            trace.onEvent(cluster.network().nowNs(), address(), what + detail);
+            trace.onEvent(cluster.network().nowNs(), address(), description + detail);
         }
     }
 
-    private void onHandedOver(final byte[] packet)
+    private void onPacketPolled(final byte[] packet)
     {
-        if (evidence != null)
+        if (gapOracle != null)
         {
-            evidence.onPacket(packet);
-            baseEvidence.onPacket(packet);
+            gapOracle.onPacket(packet);
+            baseOracle.onPacket(packet);
         }
     }
 
     /** Samples the number of published messages periodically for {@link #publishedBefore}. */
-    private void notePublished(final long nowNs)
+    private void samplePublishedCount(final long nowNs)
     {
         final long published = counter(CounterDescriptor.MESSAGES_PUBLISHED);
         if (published == publishedCount)

@@ -114,10 +114,10 @@ public final class TableClient implements PublishingClient
     }
 
     @Override
-    public void onSettled(final long confirmed, final long givenUp)
+    public void onSettled(final long confirmed, final long unconfirmed)
     {
         confirmedPosition = confirmed;
-        failedPosition = givenUp;
+        failedPosition = unconfirmed;
     }
 
     @Override

@@ -52,19 +52,20 @@ final class TableTraffic
             lastCount = position == lastPosition ? lastCount : 0;
             lastPosition = position;
             final int record = log.offset(position);
-            final int run = record + RecordDescriptor.BODY_OFFSET;
+            final int batch = record + RecordDescriptor.BODY_OFFSET;
             if (RecordDescriptor.kind(buffer, record) == RecordDescriptor.BATCH &&
                 !RecordDescriptor.is(buffer, record, RecordDescriptor.MOVED) &&
-                BatchFlyweight.topic(buffer, run) == BatchFlyweight.TABLE_TOPIC)
+                BatchFlyweight.topic(buffer, batch) == BatchFlyweight.TABLE_TOPIC)
             {
                 final CounterDescriptor counter = counterOf(buffer, record);
-                for (; lastCount < BatchFlyweight.count(buffer, run); lastCount++)
+                for (; lastCount < BatchFlyweight.count(buffer, batch); lastCount++)
                 {
                     counts.merge(counter, 1L, Long::sum);
                     if (counter == CounterDescriptor.MESSAGES_PUBLISHED)
                     {
                         ledger.onTableMessage(
-                            BatchFlyweight.origin(buffer, run), BatchFlyweight.firstSequence(buffer, run) + lastCount);
+                            BatchFlyweight.origin(buffer, batch),
+                            BatchFlyweight.firstSequence(buffer, batch) + lastCount);
                     }
                 }
             }

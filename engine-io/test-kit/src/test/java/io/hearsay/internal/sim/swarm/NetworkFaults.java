@@ -131,8 +131,8 @@ final class NetworkFaults
         if (transport.hasMulticast())
         {
             cluster.fault(cluster.node(slot) + " receives no multicast", duration);
-            transport.group(0);
-            network.schedule(duration.toNanos(), () -> transport.group(SimulatedNetwork.MAX_DATAGRAM_LENGTH));
+            transport.multicast(0);
+            network.schedule(duration.toNanos(), () -> transport.multicast(SimulatedNetwork.MAX_DATAGRAM_LENGTH));
         }
     }
 
