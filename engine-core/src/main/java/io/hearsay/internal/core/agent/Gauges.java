@@ -28,13 +28,13 @@ final class Gauges
     private final MessageJournal journal;
     private final PeerTable peers;
     private final EngineCounters counters;
-    private final CongestionWindow pushLimit;
+    private final CongestionWindow congestionWindow;
     private final AckWindows ackWindows;
     private final ClientSessions clients;
     /** Null if journaling is disabled. */
     private final JournalCursor journalCursor;
     private final StatusTables tables;
-    private long shownNs;
+    private long updatedNs;
 
     Gauges(
         final CycleClock clock,
@@ -42,7 +42,7 @@ final class Gauges
         final MessageStore store,
         final PeerTable peers,
         final EngineCounters counters,
-        final CongestionWindow pushLimit,
+        final CongestionWindow congestionWindow,
         final AckWindows ackWindows,
         final ClientSessions clients,
         final JournalCursor journalCursor,
@@ -55,7 +55,7 @@ final class Gauges
         this.journal = store.journal();
         this.peers = peers;
         this.counters = counters;
-        this.pushLimit = pushLimit;
+        this.congestionWindow = congestionWindow;
         this.ackWindows = ackWindows;
         this.clients = clients;
         this.journalCursor = journalCursor;
@@ -64,9 +64,9 @@ final class Gauges
 
     void onCycle()
     {
-        if (clock.nowNs() - shownNs >= INTERVAL_NS)
+        if (clock.nowNs() - updatedNs >= INTERVAL_NS)
         {
-            shownNs = clock.nowNs();
+            updatedNs = clock.nowNs();
             // Update the status tables before the gauges, so that every counted peer already has a row.
             tables.onCycle();
             update();
@@ -83,8 +83,8 @@ final class Gauges
         counters.set(CounterDescriptor.UNACKED_BYTES, log.unackedLength());
         counters.set(CounterDescriptor.ACK_WINDOWS_OPEN, ackWindows.openCount());
         counters.set(CounterDescriptor.CLIENTS, clients.count());
-        counters.set(CounterDescriptor.RTT, rtt.roundTripNs());
-        counters.set(CounterDescriptor.CONGESTION_WINDOW, pushLimit.limit());
+        counters.set(CounterDescriptor.RTT, rtt.rttNs());
+        counters.set(CounterDescriptor.CONGESTION_WINDOW, congestionWindow.limit());
         if (journalCursor != null)
         {
             counters.set(CounterDescriptor.JOURNAL_LAG, journalCursor.lag());

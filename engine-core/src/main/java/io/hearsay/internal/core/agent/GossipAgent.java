@@ -76,16 +76,16 @@ public final class GossipAgent implements Agent
     private final MemberLookup memberLookup;
     private final PacketReceiver packetReceiver;
     private final IdRenewal idRenewal;
-    private final CongestionWindow pushLimit;
-    private final RetransmitBuffer heldMessages;
+    private final CongestionWindow congestionWindow;
+    private final RetransmitBuffer retransmitBuffer;
     private final AckWindows ackWindows;
     private final OriginLifecycle lifecycle;
     /** Null if all nodes encrypt with the shared cluster key. */
     private final KeyExchange keyExchange;
     private final TrustListDistributor trustSpread;
     private final Prober prober;
-    private final PathMtuProber pathProber;
-    private final MulticastProber groupProber;
+    private final PathMtuProber pathMtuProber;
+    private final MulticastProber multicastProber;
     private final ClientSessions clients;
     private final Departure departure;
     /** Null if journaling is disabled. */
@@ -93,7 +93,7 @@ public final class GossipAgent implements Agent
     private final Gauges gauges;
     private final DutyStep[] steps;
 
-    private final long originNs;
+    private final long clockOffsetNs;
     private boolean isClosed;
 
     /**
@@ -107,7 +107,7 @@ public final class GossipAgent implements Agent
         epochClock = context.epochClock();
         transport = context.transport();
         protection = context.protection();
-        originNs = nanoClock.nanoTime() - CycleClock.START_NS;
+        clockOffsetNs = nanoClock.nanoTime() - CycleClock.START_NS;
         node = new NodeComponents(context);
 
         keyExchange = node.keys == null ? null :
@@ -115,32 +115,34 @@ public final class GossipAgent implements Agent
                 node.clock, node.localNode, node.peers, node.sender, node.keys, node.counters, node.errorHandler,
                 transport);
         prober = new Prober(node.clock, node.peers, node.sender, node.counters, keyExchange);
-        pathProber =
+        pathMtuProber =
             new PathMtuProber(node.clock, node.peers, node.sender, node.settings, node.errorHandler, transport, prober);
-        groupProber = new MulticastProber(
+        multicastProber = new MulticastProber(
             node.clock, node.topology, node.peers, node.sender, node.settings, prober, transport.hasMulticast());
-        pushLimit = new CongestionWindow(
+        congestionWindow = new CongestionWindow(
             node.sender.maxDatagramLength(),
             node.store.log().capacity() / 2,
             node.settings.get(EngineOption.SOCKET_BUFFER_LENGTH) / 4);
-        final AdvertisedRanges claims =
+        final AdvertisedRanges advertisedRanges =
             new AdvertisedRanges(node.counters, node.peers, AdvertisedRanges.capacity(node.store.origins().capacity()));
         final OrderReserve reserve =
-            new OrderReserve(node.clock, node.topology, node.rtt, node.store, node.settings, claims);
-        heldMessages = new RetransmitBuffer(
+            new OrderReserve(node.clock, node.topology, node.rtt, node.store, node.settings, advertisedRanges);
+        retransmitBuffer = new RetransmitBuffer(
             node.clock, node.localNode, node.topology, node.rtt, node.store, node.peers, node.staleBits, node.sender,
             node.settings, node.counters, node.errorHandler);
         final PullRequester requester = new PullRequester(
-            node.clock, node.rtt, node.store, node.peers, node.sender, node.settings, node.counters, claims, reserve);
+            node.clock, node.rtt, node.store, node.peers, node.sender, node.settings, node.counters, advertisedRanges,
+            reserve);
         final LossDetector lossDetector = new LossDetector(
-            node.clock, node.topology, node.rtt, node.store, node.peers, node.counters, claims,
+            node.clock, node.topology, node.rtt, node.store, node.peers, node.counters, advertisedRanges,
             node.authenticator != null, node.settings);
         lifecycle = new OriginLifecycle(
-            node.clock, node.localNode, node.store, node.peers, node.settings, node.counters, claims, requester,
+            node.clock, node.localNode, node.store, node.peers, node.settings, node.counters, advertisedRanges,
+            requester,
             lossDetector);
         final Publisher publisher = new Publisher(
             node.clock, node.localNode, node.store, node.peers, node.sender, node.table, node.authenticator,
-            node.settings, node.counters, heldMessages, lifecycle, reserve, pushLimit);
+            node.settings, node.counters, retransmitBuffer, lifecycle, reserve, congestionWindow);
         final SyncWriter syncWriter =
             new SyncWriter(node.clock, node.store.ranges(), node.peers, node.sender, node.table, node.counters);
         final HotOrigins hotOrigins = new HotOrigins(
@@ -149,14 +151,15 @@ public final class GossipAgent implements Agent
         final long clockOffsetUs = epochClock.microTime() - nowNs() / 1_000;
         idRenewal = new IdRenewal(
             node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.random, node.counters,
-            node.errorHandler, heldMessages, lifecycle, hotOrigins, keyExchange, transport, clockOffsetUs);
+            node.errorHandler, retransmitBuffer, lifecycle, hotOrigins, keyExchange, transport, clockOffsetUs);
         ackWindows = new AckWindows(
             node.settings.getInt(EngineOption.ACK_WINDOWS),
             node.topology.maxFanout(),
             node.sender.bodyLength(node.sender.maxDatagramLength()),
             node.settings.get(EngineOption.ACK_TIMEOUT),
             new PushOutcome(
-                node.clock, node.rtt, node.peers, node.counters, hotOrigins, heldMessages, pushLimit, pathProber),
+                node.clock, node.rtt, node.peers, node.counters, hotOrigins, retransmitBuffer, congestionWindow,
+                pathMtuProber),
             node.counters);
         final AckCollector ackCollector = new AckCollector(
             node.clock, node.peers, node.sender, node.counters, node.settings.get(EngineOption.ACK_DELAY));
@@ -166,17 +169,17 @@ public final class GossipAgent implements Agent
             node.counters, lifecycle, reserve);
         final Pusher pusher = new Pusher(
             node.clock, node.localNode, node.topology, node.rtt, node.store, node.peers, node.sender, node.counters,
-            ackWindows, hotOrigins, heldMessages, publisher, pushLimit);
-        final PullResponder answerer = new PullResponder(
+            ackWindows, hotOrigins, retransmitBuffer, publisher, congestionWindow);
+        final PullResponder responder = new PullResponder(
             node.clock, node.localNode, node.store, node.peers, node.sender, node.settings, node.counters, syncWriter);
-        final TablePublisher tableAnswers =
+        final TablePublisher tablePublisher =
             new TablePublisher(node.topology, node.table, node.counters, this::attachInternal);
         final TableSync tableSync = new TableSync(
             node.clock, node.localNode, node.peers, node.sender, node.table, node.entryReceiver, node.counters,
-            syncWriter, tableAnswers);
+            syncWriter, tablePublisher);
         members = new Members(
             node.clock, node.localNode, node.store.origins(), node.peers, node.table, node.keys, node.settings,
-            node.counters, node.errorHandler, transport, tableAnswers, self, this::onMemberEvent);
+            node.counters, node.errorHandler, transport, tablePublisher, self, this::onMemberEvent);
         memberLookup = new MemberLookup(
             node.clock, node.localNode, node.rtt, node.store, node.peers, node.table, members, tableSync);
         addressBook = new AddressBook(
@@ -184,22 +187,22 @@ public final class GossipAgent implements Agent
         trustSpread = keyExchange == null ? null :
             new TrustListDistributor(
                 node.clock, node.localNode, node.topology, node.peers, node.table, node.keys, node.random,
-                node.errorHandler, keyExchange, members, tableAnswers);
+                node.errorHandler, keyExchange, members, tablePublisher);
         final SyncReceiver syncReceiver =
             new SyncReceiver(
                 node.clock, node.localNode, node.rtt, node.store, node.peers, node.sender, node.table, node.settings,
-                node.counters, lifecycle, claims, requester, heldMessages, syncWriter, tableSync);
+                node.counters, lifecycle, advertisedRanges, requester, retransmitBuffer, syncWriter, tableSync);
         final AckReceiver ackReceiver = new AckReceiver(
-            node.clock, node.localNode, node.rtt, node.peers, node.sender, node.counters, ackWindows, groupProber);
-        final PacketDispatcher bodies = new PacketDispatcher(
+            node.clock, node.localNode, node.rtt, node.peers, node.sender, node.counters, ackWindows, multicastProber);
+        final PacketDispatcher dispatcher = new PacketDispatcher(
             node.localNode, node.peers, node.counters, acceptor, ackCollector, ackReceiver, syncReceiver, requester,
-            answerer, tableSync, pathProber);
+            responder, tableSync, pathMtuProber);
         packetReceiver = new PacketReceiver(
             node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.authenticator,
             node.counters, protection,
-            new Rejections(node.peers, node.counters, node.errorHandler, transport, protection), bodies, idRenewal,
+            new Rejections(node.peers, node.counters, node.errorHandler, transport, protection), dispatcher, idRenewal,
             keyExchange, prober, hotOrigins);
-        final PeriodicSync idleSync = new PeriodicSync(
+        final PeriodicSync periodicSync = new PeriodicSync(
             node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.table, node.random,
             node.settings, node.counters, syncWriter, nowNs());
 
@@ -211,9 +214,10 @@ public final class GossipAgent implements Agent
         lifecycle.originHandler(clients);
         departure = new Departure(
             node.clock, node.localNode, node.rtt, node.store, node.peers, node.sender, node.settings, node.counters,
-            clients, heldMessages, ackCollector);
+            clients, retransmitBuffer, ackCollector);
         gauges = new Gauges(
-            node.clock, node.rtt, node.store, node.peers, node.counters, pushLimit, ackWindows, clients, journalCursor,
+            node.clock, node.rtt, node.store, node.peers, node.counters, congestionWindow, ackWindows, clients,
+            journalCursor,
             new StatusTables(
                 node.clock, node.localNode, node.store.origins(), node.peers, node.sender, node.counters, transport));
         steps = Stream.of(
@@ -226,11 +230,11 @@ public final class GossipAgent implements Agent
             pusher::onCycle, // Relay the messages that were just received.
             this::onTimers,
             // A node that is leaving no longer requests missing messages.
-            () -> departure.isBegun() ? 0 : requester.onCycle(),
-            answerer::onCycle,
-            tableAnswers::onCycle,
+            () -> departure.hasStarted() ? 0 : requester.onCycle(),
+            responder::onCycle,
+            tablePublisher::onCycle,
             hotOrigins::onCycle,
-            idleSync::onCycle,
+            periodicSync::onCycle,
             // Append messages to the journal before delivering them.
             journalCursor == null ? null : (DutyStep)journalCursor::onCycle,
             clients::deliver, // Delivery also detects slow clients that caused the log to fill up in this cycle.
@@ -274,7 +278,7 @@ public final class GossipAgent implements Agent
     /** Attaches a client. Returns false if the client limit is reached or the agent is leaving or closed. */
     public boolean attach(final ClientPort port)
     {
-        return !isClosed && !departure.isBegun() && clients.attach(port);
+        return !isClosed && !departure.hasStarted() && clients.attach(port);
     }
 
     private boolean attachInternal(final ClientPort port)
@@ -317,7 +321,7 @@ public final class GossipAgent implements Agent
      */
     public boolean hasLeft()
     {
-        return isClosed || departure.isOver();
+        return isClosed || departure.isComplete();
     }
 
     /** Returns the current node ID, which {@link IdRenewal} may change at run time. */
@@ -384,7 +388,7 @@ public final class GossipAgent implements Agent
             try
             {
                 clients.close();
-                journalRest();
+                drainToJournal();
                 reportAbandoned();
             }
             finally
@@ -396,9 +400,9 @@ public final class GossipAgent implements Agent
 
     private void reportAbandoned()
     {
-        node.counters.add(CounterDescriptor.CLOSE_ABANDONED, heldMessages.unconfirmedCount());
+        node.counters.add(CounterDescriptor.CLOSE_ABANDONED, retransmitBuffer.unconfirmedCount());
         final long count = node.counters.get(CounterDescriptor.CLOSE_ABANDONED);
-        if (departure.isBegun() && count > 0)
+        if (departure.hasStarted() && count > 0)
         {
             node.errorHandler.onError(new IllegalStateException(
                 "The engine closed before other nodes acknowledged all messages. Messages that may be lost: " + count +
@@ -407,7 +411,7 @@ public final class GossipAgent implements Agent
     }
 
     /** Appends the remaining log records to the journal, for as long as the journal accepts them without waiting. */
-    private void journalRest()
+    private void drainToJournal()
     {
         int work = journalCursor == null ? 0 : 1;
         while (work > 0)
@@ -430,16 +434,16 @@ public final class GossipAgent implements Agent
 
     private long nowNs()
     {
-        return nanoClock.nanoTime() - originNs;
+        return nanoClock.nanoTime() - clockOffsetNs;
     }
 
     private int onTimers()
     {
         int work = ackWindows.onCycle(node.clock.nowNs());
-        pushLimit.onCycle(
-            node.clock.nowNs(), node.rtt.roundTripNs(),
+        congestionWindow.onCycle(
+            node.clock.nowNs(), node.rtt.rttNs(),
             node.topology.isFullMesh() ? Long.MAX_VALUE : PullRequester.PULL_BUDGET);
-        work += heldMessages.onCycle();
+        work += retransmitBuffer.onCycle();
         work += lifecycle.onCycle();
         if (keyExchange != null)
         {
@@ -449,8 +453,8 @@ public final class GossipAgent implements Agent
         work += prober.onCycle();
         members.onCycle();
         work += departure.onCycle();
-        work += pathProber.onCycle();
-        work += groupProber.onCycle();
+        work += pathMtuProber.onCycle();
+        work += multicastProber.onCycle();
         gauges.onCycle();
         return work;
     }

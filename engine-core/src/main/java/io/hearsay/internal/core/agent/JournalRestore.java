@@ -31,11 +31,11 @@ public final class JournalRestore
     private final EngineCounters counters;
     private final int maxRestored;
     private final int spareHoles;
-    private int forgettableCount;
+    private int excessCount;
     private int restoredCount;
     private boolean isBegun;
     /** True if the oldest holes of the origin being restored were skipped because the hole pool ran low. */
-    private boolean isCut;
+    private boolean isTruncated;
     private long id;
     private long highest;
     private Origin origin;
@@ -89,7 +89,7 @@ public final class JournalRestore
             storedCount += isNext && isStored(originId) ? 1 : 0;
         }
 
-        forgettableCount = Math.max(0, storedCount - maxRestored);
+        excessCount = Math.max(0, storedCount - maxRestored);
     }
 
     private boolean isStored(final long originId)
@@ -124,10 +124,10 @@ public final class JournalRestore
     private long restore(final long first, final long last)
     {
         final long base = origin.window.base();
-        final long givenUp = origin.restore(first, last, spareHoles, CycleClock.START_NS);
-        final boolean isFirstCut = givenUp > 0 && !isCut;
-        isCut |= isFirstCut;
-        return isFirstCut ? base + givenUp : givenUp;
+        final long skipped = origin.restore(first, last, spareHoles, CycleClock.START_NS);
+        final boolean isFirstTruncation = skipped > 0 && !isTruncated;
+        isTruncated |= isFirstTruncation;
+        return isFirstTruncation ? base + skipped : skipped;
     }
 
     private boolean isKnown(final long originId)
@@ -145,17 +145,17 @@ public final class JournalRestore
             return;
         }
 
-        if (forgettableCount == 0 && restoredCount < maxRestored)
+        if (excessCount == 0 && restoredCount < maxRestored)
         {
             origin = origins.add(originId, first - 1, CycleClock.START_NS);
-            isCut = false;
+            isTruncated = false;
             restoredCount++;
         }
         else
         {
             counters.increment(CounterDescriptor.ORIGINS_EVICTED);
         }
-        forgettableCount = Math.max(0, forgettableCount - 1);
+        excessCount = Math.max(0, excessCount - 1);
     }
 
     private void end()
@@ -178,10 +178,10 @@ public final class JournalRestore
     private void addHistory()
     {
         final long base = Math.max(0, highest - settings.get(EngineOption.JOIN_HISTORY));
-        if (!isCut && base < origin.window.base() && origins.holes().freeCount() > spareHoles)
+        if (!isTruncated && base < origin.window.base() && origins.holes().freeCount() > spareHoles)
         {
             origin.window.addHistory(base, CycleClock.START_NS);
         }
-        counters.add(CounterDescriptor.HISTORY_SKIPPED, isCut ? 0 : origin.window.base());
+        counters.add(CounterDescriptor.HISTORY_SKIPPED, isTruncated ? 0 : origin.window.base());
     }
 }

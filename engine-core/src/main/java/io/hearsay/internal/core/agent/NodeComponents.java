@@ -52,7 +52,7 @@ public final class NodeComponents
         counters = context.counters();
         errorHandler = context.errorHandler();
         random = context.random();
-        authenticator = context.proof();
+        authenticator = context.authenticator();
         keys = context.protection().senderKeys();
         clock = new CycleClock();
 

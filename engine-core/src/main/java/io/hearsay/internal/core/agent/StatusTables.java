@@ -21,8 +21,8 @@ import io.hearsay.internal.core.spi.PacketTransport;
 final class StatusTables
 {
     /** Large enough to refresh all rows of a small cluster together, which keeps them consistent with the gauges. */
-    private static final int ROWS_AT_ONCE = 16;
-    private static final String OWN_LABEL = "local";
+    private static final int ROWS_PER_UPDATE = 16;
+    private static final String LOCAL_LABEL = "local";
     private static final String OUTBOUND_LABEL = "outbound";
     private static final String INBOUND_LABEL = "inbound";
 
@@ -59,23 +59,23 @@ final class StatusTables
     void onCycle()
     {
         final int peerLimit = Math.min(peers.addressLimit(), peerRows.rowCount());
-        for (int i = 0; i < Math.min(ROWS_AT_ONCE, peerLimit); i++)
+        for (int i = 0; i < Math.min(ROWS_PER_UPDATE, peerLimit); i++)
         {
             nextPeer = nextPeer + 1 < peerLimit ? nextPeer + 1 : 0;
-            showAddress(nextPeer);
+            updatePeerRow(nextPeer);
         }
 
         final int originLimit = Math.min(origins.indexLimit(), originRows.rowCount());
-        for (int i = 0; i < Math.min(ROWS_AT_ONCE, originLimit); i++)
+        for (int i = 0; i < Math.min(ROWS_PER_UPDATE, originLimit); i++)
         {
             nextOrigin = nextOrigin + 1 < originLimit ? nextOrigin + 1 : 0;
-            showOrigin(nextOrigin);
+            updateOriginRow(nextOrigin);
         }
     }
 
-    private void showAddress(final int address)
+    private void updatePeerRow(final int address)
     {
-        if (!peers.isKept(address) || peers.isOwn(address) || peers.isRecheckingOwn(address) ||
+        if (!peers.contains(address) || peers.isLocal(address) || peers.isRecheckingLocal(address) ||
             peers.isAlias(address))
         {
             peerRows.free(address);
@@ -92,13 +92,13 @@ final class StatusTables
         peerRows.set(address, CounterDescriptor.PEER_DISCOVERED, peers.isDiscovered(address));
         if (peer != null)
         {
-            peer.show(peerRows, address, clock.nowNs(), clock.nowMs());
-            peerRows.set(address, CounterDescriptor.PEER_PATH_MTU, sender.pathLength(peer));
+            peer.writeStatus(peerRows, address, clock.nowNs(), clock.nowMs());
+            peerRows.set(address, CounterDescriptor.PEER_PATH_MTU, sender.pathMtu(peer));
         }
         peerRows.end(address);
     }
 
-    private void showOrigin(final int index)
+    private void updateOriginRow(final int index)
     {
         final Origin origin = origins.at(index);
         if (origin == null)
@@ -108,12 +108,12 @@ final class StatusTables
         }
         if (!originRows.isTaken(index))
         {
-            originRows.take(index, origin == localNode.origin() ? OWN_LABEL :
+            originRows.take(index, origin == localNode.origin() ? LOCAL_LABEL :
                 origin.isOutbound() ? OUTBOUND_LABEL : origin.isPointToPoint() ? INBOUND_LABEL : "");
         }
 
         originRows.begin(index, origin.isOutbound() ? origin.wireId() : origin.publisher());
-        origin.show(originRows, index, clock.nowNs(), clock.nowMs());
+        origin.writeStatus(originRows, index, clock.nowNs(), clock.nowMs());
         originRows.end(index);
     }
 }

@@ -131,7 +131,7 @@ final class ClientPublication implements ControlledMessageHandler
 
         if (isPointToPoint && topology.isGone(destination))
         {
-            return publisher.refuse(port.id(), destination) ? skip() : onBackPressure(false);
+            return publisher.reportUndeliverable(port.id(), destination) ? skip() : onBackPressure(false);
         }
 
         final Origin stream = isPointToPoint ? publisher.streamTo(localNode.id(), destination) : localNode.origin();
@@ -194,7 +194,7 @@ final class ClientPublication implements ControlledMessageHandler
         }
         if (fragmented.isUndeliverable() || isPointToPoint && offset == 0 && topology.isGone(destination))
         {
-            if (offset == 0 && !publisher.refuse(port.id(), destination))
+            if (offset == 0 && !publisher.reportUndeliverable(port.id(), destination))
             {
                 return onBackPressure(false);
             }
@@ -220,7 +220,7 @@ final class ClientPublication implements ControlledMessageHandler
         final boolean isBestEffort)
     {
         final int topic = buffer.getInt(index + PublicationDescriptor.TOPIC_OFFSET);
-        final boolean isAppended = stream != null && !publisher.isLimited() &&
+        final boolean isAppended = stream != null && !publisher.isCongested() &&
             publisher.append(stream, port.id(), topic, isBestEffort, buffer, payload, payloadLength);
         published += isAppended ? 1 : 0;
         isTableWrite = isAppended && topic == BatchFlyweight.TABLE_TOPIC && !stream.isPointToPoint();
@@ -261,7 +261,7 @@ final class ClientPublication implements ControlledMessageHandler
 
     private Action onBackPressure(final boolean isDroppable)
     {
-        if (isDroppable && !publisher.isLimited() && port.id() != TablePublisher.ID)
+        if (isDroppable && !publisher.isCongested() && port.id() != TablePublisher.ID)
         {
             return drop();
         }

@@ -257,20 +257,20 @@ public final class ClientSessions implements OriginHandler
     }
 
     @Override
-    public void onBeginningMoved(final Origin origin)
+    public void onBaseMoved(final Origin origin)
     {
         for (int i = 0; i < sessions.size(); i++)
         {
-            sessions.get(i).delivery().onBeginningMoved(origin);
+            sessions.get(i).delivery().onBaseMoved(origin);
         }
     }
 
     @Override
-    public void onForgotten(final int originIndex)
+    public void onReset(final int originIndex)
     {
         for (int i = 0; i < sessions.size(); i++)
         {
-            sessions.get(i).delivery().onForgotten(originIndex);
+            sessions.get(i).delivery().onReset(originIndex);
         }
     }
 }

@@ -40,12 +40,12 @@ interface Delivery extends OriginHandler
     }
 
     @Override
-    default void onBeginningMoved(final Origin origin)
+    default void onBaseMoved(final Origin origin)
     {
     }
 
     @Override
-    default void onForgotten(final int originIndex)
+    default void onReset(final int originIndex)
     {
     }
 

@@ -118,7 +118,7 @@ final class FragmentedPublication
             firstSequence = sequence;
             firstNumber = publisher.lastNumber();
         }
-        publisher.markPart(
+        publisher.markFragment(
             FragmentFlyweight.HEADER_LENGTH + bytesLength, (int)(sequence - firstSequence), offset, messageLength);
         onConsumed(offset, bytesLength, messageLength, false);
     }

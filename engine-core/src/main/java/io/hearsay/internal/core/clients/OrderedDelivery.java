@@ -126,7 +126,7 @@ final class OrderedDelivery implements Delivery
     }
 
     @Override
-    public void onBeginningMoved(final Origin origin)
+    public void onBaseMoved(final Origin origin)
     {
         final int index = origin.index();
         wake(index);
@@ -143,7 +143,7 @@ final class OrderedDelivery implements Delivery
     }
 
     @Override
-    public void onForgotten(final int originIndex)
+    public void onReset(final int originIndex)
     {
         if (originIndex < next.length)
         {
@@ -237,7 +237,7 @@ final class OrderedDelivery implements Delivery
             return false;
         }
 
-        if (!isFull && !reserve.isGivenUp(origin))
+        if (!isFull && !reserve.isUnobtainable(origin))
         {
             return true; // Keep waiting, because a peer has the missing messages and the log has space for them.
         }

@@ -63,7 +63,7 @@ final class ReceiptMarks
         final int countBefore = openCount;
         for (int i = next - openCount & MASK; openCount > 0 && last[i] <= receipts.settled(); i = i + 1 & MASK)
         {
-            if (before[i] < receipts.givenUp())
+            if (before[i] < receipts.lastUnconfirmed())
             {
                 unconfirmed = positions[i];
             }

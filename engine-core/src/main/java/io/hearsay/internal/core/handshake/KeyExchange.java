@@ -27,14 +27,14 @@ import org.agrona.collections.IntArrayQueue;
  */
 public final class KeyExchange
 {
-    private static final long FIRST_REPEAT_NS = 250_000_000L;
-    private static final long LAST_REPEAT_NS = 1_000_000_000L;
+    private static final long MIN_RETRY_NS = 250_000_000L;
+    private static final long MAX_RETRY_NS = 1_000_000_000L;
 
     /** The interval between key offers to the address of a node that is not on the trust list. */
-    private static final long REFUSAL_NS = 60_000_000_000L;
+    private static final long REJECTION_PAUSE_NS = 60_000_000_000L;
 
     /** The interval at which the sender key is rotated, which provides forward secrecy for older traffic. */
-    private static final long KEY_LIFE_NS = 3_600_000_000_000L;
+    private static final long KEY_ROTATION_NS = 3_600_000_000_000L;
 
     /** The time after which a new sender key is activated even if some peers have not received it. */
     private static final long HAND_OVER_NS = 500_000_000L;
@@ -52,16 +52,16 @@ public final class KeyExchange
     private final PacketTransport transport;
     /** Key exchange state by address, for nodes that may need this node's key or are not on the trust list. */
     private final Int2ObjectHashMap<Contact> contacts = new Int2ObjectHashMap<>();
-    private final IntArrayQueue met = new IntArrayQueue(PacketTransport.NULL_ADDRESS);
+    private final IntArrayQueue established = new IntArrayQueue(PacketTransport.NULL_ADDRESS);
     private final SenderKeys.StepHandler stepHandler = this::onStep;
-    private final Predicate<Contact> isDone = this::isDone;
+    private final Predicate<Contact> retryOrFinish = this::retryOrFinish;
     /** Member numbers for which no further "not on the trust list" error is logged. */
     private final BitSet reported = new BitSet();
-    private String twin;
+    private String cloneAddress;
     private int stepCount;
     private long checkNs;
-    private long settledNs;
-    private long drawnNs;
+    private long establishedNs;
+    private long rotatedNs;
     private boolean isHandingOver;
 
     public KeyExchange(
@@ -82,7 +82,7 @@ public final class KeyExchange
         this.keys = keys;
         this.counters = counters;
         this.errorHandler = errorHandler;
-        drawnNs = CycleClock.START_NS;
+        rotatedNs = CycleClock.START_NS;
     }
 
     /**
@@ -104,7 +104,7 @@ public final class KeyExchange
      */
     public boolean mayRespondFromElsewhere(final int address)
     {
-        return clock.nowNs() - settledNs < REFUSAL_NS && peers.at(address) == null &&
+        return clock.nowNs() - establishedNs < REJECTION_PAUSE_NS && peers.at(address) == null &&
             !peers.isCandidate(address) && !contacts.containsKey(address);
     }
 
@@ -112,19 +112,19 @@ public final class KeyExchange
      * Dequeues the address of a node that has completed the key exchange and should be probed, or returns
      * {@link PacketTransport#NULL_ADDRESS}.
      */
-    public int pollMet()
+    public int pollEstablished()
     {
-        return met.pollInt();
+        return established.pollInt();
     }
 
     /**
      * Returns and clears the address of a clone that completed a handshake with this node's identity and ID, or returns
      * null.
      */
-    public String pollTwin()
+    public String pollCloneAddress()
     {
-        final String address = twin;
-        twin = null;
+        final String address = cloneAddress;
+        cloneAddress = null;
         return address;
     }
 
@@ -143,12 +143,12 @@ public final class KeyExchange
         }
 
         final int kind = KeyFlyweight.kind(buffer, body);
-        final boolean hasOurs = KeyFlyweight.knownKey(buffer, body) == keys.localKeyId();
-        final boolean isLacking = keys.keyId(senderId) != KeyFlyweight.newestKey(buffer, body);
-        settledNs = hasOurs && !isLacking ? clock.nowNs() : settledNs;
-        if (peers.isKept(address))
+        final boolean hasLocalKey = KeyFlyweight.knownKey(buffer, body) == keys.localKeyId();
+        final boolean isKeyMissing = keys.keyId(senderId) != KeyFlyweight.newestKey(buffer, body);
+        establishedNs = hasLocalKey && !isKeyMissing ? clock.nowNs() : establishedNs;
+        if (peers.contains(address))
         {
-            contact(address, senderId).hasOurs = hasOurs;
+            contact(address, senderId).hasLocalKey = hasLocalKey;
         }
 
         if (KeyFlyweight.isHandshake(kind))
@@ -156,7 +156,7 @@ public final class KeyExchange
             begin(address, () ->
                 keys.respond(kind, senderId, address, keyId, buffer, body + KeyFlyweight.MESSAGE_OFFSET));
         }
-        else if (isLacking && isAsking(senderId, hasOurs))
+        else if (isKeyMissing && isInitiator(senderId, hasLocalKey))
         {
             begin(address, () -> keys.initiate(senderId, address));
         }
@@ -164,27 +164,27 @@ public final class KeyExchange
         {
             send(address, senderId, KeyFlyweight.HAVE, null);
         }
-        probeIfSettled(address, senderId);
+        probeIfEstablished(address, senderId);
     }
 
     /**
      * Returns true if this node should initiate the handshake. One handshake transfers both keys, so if both nodes need
      * a key, only the node with the lower ID initiates.
      */
-    private boolean isAsking(final long id, final boolean hasOurs)
+    private boolean isInitiator(final long id, final boolean hasLocalKey)
     {
-        return hasOurs || Long.compareUnsigned(localNode.id(), id) <= 0;
+        return hasLocalKey || Long.compareUnsigned(localNode.id(), id) <= 0;
     }
 
     private void begin(final int address, final BooleanSupplier step)
     {
-        if (stepCount >= (peers.isKept(address) ? MAX_STEPS : MAX_STEPS / 2))
+        if (stepCount >= (peers.contains(address) ? MAX_STEPS : MAX_STEPS / 2))
         {
             counters.increment(CounterDescriptor.HANDSHAKES_REJECTED);
         }
         else if (step.getAsBoolean())
         {
-            peers.hold(address);
+            peers.pin(address);
             stepCount++;
         }
     }
@@ -198,14 +198,14 @@ public final class KeyExchange
         }
         else if (nodeId == localNode.id() && kind != KeyFlyweight.ASK)
         {
-            twin = transport.describe(address);
+            cloneAddress = transport.describe(address);
         }
         else
         {
             send(address, nodeId, kind, message);
-            probeIfSettled(address, nodeId);
+            probeIfEstablished(address, nodeId);
         }
-        peers.letGo(address);
+        peers.unpin(address);
     }
 
     /** Records that a peer was removed from the trust list. Always returns true, for use in a removal predicate. */
@@ -221,7 +221,7 @@ public final class KeyExchange
     {
         counters.increment(CounterDescriptor.REJECTED_NOT_ADMITTED);
         final int number = SenderKeys.memberOf(senderId);
-        if (peers.isKept(address))
+        if (peers.contains(address))
         {
             contact(address, senderId);
         }
@@ -236,19 +236,19 @@ public final class KeyExchange
     /** Schedules a key exchange with a known address after it sent a packet encrypted with an unknown key. */
     public void onUnknownKey(final int address)
     {
-        if (peers.isKept(address) && !contacts.containsKey(address))
+        if (peers.contains(address) && !contacts.containsKey(address))
         {
             contact(address, idAt(address)).dueNs = clock.nowNs();
         }
     }
 
     /** Generates a new sender key and starts distributing it to all live peers. */
-    public void draw()
+    public void rotateKey()
     {
         keys.generateKey(localNode.id());
-        drawnNs = clock.nowNs();
+        rotatedNs = clock.nowNs();
         isHandingOver = true;
-        contacts.values().forEach(contact -> contact.hasOurs = false);
+        contacts.values().forEach(contact -> contact.hasLocalKey = false);
         for (int i = 0; i < peers.candidateCount(); i++)
         {
             final Peer peer = peers.candidatePeer(i);
@@ -268,12 +268,12 @@ public final class KeyExchange
         }
 
         checkNs = clock.nowNs();
-        contacts.values().removeIf(isDone);
-        if (clock.nowNs() - drawnNs >= KEY_LIFE_NS)
+        contacts.values().removeIf(retryOrFinish);
+        if (clock.nowNs() - rotatedNs >= KEY_ROTATION_NS)
         {
-            draw();
+            rotateKey();
         }
-        if (isHandingOver && (clock.nowNs() - drawnNs >= HAND_OVER_NS || isHandedOver()))
+        if (isHandingOver && (clock.nowNs() - rotatedNs >= HAND_OVER_NS || isHandedOver()))
         {
             isHandingOver = false;
             keys.activateKey();
@@ -285,7 +285,7 @@ public final class KeyExchange
     {
         for (final Contact contact : contacts.values())
         {
-            if (!contact.hasOurs && isLive(contact))
+            if (!contact.hasLocalKey && isLive(contact))
             {
                 return false;
             }
@@ -297,31 +297,31 @@ public final class KeyExchange
     /**
      * Retries the key exchange with a node if a retry is due. Returns true if the exchange no longer needs tracking.
      */
-    private boolean isDone(final Contact contact)
+    private boolean retryOrFinish(final Contact contact)
     {
         if (clock.nowNs() - contact.dueNs < 0)
         {
             return false;
         }
-        if (!peers.isKept(contact.address))
+        if (!peers.contains(contact.address))
         {
             return true;
         }
         if (!keys.isAdmitted(contact.id))
         {
-            return isForgiven(contact);
+            return retryRejected(contact);
         }
 
         final boolean isLive = isLive(contact);
-        if (isSettled(contact))
+        if (isEstablished(contact))
         {
             if (isLive)
             {
                 return true;
             }
-            met.addInt(contact.address);
+            established.addInt(contact.address);
         }
-        else if (contact.id != localNode.id() && !hasKeyOf(contact) && isAsking(contact.id, contact.hasOurs))
+        else if (contact.id != localNode.id() && !hasKeyOf(contact) && isInitiator(contact.id, contact.hasLocalKey))
         {
             begin(contact.address, () -> keys.initiate(contact.id, contact.address));
         }
@@ -330,40 +330,40 @@ public final class KeyExchange
             offer(contact.address);
         }
         contact.dueNs = clock.nowNs() + contact.intervalNs;
-        contact.intervalNs = Math.min(2 * contact.intervalNs, LAST_REPEAT_NS);
+        contact.intervalNs = Math.min(2 * contact.intervalNs, MAX_RETRY_NS);
         // Further retries for an unresponsive node are left to the regular probe schedule.
-        return contact.intervalNs == LAST_REPEAT_NS && !isLive;
+        return contact.intervalNs == MAX_RETRY_NS && !isLive;
     }
 
     /**
      * Sends a key offer to a rejected address after a one-minute pause, and returns true once it has done so. The
      * rejected packet may have been spoofed, so a legitimate member at that address must get another chance.
      */
-    private boolean isForgiven(final Contact contact)
+    private boolean retryRejected(final Contact contact)
     {
-        final boolean result = contact.intervalNs == REFUSAL_NS;
+        final boolean result = contact.intervalNs == REJECTION_PAUSE_NS;
         if (result)
         {
             send(contact.address, localNode.id(), KeyFlyweight.OFFER, null);
         }
-        contact.intervalNs = REFUSAL_NS;
-        contact.dueNs = clock.nowNs() + REFUSAL_NS;
+        contact.intervalNs = REJECTION_PAUSE_NS;
+        contact.dueNs = clock.nowNs() + REJECTION_PAUSE_NS;
         return result;
     }
 
     /** Schedules a probe if the key exchange with a node is complete but the node is not yet a live peer. */
-    private void probeIfSettled(final int address, final long id)
+    private void probeIfEstablished(final int address, final long id)
     {
         final Contact contact = contacts.get(address);
-        if (contact != null && contact.id == id && isSettled(contact) && !isLive(contact))
+        if (contact != null && contact.id == id && isEstablished(contact) && !isLive(contact))
         {
-            met.addInt(address);
+            established.addInt(address);
         }
     }
 
-    private boolean isSettled(final Contact contact)
+    private boolean isEstablished(final Contact contact)
     {
-        return contact.hasOurs && hasKeyOf(contact);
+        return contact.hasLocalKey && hasKeyOf(contact);
     }
 
     /**
@@ -393,7 +393,7 @@ public final class KeyExchange
         Contact contact = contacts.get(address);
         if (contact == null || keys.isAdmitted(id) && !keys.isAdmitted(contact.id))
         {
-            contact = new Contact(address, id, clock.nowNs() + FIRST_REPEAT_NS);
+            contact = new Contact(address, id, clock.nowNs() + MIN_RETRY_NS);
             contacts.put(address, contact);
         }
         contact.id = id;
@@ -421,9 +421,9 @@ public final class KeyExchange
     {
         private final int address;
         private long id;
-        private boolean hasOurs;
+        private boolean hasLocalKey;
         private long dueNs;
-        private long intervalNs = FIRST_REPEAT_NS;
+        private long intervalNs = MIN_RETRY_NS;
 
         private Contact(final int address, final long id, final long dueNs)
         {

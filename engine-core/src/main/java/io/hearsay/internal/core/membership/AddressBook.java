@@ -26,7 +26,7 @@ public final class AddressBook
     private static final int MAX_REPORTED = 1_024;
 
     /** All addresses of a list up to this size are probed together, so their order does not matter. */
-    private static final int PROBED_AT_ONCE = PeerTable.MAX_PROBES_PER_SECOND;
+    private static final int MAX_PROBE_BURST = PeerTable.MAX_PROBES_PER_SECOND;
 
     /** The time after startup at which a node without peers logs an error. It allows several probes per address. */
     private static final long FIRST_PEER_NS = 10_000_000_000L;
@@ -40,7 +40,7 @@ public final class AddressBook
     private final Members members;
     private final AtomicReference<String[]> discovered = new AtomicReference<>();
     /** The latest discovery result, or null before the first result. */
-    private String[] answer;
+    private String[] discoveryResult;
     private List<String> memberAddresses = List.of();
     private Set<String> reported = Set.of();
     private boolean isStarting = true;
@@ -84,21 +84,21 @@ public final class AddressBook
         if (isStarting && clock.nowNs() - CycleClock.START_NS >= FIRST_PEER_NS)
         {
             isStarting = false;
-            reportIfAlone();
+            reportIfIsolated();
         }
 
-        final String[] news = discovered.get() == null ? null : discovered.getAndSet(null);
-        answer = news == null ? answer : news;
+        final String[] update = discovered.get() == null ? null : discovered.getAndSet(null);
+        discoveryResult = update == null ? discoveryResult : update;
         final List<String> changed = members.changedAddresses();
         memberAddresses = changed == null ? memberAddresses : changed;
-        if (news == null && changed == null)
+        if (update == null && changed == null)
         {
             return 0;
         }
 
-        final String[] named = answer == null ? new String[0] : answer;
-        return apply(memberAddresses.isEmpty() ? named :
-            Stream.concat(Arrays.stream(named), memberAddresses.stream()).distinct().toArray(String[]::new));
+        final String[] seeds = discoveryResult == null ? new String[0] : discoveryResult;
+        return apply(memberAddresses.isEmpty() ? seeds :
+            Stream.concat(Arrays.stream(seeds), memberAddresses.stream()).distinct().toArray(String[]::new));
     }
 
     /**
@@ -109,10 +109,10 @@ public final class AddressBook
     private int apply(final String[] rawAddresses)
     {
         int changes = 0;
-        boolean isConclusive = answer != null;
+        boolean isConclusive = discoveryResult != null;
         final int count = rawAddresses.length;
-        final int start = count <= PROBED_AT_ONCE ? 0 : (int)Long.remainderUnsigned(localNode.id(), count);
-        peers.discovery().beginDiscovery(count);
+        final int start = count <= MAX_PROBE_BURST ? 0 : (int)Long.remainderUnsigned(localNode.id(), count);
+        peers.discovery().beginUpdate(count);
         areAllApplied = true;
         for (int i = 0; i < count; i++)
         {
@@ -134,12 +134,12 @@ public final class AddressBook
             }
         }
 
-        return changes + peers.discovery().endDiscovery(isConclusive);
+        return changes + peers.discovery().endUpdate(isConclusive);
     }
 
-    private void reportIfAlone()
+    private void reportIfIsolated()
     {
-        if (peers.isFirstExpected())
+        if (peers.isAwaitingFirstPeer())
         {
             errorHandler.onError(new IllegalStateException(
                 "No other node responded in the first 10 s. Check that other nodes are running, that " +
@@ -149,16 +149,16 @@ public final class AddressBook
 
     private void report(final String raw)
     {
-        final String shown = String.valueOf(raw);
+        final String text = String.valueOf(raw);
         if (reported.isEmpty())
         {
             reported = new HashSet<>();
         }
-        if (reported.size() < MAX_REPORTED && reported.add(shown))
+        if (reported.size() < MAX_REPORTED && reported.add(text))
         {
             counters.increment(CounterDescriptor.ADDRESSES_INVALID);
             errorHandler.onError(new IllegalArgumentException(
-                "Ignoring invalid discovery address \"" + shown + "\": " + transport.rejectionReason(raw) + "."));
+                "Ignoring invalid discovery address \"" + text + "\": " + transport.rejectionReason(raw) + "."));
         }
     }
 }

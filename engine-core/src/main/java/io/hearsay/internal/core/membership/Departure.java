@@ -29,14 +29,14 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class Departure
 {
-    private static final int STAYING = 0;
+    private static final int RUNNING = 0;
     private static final int BEGINNING = 1;
     private static final int DRAINING = 2;
-    private static final int PARTING = 3;
+    private static final int NOTIFYING = 3;
     private static final int LEFT = 4;
 
     /** Maximum number of leave notifications per peer. A peer that misses all of them detects a failure instead. */
-    private static final int MAX_FAREWELLS = 5;
+    private static final int MAX_NOTIFICATIONS = 5;
     /** Number of probe rounds without a response after which a leaving node concludes that it has no peers. */
     private static final int MAX_PROBE_ROUNDS = 3;
     private static final int ADDRESSES_PER_CYCLE = 64;
@@ -51,12 +51,12 @@ public final class Departure
     private final Settings settings;
     private final EngineCounters counters;
     private final ClientSessions clients;
-    private final RetransmitBuffer heldMessages;
+    private final RetransmitBuffer retransmitBuffer;
     private final AckCollector ackCollector;
     private final long closeTimeoutNs;
     private final long ackTimeoutNs;
-    private final BatchSlice part = new BatchSlice();
-    private int phase = STAYING;
+    private final BatchSlice slice = new BatchSlice();
+    private int phase = RUNNING;
     private long deadlineNs;
     private long roundNs;
     private int roundCount;
@@ -72,7 +72,7 @@ public final class Departure
         final Settings settings,
         final EngineCounters counters,
         final ClientSessions clients,
-        final RetransmitBuffer heldMessages,
+        final RetransmitBuffer retransmitBuffer,
         final AckCollector ackCollector)
     {
         this.clock = clock;
@@ -85,7 +85,7 @@ public final class Departure
         this.settings = settings;
         this.counters = counters;
         this.clients = clients;
-        this.heldMessages = heldMessages;
+        this.retransmitBuffer = retransmitBuffer;
         this.ackCollector = ackCollector;
         closeTimeoutNs = settings.get(EngineOption.CLOSE_TIMEOUT);
         ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
@@ -96,12 +96,12 @@ public final class Departure
         phase = Math.max(phase, BEGINNING);
     }
 
-    public boolean isBegun()
+    public boolean hasStarted()
     {
-        return phase != STAYING;
+        return phase != RUNNING;
     }
 
-    public boolean isOver()
+    public boolean isComplete()
     {
         return phase == LEFT;
     }
@@ -113,15 +113,15 @@ public final class Departure
             case BEGINNING:
                 deadlineNs = clock.nowNs() + closeTimeoutNs;
                 clients.leave();
-                heldMessages.discard(TablePublisher.ID);
+                retransmitBuffer.discard(TablePublisher.ID);
                 phase = DRAINING;
                 return 1;
 
             case DRAINING:
                 return drain();
 
-            case PARTING:
-                return sendFarewells();
+            case NOTIFYING:
+                return notifyPeers();
 
             default:
                 return 0;
@@ -131,16 +131,16 @@ public final class Departure
     private int drain()
     {
         final boolean isPublished = clients.isPublished();
-        final boolean isHeldInVain = (!isPublished || log.unackedLength() > 0) && isAlone();
-        if (isHeldInVain)
+        final boolean hasNoRecipient = (!isPublished || log.unackedLength() > 0) && isIsolated();
+        if (hasNoRecipient)
         {
             // Otherwise unacknowledged messages could fill the log and block the clients' remaining messages.
-            heldMessages.stopHolding();
+            retransmitBuffer.markIsolated();
         }
-        if (isPublished && (log.unackedLength() == 0 || isHeldInVain) || isExpired())
+        if (isPublished && (log.unackedLength() == 0 || hasNoRecipient) || isExpired())
         {
             sender.leave();
-            phase = PARTING;
+            phase = NOTIFYING;
             roundCount = 0;
             nextAddress = peers.addressLimit();
             return 1;
@@ -153,13 +153,13 @@ public final class Departure
      * Returns true if no other node has responded. Discovered addresses are first probed again, because earlier probes
      * may be in flight or lost.
      */
-    private boolean isAlone()
+    private boolean isIsolated()
     {
-        if (peers.provenCount() > 0 || roundCount > 0 && clock.nowNs() - roundNs < ackTimeoutNs)
+        if (peers.peerCount() > 0 || roundCount > 0 && clock.nowNs() - roundNs < ackTimeoutNs)
         {
             return false;
         }
-        if (roundCount == MAX_PROBE_ROUNDS || peers.candidateCount() == 0 && peers.discovery().isDiscoveryAnswered())
+        if (roundCount == MAX_PROBE_ROUNDS || peers.candidateCount() == 0 && peers.discovery().hasConclusiveResult())
         {
             return true;
         }
@@ -173,7 +173,7 @@ public final class Departure
         return false;
     }
 
-    private int sendFarewells()
+    private int notifyPeers()
     {
         if (nextAddress < peers.addressLimit())
         {
@@ -182,10 +182,10 @@ public final class Departure
             return sent;
         }
 
-        final boolean isRoundOver = clock.nowNs() - roundNs >= rtt.rtoNs(rtt.roundTripNs());
-        final boolean isKnown =
+        final boolean isRoundOver = clock.nowNs() - roundNs >= rtt.rtoNs(rtt.rttNs());
+        final boolean areAllNotified =
             roundCount > 0 && peers.livePeerCount() == 0 && (isRoundOver || ackCollector.isEmpty());
-        if (isKnown || roundCount > 0 && isExpired() || roundCount == MAX_FAREWELLS && isRoundOver)
+        if (areAllNotified || roundCount > 0 && isExpired() || roundCount == MAX_NOTIFICATIONS && isRoundOver)
         {
             phase = LEFT;
         }
@@ -213,11 +213,11 @@ public final class Departure
             final int record = retainedIndex.get(localNode.origin().index(), sequence);
             if (record >= 0 && isRecent(record))
             {
-                part.selectRest(
+                slice.selectRest(
                     logBuffer, record + RecordDescriptor.BODY_OFFSET,
                     record + RecordDescriptor.length(logBuffer, record), 0);
-                part.copyTo(sender.packet(), PacketFlyweight.BODY_OFFSET, 1);
-                sender.seal(PacketFlyweight.PULL_RESPONSE, part.length(), clock.nowUs());
+                slice.copyTo(sender.packet(), PacketFlyweight.BODY_OFFSET, 1);
+                sender.seal(PacketFlyweight.PULL_RESPONSE, slice.length(), clock.nowUs());
                 sendToLivePeers();
                 sequence = RecordDescriptor.last(logBuffer, record);
             }

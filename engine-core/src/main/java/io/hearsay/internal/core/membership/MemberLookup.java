@@ -100,17 +100,17 @@ public final class MemberLookup implements MemberSource
     public MemberChange newChange(final long nodeId, final int event)
     {
         final Peer peer = peers.find(nodeId);
-        final long heardNs =
-            nodeId == localNode.id() ? clock.nowNs() : peer != null ? peer.lastSeenNs() : members.lastHeardNs(nodeId);
-        final long heardMs = heardNs == 0 ? 0 : clock.nowMs() - (clock.nowNs() - heardNs) / CycleClock.MS_NS;
-        return new MemberChange(nodeId, event, entryOf(nodeId), heardMs, log.head());
+        final long lastSeenNs =
+            nodeId == localNode.id() ? clock.nowNs() : peer != null ? peer.lastSeenNs() : members.lastSeenNs(nodeId);
+        final long lastSeenMs = lastSeenNs == 0 ? 0 : clock.nowMs() - (clock.nowNs() - lastSeenNs) / CycleClock.MS_NS;
+        return new MemberChange(nodeId, event, entryOf(nodeId), lastSeenMs, log.head());
     }
 
     @Override
     public void requestEntry(final long nodeId, final int address)
     {
         final Peer peer = peers.at(address);
-        if (peer != null && clock.nowNs() - requestedNs >= Math.max(REQUEST_INTERVAL_NS, 2 * rtt.roundTripNs(peer)))
+        if (peer != null && clock.nowNs() - requestedNs >= Math.max(REQUEST_INTERVAL_NS, 2 * rtt.rttNs(peer)))
         {
             requestedNs = clock.nowNs();
             MemberEntry.putKey(key, 0, nodeId, 0);

@@ -41,11 +41,11 @@ public final class Members
      * A member's entry is removed after it has been absent this long. A member that was only partitioned republishes
      * its entry.
      */
-    private static final long FORGOTTEN_NS = 3_600_000_000_000L;
+    private static final long EXPIRY_NS = 3_600_000_000_000L;
 
     private static final long CHECK_INTERVAL_NS = CycleClock.MS_NS;
-    private static final int CHECKED_AT_ONCE = 4;
-    private static final int MAX_UNHEARD = 8;
+    private static final int MEMBERS_PER_CHECK = 4;
+    private static final int MAX_UNREACHABLE = 8;
 
     private final CycleClock clock;
     private final LocalNode localNode;
@@ -56,7 +56,7 @@ public final class Members
     private final EngineCounters counters;
     private final SharedOptions sharedOptions;
     private final PacketTransport transport;
-    private final TablePublisher entries;
+    private final TablePublisher tablePublisher;
     private final Listener listener;
     private final CounterTable memberRows;
     private final long peerTimeoutNs;
@@ -68,16 +68,16 @@ public final class Members
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1_024);
 
     /** The member entry that describes this node. */
-    private MemberEntry own;
+    private MemberEntry localEntry;
     /** The node ID under which the local member entry was last published. */
-    private long ownId;
-    private boolean isOwnDue = true;
+    private long announcedId;
+    private boolean isAnnouncementDue = true;
     private long announcedNs;
     private long checkNs;
     private int next;
     private int presentCount;
     private boolean areAddressesChanged;
-    private boolean isReachChanged;
+    private boolean isReachabilityChanged;
 
     public Members(
         final CycleClock clock,
@@ -90,7 +90,7 @@ public final class Members
         final EngineCounters counters,
         final ErrorHandler errorHandler,
         final PacketTransport transport,
-        final TablePublisher entries,
+        final TablePublisher tablePublisher,
         final MemberEntry self,
         final Listener listener)
     {
@@ -103,11 +103,11 @@ public final class Members
         this.counters = counters;
         this.sharedOptions = new SharedOptions(settings, errorHandler);
         this.transport = transport;
-        this.entries = entries;
+        this.tablePublisher = tablePublisher;
         this.listener = listener;
         memberRows = counters.table(CounterScope.MEMBER);
         peerTimeoutNs = settings.get(EngineOption.PEER_TIMEOUT);
-        own = sharedOptions.addTo(self);
+        localEntry = sharedOptions.addTo(self);
         table.onMembers(this::onEntry);
     }
 
@@ -132,13 +132,13 @@ public final class Members
     MemberEntry entryOf(final long id)
     {
         final Member member = memberById.get(id);
-        return member != null ? member.entry : id == localNode.id() ? own : MemberEntry.UNKNOWN;
+        return member != null ? member.entry : id == localNode.id() ? localEntry : MemberEntry.UNKNOWN;
     }
 
-    long lastHeardNs(final long id)
+    long lastSeenNs(final long id)
     {
         final Member member = memberById.get(id);
-        return member == null ? 0 : member.heardNs;
+        return member == null ? 0 : member.lastSeenNs;
     }
 
     /**
@@ -183,19 +183,19 @@ public final class Members
         final MemberEntry entry = described.get() == null ? null : described.getAndSet(null);
         if (entry != null)
         {
-            own = sharedOptions.addTo(entry);
-            isReachChanged = true; // The list of unreachable members must be added to the new entry.
-            isOwnDue = true;
+            localEntry = sharedOptions.addTo(entry);
+            isReachabilityChanged = true; // The list of unreachable members must be added to the new entry.
+            isAnnouncementDue = true;
         }
-        if (ownId == localNode.id() && (!isOwnDue || clock.nowNs() - announcedNs < CHECK_INTERVAL_NS))
+        if (announcedId == localNode.id() && (!isAnnouncementDue || clock.nowNs() - announcedNs < CHECK_INTERVAL_NS))
         {
             return false;
         }
 
-        ownId = localNode.id();
+        announcedId = localNode.id();
         announcedNs = clock.nowNs();
-        isOwnDue = !entries.publish(buffer, own.put(buffer, 0, ownId));
-        return !isOwnDue;
+        isAnnouncementDue = !tablePublisher.publish(buffer, localEntry.put(buffer, 0, announcedId));
+        return !isAnnouncementDue;
     }
 
     public void onCycle()
@@ -214,12 +214,12 @@ public final class Members
         }
 
         checkNs = clock.nowNs();
-        if (isReachChanged)
+        if (isReachabilityChanged)
         {
-            isReachChanged = false;
-            noteUnheard();
+            isReachabilityChanged = false;
+            updateUnreachable();
         }
-        for (int i = Math.min(CHECKED_AT_ONCE, members.size()); i > 0; i--)
+        for (int i = Math.min(MEMBERS_PER_CHECK, members.size()); i > 0; i--)
         {
             next = next + 1 < members.size() ? next + 1 : 0;
             check(members.get(next));
@@ -227,16 +227,16 @@ public final class Members
     }
 
     /** Lists the unreachable members in this node's member entry, which helps operators to locate a partition. */
-    private void noteUnheard()
+    private void updateUnreachable()
     {
-        final String unheard = members.stream()
+        final String unreachable = members.stream()
             .filter(member -> member.wasPresent && !member.isPresent && !member.isRemoved && !hasLeft(member, null))
             .map(member -> member.entry.get(MemberEntry.NAME))
-            .sorted().limit(MAX_UNHEARD).collect(Collectors.joining(","));
-        if (!unheard.equals(own.get(MemberEntry.UNREACHABLE)))
+            .sorted().limit(MAX_UNREACHABLE).collect(Collectors.joining(","));
+        if (!unreachable.equals(localEntry.get(MemberEntry.UNREACHABLE)))
         {
-            own = own.with(MemberEntry.UNREACHABLE, unheard);
-            isOwnDue = true;
+            localEntry = localEntry.with(MemberEntry.UNREACHABLE, unreachable);
+            isAnnouncementDue = true;
         }
     }
 
@@ -244,7 +244,7 @@ public final class Members
      * Stores the buffered member entry in the local table without publishing it. Every node derives the same entry and
      * version, so the tables converge without an exchange.
      */
-    private void keep(final long id, final int length, final long version)
+    private void storeLocally(final long id, final int length, final long version)
     {
         table.storeUnpublished(buffer, length, version, id, clock.nowUs());
     }
@@ -257,7 +257,7 @@ public final class Members
         if (EntryFlyweight.isRemoved(source, offset))
         {
             // Republish the local member entry if other nodes removed it during a long partition.
-            isOwnDue |= id == localNode.id();
+            isAnnouncementDue |= id == localNode.id();
             if (known != null)
             {
                 known.isRemoved = true;
@@ -275,13 +275,13 @@ public final class Members
         member.isChanged |= member.entry == null || entry.isUpdateOf(member.entry);
         if (member.entry != null && entry.get(MemberEntry.LEFT).isEmpty() == member.hasLeft())
         {
-            isReachChanged = true;
+            isReachabilityChanged = true;
             areAddressesChanged = true;
         }
         member.entry = entry;
         member.isLeft = !entry.get(MemberEntry.LEFT).isEmpty();
         member.address = entry.get(MemberEntry.ADDRESS);
-        member.unheardCount = entry.unreachable().size();
+        member.unreachableCount = entry.unreachable().size();
         // Report the departure of a previous member at the same address before the new member's join.
         if (known == null)
         {
@@ -302,32 +302,34 @@ public final class Members
     private void check(final Member member)
     {
         final Peer peer = peers.find(member.id);
-        final boolean isPresent = member.id == localNode.id() || isHeard(member, peer);
+        final boolean isPresent = member.id == localNode.id() || isAlive(member, peer);
         if (isPresent)
         {
             member.presentNs = clock.nowNs();
         }
         if (isPresent != member.isPresent || isPresent && member.isChanged)
         {
-            tell(member, isPresent, peer);
+            notifyListener(member, isPresent, peer);
         }
 
         final boolean isGone = !isPresent && !member.isPresent;
         if (isGone && member.isRemoved)
         {
-            forget(member);
+            remove(member);
             return;
         }
-        if (isGone && (clock.nowNs() - member.presentNs >= FORGOTTEN_NS || isFormerLife(member)))
+        if (isGone && (clock.nowNs() - member.presentNs >= EXPIRY_NS || isPreviousIncarnation(member)))
         {
-            keep(member.id, MemberEntry.putKey(buffer, 0, member.id, EntryFlyweight.REMOVED), member.version + 1);
+            storeLocally(
+                member.id, MemberEntry.putKey(buffer, 0, member.id, EntryFlyweight.REMOVED), member.version + 1);
         }
         else if (peer != null && peer.hasDeparted() && !member.hasLeft())
         {
             // Record the departure in the table, so that nodes that join later do not treat it as a failure.
-            keep(member.id, member.entry.with(MemberEntry.LEFT, "1").put(buffer, 0, member.id), member.version + 1);
+            storeLocally(
+                member.id, member.entry.with(MemberEntry.LEFT, "1").put(buffer, 0, member.id), member.version + 1);
         }
-        show(member, peer);
+        writeStatus(member, peer);
         // Update the member count last, so that a reader who sees the new count also finds the status row.
         counters.set(CounterDescriptor.MEMBERS, presentCount);
     }
@@ -344,7 +346,7 @@ public final class Members
         return member.hasLeft() || peer != null && peer.hasDeparted() || !isAdmitted(member);
     }
 
-    private boolean isHeard(final Member member, final Peer peer)
+    private boolean isAlive(final Member member, final Peer peer)
     {
         if (!isAdmitted(member))
         {
@@ -355,7 +357,7 @@ public final class Members
         if (origin != null && origin.window.highest() > member.highest)
         {
             member.highest = origin.window.highest();
-            member.newsNs = clock.nowNs();
+            member.lastMessageNs = clock.nowNs();
         }
         if (peer == null)
         {
@@ -368,16 +370,16 @@ public final class Members
 
         // An unreachable member remains present while other nodes relay its new messages. Relayed messages do not
         // revive a failed member, because they may be old.
-        return member.isPresent && !member.hasLeft() && clock.nowNs() - member.newsNs < peerTimeoutNs;
+        return member.isPresent && !member.hasLeft() && clock.nowNs() - member.lastMessageNs < peerTimeoutNs;
     }
 
     /** Returns true if a member has this node's address and is therefore a previous incarnation of this node. */
-    private boolean isFormerLife(final Member member)
+    private boolean isPreviousIncarnation(final Member member)
     {
-        return !member.address.isEmpty() && member.address.equals(own.get(MemberEntry.ADDRESS));
+        return !member.address.isEmpty() && member.address.equals(localEntry.get(MemberEntry.ADDRESS));
     }
 
-    private void tell(final Member member, final boolean isPresent, final Peer peer)
+    private void notifyListener(final Member member, final boolean isPresent, final Peer peer)
     {
         final int event = !isPresent ?
             (hasLeft(member, peer) ? DeliveryDescriptor.MEMBER_LEFT : DeliveryDescriptor.MEMBER_FAILED) :
@@ -386,7 +388,7 @@ public final class Members
         {
             presentCount += isPresent ? 1 : -1;
             areAddressesChanged = true;
-            isReachChanged = true;
+            isReachabilityChanged = true;
             member.isPresent = isPresent;
             member.wasPresent = true;
         }
@@ -404,10 +406,10 @@ public final class Members
         }
 
         member.isCompared = true;
-        sharedOptions.reportDifferences(own, member.entry);
+        sharedOptions.reportDifferences(localEntry, member.entry);
     }
 
-    private void show(final Member member, final Peer peer)
+    private void writeStatus(final Member member, final Peer peer)
     {
         if (member.row == CounterTable.NO_ROW)
         {
@@ -419,9 +421,9 @@ public final class Members
             memberRows.take(member.row, member.entry.get(MemberEntry.NAME));
         }
 
-        member.heardNs =
-            member.id == localNode.id() ? clock.nowNs() : peer == null ? member.heardNs : peer.lastSeenNs();
-        final long silentNs = clock.nowNs() - member.heardNs;
+        member.lastSeenNs =
+            member.id == localNode.id() ? clock.nowNs() : peer == null ? member.lastSeenNs : peer.lastSeenNs();
+        final long silentNs = clock.nowNs() - member.lastSeenNs;
         final boolean isSilent = silentNs >= peerTimeoutNs / 2 + peerTimeoutNs / 10;
         final boolean isExpected = !member.wasPresent && clock.nowNs() - member.presentNs < peerTimeoutNs;
         final boolean hasLeft = !member.isPresent && hasLeft(member, peer);
@@ -430,14 +432,14 @@ public final class Members
             hasLeft ? MemberEntry.STATE_LEFT : !member.isPresent && !isExpected ? MemberEntry.STATE_FAILED :
                 isSilent ? MemberEntry.STATE_SILENT : MemberEntry.STATE_ALIVE);
         memberRows.set(member.row, CounterDescriptor.MEMBER_LAST_SEEN,
-            member.heardNs == 0 ? 0 : clock.nowMs() - silentNs / CycleClock.MS_NS);
-        memberRows.set(member.row, CounterDescriptor.MEMBER_UNREACHABLE_MEMBERS, member.unheardCount);
+            member.lastSeenNs == 0 ? 0 : clock.nowMs() - silentNs / CycleClock.MS_NS);
+        memberRows.set(member.row, CounterDescriptor.MEMBER_UNREACHABLE_MEMBERS, member.unreachableCount);
         memberRows.end(member.row);
     }
 
-    private void forget(final Member member)
+    private void remove(final Member member)
     {
-        isReachChanged = true;
+        isReachabilityChanged = true;
         areAddressesChanged = true;
         memberRows.free(member.row);
         memberById.remove(member.id);
@@ -465,13 +467,13 @@ public final class Members
         private boolean isLeft;
         private boolean isRemoved;
         private boolean isCompared;
-        private long heardNs;
-        private int unheardCount;
+        private long lastSeenNs;
+        private int unreachableCount;
         /** The time at which the member was last alive, or at which its entry arrived if it has never been alive. */
         private long presentNs;
         /** The highest known sequence of the member's broadcasts, used to detect that it is still publishing. */
         private long highest;
-        private long newsNs;
+        private long lastMessageNs;
         private int row = CounterTable.NO_ROW;
 
         private Member(final long id, final long nowNs)

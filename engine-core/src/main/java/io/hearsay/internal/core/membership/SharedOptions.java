@@ -44,17 +44,17 @@ final class SharedOptions
         return result;
     }
 
-    void reportDifferences(final MemberEntry own, final MemberEntry remote)
+    void reportDifferences(final MemberEntry localEntry, final MemberEntry remote)
     {
         final StringBuilder differences = new StringBuilder();
         for (final EngineOption option : SHARED_OPTIONS)
         {
-            final String theirs = remote.get(option.key());
-            if (!theirs.isEmpty() && !theirs.equals(own.get(option.key())))
+            final String remoteValue = remote.get(option.key());
+            if (!remoteValue.isEmpty() && !remoteValue.equals(localEntry.get(option.key())))
             {
                 differences.append(differences.isEmpty() ? "" : ", ")
-                    .append(option.key()).append('=').append(theirs).append(" (local value ")
-                    .append(own.get(option.key())).append(')');
+                    .append(option.key()).append('=').append(remoteValue).append(" (local value ")
+                    .append(localEntry.get(option.key())).append(')');
             }
         }
         if (!differences.isEmpty())

@@ -37,7 +37,7 @@ public final class TrustListDistributor
     private final ErrorHandler errorHandler;
     private final KeyExchange keyExchange;
     private final Members members;
-    private final TablePublisher entries;
+    private final TablePublisher tablePublisher;
 
     /** The trust list currently stored in the table, or null if there is none. */
     private byte[] inTable;
@@ -56,7 +56,7 @@ public final class TrustListDistributor
         final ErrorHandler errorHandler,
         final KeyExchange keyExchange,
         final Members members,
-        final TablePublisher entries)
+        final TablePublisher tablePublisher)
     {
         this.clock = clock;
         this.localNode = localNode;
@@ -68,19 +68,19 @@ public final class TrustListDistributor
         this.errorHandler = errorHandler;
         this.keyExchange = keyExchange;
         this.members = members;
-        this.entries = entries;
+        this.tablePublisher = tablePublisher;
         table.onTrustList(this::onEntry);
     }
 
     public void onCycle()
     {
-        final int news = keys.pollList();
-        if (news == SenderKeys.LIST_ADOPTED)
+        final int result = keys.pollList();
+        if (result == SenderKeys.LIST_ADOPTED)
         {
             onAdopted();
             putAfter(0);
         }
-        else if (news == SenderKeys.LIST_REJECTED || !isTableComplete && table.isComplete())
+        else if (result == SenderKeys.LIST_REJECTED || !isTableComplete && table.isComplete())
         {
             isTableComplete |= table.isComplete();
             putAfter(random.nextLong(MAX_DELAY_NS));
@@ -100,7 +100,7 @@ public final class TrustListDistributor
     private boolean put()
     {
         final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        return entries.publish(buffer, TrustEntry.put(buffer, 0, keys.list()));
+        return tablePublisher.publish(buffer, TrustEntry.put(buffer, 0, keys.list()));
     }
 
     private void onAdopted()
@@ -108,7 +108,7 @@ public final class TrustListDistributor
         // Also reset departed peers, because a removed member could have forged their leave notifications.
         peers.removeIf(id -> keys.isAdmitted(id) ? topology.isGone(id) : keyExchange.onRemoved(id));
         members.onTrustChanged();
-        keyExchange.draw();
+        keyExchange.rotateKey();
         if (!keys.isAdmitted(localNode.id()))
         {
             errorHandler.onError(new IllegalStateException(

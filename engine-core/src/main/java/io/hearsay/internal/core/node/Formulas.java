@@ -8,11 +8,11 @@ public final class Formulas
 {
     private static final long MIN_SYNC_INTERVAL_NS = 100_000;
     private static final long UNKNOWN_SYNC_INTERVAL_NS = 10_000_000;
-    private static final long MIN_ACK_DEADLINE_NS = 5_000_000;
-    private static final long MIN_PULL_DEADLINE_NS = 10_000_000;
-    private static final long MIN_SHORT_PULL_DEADLINE_NS = 2_000_000;
+    private static final long MIN_RTO_NS = 5_000_000;
+    private static final long MIN_REQUEST_TIMEOUT_NS = 10_000_000;
+    private static final long MIN_SHORT_REQUEST_TIMEOUT_NS = 2_000_000;
 
-    private static final int MAX_UNPACED = 3;
+    private static final int FIRST_DELAYED_RETRY = 3;
     private static final int MAX_DOUBLINGS = 8;
     private static final int GAP_STEPS = 16;
 
@@ -41,16 +41,16 @@ public final class Formulas
     }
 
     /** Returns the interval between the sync rounds that advertise new messages: twice the RTT, and at least 100 µs. */
-    static long syncIntervalNs(final long roundTripNs)
+    static long syncIntervalNs(final long rttNs)
     {
-        return roundTripNs == 0 ? UNKNOWN_SYNC_INTERVAL_NS : Math.max(MIN_SYNC_INTERVAL_NS, 2 * roundTripNs);
+        return rttNs == 0 ? UNKNOWN_SYNC_INTERVAL_NS : Math.max(MIN_SYNC_INTERVAL_NS, 2 * rttNs);
     }
 
     /**
      * Returns how long to wait for some peer to advertise a missing message: twice the duration of all sync rounds,
      * plus the ACK timeout.
      */
-    public static long hearsayNs(final int rounds, final long syncIntervalNs, final long ackTimeoutNs)
+    public static long advertisementTimeoutNs(final int rounds, final long syncIntervalNs, final long ackTimeoutNs)
     {
         return 2L * rounds * syncIntervalNs + ackTimeoutNs;
     }
@@ -67,16 +67,16 @@ public final class Formulas
     /**
      * Returns the shorter sync interval that follows an interval without new messages: one RTT, and at least 100 µs.
      */
-    static long quietSyncIntervalNs(final long roundTripNs)
+    static long quietSyncIntervalNs(final long rttNs)
     {
-        return roundTripNs == 0 ? UNKNOWN_SYNC_INTERVAL_NS : Math.max(MIN_SYNC_INTERVAL_NS, roundTripNs);
+        return rttNs == 0 ? UNKNOWN_SYNC_INTERVAL_NS : Math.max(MIN_SYNC_INTERVAL_NS, rttNs);
     }
 
     /** Returns the RTT-based lower bound of the retransmission timeout (RTO) for a push. */
-    static long ackDeadlineNs(final long roundTripNs, final long ackDelayNs, final long ackTimeoutNs)
+    static long minRtoNs(final long rttNs, final long ackDelayNs, final long ackTimeoutNs)
     {
-        return roundTripNs == 0 ?
-            ackTimeoutNs : Math.min(ackTimeoutNs, Math.max(MIN_ACK_DEADLINE_NS, 3 * roundTripNs + 2 * ackDelayNs));
+        return rttNs == 0 ?
+            ackTimeoutNs : Math.min(ackTimeoutNs, Math.max(MIN_RTO_NS, 3 * rttNs + 2 * ackDelayNs));
     }
 
     /**
@@ -85,20 +85,20 @@ public final class Formulas
      * @param isShort true if the response should fit into one datagram and earlier requests to the peer did not time
      *     out. A shorter timeout then applies, so that one lost datagram does not stall ordered delivery for long.
      */
-    public static long pullDeadlineNs(final long roundTripNs, final boolean isShort, final long ackTimeoutNs)
+    public static long requestTimeoutNs(final long rttNs, final boolean isShort, final long ackTimeoutNs)
     {
-        final long minNs = isShort ? MIN_SHORT_PULL_DEADLINE_NS : MIN_PULL_DEADLINE_NS;
-        return roundTripNs == 0 ? ackTimeoutNs : Math.min(ackTimeoutNs, Math.max(minNs, 3 * roundTripNs));
+        final long minNs = isShort ? MIN_SHORT_REQUEST_TIMEOUT_NS : MIN_REQUEST_TIMEOUT_NS;
+        return rttNs == 0 ? ackTimeoutNs : Math.min(ackTimeoutNs, Math.max(minNs, 3 * rttNs));
     }
 
     /**
      * Returns the delay before a pull request is retried. The first two retries are immediate because occasional loss
      * is normal. Later delays start at 10 ms and double up to 2.56 s.
      */
-    public static long backOffNs(final int unansweredCount)
+    public static long backOffNs(final int timeoutCount)
     {
-        final int doublings = Math.min(MAX_DOUBLINGS, unansweredCount - MAX_UNPACED);
-        return doublings < 0 ? 0 : MIN_PULL_DEADLINE_NS << doublings;
+        final int doublings = Math.min(MAX_DOUBLINGS, timeoutCount - FIRST_DELAYED_RETRY);
+        return doublings < 0 ? 0 : MIN_REQUEST_TIMEOUT_NS << doublings;
     }
 
     /** Returns the period within which consecutive missing messages are merged into one hole with one timeout. */

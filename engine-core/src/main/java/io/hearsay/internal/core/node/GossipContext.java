@@ -30,7 +30,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param tableMemory memory for the replicated table, either zeroed or preserved from before a restart, or null to let
  *     the agent allocate it.
  * @param journal persistent message storage, or null. The agent restores from the journal but does not close it.
- * @param proof authenticates the origin of messages, or null if origin authentication is disabled.
+ * @param authenticator authenticates the origin of messages, or null if origin authentication is disabled.
  */
 public record GossipContext(
     long nodeId,
@@ -45,7 +45,7 @@ public record GossipContext(
     UnsafeBuffer logMemory,
     UnsafeBuffer tableMemory,
     MessageJournal journal,
-    OriginAuthenticator proof)
+    OriginAuthenticator authenticator)
 {
     /** Creates a context without a journal or origin authentication, in which the agent allocates all memory. */
     public GossipContext(

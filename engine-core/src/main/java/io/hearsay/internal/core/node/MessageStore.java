@@ -30,8 +30,8 @@ public final class MessageStore implements EvictionHandler
     private final RetainedRanges ranges;
     private Shortage shortage = Shortage.NONE;
     private int lastEvictedOrigin = Origin.NONE;
-    private int lastForgotten;
-    private long forgettingNs = Long.MIN_VALUE;
+    private int evictionCursor;
+    private long evictionScanNs = Long.MIN_VALUE;
     private int visitsLeft;
 
     public MessageStore(
@@ -100,17 +100,17 @@ public final class MessageStore implements EvictionHandler
     /** Claims space like {@link #claim(int, int)}, but fails unless <code>spare</code> bytes of the log remain free. */
     public int claim(final int recordLength, final int sequenceCount, final int spare)
     {
-        final int offset = makeIndexRoom(sequenceCount) ? log.claim(recordLength, spare) : MessageLog.FULL;
+        final int offset = ensureIndexCapacity(sequenceCount) ? log.claim(recordLength, spare) : MessageLog.FULL;
         if (offset == MessageLog.FULL)
         {
-            onRefused(spare);
+            onRejected(spare);
         }
 
         return offset;
     }
 
     /** Records that the log could not accept a record while keeping <code>spare</code> bytes free. */
-    public void onRefused(final int spare)
+    public void onRejected(final int spare)
     {
         if (spare == 0)
         {
@@ -132,9 +132,9 @@ public final class MessageStore implements EvictionHandler
      * Ensures that the origin table has a free slot by evicting an idle origin. If no origin is idle, evicts the oldest
      * log records until an origin becomes idle. Returns false if no slot could be freed.
      */
-    public boolean makeOriginRoom()
+    public boolean ensureOriginCapacity()
     {
-        while (origins.isFull() && forgetIdleOrigin())
+        while (origins.isFull() && evictIdleOrigin())
         {
             // A node ID change can overfill the origin table, so several evictions may be needed.
         }
@@ -154,9 +154,9 @@ public final class MessageStore implements EvictionHandler
             }
 
             final Origin candidate = lastEvictedOrigin == Origin.NONE ? null : origins.at(lastEvictedOrigin);
-            if (candidate != null && isForgettable(candidate))
+            if (candidate != null && isEvictable(candidate))
             {
-                forget(candidate);
+                evictOrigin(candidate);
             }
         }
 
@@ -167,26 +167,26 @@ public final class MessageStore implements EvictionHandler
      * Returns true if an origin can be evicted: it is not the local origin, and has no log records, missing messages or
      * pending requests. After eviction, its journaled messages are no longer served to peers.
      */
-    public boolean isForgettable(final Origin origin)
+    public boolean isEvictable(final Origin origin)
     {
         return origin != localNode.origin() && origin.retainedCount() == 0 && origin.gapCount() == 0 &&
             origin.window.firstHole() == null && origin.advertisedRanges.next() == null && origin.session() < 0;
     }
 
-    public void forget(final Origin origin)
+    public void evictOrigin(final Origin origin)
     {
         origin.sync.clearHot();
-        counters.add(CounterDescriptor.TOMBSTONES_EVICTED, origins.forget(origin));
+        counters.add(CounterDescriptor.TOMBSTONES_EVICTED, origins.evict(origin));
         counters.increment(CounterDescriptor.ORIGINS_EVICTED);
     }
 
     /**
      * Appends a gap notification for one client to the log. Returns false if the log is full.
      *
-     * @param about the ID of the node that the notification concerns.
+     * @param nodeId the ID of the node that the notification concerns.
      * @param cause one of the gap causes in {@link DeliveryDescriptor}.
      */
-    public boolean report(final long clientId, final long about, final int count, final int cause)
+    public boolean appendClientGap(final long clientId, final long nodeId, final int count, final int cause)
     {
         final int length = RecordDescriptor.BODY_OFFSET + DeliveryDescriptor.GAP_LENGTH;
         final int offset = claim(length, 0);
@@ -195,7 +195,7 @@ public final class MessageStore implements EvictionHandler
             return false;
         }
 
-        DeliveryDescriptor.putGap(log.buffer(), offset + RecordDescriptor.BODY_OFFSET, about, 1, count, cause);
+        DeliveryDescriptor.putGap(log.buffer(), offset + RecordDescriptor.BODY_OFFSET, nodeId, 1, count, cause);
         log.append(offset, length, RecordDescriptor.GAP, 0, Origin.NONE, Origin.NONE, clientId);
         return true;
     }
@@ -277,23 +277,23 @@ public final class MessageStore implements EvictionHandler
      * Evicts the next idle origin in round-robin order. Each duty cycle scans the table at most once, plus a second
      * time for origins that still have messages in the journal.
      */
-    private boolean forgetIdleOrigin()
+    private boolean evictIdleOrigin()
     {
         final int lap = origins.indexLimit();
-        if (forgettingNs != clock.nowNs())
+        if (evictionScanNs != clock.nowNs())
         {
-            forgettingNs = clock.nowNs();
+            evictionScanNs = clock.nowNs();
             visitsLeft = journal == null ? lap : 2 * lap;
         }
 
         while (visitsLeft > 0)
         {
             visitsLeft--;
-            lastForgotten = lastForgotten + 1 < origins.indexLimit() ? lastForgotten + 1 : 0;
-            final Origin candidate = origins.at(lastForgotten);
-            if (candidate != null && isForgettable(candidate) && (visitsLeft < lap || !ranges.isStored(candidate)))
+            evictionCursor = evictionCursor + 1 < origins.indexLimit() ? evictionCursor + 1 : 0;
+            final Origin candidate = origins.at(evictionCursor);
+            if (candidate != null && isEvictable(candidate) && (visitsLeft < lap || !ranges.isStored(candidate)))
             {
-                forget(candidate);
+                evictOrigin(candidate);
                 return true;
             }
         }
@@ -301,10 +301,10 @@ public final class MessageStore implements EvictionHandler
         return false;
     }
 
-    private boolean makeIndexRoom(final int sequenceCount)
+    private boolean ensureIndexCapacity(final int sequenceCount)
     {
         final long lapEnd = log.head();
-        while (!index.hasRoom(sequenceCount))
+        while (!index.hasCapacity(sequenceCount))
         {
             if (log.tail() >= lapEnd || !log.evictOldest())
             {

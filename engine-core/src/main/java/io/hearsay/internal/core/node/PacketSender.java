@@ -36,21 +36,21 @@ public final class PacketSender
     private final PacketTransport transport;
     private final PacketProtection protection;
     /** Null if origin authentication is disabled. */
-    private final OriginAuthenticator proof;
+    private final OriginAuthenticator authenticator;
     private final PeerTable peers;
     private final EngineCounters counters;
     private final int interfaceLength;
     private final int maxDatagramLength;
-    private int sharedLength;
-    private int shortestLength;
+    private int sharedPathMtu;
+    private int minPathMtu;
     private int waitingCount;
     private long waitingSinceNs;
     private int packetLength;
-    private boolean hasCodes;
+    private boolean hasMacs;
     /** Node ID of the packet's destination, or 0 to use the ID of the peer at the destination address. */
     private long receiver;
     private long nextPacketNumber;
-    private long firstFarewell = LAST_PACKET_NUMBER;
+    private long firstLeavingPacketNumber = LAST_PACKET_NUMBER;
     private boolean isHalted;
     private boolean isNew = true;
 
@@ -58,7 +58,7 @@ public final class PacketSender
         final long nodeId,
         final PacketTransport transport,
         final PacketProtection protection,
-        final OriginAuthenticator proof,
+        final OriginAuthenticator authenticator,
         final PeerTable peers,
         final EngineCounters counters,
         final int maxDatagramLength)
@@ -66,12 +66,12 @@ public final class PacketSender
         this.nodeId = nodeId;
         this.transport = transport;
         this.protection = protection;
-        this.proof = proof;
+        this.authenticator = authenticator;
         this.peers = peers;
         this.counters = counters;
         this.interfaceLength = transport.maxDatagramLength();
         this.maxDatagramLength = maxDatagramLength;
-        pathLengths(interfaceLength, interfaceLength);
+        updatePathMtus(interfaceLength, interfaceLength);
     }
 
     /**
@@ -80,10 +80,10 @@ public final class PacketSender
      * @param shared the smallest path MTU among the paths that support the protocol's minimum datagram length.
      * @param shortest the smallest path MTU among all peers.
      */
-    public void pathLengths(final int shared, final int shortest)
+    public void updatePathMtus(final int shared, final int shortest)
     {
-        sharedLength = shared;
-        shortestLength = shortest;
+        sharedPathMtu = shared;
+        minPathMtu = shortest;
     }
 
     /** Returns the packet buffer. The caller writes the packet body at {@link PacketFlyweight#BODY_OFFSET}. */
@@ -95,24 +95,24 @@ public final class PacketSender
     /** Returns the maximum body length for packing several messages into a datagram that may go to any peer. */
     public int batchCapacity()
     {
-        return capacity(sharedLength);
+        return capacity(sharedPathMtu);
     }
 
     /** Returns the maximum body length of a sync or pull request, which must fit the smallest path MTU. */
     public int syncCapacity()
     {
-        return capacity(shortestLength);
+        return capacity(minPathMtu);
     }
 
     /** Returns the maximum body length for packing several messages into a datagram to the given peer. */
     public int capacity(final Peer peer)
     {
-        return capacity(pathLength(peer));
+        return capacity(pathMtu(peer));
     }
 
-    private int capacity(final int pathLength)
+    private int capacity(final int pathMtu)
     {
-        return bodyLength(Math.min(pathLength, maxDatagramLength)) - codesLength(transport.hasMulticast() ? 0 : 1);
+        return bodyLength(Math.min(pathMtu, maxDatagramLength)) - macsLength(transport.hasMulticast() ? 0 : 1);
     }
 
     /** Returns the maximum body length of a datagram of the given length. */
@@ -124,13 +124,13 @@ public final class PacketSender
     /** Returns the number of padding bytes that make a probe exactly the given datagram length. */
     public int probePadding(final int datagramLength, final long id)
     {
-        return bodyLength(datagramLength) - codesLength(id);
+        return bodyLength(datagramLength) - macsLength(id);
     }
 
     /** Returns the length of the MAC trailer for one destination node, or for all nodes if the ID is 0. */
-    private int codesLength(final long id)
+    private int macsLength(final long id)
     {
-        return proof == null ? 0 : (id == 0 ? proof.length() : Long.BYTES) + Byte.BYTES;
+        return authenticator == null ? 0 : (id == 0 ? authenticator.length() : Long.BYTES) + Byte.BYTES;
     }
 
     public int maxDatagramLength()
@@ -145,21 +145,21 @@ public final class PacketSender
     }
 
     /** Returns the smallest path MTU among the paths that support the protocol's minimum datagram length. */
-    public int sharedLength()
+    public int sharedPathMtu()
     {
-        return sharedLength;
+        return sharedPathMtu;
     }
 
     /** Returns the smallest path MTU among all peers. */
-    public int shortestLength()
+    public int minPathMtu()
     {
-        return shortestLength;
+        return minPathMtu;
     }
 
     /** Returns the current estimate of the path MTU to a peer, as a UDP payload length. */
-    public int pathLength(final Peer peer)
+    public int pathMtu(final Peer peer)
     {
-        return peer == null || peer.path() == null ? interfaceLength : peer.path().length();
+        return peer == null || peer.pathMtu() == null ? interfaceLength : peer.pathMtu().length();
     }
 
     /** Returns true if this node has already sent a packet with the given number. */
@@ -183,25 +183,25 @@ public final class PacketSender
     /** Sets the LEAVING flag on all later packets, which notifies peers that this node is shutting down. */
     public void leave()
     {
-        firstFarewell = nextPacketNumber;
+        firstLeavingPacketNumber = nextPacketNumber;
     }
 
     /** Returns true if {@link #leave()} has been called. */
     public boolean isLeaving()
     {
-        return isFarewell(nextPacketNumber);
+        return hasLeavingFlag(nextPacketNumber);
     }
 
     /** Clears the NEW flag on all later packets, which indicates that the initial table sync has finished. */
-    public void settle()
+    public void onInitialSyncComplete()
     {
         isNew = false;
     }
 
     /** Returns true if the packet with the given number carries the LEAVING flag. */
-    public boolean isFarewell(final long packetNumber)
+    public boolean hasLeavingFlag(final long packetNumber)
     {
-        return Long.compareUnsigned(packetNumber, firstFarewell) >= 0;
+        return Long.compareUnsigned(packetNumber, firstLeavingPacketNumber) >= 0;
     }
 
     /** Stops sending under the current node ID, and drops any packet that is waiting for a retry. */
@@ -262,8 +262,9 @@ public final class PacketSender
      */
     public long seal(final byte type, final int bodyLength, final long nowUs)
     {
-        final boolean isNamed = type == PacketFlyweight.PUSH_ACK || type == PacketFlyweight.PULL_REQUEST;
-        return seal(type, isNamed ? packet.getLong(PacketFlyweight.BODY_OFFSET, BIG_ENDIAN) : 0, bodyLength, 0, nowUs);
+        final boolean hasDestinationId = type == PacketFlyweight.PUSH_ACK || type == PacketFlyweight.PULL_REQUEST;
+        return seal(
+            type, hasDestinationId ? packet.getLong(PacketFlyweight.BODY_OFFSET, BIG_ENDIAN) : 0, bodyLength, 0, nowUs);
     }
 
     /** Builds and encrypts a probe, and returns its packet number. An ID of 0 means any node at the destination. */
@@ -277,20 +278,20 @@ public final class PacketSender
     {
         final long packetNumber = nextPacketNumber++;
         PacketFlyweight.putHeader(packet, 0, type, nodeId, packetNumber, nowUs);
-        hasCodes = proof != null && type != PacketFlyweight.KEY_EXCHANGE;
+        hasMacs = authenticator != null && type != PacketFlyweight.KEY_EXCHANGE;
         PacketFlyweight.flags(packet, 0, (byte)(
-            (isFarewell(packetNumber) ? PacketFlyweight.LEAVING : 0) |
+            (hasLeavingFlag(packetNumber) ? PacketFlyweight.LEAVING : 0) |
                 (isNew ? PacketFlyweight.NEW : 0) |
-                (hasCodes ? PacketFlyweight.HAS_MACS : 0)));
+                (hasMacs ? PacketFlyweight.HAS_MACS : 0)));
         if (paddingLength > 0)
         {
             PacketFlyweight.padding(packet, 0, paddingLength);
             packet.setMemory(PacketFlyweight.BODY_OFFSET + bodyLength, paddingLength, (byte)0);
         }
         receiver = id;
-        if (hasCodes)
+        if (hasMacs)
         {
-            proof.hash(packet, 0, PacketFlyweight.BODY_OFFSET + bodyLength, hash);
+            authenticator.hash(packet, 0, PacketFlyweight.BODY_OFFSET + bodyLength, hash);
         }
         packetLength = protection.seal(packet, 0, bodyLength + paddingLength);
         return packetNumber;
@@ -302,10 +303,10 @@ public final class PacketSender
      */
     public boolean sendTo(final int address, final long nowNs)
     {
-        final int length = packetLength + (hasCodes ? codesLength(receiverAt(address)) : 0);
+        final int length = packetLength + (hasMacs ? macsLength(receiverAt(address)) : 0);
         if (address == PacketTransport.MULTICAST)
         {
-            if (hasCodes && length > sharedLength)
+            if (hasMacs && length > sharedPathMtu)
             {
                 return false;
             }
@@ -330,13 +331,13 @@ public final class PacketSender
 
     private boolean isKept(final int address)
     {
-        return address == PacketTransport.MULTICAST || peers.isKept(address);
+        return address == PacketTransport.MULTICAST || peers.contains(address);
     }
 
     private void send(final int address, final long nowNs)
     {
         final Peer peer = address == PacketTransport.MULTICAST ? null : peers.at(address);
-        final int length = hasCodes ? putCodes(receiverAt(address)) : packetLength;
+        final int length = hasMacs ? putMacs(receiverAt(address)) : packetLength;
         final int result = transport.send(address, packet, 0, length);
         if (result == PacketTransport.BACK_PRESSURED)
         {
@@ -367,13 +368,13 @@ public final class PacketSender
     }
 
     /** Appends the pairwise MAC for one node, or for all nodes if the ID is 0. Returns the new packet length. */
-    private int putCodes(final long id)
+    private int putMacs(final long id)
     {
-        final int count = id == 0 ? proof.length() / Long.BYTES : 1;
+        final int count = id == 0 ? authenticator.length() / Long.BYTES : 1;
         int at = packetLength;
         for (int i = 0; i < count; i++, at += Long.BYTES)
         {
-            packet.putLong(at, proof.mac(id == 0 ? i : id, hash), BIG_ENDIAN);
+            packet.putLong(at, authenticator.mac(id == 0 ? i : id, hash), BIG_ENDIAN);
         }
         packet.putByte(at++, (byte)count);
         PacketFlyweight.size(packet, 0, at - PacketFlyweight.LABEL_LENGTH);

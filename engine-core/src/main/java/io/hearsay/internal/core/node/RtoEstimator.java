@@ -24,7 +24,7 @@ public final class RtoEstimator
     }
 
     /** Returns the RTO, which is the mean ACK latency plus four mean deviations, or 0 if there is no sample yet. */
-    long overdueNs()
+    long rtoNs()
     {
         return meanNs + 4 * deviationNs;
     }

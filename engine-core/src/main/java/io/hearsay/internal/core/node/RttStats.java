@@ -14,7 +14,7 @@ public final class RttStats
     private final CycleClock clock;
     private final long ackDelayNs;
     private final long ackTimeoutNs;
-    private long roundTripNs;
+    private long rttNs;
 
     public RttStats(final CycleClock clock, final Settings settings)
     {
@@ -24,16 +24,16 @@ public final class RttStats
     }
 
     /** Returns the smoothed RTT across all peers, or 0 if there is no sample yet. */
-    public long roundTripNs()
+    public long rttNs()
     {
-        return roundTripNs;
+        return rttNs;
     }
 
     /** Returns the RTT to a peer, falling back to the smoothed RTT across all peers, or 0 if neither is known. */
-    public long roundTripNs(final Peer peer)
+    public long rttNs(final Peer peer)
     {
-        final long peersNs = peer.roundTripNs();
-        return peersNs == 0 ? roundTripNs : peersNs;
+        final long peersNs = peer.rttNs();
+        return peersNs == 0 ? rttNs : peersNs;
     }
 
     /**
@@ -44,18 +44,18 @@ public final class RttStats
     public long rtoNs(final long slowestNs)
     {
         return Math.max(
-            Formulas.ackDeadlineNs(slowestNs, ackDelayNs, ackTimeoutNs),
-            Math.min(ackTimeoutNs, rtoEstimator.overdueNs()));
+            Formulas.minRtoNs(slowestNs, ackDelayNs, ackTimeoutNs),
+            Math.min(ackTimeoutNs, rtoEstimator.rtoNs()));
     }
 
     public long quietSyncIntervalNs()
     {
-        return Formulas.quietSyncIntervalNs(roundTripNs);
+        return Formulas.quietSyncIntervalNs(rttNs);
     }
 
     public long syncIntervalNs()
     {
-        return Formulas.syncIntervalNs(roundTripNs);
+        return Formulas.syncIntervalNs(rttNs);
     }
 
     /** Returns the estimated time for a message to reach almost all nodes after it was pushed to a few peers. */
@@ -64,18 +64,18 @@ public final class RttStats
         return Formulas.spreadNs(rounds, syncIntervalNs(), ackTimeoutNs);
     }
 
-    public void onRoundTrip(final Peer peer, final long sampleNs)
+    public void onRttSample(final Peer peer, final long sampleNs)
     {
-        peer.onRoundTrip(sampleNs, clock.nowNs());
+        peer.onRttSample(sampleNs, clock.nowNs());
         // Cap the RTT sample, so that one late ACK after a process pause does not slow down all syncs.
-        final long smallest = roundTripNs == 0 ? peer.roundTripNs() : Math.min(peer.roundTripNs(), 8 * roundTripNs);
-        roundTripNs = roundTripNs == 0 ? smallest : Math.max(1, roundTripNs + (smallest - roundTripNs) / 8);
+        final long smallest = rttNs == 0 ? peer.rttNs() : Math.min(peer.rttNs(), 8 * rttNs);
+        rttNs = rttNs == 0 ? smallest : Math.max(1, rttNs + (smallest - rttNs) / 8);
     }
 
     /** Records the time from a push to its ACK, which updates both the RTT and the RTO. */
     public void onPushAck(final Peer peer, final long sampleNs)
     {
-        onRoundTrip(peer, sampleNs);
+        onRttSample(peer, sampleNs);
         rtoEstimator.onSample(sampleNs);
     }
 }

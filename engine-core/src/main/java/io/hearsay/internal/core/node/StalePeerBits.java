@@ -32,13 +32,13 @@ public final class StalePeerBits implements PeerHandler
     @Override
     public void onNotLive(final Peer peer)
     {
-        holes.clearDenials(peer.bit());
+        holes.clearUnavailable(peer.bit());
     }
 
     @Override
-    public void onForgotten(final Peer peer)
+    public void onRemoved(final Peer peer)
     {
-        holes.clearDenials(peer.bit());
+        holes.clearUnavailable(peer.bit());
         mask |= 1L << peer.bit();
     }
 }

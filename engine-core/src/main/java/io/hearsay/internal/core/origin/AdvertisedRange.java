@@ -6,21 +6,21 @@ package io.hearsay.internal.core.origin;
 public final class AdvertisedRange
 {
     /** Number of request timeouts after which the range is no longer requested from the peer. */
-    public static final int MAX_UNANSWERED = 3;
+    public static final int MAX_TIMEOUTS = 3;
 
     /** Address of the peer that advertised the range. */
     private int address;
     private long first;
     private long last;
     /** Number of pull requests for this range that have timed out. */
-    private int unanswered;
+    private int timeoutCount;
     /** The next advertised range of the same origin, or null. */
     private AdvertisedRange next;
 
     /** Returns true if the range may still be requested, because fewer than three requests have timed out. */
-    public boolean isAsked()
+    public boolean isRequestable()
     {
-        return unanswered < MAX_UNANSWERED;
+        return timeoutCount < MAX_TIMEOUTS;
     }
 
     public int address()
@@ -38,9 +38,9 @@ public final class AdvertisedRange
         return last;
     }
 
-    public int unanswered()
+    public int timeoutCount()
     {
-        return unanswered;
+        return timeoutCount;
     }
 
     public AdvertisedRange next()
@@ -52,7 +52,7 @@ public final class AdvertisedRange
     {
         address = peerAddress;
         resize(newFirst, newLast);
-        unanswered = timeouts;
+        timeoutCount = timeouts;
     }
 
     public void resize(final long newFirst, final long newLast)
@@ -64,19 +64,19 @@ public final class AdvertisedRange
     /** Extends this range with a newly advertised range, and allows requests again if they had been stopped. */
     public void merge(final long newFirst, final long newLast)
     {
-        unanswered = isAsked() ? unanswered : 0;
+        timeoutCount = isRequestable() ? timeoutCount : 0;
         resize(Math.min(first, newFirst), Math.max(last, newLast));
     }
 
     /** Counts a request timeout. Returns true if this timeout stops further requests for the range. */
     public boolean onTimeout()
     {
-        return isAsked() && ++unanswered == MAX_UNANSWERED;
+        return isRequestable() && ++timeoutCount == MAX_TIMEOUTS;
     }
 
     public void onResponse()
     {
-        unanswered = 0;
+        timeoutCount = 0;
     }
 
     public void linkTo(final AdvertisedRange successor)

@@ -10,22 +10,22 @@ public final class Hole
     /** Start of the loss timer: the time at which the hole was detected or last partially filled. */
     private long sinceNs;
     /** Bit set of the live peers that reported the whole range as unavailable. */
-    private long deniedBy;
+    private long unavailableAt;
     /** True if the publisher of the missing messages reported the whole range as unavailable. */
-    private boolean isDeniedByOrigin;
+    private boolean isUnavailableAtOrigin;
     /** The next hole of the same origin, or null. */
     private Hole next;
 
-    void deny(final int peerBit, final boolean isOrigin)
+    void markUnavailable(final int peerBit, final boolean isOrigin)
     {
-        deniedBy |= 1L << peerBit;
-        isDeniedByOrigin |= isOrigin;
+        unavailableAt |= 1L << peerBit;
+        isUnavailableAtOrigin |= isOrigin;
     }
 
-    void clearDenial(final int peerBit, final boolean isOrigin)
+    void clearUnavailable(final int peerBit, final boolean isOrigin)
     {
-        deniedBy &= ~(1L << peerBit);
-        isDeniedByOrigin &= !isOrigin;
+        unavailableAt &= ~(1L << peerBit);
+        isUnavailableAtOrigin &= !isOrigin;
     }
 
     public long first()
@@ -43,14 +43,14 @@ public final class Hole
         return sinceNs;
     }
 
-    public long deniedBy()
+    public long unavailableAt()
     {
-        return deniedBy;
+        return unavailableAt;
     }
 
-    public boolean isDeniedByOrigin()
+    public boolean isUnavailableAtOrigin()
     {
-        return isDeniedByOrigin;
+        return isUnavailableAtOrigin;
     }
 
     public Hole next()
@@ -63,8 +63,8 @@ public final class Hole
         first = newFirst;
         last = newLast;
         sinceNs = nowNs;
-        deniedBy = 0;
-        isDeniedByOrigin = false;
+        unavailableAt = 0;
+        isUnavailableAtOrigin = false;
     }
 
     void startAt(final long sequence)
@@ -84,8 +84,8 @@ public final class Hole
 
     void copyUnavailability(final Hole other)
     {
-        deniedBy = other.deniedBy;
-        isDeniedByOrigin = other.isDeniedByOrigin;
+        unavailableAt = other.unavailableAt;
+        isUnavailableAtOrigin = other.isUnavailableAtOrigin;
     }
 
     void linkTo(final Hole successor)

@@ -13,7 +13,7 @@ final class HoleList
      * Caches the predecessor found by the last lookup, because most lookups are in ascending order. Every removal
      * updates the cache, so it always points into the list.
      */
-    private Hole lookedBefore = head;
+    private Hole cachedPredecessor = head;
 
     HoleList(final HolePool holes)
     {
@@ -23,7 +23,7 @@ final class HoleList
     void reset()
     {
         head.linkTo(null);
-        lookedBefore = head;
+        cachedPredecessor = head;
     }
 
     Hole first()
@@ -45,7 +45,7 @@ final class HoleList
     boolean tryExtendLast(final long first, final long last, final long nowNs, final long maxAgeNs)
     {
         final Hole hole = holeBefore(first);
-        if (hole != head && hole.last() == first - 1 && hole.deniedBy() == 0 && !hole.isDeniedByOrigin() &&
+        if (hole != head && hole.last() == first - 1 && hole.unavailableAt() == 0 && !hole.isUnavailableAtOrigin() &&
             nowNs - hole.sinceNs() < maxAgeNs)
         {
             hole.endAt(last);
@@ -71,7 +71,7 @@ final class HoleList
     void removeFirst()
     {
         holes.removeAfter(head);
-        lookedBefore = head;
+        cachedPredecessor = head;
     }
 
     void remove(final Hole hole)
@@ -97,7 +97,7 @@ final class HoleList
         }
     }
 
-    void restartHoles(final long nowNs)
+    void restartLossTimers(final long nowNs)
     {
         for (Hole hole = head.next(); hole != null; hole = hole.next())
         {
@@ -105,7 +105,7 @@ final class HoleList
         }
     }
 
-    void deny(final long first, final long last, final int peerBit, final boolean isOrigin)
+    void markUnavailable(final long first, final long last, final int peerBit, final boolean isOrigin)
     {
         for (Hole hole = holeFrom(first); hole != null && hole.first() <= last; hole = hole.next())
         {
@@ -125,16 +125,16 @@ final class HoleList
                 {
                     holes.split(hole, last + 1);
                 }
-                hole.deny(peerBit, isOrigin);
+                hole.markUnavailable(peerBit, isOrigin);
             }
         }
     }
 
-    void claimed(final long first, final long last, final int peerBit, final boolean isOrigin)
+    void onAdvertised(final long first, final long last, final int peerBit, final boolean isOrigin)
     {
         for (Hole hole = holeFrom(first); hole != null && hole.first() <= last; hole = hole.next())
         {
-            hole.clearDenial(peerBit, isOrigin);
+            hole.clearUnavailable(peerBit, isOrigin);
         }
     }
 
@@ -147,13 +147,13 @@ final class HoleList
     /** Returns the last hole that ends before the given sequence, or the sentinel. */
     private Hole holeBefore(final long sequence)
     {
-        Hole before = lookedBefore.last() < sequence ? lookedBefore : head;
+        Hole before = cachedPredecessor.last() < sequence ? cachedPredecessor : head;
         while (before.next() != null && before.next().last() < sequence)
         {
             before = before.next();
         }
 
-        lookedBefore = before;
+        cachedPredecessor = before;
         return before;
     }
 }

@@ -96,11 +96,11 @@ public final class HolePool
     }
 
     /** Discards all reports of unavailable messages from a peer that has failed or was removed. */
-    public void clearDenials(final int peerBit)
+    public void clearUnavailable(final int peerBit)
     {
         for (int i = 0; i < created.size(); i++)
         {
-            created.get(i).clearDenial(peerBit, false);
+            created.get(i).clearUnavailable(peerBit, false);
         }
     }
 }

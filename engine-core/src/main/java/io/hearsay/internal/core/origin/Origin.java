@@ -32,7 +32,7 @@ public final class Origin
     /** Sentinel of the list of ranges that peers have advertised and this node has not received, newest first. */
     public final AdvertisedRange advertisedRanges = new AdvertisedRange();
     /** True if this origin is queued for a pull request. */
-    private boolean isPulled;
+    private boolean isPullQueued;
     /** Index of the pending pull request for this origin, or {@link #NONE}. */
     private byte session;
     /** The time at which a message of this origin was last accepted, or last advertised by a peer. */
@@ -89,7 +89,7 @@ public final class Origin
         reportedMessage = 0;
         sync.reset();
         advertisedRanges.linkTo(null);
-        isPulled = false;
+        isPullQueued = false;
         session = NONE;
     }
 
@@ -99,7 +99,7 @@ public final class Origin
         return index;
     }
 
-    void direct(final long from, final long to, final boolean isToOther)
+    void initPointToPoint(final long from, final long to, final boolean isToOther)
     {
         publisher = from;
         wireId = to;
@@ -164,7 +164,7 @@ public final class Origin
     }
 
     /** Writes this origin's statistics to a row of the status table. */
-    public void show(final CounterTable table, final int row, final long nowNs, final long nowMs)
+    public void writeStatus(final CounterTable table, final int row, final long nowNs, final long nowMs)
     {
         table.set(row, CounterDescriptor.ORIGIN_BASE, window.base());
         table.set(row, CounterDescriptor.ORIGIN_CONTIGUOUS, window.contiguous());
@@ -245,14 +245,14 @@ public final class Origin
     /**
      * Initializes or resets a receive window that has not accepted any message.
      *
-     * @param owedFrom the first sequence whose loss is reported as a gap; earlier messages are optional history.
+     * @param requiredFrom the first sequence whose loss is reported as a gap; earlier messages are optional history.
      * @param known the sequence that the publisher is known to have reached, from which the window size is measured.
-     * @param isNamed true if the origin is known from a peer's sync, or false if one of its messages arrived.
+     * @param isAdvertised true if the origin is known from a peer's sync, or false if one of its messages arrived.
      */
     public void begin(
-        final long base, final long owedFrom, final long known, final boolean isNamed, final long nowNs)
+        final long base, final long requiredFrom, final long known, final boolean isAdvertised, final long nowNs)
     {
-        window.begin(base, owedFrom, known, isNamed, nowNs);
+        window.begin(base, requiredFrom, known, isAdvertised, nowNs);
         lowestRetained = base + 1;
         retainedFloor = base;
     }
@@ -334,19 +334,19 @@ public final class Origin
         window.close(hole);
     }
 
-    public boolean isPulled()
+    public boolean isPullQueued()
     {
-        return isPulled;
+        return isPullQueued;
     }
 
     public void markPullQueued()
     {
-        isPulled = true;
+        isPullQueued = true;
     }
 
     public void clearPullQueued()
     {
-        isPulled = false;
+        isPullQueued = false;
     }
 
     public int session()

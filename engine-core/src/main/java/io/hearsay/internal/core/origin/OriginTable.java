@@ -95,13 +95,13 @@ public final class OriginTable
      */
     public Origin add(final long id, final long base, final long nowNs)
     {
-        final long forgottenAt = tombstone(id);
+        final long tombstoneSequence = tombstone(id);
         final Origin origin = free.isEmpty() ? new Origin(usedCount++, holes, isJournaled) : free.pop();
         origins = usedCount > origins.length ? Arrays.copyOf(origins, usedCount) : origins;
         origins[origin.index()] = origin;
-        origin.init(id, forgottenAt > 0 ? forgottenAt : base, nowNs);
+        origin.init(id, tombstoneSequence > 0 ? tombstoneSequence : base, nowNs);
         originById.put(SecretHash.mix(id), origin);
-        if (forgottenAt > 0)
+        if (tombstoneSequence > 0)
         {
             // The stale entry in the tombstone ring buffer remains until it is overwritten.
             tombstones.remove(SecretHash.mix(id));
@@ -121,10 +121,10 @@ public final class OriginTable
     }
 
     /** Adds the point-to-point stream from one node to another. The stream must not exist yet. */
-    public Origin addDirected(final long from, final long to, final boolean isOutbound, final long nowNs)
+    public Origin addPointToPoint(final long from, final long to, final boolean isOutbound, final long nowNs)
     {
         final Origin stream = add(pointToPointId(from, to), Origin.MAX_SEQUENCE, nowNs);
-        stream.direct(from, to, isOutbound);
+        stream.initPointToPoint(from, to, isOutbound);
         return stream;
     }
 
@@ -142,7 +142,7 @@ public final class OriginTable
      *
      * @return the number of older tombstones that were evicted, 0 or 1.
      */
-    public int forget(final Origin origin)
+    public int evict(final Origin origin)
     {
         origin.window.freeHoles();
         originById.remove(SecretHash.mix(origin.id()));

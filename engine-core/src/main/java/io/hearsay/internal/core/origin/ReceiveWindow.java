@@ -23,10 +23,10 @@ public final class ReceiveWindow
     /** The window size is measured from this sequence until all earlier messages have been received. */
     private long measuredFrom;
     /** The first sequence whose loss must be reported. Earlier messages predate this node's join and are optional. */
-    private long owedFrom;
+    private long requiredFrom;
     private long highest;
     private long highestAccepted;
-    private long refusedUpTo;
+    private long rejectedUpTo;
     private long acceptedCount;
     private long lostCount;
     private long filledNs;
@@ -34,7 +34,7 @@ public final class ReceiveWindow
     private boolean mayJump;
     /** True if the window base must not be lowered, because earlier messages were already accepted or abandoned. */
     private boolean isBaseFinal;
-    private boolean isNamed;
+    private boolean isAdvertised;
 
     ReceiveWindow(final HolePool holes)
     {
@@ -46,30 +46,30 @@ public final class ReceiveWindow
     {
         base = firstBase;
         isBaseFinal = true;
-        owedFrom = firstBase + 1;
+        requiredFrom = firstBase + 1;
         measuredFrom = firstBase;
         highest = firstBase;
         highestAccepted = firstBase;
-        refusedUpTo = firstBase;
+        rejectedUpTo = firstBase;
         acceptedCount = 0;
         lostCount = 0;
         filledNs = nowNs;
         holeList.reset();
         isWaiting = false;
         mayJump = false;
-        isNamed = false;
+        isAdvertised = false;
     }
 
     /** Initializes the receive window as described by {@link Origin#begin}. */
     void begin(
-        final long firstBase, final long firstOwed, final long known, final boolean named, final long nowNs)
+        final long firstBase, final long firstRequired, final long known, final boolean fromSync, final long nowNs)
     {
         freeHoles();
         init(firstBase, nowNs);
         isBaseFinal = false;
-        owedFrom = Math.max(firstOwed, firstBase + 1);
+        requiredFrom = Math.max(firstRequired, firstBase + 1);
         measuredFrom = Math.max(known, firstBase);
-        isNamed = named;
+        isAdvertised = fromSync;
     }
 
     /** Returns the window base. Messages up to and including this sequence are ignored. */
@@ -123,21 +123,21 @@ public final class ReceiveWindow
     /** Returns true if the window is still waiting for messages that were published before this node joined. */
     public boolean isHistoryOpen()
     {
-        return base + 1 < owedFrom && firstHole() != null && firstHole().first() == base + 1;
+        return base + 1 < requiredFrom && firstHole() != null && firstHole().first() == base + 1;
     }
 
     /** Returns the first sequence of the window, skipping missing messages that predate this node's join. */
     public long begin()
     {
-        return isHistoryOpen() ? Math.min(firstHole().last() + 1, owedFrom) : base + 1;
+        return isHistoryOpen() ? Math.min(firstHole().last() + 1, requiredFrom) : base + 1;
     }
 
     /** Marks the messages from the given sequence onward as required, so that their loss is reported as a gap. */
-    public void owe(final long sequence)
+    public void requireFrom(final long sequence)
     {
-        if (sequence < owedFrom)
+        if (sequence < requiredFrom)
         {
-            owedFrom = Math.max(sequence, base + 1);
+            requiredFrom = Math.max(sequence, base + 1);
             onContiguous();
         }
     }
@@ -154,16 +154,16 @@ public final class ReceiveWindow
      * Lowers the window base to include a message that was published after this node started. The added sequences
      * become missing and required.
      *
-     * @param most the maximum number of messages that can have been in flight when the window was created.
+     * @param maxInFlight the maximum number of messages that can have been in flight when the window was created.
      * @return false if the message is too old, the base is final, or the hole pool is exhausted.
      */
-    public boolean beginEarlier(final long first, final int most, final long nowNs)
+    public boolean beginEarlier(final long first, final int maxInFlight, final long nowNs)
     {
-        final boolean isPossible = !isBaseFinal && measuredFrom - first < most && holes.freeCount() > 0;
+        final boolean isPossible = !isBaseFinal && measuredFrom - first < maxInFlight && holes.freeCount() > 0;
         if (isPossible)
         {
             addHistory(first - 1, nowNs);
-            owe(first);
+            requireFrom(first);
         }
 
         return isPossible;
@@ -172,7 +172,7 @@ public final class ReceiveWindow
     long dropHistory()
     {
         isBaseFinal = true;
-        return raiseBase(owedFrom - 1);
+        return raiseBase(requiredFrom - 1);
     }
 
     long skipHistory(final long last)
@@ -182,7 +182,7 @@ public final class ReceiveWindow
             return 0;
         }
 
-        owedFrom = Math.max(owedFrom, last + 1);
+        requiredFrom = Math.max(requiredFrom, last + 1);
         return raiseBase(last);
     }
 
@@ -273,9 +273,9 @@ public final class ReceiveWindow
      * Records that messages were rejected because the log is full. If they start at the first hole, restarts its loss
      * timer, because the messages are evidently still available.
      */
-    public void refused(final long first, final long last, final long nowNs)
+    public void onRejected(final long first, final long last, final long nowNs)
     {
-        refusedUpTo = Math.max(refusedUpTo, last);
+        rejectedUpTo = Math.max(rejectedUpTo, last);
         if (firstHole() != null && first == firstHole().first())
         {
             firstHole().restartTimer(nowNs);
@@ -283,13 +283,13 @@ public final class ReceiveWindow
     }
 
     /** Returns true if the contiguous sequence has not yet passed all messages that were rejected by a full log. */
-    public boolean isRefused()
+    public boolean hasRejected()
     {
-        return refusedUpTo > contiguous();
+        return rejectedUpTo > contiguous();
     }
 
     /** Returns true if a sequence is beyond the end of the receive window. */
-    public boolean isTooFar(final long last, final int width)
+    public boolean isBeyondWindow(final long last, final int width)
     {
         return last - start() > (mayJump ? MAX_JUMP : width);
     }
@@ -303,13 +303,13 @@ public final class ReceiveWindow
     /** Returns true if the origin is known only from peers' syncs, which may be wrong, and no message has arrived. */
     public boolean isAdvertisedOnly()
     {
-        return isNamed && acceptedCount == 0 && lostCount == 0;
+        return isAdvertised && acceptedCount == 0 && lostCount == 0;
     }
 
     /** Records that the origin itself has confirmed the base, so that it no longer depends on other peers' syncs. */
     public void confirmBase()
     {
-        isNamed = false;
+        isAdvertised = false;
     }
 
     /** Moves the window forward if the given messages are beyond its end. This is allowed once after a restart. */
@@ -330,26 +330,26 @@ public final class ReceiveWindow
 
     long restore(final long first, final long last, final int spareHoles, final long nowNs)
     {
-        long givenUp = 0;
+        long skipped = 0;
         if (first > highest + 1 && holes.freeCount() <= spareHoles)
         {
-            givenUp = missingCount() + first - 1 - highest;
+            skipped = missingCount() + first - 1 - highest;
             freeHoles();
             base = first - 1;
             isBaseFinal = true;
-            owedFrom = first;
+            requiredFrom = first;
             highest = base;
             acceptedCount = 0;
         }
 
         accept(first, last, nowNs);
-        return givenUp;
+        return skipped;
     }
 
     /** Restarts the loss timers of all holes. Called at first contact with a peer, when repair becomes possible. */
-    public void restartHoles(final long nowNs)
+    public void restartLossTimers(final long nowNs)
     {
-        holeList.restartHoles(nowNs);
+        holeList.restartLossTimers(nowNs);
     }
 
     /**
@@ -379,7 +379,7 @@ public final class ReceiveWindow
      * Returns true if no message after a hole has been received, so only advertisements suggest that its messages
      * exist.
      */
-    public boolean isClaimedOnly(final Hole hole)
+    public boolean isAdvertisedOnly(final Hole hole)
     {
         return hole.first() > highestAccepted;
     }
@@ -405,15 +405,15 @@ public final class ReceiveWindow
      *
      * @param isOrigin true if the peer is the publisher of the messages.
      */
-    public void deny(final long first, final long last, final int peerBit, final boolean isOrigin)
+    public void markUnavailable(final long first, final long last, final int peerBit, final boolean isOrigin)
     {
-        holeList.deny(first, last, peerBit, isOrigin);
+        holeList.markUnavailable(first, last, peerBit, isOrigin);
     }
 
     /** Records that a peer advertised a range, which cancels its earlier reports that the range is unavailable. */
-    public void claimed(final long first, final long last, final int peerBit, final boolean isOrigin)
+    public void onAdvertised(final long first, final long last, final int peerBit, final boolean isOrigin)
     {
-        holeList.claimed(first, last, peerBit, isOrigin);
+        holeList.onAdvertised(first, last, peerBit, isOrigin);
     }
 
     /** Returns the lowest sequence at or after <code>from</code> that has been neither received nor declared lost. */
@@ -427,9 +427,9 @@ public final class ReceiveWindow
      * Returns the end of the hole that contains a sequence, or {@link Long#MAX_VALUE} if the sequence is beyond all
      * holes.
      */
-    public long endOfLacking(final long lacking)
+    public long endOfMissing(final long missing)
     {
-        final Hole hole = holeList.holeFrom(lacking);
+        final Hole hole = holeList.holeFrom(missing);
         return hole == null ? Long.MAX_VALUE : hole.last();
     }
 

@@ -47,12 +47,12 @@ public final class RetainedIndex
     }
 
     /** Returns true if enough pages are free to index a batch with the given number of messages. */
-    public boolean hasRoom(final int count)
+    public boolean hasCapacity(final int count)
     {
         return freeCount >= (count >>> PAGE_SHIFT) + 2;
     }
 
-    /** Indexes the record at a log offset. The caller must check {@link #hasRoom} first. */
+    /** Indexes the record at a log offset. The caller must check {@link #hasCapacity} first. */
     public void put(final int originIndex, final long first, final int count, final int offset)
     {
         final long end = first + count;
@@ -62,7 +62,7 @@ public final class RetainedIndex
         }
     }
 
-    /** Indexes a gap record under its first sequence. The caller must check {@link #hasRoom} first. */
+    /** Indexes a gap record under its first sequence. The caller must check {@link #hasCapacity} first. */
     public void putGap(final int originIndex, final long first, final int offset)
     {
         pageToFill(originIndex, first).putGap(first, -((offset >>> 3) + 1));

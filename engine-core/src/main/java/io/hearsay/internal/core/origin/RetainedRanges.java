@@ -24,7 +24,7 @@ public final class RetainedRanges
     }
 
     /** Returns true if the log or the journal contains any message of an origin. */
-    public boolean isAny(final Origin origin)
+    public boolean hasAny(final Origin origin)
     {
         return origin.retainedCount() > 0 || isStored(origin);
     }
@@ -32,7 +32,7 @@ public final class RetainedRanges
     /** Returns true if journaling is enabled and this node can still serve messages of an origin. */
     public boolean isStored(final Origin origin)
     {
-        return journal != null && nextHere(origin, floor(origin) + 1) != NOTHING;
+        return journal != null && nextAvailable(origin, floor(origin) + 1) != NOTHING;
     }
 
     /**
@@ -42,7 +42,7 @@ public final class RetainedRanges
     public long lowest(final Origin origin)
     {
         final long retained = origin.retainedCount() > 0 ? origin.lowestRetained() : origin.window.highest() + 1;
-        return Math.min(retained, nextHere(origin, floor(origin) + 1));
+        return Math.min(retained, nextAvailable(origin, floor(origin) + 1));
     }
 
     /**
@@ -61,17 +61,17 @@ public final class RetainedRanges
             }
         }
 
-        return Math.min(nextHere(origin, Math.max(from, floor + 1)), to + 1);
+        return Math.min(nextAvailable(origin, Math.max(from, floor + 1)), to + 1);
     }
 
     /**
      * Returns true if any message of a range is in the log or journal. The index scan is bounded, so it may overlook
      * old messages.
      */
-    public boolean isAny(final Origin origin, final long first, final long last)
+    public boolean hasAny(final Origin origin, final long first, final long last)
     {
         final long floor = floor(origin);
-        return last > floor && nextHere(origin, Math.max(first, floor + 1)) <= last ||
+        return last > floor && nextAvailable(origin, Math.max(first, floor + 1)) <= last ||
             first <= floor && index.previous(origin.index(), Math.min(last, floor), first) >= first;
     }
 
@@ -89,7 +89,7 @@ public final class RetainedRanges
             return from - 1;
         }
 
-        final long last = Math.min(Math.min(to, from + MAX_STORED_RANGE - 1), nextNotHere(origin, from) - 1);
+        final long last = Math.min(Math.min(to, from + MAX_STORED_RANGE - 1), nextUnavailable(origin, from) - 1);
         return last < from ? last : index.next(origin.index(), from, last) - 1;
     }
 
@@ -101,7 +101,7 @@ public final class RetainedRanges
     {
         final long floor = floor(origin);
         final long end = from < floor ? index.endOfRange(origin.index(), from, floor) : from;
-        return end < floor ? end : nextNotHere(origin, end + 1) - 1;
+        return end < floor ? end : nextUnavailable(origin, end + 1) - 1;
     }
 
     /**
@@ -119,25 +119,25 @@ public final class RetainedRanges
         final long floor = floor(origin);
         final long from = Math.max(above, floor) + 1;
         int count = 0;
-        long first = nextHere(origin, from);
+        long first = nextAvailable(origin, from);
         while (first != NOTHING)
         {
             count++;
-            first = nextHere(origin, nextNotHere(origin, first));
+            first = nextAvailable(origin, nextUnavailable(origin, first));
         }
 
         int at = max - count;
-        first = nextHere(origin, from);
+        first = nextAvailable(origin, from);
         while (first != NOTHING)
         {
-            final long end = nextNotHere(origin, first);
+            final long end = nextUnavailable(origin, first);
             if (at >= 0)
             {
                 firsts[at] = first;
                 lasts[at] = end - 1;
             }
             at++;
-            first = nextHere(origin, end);
+            first = nextAvailable(origin, end);
         }
 
         return count <= max && floor > above ?
@@ -190,14 +190,14 @@ public final class RetainedRanges
      * Returns the lowest available sequence at or after <code>from</code>, or {@link #NOTHING}. The argument must be
      * above the {@link #floor}.
      */
-    private static long nextHere(final Origin origin, final long from)
+    private static long nextAvailable(final Origin origin, final long from)
     {
         long sequence = from;
         while (sequence <= origin.window.highest())
         {
             if (origin.window.nextMissing(sequence) == sequence)
             {
-                sequence = origin.window.endOfLacking(sequence) + 1;
+                sequence = origin.window.endOfMissing(sequence) + 1;
             }
             else if (origin.nextLost(sequence) == sequence)
             {
@@ -216,7 +216,7 @@ public final class RetainedRanges
      * Returns the lowest missing or lost sequence at or after <code>from</code>, which must be above the
      * {@link #floor}.
      */
-    private static long nextNotHere(final Origin origin, final long from)
+    private static long nextUnavailable(final Origin origin, final long from)
     {
         return Math.min(origin.window.nextMissing(from), origin.nextLost(from));
     }

@@ -12,35 +12,35 @@ import io.hearsay.internal.core.counters.EngineCounters;
 public final class DiscoveredAddresses
 {
     private final KnownAddresses addresses;
-    private final LocalAddresses own;
+    private final LocalAddresses localAddresses;
     private final PeerRegistry registry;
     private final ProbeSchedule probes;
     private final EngineCounters counters;
     private final int maxPeers;
     /** The addresses of the discovery result that is currently being applied. */
-    private final BitSet named = new BitSet();
-    private boolean isDiscoveryAnswered;
+    private final BitSet listed = new BitSet();
+    private boolean hasConclusiveResult;
 
     DiscoveredAddresses(
         final KnownAddresses addresses,
-        final LocalAddresses own,
+        final LocalAddresses localAddresses,
         final PeerRegistry registry,
         final ProbeSchedule probes,
         final EngineCounters counters,
         final int maxPeers)
     {
         this.addresses = addresses;
-        this.own = own;
+        this.localAddresses = localAddresses;
         this.registry = registry;
         this.probes = probes;
         this.counters = counters;
         this.maxPeers = maxPeers;
     }
 
-    /** Starts applying a discovery result. Call {@link #discover} for each address, and then {@link #endDiscovery}. */
-    public void beginDiscovery(final int maxCount)
+    /** Starts applying a discovery result. Call {@link #discover} for each address, and then {@link #endUpdate}. */
+    public void beginUpdate(final int maxCount)
     {
-        named.clear();
+        listed.clear();
         addresses.ensureLimit(Math.min(maxCount, maxPeers));
     }
 
@@ -58,7 +58,7 @@ public final class DiscoveredAddresses
         }
 
         addresses.ensureLimit(address + 1);
-        named.set(address);
+        listed.set(address);
         if (!addresses.isDiscovered(address))
         {
             addresses.discovered.set(address);
@@ -67,7 +67,7 @@ public final class DiscoveredAddresses
             {
                 registry.verify(peer, address);
             }
-            else if (!own.contains(address))
+            else if (!localAddresses.contains(address))
             {
                 addresses.addCandidate(address);
                 probes.add(address, true);
@@ -83,15 +83,15 @@ public final class DiscoveredAddresses
      * @param isConclusive false if discovery has returned no result yet, or a result with unusable addresses.
      * @return the number of removed addresses.
      */
-    public int endDiscovery(final boolean isConclusive)
+    public int endUpdate(final boolean isConclusive)
     {
-        isDiscoveryAnswered = isConclusive;
+        hasConclusiveResult = isConclusive;
         int removedCount = 0;
         for (int address = addresses.discovered.nextSetBit(0);
             address >= 0;
             address = addresses.discovered.nextSetBit(address + 1))
         {
-            if (!named.get(address))
+            if (!listed.get(address))
             {
                 undiscover(address);
                 removedCount++;
@@ -110,15 +110,15 @@ public final class DiscoveredAddresses
         addresses.aliases.remove(address);
         if (addresses.peer(address) == null)
         {
-            own.remove(address);
+            localAddresses.remove(address);
             registry.release(address);
             counters.increment(CounterDescriptor.PEERS_EVICTED);
         }
     }
 
     /** Returns true if discovery has returned a result in which all addresses are valid. */
-    public boolean isDiscoveryAnswered()
+    public boolean hasConclusiveResult()
     {
-        return isDiscoveryAnswered;
+        return hasConclusiveResult;
     }
 }

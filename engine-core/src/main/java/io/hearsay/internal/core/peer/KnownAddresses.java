@@ -23,7 +23,7 @@ final class KnownAddresses
     final BitSet discovered = new BitSet();
 
     /** Number of unacknowledged probes for each address that has no known peer. */
-    private byte[] unansweredProbes = new byte[MIN_LENGTH];
+    private byte[] unackedProbes = new byte[MIN_LENGTH];
 
     /**
      * Discovered addresses that belong to a peer known at another address. They are still probed in case a different
@@ -55,19 +55,19 @@ final class KnownAddresses
         if (limit > peerByAddress.length)
         {
             final int length = Math.max(limit, peerByAddress.length + (peerByAddress.length >> GROWTH_SHIFT));
-            unansweredProbes = Arrays.copyOf(unansweredProbes, length);
+            unackedProbes = Arrays.copyOf(unackedProbes, length);
             peerByAddress = Arrays.copyOf(peerByAddress, length);
         }
     }
 
-    int unansweredProbes(final int address)
+    int unackedProbes(final int address)
     {
-        return unansweredProbes[address];
+        return unackedProbes[address];
     }
 
-    void unansweredProbes(final int address, final int count)
+    void unackedProbes(final int address, final int count)
     {
-        unansweredProbes[address] = (byte)count;
+        unackedProbes[address] = (byte)count;
     }
 
     boolean isDiscovered(final int address)

@@ -18,12 +18,12 @@ final class LocalAddresses
     /** The local addresses in order of expiry. */
     private final IntArrayList addresses = new IntArrayList(4, PacketTransport.NULL_ADDRESS);
     private final LongArrayList untilNs = new LongArrayList(4, Long.MIN_VALUE);
-    private final BitSet everOwn = new BitSet();
+    private final BitSet everLocal = new BitSet();
 
     /** Returns whether an address was added and not removed, even if it has expired. */
-    boolean wasOwn(final int address)
+    boolean wasLocal(final int address)
     {
-        return everOwn.get(address);
+        return everLocal.get(address);
     }
 
     boolean contains(final int address)
@@ -40,7 +40,7 @@ final class LocalAddresses
     {
         if (!contains(address))
         {
-            everOwn.set(address);
+            everLocal.set(address);
             addresses.addInt(address);
             untilNs.addLong(nowNs + DURATION_NS);
         }
@@ -48,7 +48,7 @@ final class LocalAddresses
 
     void remove(final int address)
     {
-        everOwn.clear(address);
+        everLocal.clear(address);
         final int index = addresses.indexOf(address);
         if (index >= 0)
         {

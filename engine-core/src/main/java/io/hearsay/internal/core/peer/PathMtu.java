@@ -26,10 +26,10 @@ public final class PathMtu
 
     private final int max;
     private int length;
-    private int carried;
-    private int refused;
-    private boolean isTooThin;
-    private boolean isTold;
+    private int longestAcked;
+    private int shortestLost;
+    private boolean isBelowMinimum;
+    private boolean isReported;
     private boolean isBaseProbed;
     private boolean isSearching;
 
@@ -39,8 +39,8 @@ public final class PathMtu
     private long probeNumber;
     private long controlNumber;
     private long probedNs;
-    private boolean isAnswered;
-    private boolean isControlAnswered;
+    private boolean isProbeAcked;
+    private boolean isControlAcked;
 
     /** Starts a search with the local interface's limit as the estimate. The limit must exceed {@link #MIN_LENGTH}. */
     public PathMtu(final int interfaceLength, final long nowNs)
@@ -57,7 +57,7 @@ public final class PathMtu
     }
 
     /** Returns true if the path MTU is smaller than the MTU of the local interface. */
-    public boolean isThin()
+    public boolean isReduced()
     {
         return length < max;
     }
@@ -68,18 +68,18 @@ public final class PathMtu
     }
 
     /** Returns true the first time it is called after the path MTU was found to be below the protocol's minimum. */
-    public boolean isNewlyTooThin()
+    public boolean pollBelowMinimum()
     {
-        final boolean isNews = isTooThin && !isTold;
-        isTold |= isTooThin;
-        return isNews;
+        final boolean shouldReport = isBelowMinimum && !isReported;
+        isReported |= isBelowMinimum;
+        return shouldReport;
     }
 
     /** Starts a new search for the path MTU. */
     public void begin(final long nowNs)
     {
-        carried = MIN_LENGTH;
-        refused = max + 1;
+        longestAcked = MIN_LENGTH;
+        shortestLost = max + 1;
         isBaseProbed = max <= PacketFlyweight.BASE_PACKET_LENGTH;
         isSearching = true;
         firstNumber = NOT_SENT;
@@ -96,7 +96,7 @@ public final class PathMtu
     /** Returns true if the next probe can be sent, because no earlier probe is waiting for its outcome. */
     public boolean isReady()
     {
-        return probed == 0 || isAnswered || isControlAnswered;
+        return probed == 0 || isProbeAcked || isControlAcked;
     }
 
     /** Returns true if the last padded probe has not yet been followed by a small control probe. */
@@ -113,16 +113,16 @@ public final class PathMtu
     /** Evaluates the last probe and returns the length of the next probe, or {@link #FOUND} if the search is over. */
     public int next()
     {
-        if (isAnswered)
+        if (isProbeAcked)
         {
             onResult(true);
         }
-        else if (isControlAnswered && ++misses >= (isLengthFound() ? MAX_BASE_MISSES : MAX_MISSES))
+        else if (isControlAcked && ++misses >= (isLengthFound() ? MAX_BASE_MISSES : MAX_MISSES))
         {
             onResult(false);
         }
-        isAnswered = false;
-        isControlAnswered = false;
+        isProbeAcked = false;
+        isControlAcked = false;
 
         probed = choose();
         isSearching = probed != FOUND;
@@ -136,12 +136,12 @@ public final class PathMtu
         probeNumber = packetNumber;
         controlNumber = NOT_SENT;
         probedNs = nowNs;
-        isAnswered = false;
-        isControlAnswered = false;
+        isProbeAcked = false;
+        isControlAcked = false;
     }
 
     /** Handles a probe ACK. Returns false if the probe does not belong to the current path MTU search. */
-    public boolean onAnswer(final long packetNumber)
+    public boolean onAck(final long packetNumber)
     {
         final long lastNumber = Math.max(probeNumber, controlNumber);
         if (firstNumber == NOT_SENT || packetNumber < firstNumber || packetNumber > lastNumber)
@@ -149,8 +149,8 @@ public final class PathMtu
             return false;
         }
 
-        isAnswered |= packetNumber == probeNumber;
-        isControlAnswered |= packetNumber == controlNumber;
+        isProbeAcked |= packetNumber == probeNumber;
+        isControlAcked |= packetNumber == controlNumber;
         return true;
     }
 
@@ -161,36 +161,36 @@ public final class PathMtu
             return length < PacketFlyweight.BASE_PACKET_LENGTH && !isBaseProbed ?
                 PacketFlyweight.BASE_PACKET_LENGTH : FOUND;
         }
-        if (refused > max)
+        if (shortestLost > max)
         {
-            return carried > MIN_LENGTH ? max : Math.min(length + 1, max);
+            return longestAcked > MIN_LENGTH ? max : Math.min(length + 1, max);
         }
-        return carried == MIN_LENGTH && refused == length + 1 ? length : carried + refused >>> 1;
+        return longestAcked == MIN_LENGTH && shortestLost == length + 1 ? length : longestAcked + shortestLost >>> 1;
     }
 
-    private void onResult(final boolean isCarried)
+    private void onResult(final boolean isDelivered)
     {
         misses = 0;
         if (isLengthFound())
         {
             isBaseProbed = true;
-            isTooThin = !isCarried;
-            length = isCarried ? probed : length;
+            isBelowMinimum = !isDelivered;
+            length = isDelivered ? probed : length;
         }
-        else if (isCarried)
+        else if (isDelivered)
         {
-            carried = probed;
-            length = Math.max(length, carried);
+            longestAcked = probed;
+            length = Math.max(length, longestAcked);
         }
         else
         {
-            refused = probed;
-            length = refused > length ? length : carried;
+            shortestLost = probed;
+            length = shortestLost > length ? length : longestAcked;
         }
     }
 
     private boolean isLengthFound()
     {
-        return refused - carried <= 1;
+        return shortestLost - longestAcked <= 1;
     }
 }

@@ -13,10 +13,10 @@ public final class Peer
     /** The slot index of a peer that has no pending ACK batch, pull request or pull response. */
     public static final int NONE = -1;
 
-    private static final long ROUND_TRIP_PERIOD_NS = 1_000_000_000L;
+    private static final long RTT_PERIOD_NS = 1_000_000_000L;
     private static final long MS_NS = 1_000_000L;
-    private static final int MAX_UNANSWERED = 3;
-    private static final int MAX_GROUP_UNANSWERED = 2;
+    private static final int MAX_TIMEOUTS = 3;
+    private static final int MAX_MULTICAST_TIMEOUTS = 2;
 
     private final long id;
     private final byte bit;
@@ -32,42 +32,42 @@ public final class Peer
     private long credit;
 
     // These fields track consecutive ACK timeouts. They use narrow types to save memory in large clusters.
-    private byte unansweredPushes;
-    private short shortestUnanswered;
-    private int unansweredSinceMs;
-    private int unansweredMs;
-    private int roundTripNs;
-    private int previousRoundTripNs = Integer.MAX_VALUE;
-    private long roundTripPeriodNs;
+    private byte consecutiveTimeouts;
+    private short shortestTimeoutLength;
+    private int unackedSinceMs;
+    private int lastTimeoutMs;
+    private int rttNs;
+    private int previousRttNs = Integer.MAX_VALUE;
+    private long rttPeriodStartNs;
 
     private long lastSyncSentNs = Long.MIN_VALUE / 2;
     private long lastAckSentNs = Long.MIN_VALUE / 2;
     /** Number of upcoming ACKs to this peer that are sent without the usual delay. */
-    private byte promptAcks;
+    private byte quickAcks;
     /** Index of the batch that collects delayed ACKs for this peer, or {@link #NONE}. */
     private byte ackBatch = NONE;
     /** Index of the pull request that is waiting for this peer's response, or {@link #NONE}. */
     private byte session = NONE;
     /** Index of the pull response that is being sent to this peer, or {@link #NONE}. */
-    private byte answer = NONE;
+    private byte responseSlot = NONE;
     /** True if the peer has not yet finished its initial sync of the replicated table. */
     private boolean isNew;
     /** True if the peer receives the datagrams that this node sends to the multicast group. */
     private boolean isMulticastReachable;
     /** The state of path MTU discovery, or null until packet loss has triggered the first search. */
-    private PathMtu path;
+    private PathMtu pathMtu;
 
     /** Number of messages received from this peer, including duplicates. */
     private long messagesReceived;
     /** Number of messages from this peer that were accepted as new. */
     private long messagesNew;
     /** Number of ACKs from this peer that signaled back pressure. */
-    private long noRoomCount;
+    private long backPressureCount;
     private long packetsReceived;
     private long bytesReceived;
     private long packetsSent;
     private long bytesSent;
-    private long pushesUnanswered;
+    private long ackTimeouts;
 
     Peer(final long id, final int address, final int bit)
     {
@@ -105,21 +105,21 @@ public final class Peer
      * Returns the push length at or above which no ACK is expected from this peer. The limit is set after three
      * consecutive ACK timeouts, and drops to 0 after three more timeouts of shorter pushes.
      */
-    public int askedLength()
+    public int ackLengthLimit()
     {
-        return unansweredPushes < MAX_UNANSWERED ? Integer.MAX_VALUE :
-            unansweredPushes < 2 * MAX_UNANSWERED ? shortestUnanswered : 0;
+        return consecutiveTimeouts < MAX_TIMEOUTS ? Integer.MAX_VALUE :
+            consecutiveTimeouts < 2 * MAX_TIMEOUTS ? shortestTimeoutLength : 0;
     }
 
     /**
      * Returns the push length at or above which the retransmit buffer stops waiting for this peer. The limit of
-     * {@link #askedLength()} applies only after <code>timeoutNs</code> without an ACK, so that a short pause is not
+     * {@link #ackLengthLimit()} applies only after <code>timeoutNs</code> without an ACK, so that a short pause is not
      * treated as a failure.
      */
-    public int awaitedLength(final long nowNs, final long timeoutNs)
+    public int retentionLengthLimit(final long nowNs, final long timeoutNs)
     {
-        final long unansweredForNs = ((int)(nowNs / MS_NS) - unansweredSinceMs) * MS_NS;
-        return unansweredForNs < timeoutNs ? Integer.MAX_VALUE : askedLength();
+        final long unackedForNs = ((int)(nowNs / MS_NS) - unackedSinceMs) * MS_NS;
+        return unackedForNs < timeoutNs ? Integer.MAX_VALUE : ackLengthLimit();
     }
 
     public long lastSeenNs()
@@ -133,38 +133,38 @@ public final class Peer
      */
     public void onAckTimeout(final int length, final long sentNs, final long nowNs)
     {
-        pushesUnanswered++;
+        ackTimeouts++;
         final int sentMs = (int)(sentNs / MS_NS);
-        if (unansweredPushes > 0 && sentMs - unansweredMs < 0 || length >= askedLength())
+        if (consecutiveTimeouts > 0 && sentMs - lastTimeoutMs < 0 || length >= ackLengthLimit())
         {
             return;
         }
 
-        if (unansweredPushes == 0)
+        if (consecutiveTimeouts == 0)
         {
-            unansweredSinceMs = sentMs;
-            shortestUnanswered = (short)length;
+            unackedSinceMs = sentMs;
+            shortestTimeoutLength = (short)length;
         }
-        else if (unansweredPushes < MAX_UNANSWERED)
+        else if (consecutiveTimeouts < MAX_TIMEOUTS)
         {
-            shortestUnanswered = (short)Math.min(shortestUnanswered, length);
+            shortestTimeoutLength = (short)Math.min(shortestTimeoutLength, length);
         }
-        unansweredPushes++;
-        unansweredMs = (int)(nowNs / MS_NS);
-        if (isMulticastReachable && unansweredPushes == MAX_GROUP_UNANSWERED)
+        consecutiveTimeouts++;
+        lastTimeoutMs = (int)(nowNs / MS_NS);
+        if (isMulticastReachable && consecutiveTimeouts == MAX_MULTICAST_TIMEOUTS)
         {
             isMulticastReachable = false; // Multicast may have failed rather than the peer, so fall back to unicast.
-            unansweredPushes = 0;
+            consecutiveTimeouts = 0;
         }
     }
 
     /** Records a timely or late ACK for a push. Other packets do not show that the path delivers pushes. */
     public void onPushAck(final int length)
     {
-        unansweredPushes = length >= shortestUnanswered ? 0 : (byte)Math.min(unansweredPushes, MAX_UNANSWERED);
+        consecutiveTimeouts = length >= shortestTimeoutLength ? 0 : (byte)Math.min(consecutiveTimeouts, MAX_TIMEOUTS);
     }
 
-    void onHeard(final int length, final long nowNs)
+    void onPacket(final int length, final long nowNs)
     {
         packetsReceived++;
         bytesReceived += length;
@@ -172,8 +172,8 @@ public final class Peer
         if (liveness.unackedProbes() > 0)
         {
             // The peer is back after a silence. If it missed pushes, multicast reachability must be probed again.
-            isMulticastReachable &= unansweredPushes == 0;
-            unansweredPushes = 0;
+            isMulticastReachable &= consecutiveTimeouts == 0;
+            consecutiveTimeouts = 0;
         }
         liveness.onPacket(nowNs);
     }
@@ -192,20 +192,20 @@ public final class Peer
     }
 
     /** Writes this peer's statistics to a row of the status table. */
-    public void show(final CounterTable table, final int row, final long nowNs, final long nowMs)
+    public void writeStatus(final CounterTable table, final int row, final long nowNs, final long nowMs)
     {
-        table.set(row, CounterDescriptor.PEER_ACK_EXPECTED, askedLength() == Integer.MAX_VALUE);
+        table.set(row, CounterDescriptor.PEER_ACK_EXPECTED, ackLengthLimit() == Integer.MAX_VALUE);
         table.set(row, CounterDescriptor.PEER_MULTICAST_REACHABLE, isMulticastReachable);
         table.set(row, CounterDescriptor.PEER_LAST_SEEN, nowMs - (nowNs - lastSeenNs()) / 1_000_000);
-        table.set(row, CounterDescriptor.PEER_RTT, roundTripNs());
+        table.set(row, CounterDescriptor.PEER_RTT, rttNs());
         table.set(row, CounterDescriptor.PEER_PACKETS_RECEIVED, packetsReceived);
         table.set(row, CounterDescriptor.PEER_BYTES_RECEIVED, bytesReceived);
         table.set(row, CounterDescriptor.PEER_PACKETS_SENT, packetsSent);
         table.set(row, CounterDescriptor.PEER_BYTES_SENT, bytesSent);
         table.set(row, CounterDescriptor.PEER_MESSAGES_RECEIVED, messagesReceived);
         table.set(row, CounterDescriptor.PEER_MESSAGES_NEW, messagesNew);
-        table.set(row, CounterDescriptor.PEER_ACK_TIMEOUTS, pushesUnanswered);
-        table.set(row, CounterDescriptor.PEER_BACK_PRESSURE, noRoomCount);
+        table.set(row, CounterDescriptor.PEER_ACK_TIMEOUTS, ackTimeouts);
+        table.set(row, CounterDescriptor.PEER_BACK_PRESSURE, backPressureCount);
         table.set(row, CounterDescriptor.PEER_PROBES_UNACKED, liveness.unackedProbes());
     }
 
@@ -216,23 +216,23 @@ public final class Peer
     }
 
     /** Returns the minimum RTT of the last one to two seconds, or 0 if there is no sample. */
-    public long roundTripNs()
+    public long rttNs()
     {
-        return roundTripNs == 0 ? 0 : Math.min(roundTripNs, previousRoundTripNs);
+        return rttNs == 0 ? 0 : Math.min(rttNs, previousRttNs);
     }
 
-    public void onRoundTrip(final long sampleNs, final long nowNs)
+    public void onRttSample(final long sampleNs, final long nowNs)
     {
         final int sample = (int)Math.max(1, Math.min(Integer.MAX_VALUE, sampleNs));
-        if (roundTripNs == 0 || nowNs - roundTripPeriodNs >= ROUND_TRIP_PERIOD_NS)
+        if (rttNs == 0 || nowNs - rttPeriodStartNs >= RTT_PERIOD_NS)
         {
-            previousRoundTripNs = roundTripNs == 0 ? Integer.MAX_VALUE : roundTripNs;
-            roundTripNs = sample;
-            roundTripPeriodNs = nowNs;
+            previousRttNs = rttNs == 0 ? Integer.MAX_VALUE : rttNs;
+            rttNs = sample;
+            rttPeriodStartNs = nowNs;
         }
         else
         {
-            roundTripNs = Math.min(roundTripNs, sample);
+            rttNs = Math.min(rttNs, sample);
         }
     }
 
@@ -249,19 +249,19 @@ public final class Peer
     /** Returns the time at which a push that arrives from this peer now should be acknowledged. */
     public long ackDueNs(final long nowNs, final long ackDelayNs)
     {
-        return promptAcks > 0 ? nowNs : Math.max(nowNs, lastAckSentNs + ackDelayNs);
+        return quickAcks > 0 ? nowNs : Math.max(nowNs, lastAckSentNs + ackDelayNs);
     }
 
     public void onAckSent(final long nowNs)
     {
-        promptAcks = (byte)Math.max(0, promptAcks - 1);
+        quickAcks = (byte)Math.max(0, quickAcks - 1);
         lastAckSentNs = nowNs;
     }
 
     /** Disables the ACK delay for the given number of ACKs to this peer. */
     public void enterQuickAckMode(final int ackCount)
     {
-        promptAcks = (byte)ackCount;
+        quickAcks = (byte)ackCount;
     }
 
     public int ackBatch()
@@ -294,19 +294,19 @@ public final class Peer
         session = NONE;
     }
 
-    public int answer()
+    public int responseSlot()
     {
-        return answer;
+        return responseSlot;
     }
 
     public void assignResponseSlot(final int slot)
     {
-        answer = (byte)slot;
+        responseSlot = (byte)slot;
     }
 
     public void releaseResponseSlot()
     {
-        answer = NONE;
+        responseSlot = NONE;
     }
 
     public RequestTimer requestTimer()
@@ -335,14 +335,14 @@ public final class Peer
         isMulticastReachable = true;
     }
 
-    public PathMtu path()
+    public PathMtu pathMtu()
     {
-        return path;
+        return pathMtu;
     }
 
     public void startPathMtuDiscovery(final int interfaceLength, final long nowNs)
     {
-        path = new PathMtu(interfaceLength, nowNs);
+        pathMtu = new PathMtu(interfaceLength, nowNs);
     }
 
     public void onMessages(final int receivedCount, final int newCount)
@@ -353,7 +353,7 @@ public final class Peer
 
     public void onBackPressure()
     {
-        noRoomCount++;
+        backPressureCount++;
     }
 
     Liveness<Peer> liveness()

@@ -23,7 +23,7 @@ final class PeerBits
     }
 
     /** Makes a bit available to the next new peer, even if another peer still shares the bit. */
-    void giveBack(final int bit)
+    void release(final int bit)
     {
         free |= 1L << bit;
     }

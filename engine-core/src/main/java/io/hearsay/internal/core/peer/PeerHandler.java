@@ -15,5 +15,5 @@ public interface PeerHandler
      * Called when a peer is removed, for example because another node replaced it. Its {@link Peer#bit() bit} will be
      * reused.
      */
-    void onForgotten(Peer peer);
+    void onRemoved(Peer peer);
 }

@@ -22,7 +22,7 @@ final class PeerRegistry
 
     private final PacketTransport transport;
     private final KnownAddresses addresses;
-    private final LocalAddresses own;
+    private final LocalAddresses localAddresses;
     private final FailureDetector<Peer> detector;
     private final ProbeSchedule probes;
     private final OpenProbes openProbes;
@@ -36,12 +36,12 @@ final class PeerRegistry
      */
     private final IntArrayQueue newcomers = new IntArrayQueue(2 * MAX_NEWCOMERS, PacketTransport.NULL_ADDRESS);
     /** Reference counts of the address handles that handshakes in progress are using. */
-    private final Int2IntCounterMap held = new Int2IntCounterMap(0);
+    private final Int2IntCounterMap pinCounts = new Int2IntCounterMap(0);
 
     PeerRegistry(
         final PacketTransport transport,
         final KnownAddresses addresses,
-        final LocalAddresses own,
+        final LocalAddresses localAddresses,
         final FailureDetector<Peer> detector,
         final ProbeSchedule probes,
         final OpenProbes openProbes,
@@ -50,7 +50,7 @@ final class PeerRegistry
     {
         this.transport = transport;
         this.addresses = addresses;
-        this.own = own;
+        this.localAddresses = localAddresses;
         this.detector = detector;
         this.probes = probes;
         this.openProbes = openProbes;
@@ -63,20 +63,20 @@ final class PeerRegistry
         return peerById.get(SecretHash.mix(id));
     }
 
-    boolean isKept(final int address)
+    boolean contains(final int address)
     {
         return addresses.isDiscovered(address) || addresses.peer(address) != null;
     }
 
-    void hold(final int address)
+    void pin(final int address)
     {
         transport.retain(address);
-        held.incrementAndGet(address);
+        pinCounts.incrementAndGet(address);
     }
 
-    void letGo(final int address)
+    void unpin(final int address)
     {
-        if (held.decrementAndGet(address) == 0 && !isKept(address))
+        if (pinCounts.decrementAndGet(address) == 0 && !contains(address))
         {
             transport.release(address);
         }
@@ -87,16 +87,16 @@ final class PeerRegistry
         return newcomers.pollInt();
     }
 
-    void removeIf(final LongPredicate isForgotten)
+    void removeIf(final LongPredicate shouldRemove)
     {
         for (int i = addresses.peerCount() - 1; i >= 0; i--)
         {
             final Peer peer = addresses.peerAtIndex(i);
-            if (isForgotten.test(peer.id()))
+            if (shouldRemove.test(peer.id()))
             {
                 openProbes.removeAll(peer.address());
                 addresses.removeCandidate(peer.address());
-                forget(peer);
+                remove(peer);
                 onVacated(peer.address());
             }
         }
@@ -156,10 +156,10 @@ final class PeerRegistry
         }
     }
 
-    void forget(final Peer peer)
+    void remove(final Peer peer)
     {
-        handler.onForgotten(peer);
-        bits.giveBack(peer.bit());
+        handler.onRemoved(peer);
+        bits.release(peer.bit());
         detector.remove(peer.liveness());
         peerById.remove(SecretHash.mix(peer.id()));
         addresses.remove(peer);
@@ -168,7 +168,7 @@ final class PeerRegistry
     void release(final int address)
     {
         addresses.removeCandidate(address);
-        if (held.get(address) == 0)
+        if (pinCounts.get(address) == 0)
         {
             transport.release(address);
         }
@@ -180,12 +180,12 @@ final class PeerRegistry
     {
         addresses.ensureLimit(address + 1);
         transport.retain(address);
-        own.remove(address);
+        localAddresses.remove(address);
         final Peer before = addresses.peer(address);
         if (before != null)
         {
             openProbes.removeAll(address); // A late probe ACK must not restore the replaced peer.
-            forget(before);
+            remove(before);
         }
 
         return before != null && before.isVerified();

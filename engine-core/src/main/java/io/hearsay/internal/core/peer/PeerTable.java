@@ -35,13 +35,13 @@ public final class PeerTable
     private final EngineCounters counters;
     private final PeerHandler handler;
     private final KnownAddresses addresses = new KnownAddresses();
-    private final LocalAddresses own = new LocalAddresses();
+    private final LocalAddresses localAddresses = new LocalAddresses();
     private final FailureDetector<Peer> detector;
     private final ProbeSchedule probes;
     private final PeerRegistry registry;
     private final DiscoveredAddresses discovery;
     private final OpenProbes openProbes = new OpenProbes();
-    private final IdlePeerReaper strangers;
+    private final IdlePeerReaper idlePeerReaper;
     private final int maxPeers;
 
     public PeerTable(
@@ -56,10 +56,11 @@ public final class PeerTable
         this.handler = handler;
         maxPeers = settings.getInt(MAX_PEERS);
         detector = new FailureDetector<>(settings.get(PEER_TIMEOUT), settings.get(PROBE_INTERVAL), this::onFailed);
-        probes = new ProbeSchedule(addresses, own, detector, settings);
-        registry = new PeerRegistry(transport, addresses, own, detector, probes, openProbes, counters, handler);
-        discovery = new DiscoveredAddresses(addresses, own, registry, probes, counters, maxPeers);
-        strangers = new IdlePeerReaper(addresses, detector, settings.get(PEER_TIMEOUT));
+        probes = new ProbeSchedule(addresses, localAddresses, detector, settings);
+        registry =
+            new PeerRegistry(transport, addresses, localAddresses, detector, probes, openProbes, counters, handler);
+        discovery = new DiscoveredAddresses(addresses, localAddresses, registry, probes, counters, maxPeers);
+        idlePeerReaper = new IdlePeerReaper(addresses, detector, settings.get(PEER_TIMEOUT));
     }
 
     public DiscoveredAddresses discovery()
@@ -82,7 +83,7 @@ public final class PeerTable
     }
 
     /** Returns true if this node is still waiting for the first response from a newly discovered address. */
-    public boolean isAnybodyExpected()
+    public boolean hasPendingCandidates()
     {
         return addresses.candidatePeerCount() < addresses.candidateCount();
     }
@@ -99,7 +100,7 @@ public final class PeerTable
     }
 
     /** Returns the number of peers in the table, including failed and departed peers. */
-    public int provenCount()
+    public int peerCount()
     {
         return addresses.peerCount();
     }
@@ -108,7 +109,7 @@ public final class PeerTable
      * Returns true if other nodes may exist: a known peer has not left, discovery has no conclusive result, or
      * discovery lists other addresses and no seed is known to have left.
      */
-    public boolean isAnybodyMissed()
+    public boolean expectsOtherNodes()
     {
         boolean hasSeedLeft = false;
         for (int i = 0; i < addresses.peerCount(); i++)
@@ -125,13 +126,14 @@ public final class PeerTable
             hasSeedLeft |= peer.hasDeparted();
         }
 
-        return !discovery.isDiscoveryAnswered() || !hasSeedLeft && addresses.discovered.cardinality() > own.count();
+        return !discovery.hasConclusiveResult() ||
+            !hasSeedLeft && addresses.discovered.cardinality() > localAddresses.count();
     }
 
     /** Returns true if other nodes may exist but this node does not know any peer yet. */
-    public boolean isFirstExpected()
+    public boolean isAwaitingFirstPeer()
     {
-        return addresses.peerCount() == 0 && isAnybodyMissed();
+        return addresses.peerCount() == 0 && expectsOtherNodes();
     }
 
     /** Returns the peer at an address, or null if there is none. */
@@ -174,22 +176,22 @@ public final class PeerTable
     }
 
     /** Returns true if an address is in this table, which keeps its transport handle valid across duty cycles. */
-    public boolean isKept(final int address)
+    public boolean contains(final int address)
     {
-        return registry.isKept(address);
+        return registry.contains(address);
     }
 
     /**
-     * Keeps the transport handle of an address valid until the matching call to {@link #letGo}. Calls may be nested.
+     * Keeps the transport handle of an address valid until the matching call to {@link #unpin}. Calls may be nested.
      */
-    public void hold(final int address)
+    public void pin(final int address)
     {
-        registry.hold(address);
+        registry.pin(address);
     }
 
-    public void letGo(final int address)
+    public void unpin(final int address)
     {
-        registry.letGo(address);
+        registry.unpin(address);
     }
 
     /** Adds received bytes to the anti-amplification credit of the peer at an address. */
@@ -203,15 +205,15 @@ public final class PeerTable
     }
 
     /** Returns true if the address is known to belong to this node. */
-    public boolean isOwn(final int address)
+    public boolean isLocal(final int address)
     {
-        return own.contains(address);
+        return localAddresses.contains(address);
     }
 
     /** Returns whether an address of this node is being probed to check that no other node has taken it over. */
-    public boolean isRecheckingOwn(final int address)
+    public boolean isRecheckingLocal(final int address)
     {
-        return own.wasOwn(address) && isCandidate(address);
+        return localAddresses.wasLocal(address) && isCandidate(address);
     }
 
     /** Returns the exclusive upper bound of the address handles in this table. */
@@ -235,16 +237,16 @@ public final class PeerTable
     public Peer onPacket(final int address, final long sender, final int length, final long nowNs)
     {
         final Peer known = find(sender);
-        final Peer peer = known != null ? known : meet(address, sender, length);
+        final Peer peer = known != null ? known : onFirstContact(address, sender, length);
         if (peer != null && peer.address() == address)
         {
-            onHeard(peer, length, nowNs);
+            markSeen(peer, length, nowNs);
         }
 
         return peer;
     }
 
-    private Peer meet(final int address, final long sender, final int length)
+    private Peer onFirstContact(final int address, final long sender, final int length)
     {
         final Peer before = at(address);
         if (before != null && isCandidate(address))
@@ -263,9 +265,9 @@ public final class PeerTable
         return registry.place(address, sender);
     }
 
-    private void onHeard(final Peer peer, final int length, final long nowNs)
+    private void markSeen(final Peer peer, final int length, final long nowNs)
     {
-        peer.onHeard(length, nowNs);
+        peer.onPacket(length, nowNs);
         if (!peer.hasDeparted()) // A delayed packet or an ACK must not make a departed peer live again.
         {
             detector.markHealthy(peer.liveness());
@@ -274,7 +276,7 @@ public final class PeerTable
     }
 
     /** Permanently marks a peer as departed. Returns false if the peer is unknown or has already departed. */
-    public boolean onParted(final long id, final long nowNs)
+    public boolean onDeparted(final long id, final long nowNs)
     {
         final Peer peer = find(id);
         if (peer == null || peer.hasDeparted())
@@ -327,7 +329,7 @@ public final class PeerTable
             if (peer == null)
             {
                 peer = registry.place(address, sender);
-                onHeard(peer, 0, nowNs);
+                markSeen(peer, 0, nowNs);
             }
             if (peer.hasDeparted())
             {
@@ -355,7 +357,7 @@ public final class PeerTable
      * address. The address must be verified, and the sender must be unknown (null) or unresponsive at its known
      * address.
      */
-    public boolean isProbeAnsweredAt(final Peer sender, final int address)
+    public boolean shouldAckProbeAt(final Peer sender, final int address)
     {
         final Peer peer = at(address);
         final boolean isVerified = peer == null ? isDiscovered(address) : peer.isVerified();
@@ -375,7 +377,7 @@ public final class PeerTable
         if (isDiscovered(address) && at(address) == null)
         {
             addresses.removeCandidate(address);
-            own.add(address, nowNs);
+            localAddresses.add(address, nowNs);
         }
     }
 
@@ -391,9 +393,9 @@ public final class PeerTable
      */
     public int nextProbe(final long nowNs)
     {
-        for (Peer peer = strangers.next(nowNs); peer != null; peer = strangers.next(nowNs))
+        for (Peer peer = idlePeerReaper.next(nowNs); peer != null; peer = idlePeerReaper.next(nowNs))
         {
-            registry.forget(peer);
+            registry.remove(peer);
             registry.release(peer.address());
             counters.increment(CounterDescriptor.PEERS_EVICTED);
         }
@@ -421,9 +423,9 @@ public final class PeerTable
     }
 
     /** Removes all peers whose node ID matches the predicate. */
-    public void removeIf(final LongPredicate isForgotten)
+    public void removeIf(final LongPredicate shouldRemove)
     {
-        registry.removeIf(isForgotten);
+        registry.removeIf(shouldRemove);
     }
 
     private void onFailed(final Peer peer)

@@ -21,30 +21,30 @@ final class ProbeSchedule
     private static final long SECOND_NS = 1_000_000_000L;
 
     /** Number of unacknowledged probes after which a discovered address stops counting toward the cluster size. */
-    private static final int MAX_UNANSWERED = 2;
+    private static final int MAX_TIMEOUTS = 2;
 
     /**
      * Number of time slices over which each second's probes are paced. Pacing is suspended while newly discovered
      * addresses are waiting.
      */
-    private static final int PARTS_PER_SECOND = 10;
+    private static final int SLICES_PER_SECOND = 10;
 
-    private static final int QUIET_LINE = 0;
-    private static final int PROBED_LINE = 1;
-    private static final int DEAD_LINE = 2;
-    private static final int LINE_COUNT = 4;
+    private static final int HEALTHY_QUEUE = 0;
+    private static final int SUSPECT_QUEUE = 1;
+    private static final int FAILED_QUEUE = 2;
+    private static final int QUEUE_COUNT = 4;
 
     private final KnownAddresses addresses;
-    private final LocalAddresses own;
+    private final LocalAddresses localAddresses;
     private final FailureDetector<Peer> detector;
     /** Addresses without a known peer that are probed once per <code>probeInterval</code>. */
-    private final BitSet unheard = new BitSet();
+    private final BitSet unseen = new BitSet();
     /** Newly discovered addresses that are waiting for their first probe. */
     private final BitSet fresh = new BitSet();
     /** Addresses without a known peer that have not yet been probed in the current round. */
     private final BitSet round = new BitSet();
     private final long probeIntervalNs;
-    private int turn;
+    private int nextQueue;
     /** The address handle at which the search for the next address to probe resumes. */
     private int cursor;
     private long roundStartNs;
@@ -52,20 +52,20 @@ final class ProbeSchedule
     private int probesInSecond;
 
     ProbeSchedule(
-        final KnownAddresses addresses, final LocalAddresses own, final FailureDetector<Peer> detector,
+        final KnownAddresses addresses, final LocalAddresses localAddresses, final FailureDetector<Peer> detector,
         final Settings settings)
     {
         this.addresses = addresses;
-        this.own = own;
+        this.localAddresses = localAddresses;
         this.detector = detector;
         probeIntervalNs = settings.get(PROBE_INTERVAL);
     }
 
     /** Schedules probes for an address that has no known peer, starting either immediately or with the next round. */
-    void add(final int address, final boolean isDueAtOnce)
+    void add(final int address, final boolean isDueNow)
     {
-        addresses.unansweredProbes(address, 0);
-        if (isDueAtOnce && !unheard.get(address))
+        addresses.unackedProbes(address, 0);
+        if (isDueNow && !unseen.get(address))
         {
             // Probe in insertion order, so that nodes with the same address list can start at different positions.
             cursor = fresh.isEmpty() ? address : cursor;
@@ -73,7 +73,7 @@ final class ProbeSchedule
         }
         else if (!fresh.get(address))
         {
-            unheard.set(address);
+            unseen.set(address);
         }
     }
 
@@ -89,9 +89,9 @@ final class ProbeSchedule
     /** Returns the next address to probe, or {@link PacketTransport#NULL_ADDRESS} if no probe is due. */
     int next(final long nowNs)
     {
-        for (int address = own.pollExpired(nowNs);
+        for (int address = localAddresses.pollExpired(nowNs);
             address != PacketTransport.NULL_ADDRESS;
-            address = own.pollExpired(nowNs))
+            address = localAddresses.pollExpired(nowNs))
         {
             addresses.addCandidate(address); // Another node may have taken over this formerly local address.
             add(address, true);
@@ -102,26 +102,26 @@ final class ProbeSchedule
             secondStartNs = nowNs;
             probesInSecond = 0;
         }
-        final int parts =
-            fresh.isEmpty() ? 1 + (int)((nowNs - secondStartNs) * PARTS_PER_SECOND / SECOND_NS) : PARTS_PER_SECOND;
-        if (probesInSecond >= MAX_PROBES_PER_SECOND / PARTS_PER_SECOND * parts)
+        final int slices =
+            fresh.isEmpty() ? 1 + (int)((nowNs - secondStartNs) * SLICES_PER_SECOND / SECOND_NS) : SLICES_PER_SECOND;
+        if (probesInSecond >= MAX_PROBES_PER_SECOND / SLICES_PER_SECOND * slices)
         {
             return PacketTransport.NULL_ADDRESS;
         }
 
-        for (int i = 0; i < LINE_COUNT; i++)
+        for (int i = 0; i < QUEUE_COUNT; i++)
         {
-            final int line = (turn + i) % LINE_COUNT;
-            final int address = switch (line)
+            final int queue = (nextQueue + i) % QUEUE_COUNT;
+            final int address = switch (queue)
             {
-                case QUIET_LINE -> addressOf(detector.pollHealthy(nowNs));
-                case PROBED_LINE -> addressOf(detector.pollSuspect(nowNs));
-                case DEAD_LINE -> addressOf(detector.pollFailed(nowNs));
-                default -> nextUnheard(nowNs);
+                case HEALTHY_QUEUE -> addressOf(detector.pollHealthy(nowNs));
+                case SUSPECT_QUEUE -> addressOf(detector.pollSuspect(nowNs));
+                case FAILED_QUEUE -> addressOf(detector.pollFailed(nowNs));
+                default -> nextUnseen(nowNs);
             };
             if (address != PacketTransport.NULL_ADDRESS)
             {
-                turn = line + 1;
+                nextQueue = queue + 1;
                 probesInSecond++;
                 return address;
             }
@@ -130,35 +130,35 @@ final class ProbeSchedule
         return PacketTransport.NULL_ADDRESS;
     }
 
-    private int nextUnheard(final long nowNs)
+    private int nextUnseen(final long nowNs)
     {
-        int address = pollUnheard(fresh);
+        int address = pollUnseen(fresh);
         if (address != PacketTransport.NULL_ADDRESS)
         {
             // If other addresses are scheduled, the next round may start before this probe can be acknowledged. The
             // probe then does not count toward the limit of unacknowledged probes.
-            final boolean isAlone = unheard.isEmpty();
-            addresses.unansweredProbes(address, isAlone ? 1 : 0);
-            roundStartNs = isAlone ? nowNs : roundStartNs;
-            unheard.set(address);
+            final boolean isOnlyAddress = unseen.isEmpty();
+            addresses.unackedProbes(address, isOnlyAddress ? 1 : 0);
+            roundStartNs = isOnlyAddress ? nowNs : roundStartNs;
+            unseen.set(address);
             return address;
         }
 
-        if (round.isEmpty() && !unheard.isEmpty() && nowNs - roundStartNs >= probeIntervalNs)
+        if (round.isEmpty() && !unseen.isEmpty() && nowNs - roundStartNs >= probeIntervalNs)
         {
-            round.or(unheard);
+            round.or(unseen);
             roundStartNs = nowNs;
         }
-        address = pollUnheard(round);
+        address = pollUnseen(round);
         if (address != PacketTransport.NULL_ADDRESS)
         {
-            if (addresses.unansweredProbes(address) == MAX_UNANSWERED)
+            if (addresses.unackedProbes(address) == MAX_TIMEOUTS)
             {
                 addresses.removeCandidate(address);
             }
             else
             {
-                addresses.unansweredProbes(address, addresses.unansweredProbes(address) + 1);
+                addresses.unackedProbes(address, addresses.unackedProbes(address) + 1);
             }
         }
 
@@ -166,7 +166,7 @@ final class ProbeSchedule
     }
 
     /** Removes and returns the next address of a set, discarding addresses that no longer need to be probed. */
-    private int pollUnheard(final BitSet set)
+    private int pollUnseen(final BitSet set)
     {
         while (!set.isEmpty())
         {
@@ -174,11 +174,11 @@ final class ProbeSchedule
             final int address = following >= 0 ? following : set.nextSetBit(0);
             cursor = address + 1;
             set.clear(address);
-            if (addresses.isDiscovered(address) && addresses.peer(address) == null && !own.contains(address))
+            if (addresses.isDiscovered(address) && addresses.peer(address) == null && !localAddresses.contains(address))
             {
                 return address;
             }
-            unheard.clear(address);
+            unseen.clear(address);
         }
 
         return PacketTransport.NULL_ADDRESS;

@@ -25,7 +25,7 @@ public final class MulticastProber
     private final PeerTable peers;
     private final PacketSender sender;
     private final Prober prober;
-    private final boolean hasGroup;
+    private final boolean hasMulticast;
     private final long minIntervalNs;
     private long intervalNs;
     private long nextNs;
@@ -39,27 +39,27 @@ public final class MulticastProber
         final PacketSender sender,
         final Settings settings,
         final Prober prober,
-        final boolean hasGroup)
+        final boolean hasMulticast)
     {
         this.clock = clock;
         this.topology = topology;
         this.peers = peers;
         this.sender = sender;
         this.prober = prober;
-        this.hasGroup = hasGroup;
+        this.hasMulticast = hasMulticast;
         minIntervalNs = Math.min(MAX_INTERVAL_NS, settings.get(EngineOption.PROBE_INTERVAL));
         nextNs = clock.nowNs();
     }
 
     public int onCycle()
     {
-        if (!hasGroup)
+        if (!hasMulticast)
         {
             return 0;
         }
-        if (peers.provenCount() != peerCount)
+        if (peers.peerCount() != peerCount)
         {
-            peerCount = peers.provenCount();
+            peerCount = peers.peerCount();
             intervalNs = minIntervalNs;
             nextNs = Math.min(nextNs, clock.nowNs() + minIntervalNs);
         }
@@ -69,18 +69,18 @@ public final class MulticastProber
         }
 
         nextNs = clock.nowNs() + intervalNs;
-        if (!hasDeafPeer())
+        if (!hasUnreachablePeer())
         {
             return 0;
         }
         intervalNs = Math.min(MAX_INTERVAL_NS, 2 * intervalNs);
         packetNumber = prober.send(
-            PacketTransport.MULTICAST, 0, sender.probePadding(sender.sharedLength(), 0));
+            PacketTransport.MULTICAST, 0, sender.probePadding(sender.sharedPathMtu(), 0));
         return 1;
     }
 
     /** Handles a probe ACK. Returns false if the ACK is not for the latest multicast probe. */
-    public boolean onAnswer(final Peer peer, final long number)
+    public boolean onAck(final Peer peer, final long number)
     {
         if (number != packetNumber)
         {
@@ -94,7 +94,7 @@ public final class MulticastProber
         return true;
     }
 
-    private boolean hasDeafPeer()
+    private boolean hasUnreachablePeer()
     {
         for (int i = 0; i < peers.candidateCount(); i++)
         {

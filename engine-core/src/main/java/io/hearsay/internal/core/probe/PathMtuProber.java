@@ -23,7 +23,7 @@ import org.agrona.ErrorHandler;
 public final class PathMtuProber
 {
     private static final int PEERS_PER_CHECK = 8;
-    private static final long SUSPICION_INTERVAL_NS = 1_000_000_000L;
+    private static final long MIN_SEARCH_INTERVAL_NS = 1_000_000_000L;
 
     /** The interval at which a low-MTU path is probed again, in case its MTU has increased. */
     private static final long RAISE_INTERVAL_NS = 10_000_000_000L;
@@ -68,9 +68,9 @@ public final class PathMtuProber
     }
 
     /** Starts a path MTU search after a datagram to a peer was lost, because the datagram may have been too long. */
-    public void onUnanswered(final Peer peer)
+    public void onLoss(final Peer peer)
     {
-        if (peer.path() == null)
+        if (peer.pathMtu() == null)
         {
             if (sender.interfaceLength() > PathMtu.MIN_LENGTH)
             {
@@ -78,13 +78,13 @@ public final class PathMtuProber
                 watched.add(peer);
             }
         }
-        else if (!peer.path().isSearching() && peer.path().ageNs(clock.nowNs()) >= SUSPICION_INTERVAL_NS)
+        else if (!peer.pathMtu().isSearching() && peer.pathMtu().ageNs(clock.nowNs()) >= MIN_SEARCH_INTERVAL_NS)
         {
-            if (!peer.path().isThin())
+            if (!peer.pathMtu().isReduced())
             {
                 watched.add(peer);
             }
-            peer.path().begin(clock.nowNs());
+            peer.pathMtu().begin(clock.nowNs());
         }
     }
 
@@ -99,12 +99,12 @@ public final class PathMtuProber
             return;
         }
 
-        final long asked = RangeFlyweight.origin(buffer, ranges) + RangeFlyweight.first(buffer, ranges);
-        if (asked == lastRequests[peer.bit()])
+        final long fingerprint = RangeFlyweight.origin(buffer, ranges) + RangeFlyweight.first(buffer, ranges);
+        if (fingerprint == lastRequests[peer.bit()])
         {
-            onUnanswered(peer);
+            onLoss(peer);
         }
-        lastRequests[peer.bit()] = asked;
+        lastRequests[peer.bit()] = fingerprint;
     }
 
     public int onCycle()
@@ -121,7 +121,7 @@ public final class PathMtuProber
             work += check(watched.get(next));
             if (next == watched.size())
             {
-                sender.pathLengths(lapShared, lapShortest);
+                sender.updatePathMtus(lapShared, lapShortest);
                 beginLap();
             }
         }
@@ -138,8 +138,8 @@ public final class PathMtuProber
 
     private int check(final Peer peer)
     {
-        final PathMtu path = peer.path();
-        if (peers.find(peer.id()) != peer || !path.isSearching() && !path.isThin())
+        final PathMtu path = peer.pathMtu();
+        if (peers.find(peer.id()) != peer || !path.isSearching() && !path.isReduced())
         {
             final int last = watched.size() - 1;
             watched.set(next, watched.get(last));
@@ -165,7 +165,7 @@ public final class PathMtuProber
 
     private int search(final Peer peer)
     {
-        final PathMtu path = peer.path();
+        final PathMtu path = peer.pathMtu();
         if (!path.isReady() && path.ageNs(clock.nowNs()) < ackTimeoutNs)
         {
             if (path.isControlDue())
@@ -185,7 +185,7 @@ public final class PathMtuProber
             path.onProbed(length, prober.send(peer.address(), peer.id(), padding), clock.nowNs());
             transport.flush();
         }
-        else if (path.isNewlyTooThin())
+        else if (path.pollBelowMinimum())
         {
             final int longest = sender.bodyLength(path.length()) - BatchFlyweight.HEADER_LENGTH -
                 BatchFlyweight.ENTRY_HEADER_LENGTH;
@@ -205,7 +205,7 @@ public final class PathMtuProber
         {
             lapShared = Math.min(lapShared, Math.max(PacketFlyweight.BASE_PACKET_LENGTH, length));
         }
-        sender.pathLengths(
-            Math.min(sender.sharedLength(), lapShared), Math.min(sender.shortestLength(), lapShortest));
+        sender.updatePathMtus(
+            Math.min(sender.sharedPathMtu(), lapShared), Math.min(sender.minPathMtu(), lapShortest));
     }
 }

@@ -37,7 +37,7 @@ public final class Prober
 
     public int onCycle()
     {
-        int probes = keyExchange == null ? 0 : probeMet();
+        int probes = keyExchange == null ? 0 : probeEstablished();
         while (sender.isReady(clock.nowNs()))
         {
             final int address = peers.nextProbe(clock.nowNs());
@@ -65,12 +65,12 @@ public final class Prober
         return probes;
     }
 
-    private int probeMet()
+    private int probeEstablished()
     {
         int probes = 0;
-        for (int address = keyExchange.pollMet();
+        for (int address = keyExchange.pollEstablished();
             address != PacketTransport.NULL_ADDRESS;
-            address = keyExchange.pollMet())
+            address = keyExchange.pollEstablished())
         {
             probe(address, null, 0);
             probes++;

@@ -17,7 +17,7 @@ import io.hearsay.internal.core.peer.PeerTable;
  */
 public final class AdvertisedRanges
 {
-    private static final int MAX_CLAIMS = 8_192;
+    private static final int MAX_RANGES = 8_192;
     private static final int MAX_PER_ORIGIN = 64;
 
     private final EngineCounters counters;
@@ -34,24 +34,24 @@ public final class AdvertisedRanges
 
     public static int capacity(final int maxOrigins)
     {
-        return Math.min(MAX_CLAIMS, 64 + 4 * maxOrigins);
+        return Math.min(MAX_RANGES, 64 + 4 * maxOrigins);
     }
 
     /** Records that a peer advertised a range that includes messages this node has not received. */
     public void add(final Origin origin, final int address, final long first, final long last)
     {
         int count = 0;
-        for (AdvertisedRange claim = origin.advertisedRanges.next(); claim != null; claim = claim.next())
+        for (AdvertisedRange range = origin.advertisedRanges.next(); range != null; range = range.next())
         {
-            if (claim.address() == address && first <= claim.last() + 1 && last >= claim.first() - 1)
+            if (range.address() == address && first <= range.last() + 1 && last >= range.first() - 1)
             {
-                claim.merge(first, last);
+                range.merge(first, last);
                 return;
             }
             count++;
         }
 
-        if ((count >= MAX_PER_ORIGIN || !hasRoom()) && !removeUnasked(origin))
+        if ((count >= MAX_PER_ORIGIN || !hasCapacity()) && !removeExhausted(origin))
         {
             counters.increment(CounterDescriptor.ADVERTISED_RANGES_DROPPED);
             return;
@@ -65,18 +65,18 @@ public final class AdvertisedRanges
         AdvertisedRange before = origin.advertisedRanges;
         while (before.next() != null)
         {
-            final AdvertisedRange claim = before.next();
-            if (claim.address() == address && claim.first() >= first && claim.last() <= last)
+            final AdvertisedRange range = before.next();
+            if (range.address() == address && range.first() >= first && range.last() <= last)
             {
                 removeAfter(before);
             }
             else
             {
-                if (claim.address() == address && claim.first() <= last && claim.last() >= first)
+                if (range.address() == address && range.first() <= last && range.last() >= first)
                 {
-                    cut(claim, first, last);
+                    cut(range, first, last);
                 }
-                before = claim;
+                before = range;
             }
         }
     }
@@ -85,28 +85,28 @@ public final class AdvertisedRanges
      * Removes sequences from an advertised range. If that splits the range and the pool is empty, the upper half is
      * dropped.
      */
-    private void cut(final AdvertisedRange claim, final long first, final long last)
+    private void cut(final AdvertisedRange range, final long first, final long last)
     {
-        if (claim.first() >= first)
+        if (range.first() >= first)
         {
-            claim.resize(last + 1, claim.last());
+            range.resize(last + 1, range.last());
             return;
         }
 
-        if (claim.last() > last && hasRoom())
+        if (range.last() > last && hasCapacity())
         {
-            insertAfter(claim, claim.address(), last + 1, claim.last(), claim.unanswered());
+            insertAfter(range, range.address(), last + 1, range.last(), range.timeoutCount());
         }
-        claim.resize(claim.first(), first - 1);
+        range.resize(range.first(), first - 1);
     }
 
     /** Returns true if a message can be requested from a live peer that has advertised it. */
     boolean isAvailable(final Origin origin, final long sequence)
     {
-        for (AdvertisedRange claim = origin.advertisedRanges.next(); claim != null; claim = claim.next())
+        for (AdvertisedRange range = origin.advertisedRanges.next(); range != null; range = range.next())
         {
-            if (claim.first() <= sequence && sequence <= claim.last() && claim.isAsked() &&
-                peers.isCandidate(claim.address()))
+            if (range.first() <= sequence && sequence <= range.last() && range.isRequestable() &&
+                peers.isCandidate(range.address()))
             {
                 return true;
             }
@@ -116,21 +116,21 @@ public final class AdvertisedRanges
     }
 
     /** Returns true if any advertised range of an origin has not yet reached its limit of request timeouts. */
-    boolean isAnyAsked(final Origin origin)
+    boolean isAnyRequestable(final Origin origin)
     {
-        AdvertisedRange claim = origin.advertisedRanges.next();
-        while (claim != null && !claim.isAsked())
+        AdvertisedRange range = origin.advertisedRanges.next();
+        while (range != null && !range.isRequestable())
         {
-            claim = claim.next();
+            range = range.next();
         }
 
-        return claim != null;
+        return range != null;
     }
 
-    private boolean removeUnasked(final Origin origin)
+    private boolean removeExhausted(final Origin origin)
     {
         AdvertisedRange before = origin.advertisedRanges;
-        while (before.next() != null && before.next().isAsked())
+        while (before.next() != null && before.next().isRequestable())
         {
             before = before.next();
         }
@@ -152,61 +152,61 @@ public final class AdvertisedRanges
         AdvertisedRange before = origin.advertisedRanges;
         while (before.next() != null)
         {
-            final AdvertisedRange claim = before.next();
-            final Peer peer = peers.at(claim.address());
-            if (origin.window.nextMissing(claim.first()) > claim.last() || peer == null || peer.hasDeparted() ||
-                !claim.isAsked() && origin.window.firstHole() == null)
+            final AdvertisedRange range = before.next();
+            final Peer peer = peers.at(range.address());
+            if (origin.window.nextMissing(range.first()) > range.last() || peer == null || peer.hasDeparted() ||
+                !range.isRequestable() && origin.window.firstHole() == null)
             {
                 removeAfter(before);
             }
             else
             {
-                before = claim;
+                before = range;
             }
         }
     }
 
     /** Counts a request timeout against all ranges of an origin that a peer has advertised. */
-    void onUnanswered(final Origin origin, final int address)
+    void onTimeout(final Origin origin, final int address)
     {
-        for (AdvertisedRange claim = origin.advertisedRanges.next(); claim != null; claim = claim.next())
+        for (AdvertisedRange range = origin.advertisedRanges.next(); range != null; range = range.next())
         {
-            if (claim.address() == address && claim.onTimeout())
+            if (range.address() == address && range.onTimeout())
             {
                 counters.increment(CounterDescriptor.ADVERTISED_RANGES_DROPPED);
             }
         }
     }
 
-    void onAnswered(final Origin origin, final int address)
+    void onResponse(final Origin origin, final int address)
     {
-        for (AdvertisedRange claim = origin.advertisedRanges.next(); claim != null; claim = claim.next())
+        for (AdvertisedRange range = origin.advertisedRanges.next(); range != null; range = range.next())
         {
-            if (claim.address() == address)
+            if (range.address() == address)
             {
-                claim.onResponse();
+                range.onResponse();
             }
         }
     }
 
     /** Returns true if a request has timed out for any range of an origin that the peer still advertises. */
-    boolean isAnyUnanswered(final Origin origin, final int address)
+    boolean hasTimedOut(final Origin origin, final int address)
     {
-        AdvertisedRange claim = origin.advertisedRanges.next();
-        while (claim != null && (claim.address() != address || claim.unanswered() == 0))
+        AdvertisedRange range = origin.advertisedRanges.next();
+        while (range != null && (range.address() != address || range.timeoutCount() == 0))
         {
-            claim = claim.next();
+            range = range.next();
         }
 
-        return claim != null;
+        return range != null;
     }
 
     /** Returns true if a live peer has advertised any message of a range. */
-    boolean isClaimed(final Origin origin, final long first, final long last)
+    boolean isAdvertised(final Origin origin, final long first, final long last)
     {
-        for (AdvertisedRange claim = origin.advertisedRanges.next(); claim != null; claim = claim.next())
+        for (AdvertisedRange range = origin.advertisedRanges.next(); range != null; range = range.next())
         {
-            if (claim.first() <= last && claim.last() >= first && peers.isCandidate(claim.address()))
+            if (range.first() <= last && range.last() >= first && peers.isCandidate(range.address()))
             {
                 return true;
             }
@@ -216,12 +216,12 @@ public final class AdvertisedRanges
     }
 
     /** Returns true if the given peer has advertised a message in the range that this node has not received. */
-    boolean isLackingClaimed(final Origin origin, final int address, final long first, final long last)
+    boolean advertisesMissing(final Origin origin, final int address, final long first, final long last)
     {
-        for (AdvertisedRange claim = origin.advertisedRanges.next(); claim != null; claim = claim.next())
+        for (AdvertisedRange range = origin.advertisedRanges.next(); range != null; range = range.next())
         {
-            if (claim.address() == address &&
-                origin.window.nextMissing(Math.max(claim.first(), first)) <= Math.min(claim.last(), last))
+            if (range.address() == address &&
+                origin.window.nextMissing(Math.max(range.first(), first)) <= Math.min(range.last(), last))
             {
                 return true;
             }
@@ -230,7 +230,7 @@ public final class AdvertisedRanges
         return false;
     }
 
-    private boolean hasRoom()
+    private boolean hasCapacity()
     {
         return free != null || uncreatedCount > 0;
     }
@@ -244,18 +244,18 @@ public final class AdvertisedRanges
             uncreatedCount--;
         }
 
-        final AdvertisedRange claim = free;
-        free = claim.next();
-        claim.init(address, first, last, timeouts);
-        claim.linkTo(before.next());
-        before.linkTo(claim);
+        final AdvertisedRange range = free;
+        free = range.next();
+        range.init(address, first, last, timeouts);
+        range.linkTo(before.next());
+        before.linkTo(range);
     }
 
     private void removeAfter(final AdvertisedRange before)
     {
-        final AdvertisedRange claim = before.next();
-        before.linkTo(claim.next());
-        claim.linkTo(free);
-        free = claim;
+        final AdvertisedRange range = before.next();
+        before.linkTo(range.next());
+        range.linkTo(free);
+        free = range;
     }
 }

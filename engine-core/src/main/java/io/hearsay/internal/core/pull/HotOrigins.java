@@ -20,13 +20,13 @@ import org.agrona.collections.IntArrayQueue;
  * n⌉ + 3</code> rounds. The interval is shortened once no more messages arrive.
  * <p>
  * Hot origins share datagrams, with the most recently updated origins first. Syncs are limited to <code>fanout</code>
- * per interval, plus the same number for every {@value #NEWS_PER_SYNCS} updates. A token bucket also limits them to
+ * per interval, plus the same number for every {@value #UPDATES_PER_BUDGET} updates. A token bucket also limits them to
  * <code>fanout</code> per millisecond on average, while still letting a single message propagate at full speed.
  */
 public final class HotOrigins
 {
     private static final int MIXED = -2;
-    private static final int NEWS_PER_SYNCS = 64;
+    private static final int UPDATES_PER_BUDGET = 64;
     private static final long ALLOWANCE_INTERVAL_NS = 1_000_000;
 
     private final CycleClock clock;
@@ -46,8 +46,8 @@ public final class HotOrigins
     private long allowanceUsedNs = Long.MIN_VALUE / 2;
     private int budget;
     private boolean isRoundDue;
-    private int news;
-    private boolean hasNews;
+    private int updateCount;
+    private boolean hasUpdates;
 
     public HotOrigins(
         final CycleClock clock,
@@ -86,8 +86,8 @@ public final class HotOrigins
             return;
         }
 
-        hasNews = true;
-        news++;
+        hasUpdates = true;
+        updateCount++;
         if (!origin.sync.isFresh())
         {
             fresh.addInt(originIndex);
@@ -105,10 +105,10 @@ public final class HotOrigins
      *
      * @return the number of datagrams sent.
      */
-    public int tellOwn(final Origin own, final int[] addresses, final int count)
+    public int advertiseLocal(final Origin localStream, final int[] addresses, final int count)
     {
         writer.begin();
-        writer.add(own, true, true);
+        writer.add(localStream, true, true);
         writer.seal();
         int sent = 0;
         for (int i = 0; i < count; i++)
@@ -126,14 +126,14 @@ public final class HotOrigins
 
     public int onCycle()
     {
-        if (clock.nowNs() - intervalStartNs >= (hasNews ? rtt.syncIntervalNs() : rtt.quietSyncIntervalNs()))
+        if (clock.nowNs() - intervalStartNs >= (hasUpdates ? rtt.syncIntervalNs() : rtt.quietSyncIntervalNs()))
         {
-            hasNews = false;
+            hasUpdates = false;
             intervalStartNs = clock.nowNs();
             isRoundDue = true;
             restoreBudget(Math.min(allowance(), topology.syncFanout()));
         }
-        else if (news >= NEWS_PER_SYNCS)
+        else if (updateCount >= UPDATES_PER_BUDGET)
         {
             restoreBudget(topology.syncFanout());
         }
@@ -153,7 +153,7 @@ public final class HotOrigins
     private void restoreBudget(final int count)
     {
         budget = count;
-        news = 0;
+        updateCount = 0;
     }
 
     /**
@@ -171,9 +171,9 @@ public final class HotOrigins
     {
         int commonSource = PacketTransport.NULL_ADDRESS;
         int commonOrigin = PacketTransport.NULL_ADDRESS;
-        int named = 0;
+        int advertisedCount = 0;
         writer.begin();
-        while (!fresh.isEmpty() && writer.hasRoom())
+        while (!fresh.isEmpty() && writer.hasCapacity())
         {
             final Origin origin = origins.at(fresh.removeAt(fresh.size() - 1));
             if (origin != null && origin.sync.isFresh())
@@ -183,9 +183,10 @@ public final class HotOrigins
                 {
                     final int address = peers.addressOf(origin.publisher());
                     commonSource =
-                        named == 0 || commonSource == origin.sync.latestSource() ? origin.sync.latestSource() : MIXED;
-                    commonOrigin = named == 0 || commonOrigin == address ? address : MIXED;
-                    named++;
+                        advertisedCount == 0 || commonSource == origin.sync.latestSource() ?
+                        origin.sync.latestSource() : MIXED;
+                    commonOrigin = advertisedCount == 0 || commonOrigin == address ? address : MIXED;
+                    advertisedCount++;
                 }
             }
         }
@@ -202,7 +203,7 @@ public final class HotOrigins
 
     private void addFromRotation()
     {
-        for (int left = rotation.size(); left > 0 && writer.hasRoom(); left--)
+        for (int left = rotation.size(); left > 0 && writer.hasCapacity(); left--)
         {
             final Origin origin = origins.at(rotation.pollInt());
             if (origin == null || !origin.sync.isHot())

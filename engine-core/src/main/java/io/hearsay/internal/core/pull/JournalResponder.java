@@ -30,14 +30,14 @@ final class JournalResponder implements MessageJournal.ReadHandler
      * Capacity of the ring of journal reads, a power of two. It exceeds the number of pending responses because
      * abandoned reads keep their slots until they complete.
      */
-    private static final int MAX_QUESTIONS = 128;
+    private static final int MAX_READS = 128;
     private static final int MAX_POLLED_PER_CYCLE = 256;
     /** Maximum number of messages per read. Reads are kept short because the journal processes them sequentially. */
     private static final int MAX_SEQUENCES = 1_024;
     /**
      * Reads must time out well within <code>gapTimeout</code>, so that the peer can retry before it declares a loss.
      */
-    private static final int SILENCES_PER_GAP_TIMEOUT = 4;
+    private static final int READ_TIMEOUTS_PER_GAP_TIMEOUT = 4;
 
     private final CycleClock clock;
     private final MessageJournal journal;
@@ -45,23 +45,23 @@ final class JournalResponder implements MessageJournal.ReadHandler
     private final PacketSender sender;
     private final EngineCounters counters;
     private final ResponseWriter writer;
-    private final long maxSilenceNs;
+    private final long readTimeoutNs;
     /** The pending journal reads, in a ring indexed by token. The journal completes reads in order. */
-    private final Question[] questions = new Question[MAX_QUESTIONS];
+    private final Read[] reads = new Read[MAX_READS];
     private long firstToken;
     private long nextToken;
     private long endedToken = NONE;
     /**
      * The time at which the journal last returned a result, or at which socket back pressure last prevented polling it.
      */
-    private long givenNs;
+    private long progressNs;
     /** True after a journal read has timed out. Reads are then rate limited until the journal responds again. */
-    private boolean isSilent;
+    private boolean isStalled;
     private long triedNs;
     private int packetsLeft;
 
     /** The journal read whose messages are in the packet being assembled, or null. */
-    private Question inPacket;
+    private Read inPacket;
 
     JournalResponder(
         final CycleClock clock,
@@ -78,59 +78,59 @@ final class JournalResponder implements MessageJournal.ReadHandler
         this.sender = sender;
         this.counters = counters;
         this.writer = writer;
-        maxSilenceNs = settings.get(EngineOption.GAP_TIMEOUT) / SILENCES_PER_GAP_TIMEOUT;
-        givenNs = clock.nowNs();
+        readTimeoutNs = settings.get(EngineOption.GAP_TIMEOUT) / READ_TIMEOUTS_PER_GAP_TIMEOUT;
+        progressNs = clock.nowNs();
     }
 
     /**
      * Starts a journal read for a response. The response pauses until the read completes, or retries if the journal is
      * busy.
      */
-    void ask(final PendingResponse answer, final long origin, final long first, final long endOfStored)
+    void startRead(final PendingResponse response, final long origin, final long first, final long endOfStored)
     {
         final long last = Math.min(endOfStored, first + MAX_SEQUENCES - 1);
-        if (isSilent && clock.nowNs() - triedNs < maxSilenceNs)
+        if (isStalled && clock.nowNs() - triedNs < readTimeoutNs)
         {
-            giveUp(answer, last);
+            skipRange(response, last);
             return;
         }
 
         triedNs = clock.nowNs();
-        if (nextToken - firstToken == MAX_QUESTIONS || !journal.requestRead(nextToken, origin, first, last))
+        if (nextToken - firstToken == MAX_READS || !journal.requestRead(nextToken, origin, first, last))
         {
             counters.increment(CounterDescriptor.JOURNAL_READS_REJECTED);
-            onRefused(answer, last);
+            onRejected(response, last);
             return;
         }
 
-        answer.isRefused = false;
-        answer.question = nextToken;
-        final int place = placeOf(nextToken++);
-        if (questions[place] == null)
+        response.isRejected = false;
+        response.readToken = nextToken;
+        final int slot = slotOf(nextToken++);
+        if (reads[slot] == null)
         {
-            questions[place] = new Question();
+            reads[slot] = new Read();
         }
-        final Question question = questions[place];
-        question.answer = answer;
-        question.origin = origin;
-        question.first = first;
-        question.last = last;
-        question.passedCount = 0;
-        question.foundCount = 0;
-        question.askedNs = clock.nowNs();
+        final Read read = reads[slot];
+        read.response = response;
+        read.origin = origin;
+        read.first = first;
+        read.last = last;
+        read.passedCount = 0;
+        read.foundCount = 0;
+        read.startedNs = clock.nowNs();
     }
 
-    private void onRefused(final PendingResponse answer, final long last)
+    private void onRejected(final PendingResponse response, final long last)
     {
-        isSilent |= answer.isRefused && isSilentSince(answer.refusedNs);
-        if (isSilent)
+        isStalled |= response.isRejected && isStalledSince(response.rejectedNs);
+        if (isStalled)
         {
-            giveUp(answer, last);
+            skipRange(response, last);
         }
-        else if (!answer.isRefused)
+        else if (!response.isRejected)
         {
-            answer.isRefused = true;
-            answer.refusedNs = clock.nowNs();
+            response.isRejected = true;
+            response.rejectedNs = clock.nowNs();
         }
     }
 
@@ -138,19 +138,19 @@ final class JournalResponder implements MessageJournal.ReadHandler
      * Continues a response with a peer's newer request if that request overlaps the pending journal read. Returns false
      * otherwise.
      */
-    boolean resume(final PendingResponse answer, final DirectBuffer buffer, final int offset, final int length)
+    boolean resume(final PendingResponse response, final DirectBuffer buffer, final int offset, final int length)
     {
-        final Question question = questions[placeOf(answer.question)];
-        return answer.resume(question.origin, question.first, question.last, buffer, offset, length);
+        final Read read = reads[slotOf(response.readToken)];
+        return response.resume(read.origin, read.first, read.last, buffer, offset, length);
     }
 
     /** Detaches a response from its pending journal read, if any, so that the results of the read are discarded. */
-    void abandon(final PendingResponse answer)
+    void abandon(final PendingResponse response)
     {
-        if (answer.question != NONE)
+        if (response.readToken != NONE)
         {
-            questions[placeOf(answer.question)].answer = null;
-            answer.question = NONE;
+            reads[slotOf(response.readToken)].response = null;
+            response.readToken = NONE;
         }
     }
 
@@ -163,7 +163,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
         }
         if (!sender.isReady(clock.nowNs()))
         {
-            givenNs = clock.nowNs(); // Socket back pressure must not count toward the journal's read timeout.
+            progressNs = clock.nowNs(); // Socket back pressure must not count toward the journal's read timeout.
             return 0;
         }
 
@@ -171,26 +171,26 @@ final class JournalResponder implements MessageJournal.ReadHandler
         inPacket = null;
         journal.poll(this, MAX_POLLED_PER_CYCLE);
         flush();
-        while (firstToken < nextToken && isSilentSince(questions[placeOf(firstToken)].askedNs))
+        while (firstToken < nextToken && isStalledSince(reads[slotOf(firstToken)].startedNs))
         {
-            isSilent = true;
+            isStalled = true;
             expireFirst();
         }
         return maxPackets - packetsLeft;
     }
 
-    private boolean isSilentSince(final long fromNs)
+    private boolean isStalledSince(final long fromNs)
     {
-        return clock.nowNs() - fromNs >= maxSilenceNs && clock.nowNs() - givenNs >= maxSilenceNs;
+        return clock.nowNs() - fromNs >= readTimeoutNs && clock.nowNs() - progressNs >= readTimeoutNs;
     }
 
     private void expireFirst()
     {
-        final Question question = questions[placeOf(firstToken)];
-        if (question.answer != null)
+        final Read read = reads[slotOf(firstToken)];
+        if (read.response != null)
         {
-            question.answer.question = NONE;
-            giveUp(question.answer, question.last);
+            read.response.readToken = NONE;
+            skipRange(read.response, read.last);
         }
         else
         {
@@ -199,47 +199,47 @@ final class JournalResponder implements MessageJournal.ReadHandler
         closeFirst();
     }
 
-    private void giveUp(final PendingResponse answer, final long last)
+    private void skipRange(final PendingResponse response, final long last)
     {
         counters.increment(CounterDescriptor.JOURNAL_READS_EXPIRED);
-        answer.isRefused = false;
-        answer.hasMissing = true;
-        answer.sequence = last + 1;
+        response.isRejected = false;
+        response.hasMissing = true;
+        response.sequence = last + 1;
     }
 
     private void closeFirst()
     {
-        final Question question = questions[placeOf(firstToken++)];
-        counters.add(CounterDescriptor.JOURNAL_MESSAGES_SENT, question.foundCount);
-        question.answer = null;
+        final Read read = reads[slotOf(firstToken++)];
+        counters.add(CounterDescriptor.JOURNAL_MESSAGES_SENT, read.foundCount);
+        read.response = null;
     }
 
     @Override
     public boolean onBatch(final long token, final DirectBuffer buffer, final int offset, final int length)
     {
-        onGiven();
-        final Question question = find(token);
-        if (question == null || !isWaitedFor(question))
+        onProgress();
+        final Read read = find(token);
+        if (read == null || !isWaitedFor(read))
         {
             return true;
         }
-        if (!writer.hasShare(question.answer.peer))
+        if (!writer.isWithinRateLimit(read.response.peer))
         {
-            question.passedCount = 0;
+            read.passedCount = 0;
             return true; // The peer is rate limited, so skip this batch. The peer will request it again.
         }
-        if (!isValid(question, buffer, offset, length))
+        if (!isValid(read, buffer, offset, length))
         {
             counters.increment(CounterDescriptor.JOURNAL_BATCHES_INVALID);
             return true;
         }
 
-        final long runFirst = BatchFlyweight.firstSequence(buffer, offset);
-        final long to = Math.min(question.last, runFirst + BatchFlyweight.count(buffer, offset) - 1);
-        long from = Math.max(question.first, runFirst) + question.passedCount;
+        final long batchFirst = BatchFlyweight.firstSequence(buffer, offset);
+        final long to = Math.min(read.last, batchFirst + BatchFlyweight.count(buffer, offset) - 1);
+        long from = Math.max(read.first, batchFirst) + read.passedCount;
         while (from <= to)
         {
-            if (inPacket != question && !begin(question))
+            if (inPacket != read && !begin(read))
             {
                 return false;
             }
@@ -248,22 +248,22 @@ final class JournalResponder implements MessageJournal.ReadHandler
             {
                 flush(); // The packet is full.
             }
-            question.passedCount += added;
-            question.foundCount += added;
+            read.passedCount += added;
+            read.foundCount += added;
             from += added;
         }
 
-        question.passedCount = 0;
+        read.passedCount = 0;
         return true;
     }
 
     @Override
     public void onEnd(final long token)
     {
-        onGiven();
+        onProgress();
         endedToken = Math.max(endedToken, token);
-        final Question question = find(token);
-        if (question == null)
+        final Read read = find(token);
+        if (read == null)
         {
             return;
         }
@@ -273,43 +273,43 @@ final class JournalResponder implements MessageJournal.ReadHandler
         {
             expireFirst(); // The journal completes reads in order, so an earlier pending read will never complete.
         }
-        final PendingResponse answer = question.answer;
-        if (answer != null)
+        final PendingResponse response = read.response;
+        if (response != null)
         {
-            final long lackingCount = question.last - question.first + 1 - question.foundCount;
-            answer.question = NONE;
-            answer.sequence = question.last + 1;
-            if (lackingCount > 0)
+            final long missingCount = read.last - read.first + 1 - read.foundCount;
+            response.readToken = NONE;
+            response.sequence = read.last + 1;
+            if (missingCount > 0)
             {
-                answer.hasMissing = true;
-                counters.add(CounterDescriptor.JOURNAL_READ_MISSES, lackingCount);
+                response.hasMissing = true;
+                counters.add(CounterDescriptor.JOURNAL_READ_MISSES, missingCount);
             }
         }
         closeFirst();
     }
 
-    private void onGiven()
+    private void onProgress()
     {
-        givenNs = clock.nowNs();
-        isSilent = false;
+        progressNs = clock.nowNs();
+        isStalled = false;
     }
 
-    private boolean isWaitedFor(final Question question)
+    private boolean isWaitedFor(final Read read)
     {
-        final Peer peer = question.answer == null ? null : question.answer.peer;
+        final Peer peer = read.response == null ? null : read.response.peer;
         return peer != null && peers.find(peer.id()) == peer;
     }
 
     /** Validates a batch from the journal, because the file may be corrupt. */
     private static boolean isValid(
-        final Question question, final DirectBuffer buffer, final int offset, final int length)
+        final Read read, final DirectBuffer buffer, final int offset, final int length)
     {
         return length >= BatchFlyweight.HEADER_LENGTH &&
             PacketValidator.endOfBatch(buffer, offset, offset + length) == offset + length &&
-            BatchFlyweight.origin(buffer, offset) == question.origin;
+            BatchFlyweight.origin(buffer, offset) == read.origin;
     }
 
-    private boolean begin(final Question question)
+    private boolean begin(final Read read)
     {
         flush();
         if (packetsLeft == 0 || !sender.isReady(clock.nowNs()))
@@ -317,8 +317,8 @@ final class JournalResponder implements MessageJournal.ReadHandler
             return false;
         }
 
-        writer.begin(question.answer.peer);
-        inPacket = question;
+        writer.begin(read.response.peer);
+        inPacket = read;
         return true;
     }
 
@@ -326,28 +326,28 @@ final class JournalResponder implements MessageJournal.ReadHandler
     {
         if (inPacket != null && writer.length() > 0)
         {
-            writer.sendTo(inPacket.answer.peer);
+            writer.sendTo(inPacket.response.peer);
             packetsLeft--;
         }
         inPacket = null;
     }
 
     /** Returns the pending journal read with the given token, or null. */
-    private Question find(final long token)
+    private Read find(final long token)
     {
-        return token >= firstToken && token < nextToken ? questions[placeOf(token)] : null;
+        return token >= firstToken && token < nextToken ? reads[slotOf(token)] : null;
     }
 
-    private static int placeOf(final long token)
+    private static int slotOf(final long token)
     {
-        return (int)token & MAX_QUESTIONS - 1;
+        return (int)token & MAX_READS - 1;
     }
 
-    private static final class Question
+    private static final class Read
     {
-        private long askedNs;
+        private long startedNs;
         /** The response that is waiting for this read, or null if the read was abandoned. */
-        private PendingResponse answer;
+        private PendingResponse response;
         private long origin;
         private long first;
         private long last;

@@ -26,7 +26,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class LossDetector
 {
     /** Number of periodic sync intervals to wait for a peer to advertise a missing message before declaring it lost. */
-    private static final int HEARSAY_INTERVALS = 5;
+    private static final int ADVERTISEMENT_INTERVALS = 5;
     private static final long NO_POSITION = -1;
 
     private final CycleClock clock;
@@ -35,11 +35,11 @@ public final class LossDetector
     private final MessageStore store;
     private final PeerTable peers;
     private final EngineCounters counters;
-    private final AdvertisedRanges claims;
+    private final AdvertisedRanges advertisedRanges;
     private final boolean authenticatesOrigins;
     private final MessageLog log;
     private final RetainedIndex retainedIndex;
-    private final long idleSyncsNs;
+    private final long periodicSyncWaitNs;
     private final long gapTimeoutNs;
     private final long ackTimeoutNs;
     private long lastGapPosition = NO_POSITION;
@@ -51,7 +51,7 @@ public final class LossDetector
         final MessageStore store,
         final PeerTable peers,
         final EngineCounters counters,
-        final AdvertisedRanges claims,
+        final AdvertisedRanges advertisedRanges,
         final boolean authenticatesOrigins,
         final Settings settings)
     {
@@ -61,11 +61,11 @@ public final class LossDetector
         this.store = store;
         this.peers = peers;
         this.counters = counters;
-        this.claims = claims;
+        this.advertisedRanges = advertisedRanges;
         this.authenticatesOrigins = authenticatesOrigins;
         this.log = store.log();
         this.retainedIndex = store.index();
-        idleSyncsNs = HEARSAY_INTERVALS * settings.get(EngineOption.SYNC_INTERVAL);
+        periodicSyncWaitNs = ADVERTISEMENT_INTERVALS * settings.get(EngineOption.SYNC_INTERVAL);
         gapTimeoutNs = settings.get(EngineOption.GAP_TIMEOUT);
         ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
     }
@@ -80,7 +80,7 @@ public final class LossDetector
             final Hole following = hole.next();
             if (isLost(origin, hole))
             {
-                if (authenticatesOrigins && origin.window.isClaimedOnly(hole))
+                if (authenticatesOrigins && origin.window.isAdvertisedOnly(hole))
                 {
                     // The advertisement may be forged. Declaring a loss would discard the genuine messages with these
                     // sequences if they are published later.
@@ -104,19 +104,19 @@ public final class LossDetector
         final long missingNs = clock.nowNs() - hole.sinceNs();
         if (missingNs >= gapTimeoutNs)
         {
-            return !isComing(origin, hole);
+            return !isRepairInProgress(origin, hole);
         }
 
         if (origin.isPointToPoint())
         {
             final Peer publisher = peers.find(origin.publisher());
-            final boolean isNowhere = hole.isDeniedByOrigin() || publisher == null || publisher.hasDeparted();
-            return isNowhere && !claims.isClaimed(origin, hole.first(), hole.last());
+            final boolean isUnavailable = hole.isUnavailableAtOrigin() || publisher == null || publisher.hasDeparted();
+            return isUnavailable && !advertisedRanges.isAdvertised(origin, hole.first(), hole.last());
         }
 
         final int needed = Math.max(1, Math.min(peers.candidateCount(), topology.rounds()));
-        final int denied = Long.bitCount(hole.deniedBy());
-        if (denied < needed || claims.isClaimed(origin, hole.first(), hole.last()))
+        final int unavailableCount = Long.bitCount(hole.unavailableAt());
+        if (unavailableCount < needed || advertisedRanges.isAdvertised(origin, hole.first(), hole.last()))
         {
             return false;
         }
@@ -126,21 +126,21 @@ public final class LossDetector
         final boolean isOriginLive = peers.isCandidate(peers.addressOf(origin.publisher()));
         if (isOriginLive && topology.isFullMesh())
         {
-            return hole.isDeniedByOrigin();
+            return hole.isUnavailableAtOrigin();
         }
 
         return missingNs >=
-            Formulas.hearsayNs(topology.rounds(), rtt.syncIntervalNs(), ackTimeoutNs) + idleSyncsNs;
+            Formulas.advertisementTimeoutNs(topology.rounds(), rtt.syncIntervalNs(), ackTimeoutNs) + periodicSyncWaitNs;
     }
 
     /**
      * Returns true if a hole is only waiting its turn: a peer can fill it, and repair of the same origin is making
      * progress.
      */
-    private boolean isComing(final Origin origin, final Hole hole)
+    private boolean isRepairInProgress(final Origin origin, final Hole hole)
     {
         return clock.nowNs() - origin.window.filledNs() < gapTimeoutNs &&
-            claims.isAvailable(origin, hole.first());
+            advertisedRanges.isAvailable(origin, hole.first());
     }
 
     /**
@@ -152,10 +152,10 @@ public final class LossDetector
     private boolean declare(final Origin origin, final Hole hole, final OriginHandler originHandler)
     {
         if (hole == origin.window.firstHole() && origin.window.isHistoryOpen() &&
-            (hole.deniedBy() != 0 || hole.isDeniedByOrigin()))
+            (hole.unavailableAt() != 0 || hole.isUnavailableAtOrigin()))
         {
             counters.add(CounterDescriptor.HISTORY_SKIPPED, origin.dropHistory());
-            originHandler.onBeginningMoved(origin);
+            originHandler.onBaseMoved(origin);
             return true; // Any remainder of the hole contains required messages and is checked in the next scan.
         }
 

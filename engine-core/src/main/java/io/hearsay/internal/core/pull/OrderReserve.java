@@ -24,7 +24,10 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
  */
 public final class OrderReserve
 {
-    /** Returned by {@link #lengthBeyond} if the messages must be rejected regardless of the free space in the log. */
+    /**
+     * Returned by {@link #reserveForOutOfOrder} if the messages must be rejected regardless of the free space in the
+     * log.
+     */
     public static final int UNREACHABLE = Integer.MAX_VALUE;
 
     private static final long MAX_RESERVES = 3;
@@ -36,7 +39,7 @@ public final class OrderReserve
     private final MessageStore store;
     private final MessageLog log;
     private final OriginTable origins;
-    private final AdvertisedRanges claims;
+    private final AdvertisedRanges advertisedRanges;
     private final long ackTimeoutNs;
     private final long gapStepNs;
     private int orderedCount;
@@ -48,7 +51,7 @@ public final class OrderReserve
         final RttStats rtt,
         final MessageStore store,
         final Settings settings,
-        final AdvertisedRanges claims)
+        final AdvertisedRanges advertisedRanges)
     {
         this.clock = clock;
         this.topology = topology;
@@ -56,7 +59,7 @@ public final class OrderReserve
         this.store = store;
         this.log = store.log();
         this.origins = store.origins();
-        this.claims = claims;
+        this.advertisedRanges = advertisedRanges;
         ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
         gapStepNs = Formulas.gapStepNs(settings.get(EngineOption.GAP_TIMEOUT));
     }
@@ -78,7 +81,7 @@ public final class OrderReserve
     }
 
     /** Returns the number of log bytes that must remain free after accepting an origin's next in-order message. */
-    public int lengthBehindNext(final Origin origin)
+    public int reserveForNext(final Origin origin)
     {
         return origin.window.isWaiting() ? 0 : length();
     }
@@ -91,7 +94,7 @@ public final class OrderReserve
      * @param entriesLength the length of the received messages, used to estimate the length of the missing messages.
      * @return the length in bytes, or {@link #UNREACHABLE}.
      */
-    public int lengthBeyond(final Origin origin, final long first, final int count, final int entriesLength)
+    public int reserveForOutOfOrder(final Origin origin, final long first, final int count, final int entriesLength)
     {
         if (!isOrdered(origin))
         {
@@ -103,7 +106,7 @@ public final class OrderReserve
         meanLength += (entriesLength / count - meanLength) / MEAN_SHARE;
         final long recordLength = meanLength + RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH;
         final long length = reserveLength + missing * recordLength;
-        if (isGivenUp(origin))
+        if (isUnobtainable(origin))
         {
             return reserveLength;
         }
@@ -116,29 +119,29 @@ public final class OrderReserve
      * Returns true if an origin's messages must be accepted strictly in order, because the full log rejected a message
      * that can still be recovered.
      */
-    public boolean isNextFirst(final Origin origin)
+    public boolean isInOrderOnly(final Origin origin)
     {
-        return isOrdered(origin) && origin.window.isRefused() && !isGivenUp(origin);
+        return isOrdered(origin) && origin.window.hasRejected() && !isUnobtainable(origin);
     }
 
     /** Records that the full log rejected a range of messages, and marks all earlier unreceived messages as missing. */
-    public void onRefused(final Origin origin, final long first, final long last)
+    public void onRejected(final Origin origin, final long first, final long last)
     {
         if (isOrdered(origin))
         {
             origin.window.missingUpTo(first - 1, clock.nowNs(), gapStepNs);
-            origin.window.refused(first, last, clock.nowNs());
+            origin.window.onRejected(first, last, clock.nowNs());
             store.onReserved();
         }
     }
 
     /** Restarts the loss timer of an origin's next message if a peer has it but the full log prevented a request. */
-    void onNotAsked(final Origin origin)
+    void onRequestDeferred(final Origin origin)
     {
         final long next = origin.window.contiguous() + 1;
-        if (isOrdered(origin) && claims.isAvailable(origin, next))
+        if (isOrdered(origin) && advertisedRanges.isAvailable(origin, next))
         {
-            origin.window.refused(next, next, clock.nowNs());
+            origin.window.onRejected(next, next, clock.nowNs());
         }
     }
 
@@ -146,19 +149,19 @@ public final class OrderReserve
      * Returns true if an origin's next message appears to be unobtainable: no live peer advertises it, although it has
      * been missing for a while or peers advertise later messages.
      */
-    public boolean isGivenUp(final Origin origin)
+    public boolean isUnobtainable(final Origin origin)
     {
         final Hole hole = origin.window.firstHole();
-        final boolean isHeardOf = hole == null ? claims.isAnyAsked(origin) :
+        final boolean isAdvertisementOverdue = hole == null ? advertisedRanges.isAnyRequestable(origin) :
             clock.nowNs() - hole.sinceNs() >=
-                Formulas.hearsayNs(topology.rounds(), rtt.syncIntervalNs(), ackTimeoutNs);
-        return isHeardOf && !claims.isAvailable(origin, origin.window.contiguous() + 1);
+                Formulas.advertisementTimeoutNs(topology.rounds(), rtt.syncIntervalNs(), ackTimeoutNs);
+        return isAdvertisementOverdue && !advertisedRanges.isAvailable(origin, origin.window.contiguous() + 1);
     }
 
     /** Returns true if the log would currently accept only the next in-order message of an origin. */
-    boolean isOnlyNextTaken(final Origin origin)
+    boolean acceptsOnlyNext(final Origin origin)
     {
-        return isNextFirst(origin) || isOrdered(origin) && origin.window.firstHole() != null &&
+        return isInOrderOnly(origin) || isOrdered(origin) && origin.window.firstHole() != null &&
             !log.hasCapacity(MessageLog.MAX_RECORD_LENGTH, log.reserveLength());
     }
 

@@ -8,8 +8,8 @@ import io.hearsay.internal.core.origin.Origin;
 public interface OriginHandler
 {
     /** Called when the base of an origin's receive window has been raised or lowered. */
-    void onBeginningMoved(Origin origin);
+    void onBaseMoved(Origin origin);
 
     /** Called when an origin index is reset or reassigned, so that any state stored for the index must be discarded. */
-    void onForgotten(int originIndex);
+    void onReset(int originIndex);
 }

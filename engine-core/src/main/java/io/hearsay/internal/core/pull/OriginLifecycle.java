@@ -22,7 +22,7 @@ import io.hearsay.internal.core.peer.PeerTable;
  */
 public final class OriginLifecycle
 {
-    private static final int ORIGINS_PER_LOOK = 64;
+    private static final int ORIGINS_PER_SCAN = 64;
 
     /**
      * Minimum number of earlier messages that a new window covers, because the first messages may arrive out of order.
@@ -30,12 +30,12 @@ public final class OriginLifecycle
     private static final long MIN_HISTORY = 64;
 
     /** Upper bound on the number of messages that a publisher can have in flight when its first message arrives. */
-    private static final int MAX_UNDER_WAY = 1 << 18;
+    private static final int MAX_IN_FLIGHT = 1 << 18;
 
     /** Length of the join phase in periodic sync intervals, enough for a new node to discover almost every origin. */
     private static final int JOIN_INTERVALS = 300;
 
-    private static final long LOOK_INTERVAL_NS = CycleClock.MS_NS;
+    private static final long SCAN_INTERVAL_NS = CycleClock.MS_NS;
 
     private final CycleClock clock;
     private final LocalNode localNode;
@@ -44,7 +44,7 @@ public final class OriginLifecycle
     private final OriginTable origins;
     private final PeerTable peers;
     private final EngineCounters counters;
-    private final AdvertisedRanges claims;
+    private final AdvertisedRanges advertisedRanges;
     private final PullRequester requester;
     private final LossDetector lossDetector;
     private final long joinHistory;
@@ -53,8 +53,8 @@ public final class OriginLifecycle
     private final long gapStepNs;
     private OriginHandler originHandler;
     private int next;
-    private long lookedNs;
-    private boolean hasMetAnybody;
+    private long checkedNs;
+    private boolean hasSeenPeer;
     private long joinedNs = Long.MAX_VALUE;
 
     public OriginLifecycle(
@@ -64,7 +64,7 @@ public final class OriginLifecycle
         final PeerTable peers,
         final Settings settings,
         final EngineCounters counters,
-        final AdvertisedRanges claims,
+        final AdvertisedRanges advertisedRanges,
         final PullRequester requester,
         final LossDetector lossDetector)
     {
@@ -75,13 +75,13 @@ public final class OriginLifecycle
         this.origins = store.origins();
         this.peers = peers;
         this.counters = counters;
-        this.claims = claims;
+        this.advertisedRanges = advertisedRanges;
         this.requester = requester;
         this.lossDetector = lossDetector;
         joinHistory = settings.get(EngineOption.JOIN_HISTORY);
         joinNs = JOIN_INTERVALS * settings.get(EngineOption.SYNC_INTERVAL);
         originLingerNs = settings.get(EngineOption.ORIGIN_LINGER);
-        hasMetAnybody = store.journal() == null; // With a journal, loss detection waits for first contact with a peer.
+        hasSeenPeer = store.journal() == null; // With a journal, loss detection waits for first contact with a peer.
         gapStepNs = Formulas.gapStepNs(settings.get(EngineOption.GAP_TIMEOUT));
     }
 
@@ -93,7 +93,7 @@ public final class OriginLifecycle
     /** Resets the delivery positions of the origin slot that this node's new ID has taken. */
     public void onRenewal()
     {
-        originHandler.onForgotten(localNode.origin().index());
+        originHandler.onReset(localNode.origin().index());
     }
 
     /**
@@ -130,7 +130,7 @@ public final class OriginLifecycle
      * Returns the origin of a range that a peer advertised, like {@link #findOrAdd}. The advertised messages become
      * required, so their loss is reported as a gap.
      */
-    public Origin findOrAddNamed(final long id, final long first, final long last)
+    public Origin findOrAddAdvertised(final long id, final long first, final long last)
     {
         Origin origin = origins.find(id);
         if (origin == null && canAdd(id, last))
@@ -141,13 +141,13 @@ public final class OriginLifecycle
                 begin(origin, first, last, joinHistory, true);
             }
         }
-        else if (origin != null && isDoubtful(origin, last))
+        else if (origin != null && isBaseImplausible(origin, last))
         {
-            beginAnew(origin, first, last, joinHistory, true);
+            resetWindow(origin, first, last, joinHistory, true);
         }
         if (origin != null)
         {
-            origin.window.owe(first);
+            origin.window.requireFrom(first);
         }
         return origin;
     }
@@ -165,9 +165,9 @@ public final class OriginLifecycle
             return known;
         }
 
-        final Origin stream = origins.addDirected(from, to, to != localNode.id(), clock.nowNs());
+        final Origin stream = origins.addPointToPoint(from, to, to != localNode.id(), clock.nowNs());
         // Discard the delivery state of the origin that previously had this index.
-        originHandler.onForgotten(stream.index());
+        originHandler.onReset(stream.index());
         return stream;
     }
 
@@ -175,10 +175,10 @@ public final class OriginLifecycle
      * Returns true if the window base is probably too high: it came from an advertisement whose messages never arrived,
      * and a peer now advertises only lower sequences.
      */
-    private boolean isDoubtful(final Origin origin, final long last)
+    private boolean isBaseImplausible(final Origin origin, final long last)
     {
         return last <= origin.window.base() && origin.window.isAdvertisedOnly() && joinHistory > 0 &&
-            !claims.isAnyAsked(origin);
+            !advertisedRanges.isAnyRequestable(origin);
     }
 
     /**
@@ -191,13 +191,13 @@ public final class OriginLifecycle
         final long base = origin.window.base();
         if (origin.window.isAdvertisedOnly())
         {
-            beginAnew(origin, first, first - 1, Math.max(joinHistory, MIN_HISTORY), false);
+            resetWindow(origin, first, first - 1, Math.max(joinHistory, MIN_HISTORY), false);
         }
-        else if (isFromOrigin && origin.window.beginEarlier(first, MAX_UNDER_WAY, clock.nowNs()))
+        else if (isFromOrigin && origin.window.beginEarlier(first, MAX_IN_FLIGHT, clock.nowNs()))
         {
             // Subtract the messages that were counted as skipped but are now inside the window.
             counters.add(CounterDescriptor.HISTORY_SKIPPED, origin.window.base() - base);
-            originHandler.onBeginningMoved(origin);
+            originHandler.onBaseMoved(origin);
         }
     }
 
@@ -205,7 +205,7 @@ public final class OriginLifecycle
      * Lowers the window base to the start of an authenticated batch that straddles it. The authenticator covers the
      * whole batch, so a partial batch could not be served to peers.
      */
-    public void onRunAcrossBase(final Origin origin, final long first, final long last)
+    public void onBatchAcrossBase(final Origin origin, final long first, final long last)
     {
         final long base = origin.window.base();
         if (last > base && origin.window.nextMissing(base + 1) == base + 1 && origins.holes().freeCount() > 0)
@@ -239,7 +239,7 @@ public final class OriginLifecycle
                 // Otherwise the publisher's old member entry would be requested again after every sync.
                 window.confirmBase();
             }
-            originHandler.onBeginningMoved(origin);
+            originHandler.onBaseMoved(origin);
         }
     }
 
@@ -250,24 +250,24 @@ public final class OriginLifecycle
 
     private boolean canAdd(final long id, final long last)
     {
-        return last > origins.tombstone(id) && store.makeOriginRoom();
+        return last > origins.tombstone(id) && store.ensureOriginCapacity();
     }
 
     private Origin add(final long id)
     {
         final Origin origin = origins.add(id, 0, clock.nowNs());
         // Discard the delivery state of the origin that previously had this index.
-        originHandler.onForgotten(origin.index());
+        originHandler.onReset(origin.index());
         return origin;
     }
 
-    private void beginAnew(
-        final Origin origin, final long first, final long known, final long history, final boolean isNamed)
+    private void resetWindow(
+        final Origin origin, final long first, final long known, final long history, final boolean isAdvertised)
     {
         // Subtract the messages that the previous window counted as skipped.
         counters.add(CounterDescriptor.HISTORY_SKIPPED, -origin.window.base());
-        originHandler.onForgotten(origin.index());
-        begin(origin, first, known, history, isNamed);
+        originHandler.onReset(origin.index());
+        begin(origin, first, known, history, isAdvertised);
     }
 
     /**
@@ -279,46 +279,46 @@ public final class OriginLifecycle
      * @param history the maximum number of messages before <code>known</code> to recover.
      */
     private void begin(
-        final Origin origin, final long first, final long known, final long history, final boolean isNamed)
+        final Origin origin, final long first, final long known, final long history, final boolean isAdvertised)
     {
         final boolean isJoining = isJoining();
         final long base = isJoining ? Math.max(0, known - history) : 0;
-        origin.begin(base, isJoining ? first : 1, known, isNamed, clock.nowNs());
+        origin.begin(base, isJoining ? first : 1, known, isAdvertised, clock.nowNs());
         counters.add(CounterDescriptor.HISTORY_SKIPPED, base);
     }
 
     public int onCycle()
     {
-        if (clock.nowNs() - lookedNs < LOOK_INTERVAL_NS)
+        if (clock.nowNs() - checkedNs < SCAN_INTERVAL_NS)
         {
             return 0;
         }
 
-        lookedNs = clock.nowNs();
-        if (joinedNs == Long.MAX_VALUE && peers.provenCount() > 0)
+        checkedNs = clock.nowNs();
+        if (joinedNs == Long.MAX_VALUE && peers.peerCount() > 0)
         {
             joinedNs = clock.nowNs() + joinNs;
         }
-        if (!hasMetAnybody && !meetAnybody())
+        if (!hasSeenPeer && !checkFirstContact())
         {
             return 0;
         }
 
         int work = 0;
         final int limit = origins.indexLimit();
-        for (int i = 0; i < Math.min(limit, ORIGINS_PER_LOOK); i++)
+        for (int i = 0; i < Math.min(limit, ORIGINS_PER_SCAN); i++)
         {
             next = next + 1 < limit ? next + 1 : 0;
             final Origin origin = origins.at(next);
             if (origin != null)
             {
-                claims.purge(origin);
-                askOrigin(origin);
+                advertisedRanges.purge(origin);
+                requestFromPublisher(origin);
                 work += lossDetector.declareGaps(origin, originHandler);
-                if (clock.nowNs() - origin.lastSeenNs() > originLingerNs && store.isForgettable(origin) &&
+                if (clock.nowNs() - origin.lastSeenNs() > originLingerNs && store.isEvictable(origin) &&
                     !retainedRanges.isStored(origin))
                 {
-                    store.forget(origin);
+                    store.evictOrigin(origin);
                     work++;
                 }
             }
@@ -331,24 +331,24 @@ public final class OriginLifecycle
      * Requests missing messages directly from their publisher if no peer has advertised them within a millisecond. This
      * applies to the start of a broadcast stream and to any hole in a point-to-point stream.
      */
-    private void askOrigin(final Origin origin)
+    private void requestFromPublisher(final Origin origin)
     {
         final Hole hole = origin.window.firstHole();
         if (hole != null && (hole.first() == origin.window.base() + 1 || origin.isPointToPoint()) &&
-            !hole.isDeniedByOrigin() &&
-            origin.advertisedRanges.next() == null && clock.nowNs() - hole.sinceNs() >= LOOK_INTERVAL_NS)
+            !hole.isUnavailableAtOrigin() &&
+            origin.advertisedRanges.next() == null && clock.nowNs() - hole.sinceNs() >= SCAN_INTERVAL_NS)
         {
-            askOrigin(origin, hole.first(), origin.isPointToPoint() ? origin.window.highest() : hole.last());
+            requestFromPublisher(origin, hole.first(), origin.isPointToPoint() ? origin.window.highest() : hole.last());
         }
     }
 
-    private void askOrigin(final Origin origin, final long first, final long last)
+    private void requestFromPublisher(final Origin origin, final long first, final long last)
     {
         final Peer peer = peers.find(origin.publisher());
         if (peer != null && peers.isLive(peer))
         {
-            claims.add(origin, peer.address(), first, last);
-            requester.onClaim(origin);
+            advertisedRanges.add(origin, peer.address(), first, last);
+            requester.onAdvertised(origin);
         }
     }
 
@@ -356,29 +356,29 @@ public final class OriginLifecycle
      * Schedules a request for point-to-point messages that the full log rejected, because periodic syncs do not
      * advertise them.
      */
-    public void onRefused(final Origin origin, final long first, final long last)
+    public void onRejected(final Origin origin, final long first, final long last)
     {
         if (origin.isPointToPoint())
         {
-            askOrigin(origin, first, last);
+            requestFromPublisher(origin, first, last);
         }
     }
 
     /**
      * Restarts all loss timers if this node has made first contact with a peer. Returns false if it has no peer yet.
      */
-    private boolean meetAnybody()
+    private boolean checkFirstContact()
     {
-        hasMetAnybody = peers.provenCount() > 0;
-        for (int i = 0; hasMetAnybody && i < origins.indexLimit(); i++)
+        hasSeenPeer = peers.peerCount() > 0;
+        for (int i = 0; hasSeenPeer && i < origins.indexLimit(); i++)
         {
             final Origin origin = origins.at(i);
             if (origin != null)
             {
-                origin.window.restartHoles(clock.nowNs());
+                origin.window.restartLossTimers(clock.nowNs());
             }
         }
 
-        return hasMetAnybody;
+        return hasSeenPeer;
     }
 }

@@ -33,11 +33,11 @@ final class PendingResponse
     int turnLength;
 
     /** Token of the journal read that must complete before this response can continue. */
-    long question = JournalResponder.NONE;
+    long readToken = JournalResponder.NONE;
 
     /** True while the journal is rejecting the read for the current range. */
-    boolean isRefused;
-    long refusedNs;
+    boolean isRejected;
+    long rejectedNs;
 
     /** Copies the ranges of a pull request and starts at the first range. */
     void begin(final DirectBuffer buffer, final int offset, final int rangesLength)

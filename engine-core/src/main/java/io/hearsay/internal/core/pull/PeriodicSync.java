@@ -79,7 +79,7 @@ public final class PeriodicSync
         final int newcomer = peers.pollNewcomer();
         if (newcomer != PacketTransport.NULL_ADDRESS && !table.isEmpty())
         {
-            greet(newcomer);
+            sendInitialSync(newcomer);
             return 1;
         }
         if (dueNs - clock.nowNs() > 0)
@@ -88,10 +88,10 @@ public final class PeriodicSync
         }
 
         dueNs = Math.max(dueNs + intervalNs, clock.nowNs() + intervalNs / 2);
-        if (!table.isComplete() && !peers.isAnybodyMissed())
+        if (!table.isComplete() && !peers.expectsOtherNodes())
         {
             table.complete();
-            sender.settle();
+            sender.onInitialSyncComplete();
         }
         writer.begin();
         if (!table.isEmpty())
@@ -119,7 +119,7 @@ public final class PeriodicSync
     }
 
     /** Sends the table digest and the local message range to a new peer without waiting for the next periodic sync. */
-    private void greet(final int address)
+    private void sendInitialSync(final int address)
     {
         writer.begin();
         writer.addTable();
@@ -138,7 +138,7 @@ public final class PeriodicSync
     {
         final int limit = origins.indexLimit();
         int index = from;
-        for (int i = 0; i < Math.min(limit, MAX_CHECKED) && writer.hasRoom(); i++)
+        for (int i = 0; i < Math.min(limit, MAX_CHECKED) && writer.hasCapacity(); i++)
         {
             index = index + 1 < limit ? index + 1 : 0;
             final Origin origin = origins.at(index);

@@ -50,13 +50,13 @@ public final class PullRequester
     private final PacketSender sender;
     private final EngineCounters counters;
     private final OrderReserve reserve;
-    private final AdvertisedRanges claims;
+    private final AdvertisedRanges advertisedRanges;
     private final IntArrayQueue pulled = new IntArrayQueue(Origin.NONE);
     private final Session[] sessions = new Session[MAX_SESSIONS];
     private final long ackTimeoutNs;
     private final int receiveWindow;
     private long outstanding;
-    private long roomLength;
+    private long availableLength;
     private int openSessions;
     private long entryLength = INITIAL_ENTRY_LENGTH;
 
@@ -68,7 +68,7 @@ public final class PullRequester
         final PacketSender sender,
         final Settings settings,
         final EngineCounters counters,
-        final AdvertisedRanges claims,
+        final AdvertisedRanges advertisedRanges,
         final OrderReserve reserve)
     {
         this.clock = clock;
@@ -79,16 +79,16 @@ public final class PullRequester
         this.peers = peers;
         this.sender = sender;
         this.counters = counters;
-        this.claims = claims;
+        this.advertisedRanges = advertisedRanges;
         this.reserve = reserve;
         ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
         receiveWindow = settings.getInt(EngineOption.RECEIVE_WINDOW);
     }
 
     /** Queues an origin for a pull request after a peer advertised messages that this node has not received. */
-    public void onClaim(final Origin origin)
+    public void onAdvertised(final Origin origin)
     {
-        if (!origin.isPulled())
+        if (!origin.isPullQueued())
         {
             origin.markPullQueued();
             pulled.addInt(origin.index());
@@ -117,9 +117,9 @@ public final class PullRequester
 
         peer.requestTimer().onTimelyResponse();
         final Session session = sessions[peer.session()];
-        session.deadlineNs = clock.nowNs() + (isEndHere(session) ? rtt.roundTripNs(peer) / 2 : deadlineNs(peer, false));
-        session.isAnswered = true;
-        if (isAllHere(session))
+        session.deadlineNs = clock.nowNs() + (hasLastMessage(session) ? rtt.rttNs(peer) / 2 : deadlineNs(peer, false));
+        session.hasResponse = true;
+        if (isComplete(session))
         {
             end(session);
         }
@@ -139,15 +139,15 @@ public final class PullRequester
         final Origin origin = origins.find(originId);
         if (origin != null && origin.advertisedRanges.next() != null)
         {
-            claims.onAnswered(origin, peer.address());
-            onClaim(origin);
+            advertisedRanges.onResponse(origin, peer.address());
+            onAdvertised(origin);
         }
     }
 
     private long deadlineNs(final Peer peer, final boolean isShort)
     {
         return Math.max(
-            peer.requestTimer().minTimeoutNs(), Formulas.pullDeadlineNs(rtt.roundTripNs(peer), isShort, ackTimeoutNs));
+            peer.requestTimer().minTimeoutNs(), Formulas.requestTimeoutNs(rtt.rttNs(peer), isShort, ackTimeoutNs));
     }
 
     /** Ends the pending request to a peer if its latest sync shows that it has none of the outstanding messages. */
@@ -162,7 +162,7 @@ public final class PullRequester
         for (int i = 0; i < session.count; i++)
         {
             final Origin origin = origins.at(session.origins[i]);
-            if (claims.isLackingClaimed(origin, peer.address(), session.firsts[i], session.lasts[i]))
+            if (advertisedRanges.advertisesMissing(origin, peer.address(), session.firsts[i], session.lasts[i]))
             {
                 return;
             }
@@ -177,7 +177,7 @@ public final class PullRequester
         {
             final Session session = sessions[i];
             if (session != null && session.peer != null &&
-                (session.deadlineNs - clock.nowNs() <= 0 || isAllHere(session)))
+                (session.deadlineNs - clock.nowNs() <= 0 || isComplete(session)))
             {
                 expire(session);
                 work++;
@@ -199,7 +199,7 @@ public final class PullRequester
 
     private int request(final Origin origin)
     {
-        if (origin == null || !origin.isPulled())
+        if (origin == null || !origin.isPullQueued())
         {
             return 0;
         }
@@ -210,8 +210,8 @@ public final class PullRequester
             return 0;
         }
 
-        claims.purge(origin);
-        if (!claims.isAnyAsked(origin))
+        advertisedRanges.purge(origin);
+        if (!advertisedRanges.isAnyRequestable(origin))
         {
             origin.clearPullQueued();
             return 0;
@@ -223,9 +223,9 @@ public final class PullRequester
         {
             return 0;
         }
-        if (!hasRoom(origin))
+        if (!hasCapacity(origin))
         {
-            reserve.onNotAsked(origin);
+            reserve.onRequestDeferred(origin);
             return 0;
         }
 
@@ -237,7 +237,7 @@ public final class PullRequester
             final int index = pulled.pollInt();
             pulled.addInt(index);
             final Origin other = origins.at(index);
-            if (other != null && other != origin && other.isPulled() && other.session() == Origin.NONE)
+            if (other != null && other != origin && other.isPullQueued() && other.session() == Origin.NONE)
             {
                 addRanges(session, other, peer);
             }
@@ -255,42 +255,42 @@ public final class PullRequester
      * Returns true if the log has space for a response. A nearly full log may still accept a message that unblocks
      * ordered delivery.
      */
-    private boolean hasRoom(final Origin origin)
+    private boolean hasCapacity(final Origin origin)
     {
-        final int spare = reserve.lengthBehindNext(origin);
-        roomLength = PULL_BUDGET;
+        final int spare = reserve.reserveForNext(origin);
+        availableLength = PULL_BUDGET;
         if (log.hasCapacity(MessageLog.MAX_RECORD_LENGTH, spare))
         {
             return true;
         }
 
         final int length = (int)Math.max(sender.batchCapacity(), entryLength) + RecordDescriptor.BODY_OFFSET;
-        if (reserve.isOnlyNextTaken(origin) && origin.window.isWaiting() &&
+        if (reserve.acceptsOnlyNext(origin) && origin.window.isWaiting() &&
             length < MessageLog.MAX_RECORD_LENGTH && log.hasCapacity(length, 0))
         {
-            roomLength = log.freeLength();
+            availableLength = log.freeLength();
             return true;
         }
 
-        store.onRefused(spare);
+        store.onRejected(spare);
         return false;
     }
 
     private Peer choose(final Origin origin)
     {
-        final boolean isOnlyNext = reserve.isOnlyNextTaken(origin);
+        final boolean isOnlyNext = reserve.acceptsOnlyNext(origin);
         final long next = origin.window.contiguous() + 1;
         Peer best = null;
-        int bestUnanswered = Integer.MAX_VALUE;
-        for (AdvertisedRange claim = origin.advertisedRanges.next(); claim != null; claim = claim.next())
+        int fewestTimeouts = Integer.MAX_VALUE;
+        for (AdvertisedRange range = origin.advertisedRanges.next(); range != null; range = range.next())
         {
-            final Peer peer = peers.at(claim.address());
-            final boolean isUseful = !isOnlyNext || claim.first() <= next && next <= claim.last();
-            if (isUseful && peer != null && peer.session() == Peer.NONE && isAskedNow(claim, peer) &&
-                claim.unanswered() < bestUnanswered)
+            final Peer peer = peers.at(range.address());
+            final boolean isUseful = !isOnlyNext || range.first() <= next && next <= range.last();
+            if (isUseful && peer != null && peer.session() == Peer.NONE && isRequestableNow(range, peer) &&
+                range.timeoutCount() < fewestTimeouts)
             {
                 best = peer;
-                bestUnanswered = claim.unanswered();
+                fewestTimeouts = range.timeoutCount();
             }
         }
 
@@ -301,46 +301,46 @@ public final class PullRequester
      * Returns true if a range may be requested now. The peer's backoff applies only to ranges that have timed out
      * before.
      */
-    private boolean isAskedNow(final AdvertisedRange claim, final Peer peer)
+    private boolean isRequestableNow(final AdvertisedRange range, final Peer peer)
     {
-        return claim.isAsked() && (claim.unanswered() == 0 || !peer.requestTimer().isBackingOff(clock.nowNs()));
+        return range.isRequestable() && (range.timeoutCount() == 0 || !peer.requestTimer().isBackingOff(clock.nowNs()));
     }
 
     private void addRanges(final Session session, final Origin origin, final Peer peer)
     {
         final long next = origin.window.contiguous() + 1;
-        final boolean isOnlyNext = reserve.isOnlyNextTaken(origin);
-        final long windowEnd = isOnlyNext ? Math.min(origin.window.endOfLacking(next), next + receiveWindow - 1) :
+        final boolean isOnlyNext = reserve.acceptsOnlyNext(origin);
+        final long windowEnd = isOnlyNext ? Math.min(origin.window.endOfMissing(next), next + receiveWindow - 1) :
             origin.window.start() + receiveWindow;
-        for (AdvertisedRange claim = origin.advertisedRanges.next(); claim != null; claim = claim.next())
+        for (AdvertisedRange range = origin.advertisedRanges.next(); range != null; range = range.next())
         {
-            if (claim.address() != peer.address() || !isAskedNow(claim, peer))
+            if (range.address() != peer.address() || !isRequestableNow(range, peer))
             {
                 continue;
             }
 
-            long lacking = origin.window.nextMissing(Math.max(claim.first(), origin.window.base() + 1));
-            if (isOnlyNext && lacking != next)
+            long missing = origin.window.nextMissing(Math.max(range.first(), origin.window.base() + 1));
+            if (isOnlyNext && missing != next)
             {
                 continue;
             }
             // Request one message beyond the receive window. It will be rejected, but its arrival shows that the
             // earlier messages exist and lets loss detection advance the window.
-            final boolean isBeyond = lacking > windowEnd && origin.window.highest() < windowEnd;
-            final long end = isBeyond && lacking <= claim.last() ?
-                lacking : Math.min(claim.last(), windowEnd);
-            while (lacking <= end && session.count < MAX_RANGES)
+            final boolean isBeyond = missing > windowEnd && origin.window.highest() < windowEnd;
+            final long end = isBeyond && missing <= range.last() ?
+                missing : Math.min(range.last(), windowEnd);
+            while (missing <= end && session.count < MAX_RANGES)
             {
-                final long room =
-                    (Math.min(roomLength, PULL_BUDGET - outstanding) - session.length) / entryLength;
-                if (room <= 0 && session.count > 0)
+                final long capacity =
+                    (Math.min(availableLength, PULL_BUDGET - outstanding) - session.length) / entryLength;
+                if (capacity <= 0 && session.count > 0)
                 {
                     return;
                 }
                 final long last =
-                    Math.min(Math.min(end, origin.window.endOfLacking(lacking)), lacking + Math.max(0, room - 1));
-                session.add(origin, lacking, last, (last - lacking + 1) * entryLength);
-                lacking = origin.window.nextMissing(last + 1);
+                    Math.min(Math.min(end, origin.window.endOfMissing(missing)), missing + Math.max(0, capacity - 1));
+                session.add(origin, missing, last, (last - missing + 1) * entryLength);
+                missing = origin.window.nextMissing(last + 1);
             }
         }
     }
@@ -361,9 +361,9 @@ public final class PullRequester
         }
 
         session.peer = peer;
-        session.isAnswered = false;
+        session.hasResponse = false;
         final boolean isShort = session.length <= sender.batchCapacity() &&
-            !claims.isAnyUnanswered(origins.at(session.origins[0]), peer.address());
+            !advertisedRanges.hasTimedOut(origins.at(session.origins[0]), peer.address());
         session.deadlineNs = clock.nowNs() + deadlineNs(peer, isShort);
         peer.requestTimer().onRequest(clock.nowNs(), ackTimeoutNs);
         peer.assignSession(session.index);
@@ -376,7 +376,7 @@ public final class PullRequester
         }
     }
 
-    private boolean isAllHere(final Session session)
+    private boolean isComplete(final Session session)
     {
         for (int i = session.count - 1; i >= 0; i--)
         {
@@ -389,7 +389,7 @@ public final class PullRequester
         return true;
     }
 
-    private boolean isEndHere(final Session session)
+    private boolean hasLastMessage(final Session session)
     {
         final int end = session.count - 1;
         final Origin origin = origins.at(session.origins[end]);
@@ -398,7 +398,7 @@ public final class PullRequester
 
     private void expire(final Session session)
     {
-        if (isEndHere(session))
+        if (hasLastMessage(session))
         {
             end(session);
             return;
@@ -407,16 +407,16 @@ public final class PullRequester
         for (int i = 0; i < session.count; i++)
         {
             final Origin origin = origins.at(session.origins[i]);
-            if (session.isAnswered)
+            if (session.hasResponse)
             {
-                claims.onAnswered(origin, session.peer.address());
+                advertisedRanges.onResponse(origin, session.peer.address());
             }
             else if (i == 0 || session.origins[i] != session.origins[i - 1])
             {
-                claims.onUnanswered(origin, session.peer.address());
+                advertisedRanges.onTimeout(origin, session.peer.address());
             }
         }
-        if (session.isAnswered)
+        if (session.hasResponse)
         {
             end(session);
             return;
@@ -478,7 +478,7 @@ public final class PullRequester
         private int count;
         private long length;
         private long deadlineNs;
-        private boolean isAnswered;
+        private boolean hasResponse;
         private Peer peer;
 
         private Session(final int index)

@@ -23,22 +23,22 @@ import org.agrona.DirectBuffer;
  * request replaces its previous request. If some messages are unavailable, the peer also receives a sync that lists the
  * available ranges.
  * <p>
- * Peers are served round-robin with a quantum of {@link #TURN_LENGTH} bytes, so small requests do not wait for large
- * requests. When all {@link #MAX_ANSWERS} slots are in use, the peer that has received the most data loses its slot,
+ * Peers are served round-robin with a quantum of {@link #QUANTUM_LENGTH} bytes, so small requests do not wait for large
+ * requests. When all {@link #MAX_RESPONSES} slots are in use, the peer that has received the most data loses its slot,
  * starting with peers that discovery does not list. If no slot can be freed, the request is counted in
  * <code>requests-rejected</code>.
  */
 public final class PullResponder
 {
-    private static final int MAX_ANSWERS = 64;
+    private static final int MAX_RESPONSES = 64;
     /** Enough datagrams to serve a typical request in one duty cycle, so that pulling can keep up with pushing. */
     private static final int MAX_PACKETS_PER_CYCLE = 16;
     /** Limits the datagrams served from the journal, so that requests served from the log are not starved. */
     private static final int MAX_STORED_PACKETS_PER_CYCLE = 8;
-    private static final int MAX_LOOKS_PER_CYCLE = 256;
-    private static final int MAX_LOOKS_PER_TURN = 64;
-    private static final int SEQUENCES_PER_LOOK = 2_048;
-    private static final int TURN_LENGTH = 8 * 1024;
+    private static final int MAX_SCANS_PER_CYCLE = 256;
+    private static final int MAX_SCANS_PER_TURN = 64;
+    private static final int SEQUENCES_PER_SCAN = 2_048;
+    private static final int QUANTUM_LENGTH = 8 * 1024;
 
     private final CycleClock clock;
     private final LocalNode localNode;
@@ -50,12 +50,12 @@ public final class PullResponder
     private final PacketSender sender;
     private final EngineCounters counters;
     private final SyncWriter writer;
-    private final ResponseWriter response;
-    private final JournalResponder stored;
+    private final ResponseWriter responseWriter;
+    private final JournalResponder journalResponder;
     /** The pool of responses, with the active responses at the start of the array. */
-    private final PendingResponse[] answers = new PendingResponse[MAX_ANSWERS];
-    private int looksLeft;
-    private int turnLooksLeft;
+    private final PendingResponse[] responses = new PendingResponse[MAX_RESPONSES];
+    private int scansLeft;
+    private int turnScansLeft;
     private int openCount;
     private int next;
 
@@ -79,80 +79,81 @@ public final class PullResponder
         this.sender = sender;
         this.counters = counters;
         this.writer = writer;
-        response = new ResponseWriter(clock, peers, sender, counters);
-        stored = new JournalResponder(clock, store.journal(), peers, sender, settings, counters, response);
+        responseWriter = new ResponseWriter(clock, peers, sender, counters);
+        journalResponder =
+            new JournalResponder(clock, store.journal(), peers, sender, settings, counters, responseWriter);
     }
 
     /** Queues the response to a pull request, given the buffer region that contains the requested ranges. */
     public void onRequest(final Peer peer, final DirectBuffer buffer, final int offset, final int length)
     {
-        final PendingResponse answer = peer.answer() != Peer.NONE ? answers[peer.answer()] : open(peer);
-        if (answer == null)
+        final PendingResponse response = peer.responseSlot() != Peer.NONE ? responses[peer.responseSlot()] : open(peer);
+        if (response == null)
         {
             counters.increment(CounterDescriptor.REQUESTS_REJECTED);
             return;
         }
 
-        if (answer.question == JournalResponder.NONE || !stored.resume(answer, buffer, offset, length))
+        if (response.readToken == JournalResponder.NONE || !journalResponder.resume(response, buffer, offset, length))
         {
-            stored.abandon(answer);
-            answer.begin(buffer, offset, length);
+            journalResponder.abandon(response);
+            response.begin(buffer, offset, length);
         }
     }
 
     public int onCycle()
     {
-        int packets = stored.onCycle(MAX_STORED_PACKETS_PER_CYCLE);
-        looksLeft = MAX_LOOKS_PER_CYCLE;
+        int packets = journalResponder.onCycle(MAX_STORED_PACKETS_PER_CYCLE);
+        scansLeft = MAX_SCANS_PER_CYCLE;
         int idleCount = 0;
-        while (idleCount < openCount && packets < MAX_PACKETS_PER_CYCLE && looksLeft > 0)
+        while (idleCount < openCount && packets < MAX_PACKETS_PER_CYCLE && scansLeft > 0)
         {
             next = next < openCount ? next : 0;
-            final PendingResponse answer = answers[next++];
-            final int looksBefore = looksLeft;
-            final int sent = step(answer, MAX_PACKETS_PER_CYCLE - packets);
+            final PendingResponse response = responses[next++];
+            final int scansBefore = scansLeft;
+            final int sent = step(response, MAX_PACKETS_PER_CYCLE - packets);
             packets += sent;
-            idleCount = sent > 0 || looksLeft < looksBefore ? 0 : idleCount + 1;
+            idleCount = sent > 0 || scansLeft < scansBefore ? 0 : idleCount + 1;
         }
 
         return packets;
     }
 
-    private int step(final PendingResponse answer, final int maxPackets)
+    private int step(final PendingResponse response, final int maxPackets)
     {
-        if (peers.find(answer.peer.id()) != answer.peer)
+        if (peers.find(response.peer.id()) != response.peer)
         {
-            close(answer);
+            close(response);
             return 0;
         }
 
         int packets = 0;
-        answer.turnLength = Math.min(answer.turnLength + TURN_LENGTH, TURN_LENGTH);
-        turnLooksLeft = Math.min(looksLeft, MAX_LOOKS_PER_TURN);
-        while (answer.question == JournalResponder.NONE && answer.turnLength > 0 && packets < maxPackets &&
-            sender.isReady(clock.nowNs()) && response.hasShare(answer.peer))
+        response.turnLength = Math.min(response.turnLength + QUANTUM_LENGTH, QUANTUM_LENGTH);
+        turnScansLeft = Math.min(scansLeft, MAX_SCANS_PER_TURN);
+        while (response.readToken == JournalResponder.NONE && response.turnLength > 0 && packets < maxPackets &&
+            sender.isReady(clock.nowNs()) && responseWriter.isWithinRateLimit(response.peer))
         {
-            response.begin(answer.peer);
-            assemble(answer);
-            final int length = response.length();
+            responseWriter.begin(response.peer);
+            assemble(response);
+            final int length = responseWriter.length();
             if (length > 0)
             {
                 packets++;
-                answer.turnLength -= length;
-                answer.sentLength += length;
-                if (!response.sendTo(answer.peer))
+                response.turnLength -= length;
+                response.sentLength += length;
+                if (!responseWriter.sendTo(response.peer))
                 {
                     // The anti-amplification limit was reached. The peer will retry after its address is verified.
-                    close(answer);
+                    close(response);
                     break;
                 }
             }
             else
             {
-                if (answer.at == answer.length)
+                if (response.at == response.length)
                 {
-                    packets += sendNotHeld(answer);
-                    close(answer);
+                    packets += reportUnavailable(response);
+                    close(response);
                 }
                 break;
             }
@@ -162,29 +163,29 @@ public final class PullResponder
     }
 
     /** Fills a response packet from the log, and starts a journal read if the next message is only in the journal. */
-    private void assemble(final PendingResponse answer)
+    private void assemble(final PendingResponse response)
     {
-        while (answer.at < answer.length)
+        while (response.at < response.length)
         {
-            final Origin origin = originOf(answer, answer.at);
-            final long last = RangeFlyweight.last(answer.ranges, answer.at);
+            final Origin origin = originOf(response, response.at);
+            final long last = RangeFlyweight.last(response.ranges, response.at);
             final long end = origin == null ? 0 : Math.min(last, origin.window.highest());
-            answer.sequence = Math.max(answer.sequence, RangeFlyweight.first(answer.ranges, answer.at));
-            if (origin != null && answer.sequence < retainedRanges.lowest(origin))
+            response.sequence = Math.max(response.sequence, RangeFlyweight.first(response.ranges, response.at));
+            if (origin != null && response.sequence < retainedRanges.lowest(origin))
             {
-                answer.hasMissing = true;
-                answer.sequence = retainedRanges.lowest(origin);
+                response.hasMissing = true;
+                response.sequence = retainedRanges.lowest(origin);
             }
-            while (answer.sequence <= end)
+            while (response.sequence <= end)
             {
-                if (!advance(answer, origin, end))
+                if (!advance(response, origin, end))
                 {
                     return;
                 }
             }
-            answer.hasMissing |= end < last;
-            answer.sequence = 0;
-            answer.at += RangeFlyweight.LENGTH;
+            response.hasMissing |= end < last;
+            response.sequence = 0;
+            response.at += RangeFlyweight.LENGTH;
         }
     }
 
@@ -193,59 +194,59 @@ public final class PullResponder
      *
      * @return false if the packet is full or the response must wait for the journal or the next duty cycle.
      */
-    private boolean advance(final PendingResponse answer, final Origin origin, final long end)
+    private boolean advance(final PendingResponse response, final Origin origin, final long end)
     {
-        final long sequence = answer.sequence;
+        final long sequence = response.sequence;
         final int record = retainedIndex.get(origin.index(), sequence);
         if (record >= 0)
         {
             final int count =
-                response.add(log.buffer(), record + RecordDescriptor.BODY_OFFSET, sequence, end);
-            answer.sequence += count;
+                responseWriter.add(log.buffer(), record + RecordDescriptor.BODY_OFFSET, sequence, end);
+            response.sequence += count;
             return count > 0;
         }
-        if (turnLooksLeft == 0)
+        if (turnScansLeft == 0)
         {
             return false;
         }
 
-        turnLooksLeft--;
-        looksLeft--;
+        turnScansLeft--;
+        scansLeft--;
         final long endOfStored = retainedRanges.endOfStored(origin, sequence, end);
         if (endOfStored >= sequence)
         {
-            stored.ask(answer, origin.id(), sequence, endOfStored);
+            journalResponder.startRead(response, origin.id(), sequence, endOfStored);
             return false;
         }
 
-        answer.hasMissing = true;
-        answer.sequence = retainedRanges.next(origin, sequence, Math.min(end, sequence + SEQUENCES_PER_LOOK - 1));
+        response.hasMissing = true;
+        response.sequence = retainedRanges.next(origin, sequence, Math.min(end, sequence + SEQUENCES_PER_SCAN - 1));
         return true;
     }
 
     /** Returns the origin of a requested range, or null. A point-to-point stream is served only to its destination. */
-    private Origin originOf(final PendingResponse answer, final int at)
+    private Origin originOf(final PendingResponse response, final int at)
     {
-        final long id = RangeFlyweight.origin(answer.ranges, at);
-        if (RangeFlyweight.isPointToPoint(answer.ranges, at))
+        final long id = RangeFlyweight.origin(response.ranges, at);
+        if (RangeFlyweight.isPointToPoint(response.ranges, at))
         {
-            return id == answer.peer.id() ? origins.findPointToPoint(localNode.id(), id) : null;
+            return id == response.peer.id() ? origins.findPointToPoint(localNode.id(), id) : null;
         }
 
         return origins.find(id);
     }
 
-    private int sendNotHeld(final PendingResponse answer)
+    private int reportUnavailable(final PendingResponse response)
     {
-        if (!answer.hasMissing)
+        if (!response.hasMissing)
         {
             return 0;
         }
 
         writer.begin();
-        for (int at = 0; at < answer.length && writer.hasRoom(); at += RangeFlyweight.LENGTH)
+        for (int at = 0; at < response.length && writer.hasCapacity(); at += RangeFlyweight.LENGTH)
         {
-            final Origin origin = originOf(answer, at);
+            final Origin origin = originOf(response, at);
             if (origin != null && !writer.contains(origin))
             {
                 writer.add(origin, true, false);
@@ -257,69 +258,69 @@ public final class PullResponder
         }
 
         writer.seal();
-        writer.sendTo(answer.peer.address());
+        writer.sendTo(response.peer.address());
         return 1;
     }
 
     private PendingResponse open(final Peer peer)
     {
-        if (openCount == MAX_ANSWERS && !makeRoom(peers.isDiscovered(peer.address())))
+        if (openCount == MAX_RESPONSES && !freeSlot(peers.isDiscovered(peer.address())))
         {
             return null;
         }
 
-        if (answers[openCount] == null)
+        if (responses[openCount] == null)
         {
-            answers[openCount] = new PendingResponse();
+            responses[openCount] = new PendingResponse();
         }
-        final PendingResponse answer = answers[openCount];
-        answer.peer = peer;
-        answer.isRefused = false;
-        answer.sentLength = 0;
-        answer.turnLength = 0;
+        final PendingResponse response = responses[openCount];
+        response.peer = peer;
+        response.isRejected = false;
+        response.sentLength = 0;
+        response.turnLength = 0;
         peer.assignResponseSlot(openCount++);
-        return answer;
+        return response;
     }
 
     /**
      * Tries to free a response slot by evicting the peer that has received the most data. A peer that has received
      * nothing is evicted only if discovery lists the new requester but not that peer.
      */
-    private boolean makeRoom(final boolean isForDiscovered)
+    private boolean freeSlot(final boolean isForDiscovered)
     {
-        PendingResponse most = null;
-        boolean isMostDiscovered = true;
-        for (final PendingResponse answer : answers)
+        PendingResponse victim = null;
+        boolean isVictimDiscovered = true;
+        for (final PendingResponse response : responses)
         {
-            final boolean isDiscovered = peers.isDiscovered(answer.peer.address());
-            if (most == null || isDiscovered == isMostDiscovered && answer.sentLength > most.sentLength ||
-                isMostDiscovered && !isDiscovered)
+            final boolean isDiscovered = peers.isDiscovered(response.peer.address());
+            if (victim == null || isDiscovered == isVictimDiscovered && response.sentLength > victim.sentLength ||
+                isVictimDiscovered && !isDiscovered)
             {
-                most = answer;
-                isMostDiscovered = isDiscovered;
+                victim = response;
+                isVictimDiscovered = isDiscovered;
             }
         }
 
-        final boolean givesWay =
-            isForDiscovered == isMostDiscovered ? most.sentLength > 0 : isForDiscovered;
-        if (givesWay)
+        final boolean isEvicted =
+            isForDiscovered == isVictimDiscovered ? victim.sentLength > 0 : isForDiscovered;
+        if (isEvicted)
         {
-            close(most);
+            close(victim);
         }
-        return givesWay;
+        return isEvicted;
     }
 
-    private void close(final PendingResponse answer)
+    private void close(final PendingResponse response)
     {
-        stored.abandon(answer);
-        final int place = answer.peer.answer();
-        answer.peer.releaseResponseSlot();
-        answer.peer = null;
-        answers[place] = answers[--openCount];
-        answers[openCount] = answer;
-        if (place < openCount)
+        journalResponder.abandon(response);
+        final int slot = response.peer.responseSlot();
+        response.peer.releaseResponseSlot();
+        response.peer = null;
+        responses[slot] = responses[--openCount];
+        responses[openCount] = response;
+        if (slot < openCount)
         {
-            answers[place].peer.assignResponseSlot(place);
+            responses[slot].peer.assignResponseSlot(slot);
         }
     }
 }

@@ -18,7 +18,7 @@ import org.agrona.DirectBuffer;
  */
 final class ResponseWriter
 {
-    private static final long STRANGERS_NS_PER_BYTE = 60;
+    private static final long UNLISTED_NS_PER_BYTE = 60;
     /** The burst size of the rate limit for unlisted peers, expressed as time. It corresponds to about 256 KB. */
     private static final long MAX_SAVED_NS = 16_000_000;
 
@@ -26,8 +26,8 @@ final class ResponseWriter
     private final PeerTable peers;
     private final PacketSender sender;
     private final EngineCounters counters;
-    private final BatchSlice part = new BatchSlice();
-    private long strangersDueNs;
+    private final BatchSlice slice = new BatchSlice();
+    private long unlistedDueNs;
     private int capacity;
     private int length;
 
@@ -41,13 +41,13 @@ final class ResponseWriter
         this.peers = peers;
         this.sender = sender;
         this.counters = counters;
-        strangersDueNs = clock.nowNs();
+        unlistedDueNs = clock.nowNs();
     }
 
     /** Returns true if the rate limit allows a response to a peer. Peers that discovery lists are not limited. */
-    boolean hasShare(final Peer peer)
+    boolean isWithinRateLimit(final Peer peer)
     {
-        return strangersDueNs - clock.nowNs() <= 0 || peers.isDiscovered(peer.address());
+        return unlistedDueNs - clock.nowNs() <= 0 || peers.isDiscovered(peer.address());
     }
 
     /** Starts a response packet to a peer. The packet sender must be ready. */
@@ -69,27 +69,27 @@ final class ResponseWriter
      * @param to the last requested sequence, which may be beyond the batch.
      * @return the number of requested messages that were added.
      */
-    int add(final DirectBuffer buffer, final int run, final long from, final long to)
+    int add(final DirectBuffer buffer, final int batch, final long from, final long to)
     {
-        final int skipped = (int)(from - BatchFlyweight.firstSequence(buffer, run));
-        final int available = (int)Math.min(to - from + 1, BatchFlyweight.count(buffer, run) - skipped);
-        if (BatchFlyweight.hasAuthenticator(buffer, run))
+        final int skipped = (int)(from - BatchFlyweight.firstSequence(buffer, batch));
+        final int available = (int)Math.min(to - from + 1, BatchFlyweight.count(buffer, batch) - skipped);
+        if (BatchFlyweight.hasAuthenticator(buffer, batch))
         {
-            part.selectRest(buffer, run, PacketValidator.endOfBatch(buffer, run, buffer.capacity()), 0);
+            slice.selectRest(buffer, batch, PacketValidator.endOfBatch(buffer, batch, buffer.capacity()), 0);
         }
         else
         {
-            part.select(buffer, run, skipped, available, capacity - length);
+            slice.select(buffer, batch, skipped, available, capacity - length);
         }
-        if (length > 0 && part.length() > capacity - length)
+        if (length > 0 && slice.length() > capacity - length)
         {
             return 0;
         }
 
-        final int hops = Math.min(BatchFlyweight.hops(buffer, run) + 1, 255);
-        part.copyTo(sender.packet(), PacketFlyweight.BODY_OFFSET + length, hops);
-        length += part.length();
-        return Math.min(part.count(), available);
+        final int hops = Math.min(BatchFlyweight.hops(buffer, batch) + 1, 255);
+        slice.copyTo(sender.packet(), PacketFlyweight.BODY_OFFSET + length, hops);
+        length += slice.length();
+        return Math.min(slice.count(), available);
     }
 
     /**
@@ -99,13 +99,13 @@ final class ResponseWriter
      */
     boolean sendTo(final Peer peer)
     {
-        final boolean isTooLong = length > sender.bodyLength(sender.pathLength(peer));
+        final boolean isTooLong = length > sender.bodyLength(sender.pathMtu(peer));
         counters.add(CounterDescriptor.SEND_TOO_LONG, isTooLong ? 1 : 0);
         sender.seal(PacketFlyweight.PULL_RESPONSE, length, clock.nowUs());
         if (!peers.isDiscovered(peer.address()))
         {
-            final long savedNs = Math.min(MAX_SAVED_NS, clock.nowNs() - strangersDueNs);
-            strangersDueNs = clock.nowNs() - savedNs + length * STRANGERS_NS_PER_BYTE;
+            final long savedNs = Math.min(MAX_SAVED_NS, clock.nowNs() - unlistedDueNs);
+            unlistedDueNs = clock.nowNs() - savedNs + length * UNLISTED_NS_PER_BYTE;
         }
         length = 0;
         final boolean isSent = sender.sendTo(peer.address(), clock.nowNs());

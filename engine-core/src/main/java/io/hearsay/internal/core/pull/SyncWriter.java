@@ -19,7 +19,7 @@ import org.agrona.MutableDirectBuffer;
  */
 public final class SyncWriter
 {
-    private static final int MAX_STRETCH = 32;
+    private static final int MAX_RANGES_PER_ORIGIN = 32;
 
     private final CycleClock clock;
     private final RetainedRanges retainedRanges;
@@ -27,8 +27,8 @@ public final class SyncWriter
     private final PacketSender sender;
     private final TableStore table;
     private final EngineCounters counters;
-    private final long[] firsts = new long[MAX_STRETCH];
-    private final long[] lasts = new long[MAX_STRETCH];
+    private final long[] firsts = new long[MAX_RANGES_PER_ORIGIN];
+    private final long[] lasts = new long[MAX_RANGES_PER_ORIGIN];
     private MutableDirectBuffer buffer;
     private int start;
     private int at;
@@ -67,7 +67,7 @@ public final class SyncWriter
     }
 
     /** Returns true if the sync has space for another origin. */
-    public boolean hasRoom()
+    public boolean hasCapacity()
     {
         return end - at >= 2 * RangeFlyweight.LENGTH;
     }
@@ -93,13 +93,13 @@ public final class SyncWriter
     }
 
     /**
-     * Advertises the available ranges of an origin. The caller must check {@link #hasRoom} first.
+     * Advertises the available ranges of an origin. The caller must check {@link #hasCapacity} first.
      *
      * @param isNewest true to list the newest ranges, or false to continue where the previous periodic sync stopped.
-     * @param isAlone true if no other origin needs space in the packet.
+     * @param isOnlyOrigin true if no other origin needs space in the packet.
      * @return false if no message of the origin is available.
      */
-    public boolean add(final Origin origin, final boolean isNewest, final boolean isAlone)
+    public boolean add(final Origin origin, final boolean isNewest, final boolean isOnlyOrigin)
     {
         final long lowest = retainedRanges.lowest(origin);
         if (lowest > origin.window.highest())
@@ -113,8 +113,9 @@ public final class SyncWriter
         }
 
         final long lowestEnd = retainedRanges.endOfRange(origin, lowest);
-        final int places = Math.min((end - at) / RangeFlyweight.LENGTH - 1, isAlone ? MAX_STRETCH : share - 1);
-        final int max = Math.min(places, MAX_STRETCH);
+        final int places =
+            Math.min((end - at) / RangeFlyweight.LENGTH - 1, isOnlyOrigin ? MAX_RANGES_PER_ORIGIN : share - 1);
+        final int max = Math.min(places, MAX_RANGES_PER_ORIGIN);
         final int from = isNewest ? retainedRanges.newest(origin, lowestEnd, max, firsts, lasts) : 0;
         final int to = isNewest ? max : collectNext(origin, lowestEnd, max);
         final int count = to - from;

@@ -45,7 +45,7 @@ final class LocalBatch
     private int offset;
     private int length;
     private int publishedLength;
-    private int room;
+    private int capacity;
 
     LocalBatch(
         final CycleClock clock,
@@ -94,11 +94,12 @@ final class LocalBatch
     {
         final int newLength = length + entryLength + authenticatorLength();
         return position != NONE && stream == messageStream && topic == messageTopic && flags == recordFlags &&
-            count < BatchFlyweight.MAX_COUNT && !isProven() && (newLength <= room || newLength <= updateRoom());
+            count < BatchFlyweight.MAX_COUNT && !hasAuthenticator() &&
+            (newLength <= capacity || newLength <= updateCapacity());
     }
 
     /** Returns true if the authenticator has been appended to the batch, after which no message can be added. */
-    private boolean isProven()
+    private boolean hasAuthenticator()
     {
         return authenticator != null && publishedCount > 0;
     }
@@ -128,7 +129,7 @@ final class LocalBatch
         offset = claimed;
         position = log.head();
         length = ENTRIES_OFFSET;
-        room = firstLength;
+        capacity = firstLength;
         return true;
     }
 
@@ -161,7 +162,7 @@ final class LocalBatch
      * Marks the last added message as a fragment. The fragment header is rewritten from validated values, because the
      * client can modify its copy concurrently.
      */
-    void markPart(final int messageLength, final int distance, final int offsetInMessage, final int wholeLength)
+    void markFragment(final int messageLength, final int distance, final int offsetInMessage, final int wholeLength)
     {
         final int payload = lastMessage(messageLength);
         FragmentFlyweight.putHeader(log.buffer(), payload, distance, offsetInMessage, wholeLength);
@@ -180,7 +181,7 @@ final class LocalBatch
             BatchFlyweight.publishedMs(log.buffer(), body, timeMs);
             if (authenticator != null)
             {
-                prove(log.buffer(), body);
+                appendAuthenticator(log.buffer(), body);
             }
             log.append(
                 offset,
@@ -209,12 +210,12 @@ final class LocalBatch
         publishedLength = length;
     }
 
-    private void prove(final UnsafeBuffer logBuffer, final int run)
+    private void appendAuthenticator(final UnsafeBuffer logBuffer, final int batch)
     {
-        BatchFlyweight.hasAuthenticator(logBuffer, run, true);
+        BatchFlyweight.hasAuthenticator(logBuffer, batch, true);
         BatchFlyweight.authenticatorLength(logBuffer, offset + length, authenticator.length());
         length += BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH;
-        authenticator.authenticate(stream.publisher(), logBuffer, run, length - RecordDescriptor.BODY_OFFSET);
+        authenticator.authenticate(stream.publisher(), logBuffer, batch, length - RecordDescriptor.BODY_OFFSET);
         length += authenticator.length();
     }
 
@@ -238,7 +239,7 @@ final class LocalBatch
         {
             close();
         }
-        room = 0; // Force the capacity to be recomputed, because the reserved log space may have changed.
+        capacity = 0; // Force the capacity to be recomputed, because the reserved log space may have changed.
     }
 
     void close()
@@ -251,13 +252,13 @@ final class LocalBatch
     }
 
     /** Recomputes and returns the length to which the batch's log record may grow. */
-    private int updateRoom()
+    private int updateCapacity()
     {
         int longest = longest();
         if ((flags & RecordDescriptor.UNACKED) != 0)
         {
-            final long heldLength = log.unackedLength() - publishedLength;
-            longest = (int)Math.min(longest, log.capacity() / 2 - heldLength - RecordDescriptor.ALIGNMENT);
+            final long unackedLength = log.unackedLength() - publishedLength;
+            longest = (int)Math.min(longest, log.capacity() / 2 - unackedLength - RecordDescriptor.ALIGNMENT);
         }
         final int spare = reserve.length();
         if (spare > 0)
@@ -266,8 +267,8 @@ final class LocalBatch
             final int free = log.freeLength() + (publishedCount > 0 ? publishedLength : 0) - spare;
             longest = Math.min(longest, free);
         }
-        room = longest <= length ? 0 : log.reserveGrowth(position, longest);
-        return room;
+        capacity = longest <= length ? 0 : log.reserveGrowth(position, longest);
+        return capacity;
     }
 
     /** Returns the length of a batch's authenticator including its header, or 0 without origin authentication. */

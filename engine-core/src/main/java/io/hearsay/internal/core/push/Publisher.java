@@ -42,18 +42,18 @@ public final class Publisher
     private final PeerTable peers;
     private final PacketSender sender;
     private final EngineCounters counters;
-    private final RetransmitBuffer heldMessages;
+    private final RetransmitBuffer retransmitBuffer;
     private final OriginLifecycle lifecycle;
-    private final CongestionWindow pushLimit;
-    private final LocalBatch run;
+    private final CongestionWindow congestionWindow;
+    private final LocalBatch batch;
     private final TableWriter tableWriter;
 
     /** The client that published the open batch. Point-to-point batches never mix messages of different clients. */
-    private long runClient;
+    private long batchClientId;
 
     /** Number of queued bytes up to and including the last queued fragment. */
-    private long lengthUntilLastPart;
-    private long queuedPartsLength;
+    private long lengthUntilLastFragment;
+    private long queuedFragmentsLength;
     private long unsentLength;
 
     public Publisher(
@@ -66,10 +66,10 @@ public final class Publisher
         final OriginAuthenticator authenticator,
         final Settings settings,
         final EngineCounters counters,
-        final RetransmitBuffer heldMessages,
+        final RetransmitBuffer retransmitBuffer,
         final OriginLifecycle lifecycle,
         final OrderReserve reserve,
-        final CongestionWindow pushLimit)
+        final CongestionWindow congestionWindow)
     {
         this.clock = clock;
         this.localNode = localNode;
@@ -78,17 +78,17 @@ public final class Publisher
         this.peers = peers;
         this.sender = sender;
         this.counters = counters;
-        this.heldMessages = heldMessages;
+        this.retransmitBuffer = retransmitBuffer;
         this.lifecycle = lifecycle;
-        this.pushLimit = pushLimit;
-        run = new LocalBatch(clock, store, sender, authenticator, reserve);
+        this.congestionWindow = congestionWindow;
+        batch = new LocalBatch(clock, store, sender, authenticator, reserve);
         tableWriter = new TableWriter(table, settings.get(EngineOption.MAX_CLOCK_SKEW));
     }
 
     /** Returns true if the congestion window is full, which blocks both reliable and best-effort messages. */
-    public boolean isLimited()
+    public boolean isCongested()
     {
-        return !pushLimit.admits(unsentLength + run.unpublishedLength());
+        return !congestionWindow.admits(unsentLength + batch.unpublishedLength());
     }
 
     /**
@@ -104,7 +104,7 @@ public final class Publisher
             return known;
         }
 
-        endRun();
+        closeBatch();
         return lifecycle.findOrAddPointToPoint(from, to, Long.MAX_VALUE);
     }
 
@@ -112,10 +112,10 @@ public final class Publisher
      * Notifies a client that its message is undeliverable because the destination is unknown or has left. Returns false
      * if the log is full.
      */
-    public boolean refuse(final long clientId, final long to)
+    public boolean reportUndeliverable(final long clientId, final long to)
     {
-        endRun();
-        return heldMessages.report(clientId, to, 1);
+        closeBatch();
+        return retransmitBuffer.reportUndeliverable(clientId, to, 1);
     }
 
     /**
@@ -131,75 +131,75 @@ public final class Publisher
         final int offset,
         final int length)
     {
-        final boolean isHeld = !isBestEffort && heldMessages.isHeld(stream);
-        final int flags = (isHeld || !stream.isPointToPoint() ? RecordDescriptor.LOCAL : 0) |
-            (isHeld ? RecordDescriptor.UNACKED : 0) | (isBestEffort ? RecordDescriptor.BEST_EFFORT : 0);
+        final boolean needsAck = !isBestEffort && retransmitBuffer.needsAck(stream);
+        final int flags = (needsAck || !stream.isPointToPoint() ? RecordDescriptor.LOCAL : 0) |
+            (needsAck ? RecordDescriptor.UNACKED : 0) | (isBestEffort ? RecordDescriptor.BEST_EFFORT : 0);
         final int entryLength = BatchFlyweight.ENTRY_HEADER_LENGTH + length;
-        final boolean isSame = runClient == clientId || !stream.isPointToPoint();
-        if (!isSame || !run.canAdd(stream, topic, flags, entryLength))
+        final boolean isSame = batchClientId == clientId || !stream.isPointToPoint();
+        if (!isSame || !batch.canAdd(stream, topic, flags, entryLength))
         {
             publish();
-            if (isHeld && !heldMessages.hasRoom(stream, RecordDescriptor.BODY_OFFSET + entryLength) ||
-                !run.open(stream, topic, flags, entryLength))
+            if (needsAck && !retransmitBuffer.hasCapacity(stream, RecordDescriptor.BODY_OFFSET + entryLength) ||
+                !batch.open(stream, topic, flags, entryLength))
             {
                 return false;
             }
-            runClient = clientId;
+            batchClientId = clientId;
         }
 
-        run.add(buffer, offset, length);
+        batch.add(buffer, offset, length);
         return true;
     }
 
     /** Applies the last appended message, a table entry or a fragment of an entry, to the local table. */
     public TableWriter.Result storeEntry(final int length)
     {
-        final int at = run.lastMessage(length) - BatchFlyweight.ENTRY_HEADER_LENGTH;
+        final int at = batch.lastMessage(length) - BatchFlyweight.ENTRY_HEADER_LENGTH;
         return tableWriter.write(log.buffer(), at, lastNumber(), localNode.id(), clock.nowUs());
     }
 
     /** Returns true if the table entry that begins in the last appended message is a member entry. */
     public boolean isMemberEntry(final int length)
     {
-        final int payload = run.lastMessage(length);
-        final boolean isPart =
+        final int payload = batch.lastMessage(length);
+        final boolean isFragment =
             BatchFlyweight.isFragment(log.buffer(), payload - BatchFlyweight.ENTRY_HEADER_LENGTH);
-        return MemberEntry.isMemberEntry(log.buffer(), payload + (isPart ? FragmentFlyweight.HEADER_LENGTH : 0));
+        return MemberEntry.isMemberEntry(log.buffer(), payload + (isFragment ? FragmentFlyweight.HEADER_LENGTH : 0));
     }
 
     /** Withdraws the last appended message before it is published. */
     public void removeLast(final int length)
     {
-        run.removeLast(length);
-        lengthUntilLastPart = Math.min(lengthUntilLastPart, unsentLength + run.unpublishedLength());
+        batch.removeLast(length);
+        lengthUntilLastFragment = Math.min(lengthUntilLastFragment, unsentLength + batch.unpublishedLength());
     }
 
     public Receipts receipts()
     {
-        return heldMessages.receipts();
+        return retransmitBuffer.receipts();
     }
 
     /** Returns the sequence of the most recently appended message. */
     public long lastSequence()
     {
-        return run.stream().window.highest() + run.unpublishedCount();
+        return batch.stream().window.highest() + batch.unpublishedCount();
     }
 
     /** Returns the receipt number of the most recent broadcast; see {@link Receipts#numberOf}. */
     public long lastNumber()
     {
-        final int unpublished = run.stream() == localNode.origin() ? run.unpublishedCount() : 0;
-        return heldMessages.receipts().numberOf(localNode.origin().window.highest() + unpublished);
+        final int unpublished = batch.stream() == localNode.origin() ? batch.unpublishedCount() : 0;
+        return retransmitBuffer.receipts().numberOf(localNode.origin().window.highest() + unpublished);
     }
 
     /** Marks the most recently appended message as a fragment of a larger message. */
-    public void markPart(final int length, final int distance, final int offsetInMessage, final int messageLength)
+    public void markFragment(final int length, final int distance, final int offsetInMessage, final int messageLength)
     {
-        run.markPart(length, distance, offsetInMessage, messageLength);
-        if (!run.stream().isPointToPoint() || run.stream().isOutbound()) // Messages to this node are never pushed.
+        batch.markFragment(length, distance, offsetInMessage, messageLength);
+        if (!batch.stream().isPointToPoint() || batch.stream().isOutbound()) // Messages to this node are never pushed.
         {
-            queuedPartsLength += length;
-            lengthUntilLastPart = unsentLength + run.unpublishedLength();
+            queuedFragmentsLength += length;
+            lengthUntilLastFragment = unsentLength + batch.unpublishedLength();
         }
     }
 
@@ -209,22 +209,23 @@ public final class Publisher
      */
     public boolean isQueueLong()
     {
-        queuedPartsLength = lengthUntilLastPart <= 0 ? 0 : queuedPartsLength;
-        return queuedPartsLength >= (long)MAX_QUEUED_DATAGRAMS * sender.batchCapacity();
+        queuedFragmentsLength = lengthUntilLastFragment <= 0 ? 0 : queuedFragmentsLength;
+        return queuedFragmentsLength >= (long)MAX_QUEUED_DATAGRAMS * sender.batchCapacity();
     }
 
     /** Commits the appended messages to the log. Must be called before any other component reads the log. */
     public void publish()
     {
-        final int count = run.unpublishedCount();
+        final int count = batch.unpublishedCount();
         if (count > 0)
         {
-            final int length = run.unpublishedLength();
-            final boolean isToAll = run.stream() == localNode.origin();
-            final long heldBefore = log.unackedLength();
-            run.publish();
-            final int record = run.publishedOffset();
-            heldMessages.onPublished(run.stream(), record, count, runClient, log.unackedLength() - heldBefore);
+            final int length = batch.unpublishedLength();
+            final boolean isToAll = batch.stream() == localNode.origin();
+            final long unackedBefore = log.unackedLength();
+            batch.publish();
+            final int record = batch.publishedOffset();
+            retransmitBuffer.onPublished(
+                batch.stream(), record, count, batchClientId, log.unackedLength() - unackedBefore);
             unsentLength += RecordDescriptor.is(log.buffer(), record, RecordDescriptor.LOCAL) ? length : 0;
             counters.add(
                 isToAll ? CounterDescriptor.MESSAGES_PUBLISHED : CounterDescriptor.MESSAGES_POINT_TO_POINT, count);
@@ -234,21 +235,21 @@ public final class Publisher
     /** Closes the open batch if it can no longer grow. Must be called before messages are read from the clients. */
     public void beforeDrain()
     {
-        run.closeIfPassed();
+        batch.closeIfPassed();
     }
 
     /** Publishes and closes the open batch, so that other records can be appended to the log. */
-    private void endRun()
+    private void closeBatch()
     {
         publish();
-        run.close();
+        batch.close();
     }
 
     /** Subtracts local messages from the unsent backlog after they were pushed or skipped. */
     void onSent(final int entriesLength)
     {
         unsentLength -= entriesLength;
-        lengthUntilLastPart -= entriesLength;
+        lengthUntilLastFragment -= entriesLength;
     }
 
     /**
@@ -263,6 +264,6 @@ public final class Publisher
     /** Returns the number of bytes that origin authentication adds to each batch, or 0 if it is disabled. */
     public int authenticatorLength()
     {
-        return run.authenticatorLength();
+        return batch.authenticatorLength();
     }
 }

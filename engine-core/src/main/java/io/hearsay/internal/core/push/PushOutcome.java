@@ -24,9 +24,9 @@ public final class PushOutcome implements AckWindowHandler
     private final PeerTable peers;
     private final EngineCounters counters;
     private final HotOrigins hotOrigins;
-    private final RetransmitBuffer heldMessages;
-    private final CongestionWindow pushLimit;
-    private final PathMtuProber pathProber;
+    private final RetransmitBuffer retransmitBuffer;
+    private final CongestionWindow congestionWindow;
+    private final PathMtuProber pathMtuProber;
 
     public PushOutcome(
         final CycleClock clock,
@@ -34,72 +34,72 @@ public final class PushOutcome implements AckWindowHandler
         final PeerTable peers,
         final EngineCounters counters,
         final HotOrigins hotOrigins,
-        final RetransmitBuffer heldMessages,
-        final CongestionWindow pushLimit,
-        final PathMtuProber pathProber)
+        final RetransmitBuffer retransmitBuffer,
+        final CongestionWindow congestionWindow,
+        final PathMtuProber pathMtuProber)
     {
         this.clock = clock;
         this.rtt = rtt;
         this.peers = peers;
         this.counters = counters;
         this.hotOrigins = hotOrigins;
-        this.heldMessages = heldMessages;
-        this.pushLimit = pushLimit;
-        this.pathProber = pathProber;
+        this.retransmitBuffer = retransmitBuffer;
+        this.congestionWindow = congestionWindow;
+        this.pathMtuProber = pathMtuProber;
     }
 
     @Override
-    public void onAnswer(final int address, final int length, final long roundTripNs)
+    public void onAck(final int address, final int length, final long rttNs)
     {
         final Peer peer = peers.at(address);
         if (peer != null)
         {
             peer.onPushAck(length);
-            rtt.onPushAck(peer, roundTripNs);
+            rtt.onPushAck(peer, rttNs);
         }
     }
 
     @Override
-    public void onUnanswered(final int address, final int length, final long sentNs)
+    public void onAckTimeout(final int address, final int length, final long sentNs)
     {
         final Peer peer = peers.at(address);
         if (peer != null)
         {
             if (!peer.isMulticastReachable())
             {
-                pathProber.onUnanswered(peer);
+                pathMtuProber.onLoss(peer);
             }
             peer.onAckTimeout(length, sentNs, clock.nowNs());
         }
     }
 
     @Override
-    public void onNoRoom()
+    public void onBackPressure()
     {
         counters.increment(CounterDescriptor.BACK_PRESSURE_RECEIVED);
-        pushLimit.onNoRoom();
-        heldMessages.onNoRoom();
+        congestionWindow.onBackPressure();
+        retransmitBuffer.onBackPressure();
     }
 
     @Override
-    public void onMissed(final int originIndex)
+    public void onNoMajority(final int originIndex)
     {
         hotOrigins.onNewMessages(originIndex, PacketTransport.NULL_ADDRESS);
     }
 
     @Override
-    public void onHeldBy(final int address, final int originIndex, final long firstSequence, final int count)
+    public void onAckedBy(final int address, final int originIndex, final long firstSequence, final int count)
     {
         final Peer peer = peers.at(address);
         if (peer != null)
         {
-            heldMessages.onHeldBy(peer, originIndex, firstSequence, count);
+            retransmitBuffer.onAckedBy(peer, originIndex, firstSequence, count);
         }
     }
 
     @Override
-    public void onOwnEnded(final int length, final boolean isExpired, final long elapsedNs)
+    public void onLocalPushCompleted(final int length, final boolean isExpired, final long elapsedNs)
     {
-        pushLimit.onEnded(length, isExpired, elapsedNs);
+        congestionWindow.onCompleted(length, isExpired, elapsedNs);
     }
 }

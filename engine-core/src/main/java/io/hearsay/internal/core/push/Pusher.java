@@ -47,14 +47,14 @@ public final class Pusher
     private final EngineCounters counters;
     private final AckWindows ackWindows;
     private final HotOrigins hotOrigins;
-    private final RetransmitBuffer heldMessages;
+    private final RetransmitBuffer retransmitBuffer;
     private final Publisher publisher;
-    private final CongestionWindow pushLimit;
+    private final CongestionWindow congestionWindow;
     private final LogCursor cursor = new LogCursor();
     private final PushContent content = new PushContent();
-    private final BatchSlice part = new BatchSlice();
+    private final BatchSlice slice = new BatchSlice();
     private final int[] targets;
-    private final int[] asked;
+    private final int[] expectedPeers;
 
     /** Number of messages of the current log record that have already been pushed. */
     private int passedCount;
@@ -62,7 +62,7 @@ public final class Pusher
     private int commonOrigin;
 
     /** Origin index of the packet's point-to-point stream, or {@link Origin#NONE} for a broadcast packet. */
-    private int directed;
+    private int pointToPointStream;
 
     public Pusher(
         final CycleClock clock,
@@ -75,9 +75,9 @@ public final class Pusher
         final EngineCounters counters,
         final AckWindows ackWindows,
         final HotOrigins hotOrigins,
-        final RetransmitBuffer heldMessages,
+        final RetransmitBuffer retransmitBuffer,
         final Publisher publisher,
-        final CongestionWindow pushLimit)
+        final CongestionWindow congestionWindow)
     {
         this.clock = clock;
         this.localNode = localNode;
@@ -90,24 +90,24 @@ public final class Pusher
         this.counters = counters;
         this.ackWindows = ackWindows;
         this.hotOrigins = hotOrigins;
-        this.heldMessages = heldMessages;
+        this.retransmitBuffer = retransmitBuffer;
         this.publisher = publisher;
-        this.pushLimit = pushLimit;
+        this.congestionWindow = congestionWindow;
         targets = new int[topology.maxFanout()];
-        asked = new int[topology.maxFanout()];
+        expectedPeers = new int[topology.maxFanout()];
         log.add(cursor, log.head());
     }
 
     public int onCycle()
     {
-        int packets = repeatOverdue();
+        int packets = retransmitOverdue();
         while (cursor.position() < log.head() && packets < MAX_PACKETS_PER_CYCLE)
         {
             if (!sender.isReady(clock.nowNs()))
             {
                 break;
             }
-            if (!ackWindows.hasRoom())
+            if (!ackWindows.hasCapacity())
             {
                 counters.increment(CounterDescriptor.PUSHES_DELAYED);
                 break;
@@ -128,35 +128,35 @@ public final class Pusher
      * Retransmits local messages whose ACKs are overdue. Anti-entropy cannot replace this: if an ACK was lost and the
      * peer has since evicted the message, its syncs no longer show that it received the message.
      */
-    private int repeatOverdue()
+    private int retransmitOverdue()
     {
         int packets = 0;
-        while (sender.isReady(clock.nowNs()) && ackWindows.hasRoom())
+        while (sender.isReady(clock.nowNs()) && ackWindows.hasCapacity())
         {
-            final int record = heldMessages.nextOverdue(cursor.position());
+            final int record = retransmitBuffer.nextOverdue(cursor.position());
             if (record < 0)
             {
                 break;
             }
 
             final UnsafeBuffer logBuffer = log.buffer();
-            final int runEnd = record + RecordDescriptor.length(logBuffer, record);
-            part.selectRest(logBuffer, record + RecordDescriptor.BODY_OFFSET, runEnd, 0);
+            final int batchEnd = record + RecordDescriptor.length(logBuffer, record);
+            slice.selectRest(logBuffer, record + RecordDescriptor.BODY_OFFSET, batchEnd, 0);
             content.clear();
-            appendPart(logBuffer, record, 0);
-            content.markRepeated();
-            directed = directedAt(logBuffer, record);
-            final int count = directed != Origin.NONE ? select() : retainLacking(select(), record);
+            appendSlice(logBuffer, record, 0);
+            content.markRetransmission();
+            pointToPointStream = pointToPointStreamAt(logBuffer, record);
+            final int count = pointToPointStream != Origin.NONE ? select() : retainUnacked(select(), record);
             if (count == 0)
             {
                 continue;
             }
 
-            final int bodyLength = part.length();
-            if (content.messageCount() > 1 && bodyLength > sender.bodyLength(pathLength(count)))
+            final int bodyLength = slice.length();
+            if (content.messageCount() > 1 && bodyLength > sender.bodyLength(minPathMtu(count)))
             {
                 // The batch exceeds the path MTU, so advertise it and let the peers pull it in smaller datagrams.
-                packets += hotOrigins.tellOwn(originAt(logBuffer, record), targets, count);
+                packets += hotOrigins.advertiseLocal(originAt(logBuffer, record), targets, count);
             }
             else
             {
@@ -176,7 +176,7 @@ public final class Pusher
     private int assemble()
     {
         content.clear();
-        directed = Origin.NONE;
+        pointToPointStream = Origin.NONE;
         commonSource = PacketTransport.NULL_ADDRESS;
         commonOrigin = Origin.NONE;
         final UnsafeBuffer logBuffer = log.buffer();
@@ -186,13 +186,13 @@ public final class Pusher
             final int record = log.offset(cursor.position());
             if (shouldPush(logBuffer, record))
             {
-                final int stream = directedAt(logBuffer, record);
-                if (length > 0 && stream != directed)
+                final int stream = pointToPointStreamAt(logBuffer, record);
+                if (length > 0 && stream != pointToPointStream)
                 {
                     break;
                 }
-                directed = stream;
-                final int added = addRun(logBuffer, record, length);
+                pointToPointStream = stream;
+                final int added = addBatch(logBuffer, record, length);
                 length += added;
                 if (added == 0 || passedCount > 0)
                 {
@@ -219,13 +219,13 @@ public final class Pusher
 
         if (BatchFlyweight.isPointToPoint(logBuffer, record + RecordDescriptor.BODY_OFFSET))
         {
-            return shouldPushDirected(logBuffer, record);
+            return shouldPushPointToPoint(logBuffer, record);
         }
 
         final int hops = BatchFlyweight.hops(logBuffer, record + RecordDescriptor.BODY_OFFSET);
         if (hops < topology.eagerHops() && peers.livePeerCount() > 0)
         {
-            if (topology.isFullMesh() && peers.isAnybodyExpected())
+            if (topology.isFullMesh() && peers.hasPendingCandidates())
             {
                 hotOrigins.onNewMessages(RecordDescriptor.originIndex(logBuffer, record), sourceOf(logBuffer, record));
             }
@@ -250,7 +250,7 @@ public final class Pusher
      * Returns true if a point-to-point record is outbound and its destination is live. If the destination is down, the
      * record is retransmitted when it recovers.
      */
-    private boolean shouldPushDirected(final UnsafeBuffer logBuffer, final int record)
+    private boolean shouldPushPointToPoint(final UnsafeBuffer logBuffer, final int record)
     {
         final Origin stream = originAt(logBuffer, record);
         if (!stream.isOutbound())
@@ -271,50 +271,51 @@ public final class Pusher
      * Adds the rest of the current batch to the packet and returns the number of bytes added. A batch that does not fit
      * waits for the next packet. It is split only if it exceeds an empty packet and has no authenticator.
      */
-    private int addRun(final UnsafeBuffer logBuffer, final int record, final int length)
+    private int addBatch(final UnsafeBuffer logBuffer, final int record, final int length)
     {
-        final int run = record + RecordDescriptor.BODY_OFFSET;
-        final int room = sender.batchCapacity() - length;
-        part.selectRest(logBuffer, run, record + RecordDescriptor.length(logBuffer, record), passedCount);
-        if (part.length() > room)
+        final int batch = record + RecordDescriptor.BODY_OFFSET;
+        final int capacity = sender.batchCapacity() - length;
+        slice.selectRest(logBuffer, batch, record + RecordDescriptor.length(logBuffer, record), passedCount);
+        if (slice.length() > capacity)
         {
             if (length > 0)
             {
                 return 0;
             }
-            if (!BatchFlyweight.hasAuthenticator(logBuffer, run))
+            if (!BatchFlyweight.hasAuthenticator(logBuffer, batch))
             {
-                part.select(logBuffer, run, passedCount, part.count(), room);
+                slice.select(logBuffer, batch, passedCount, slice.count(), capacity);
             }
         }
 
-        appendPart(logBuffer, record, length);
+        appendSlice(logBuffer, record, length);
         if (RecordDescriptor.is(logBuffer, record, RecordDescriptor.LOCAL))
         {
-            publisher.onSent(part.length() - BatchFlyweight.HEADER_LENGTH);
+            publisher.onSent(slice.length() - BatchFlyweight.HEADER_LENGTH);
         }
-        passedCount += part.count();
-        if (passedCount == BatchFlyweight.count(logBuffer, run))
+        passedCount += slice.count();
+        if (passedCount == BatchFlyweight.count(logBuffer, batch))
         {
             passedCount = 0;
         }
 
-        return part.length();
+        return slice.length();
     }
 
     /** Copies the selected slice of a batch into the packet, after the first <code>length</code> bytes of the body. */
-    private void appendPart(final UnsafeBuffer logBuffer, final int record, final int length)
+    private void appendSlice(final UnsafeBuffer logBuffer, final int record, final int length)
     {
         final int hops = Math.min(BatchFlyweight.hops(logBuffer, record + RecordDescriptor.BODY_OFFSET) + 1, 255);
-        part.copyTo(sender.packet(), PacketFlyweight.BODY_OFFSET + length, hops);
+        slice.copyTo(sender.packet(), PacketFlyweight.BODY_OFFSET + length, hops);
 
-        final boolean isOwn = RecordDescriptor.is(logBuffer, record, RecordDescriptor.LOCAL);
+        final boolean isLocal = RecordDescriptor.is(logBuffer, record, RecordDescriptor.LOCAL);
         final int originIndex = RecordDescriptor.originIndex(logBuffer, record);
         final int source = sourceOf(logBuffer, record);
         commonSource = content.size() == 0 || commonSource == source ? source : MIXED;
         commonOrigin = content.size() == 0 || commonOrigin == originIndex ? originIndex : MIXED;
         content.add(
-            originIndex, part.firstSequence(), part.count(), isOwn ? part.length() - BatchFlyweight.HEADER_LENGTH : 0);
+            originIndex, slice.firstSequence(), slice.count(),
+            isLocal ? slice.length() - BatchFlyweight.HEADER_LENGTH : 0);
     }
 
     /**
@@ -323,9 +324,9 @@ public final class Pusher
      */
     private int select()
     {
-        if (directed != Origin.NONE)
+        if (pointToPointStream != Origin.NONE)
         {
-            targets[0] = peers.addressOf(origins.at(directed).wireId());
+            targets[0] = peers.addressOf(origins.at(pointToPointStream).wireId());
             return peers.isCandidate(targets[0]) ? 1 : 0;
         }
 
@@ -342,66 +343,67 @@ public final class Pusher
         }
 
         final long packetNumber = sender.seal(PacketFlyweight.PUSH_MESSAGE, bodyLength, clock.nowUs());
-        final boolean isToGroup = hearingCount(count) > 1 && sender.sendTo(PacketTransport.MULTICAST, clock.nowNs());
-        counters.add(CounterDescriptor.PUSHES_SENT, isToGroup ? 1 : 0);
-        int askedCount = 0;
+        final boolean isMulticast =
+            multicastReachableCount(count) > 1 && sender.sendTo(PacketTransport.MULTICAST, clock.nowNs());
+        counters.add(CounterDescriptor.PUSHES_SENT, isMulticast ? 1 : 0);
+        int expectedCount = 0;
         long slowestNs = 0;
         for (int i = 0; i < count; i++)
         {
             final Peer peer = peers.at(targets[i]);
-            final boolean needsCopy = !isToGroup || peer == null || !peer.isMulticastReachable();
+            final boolean needsCopy = !isMulticast || peer == null || !peer.isMulticastReachable();
             if (needsCopy && !sender.sendTo(targets[i], clock.nowNs()))
             {
                 continue;
             }
             counters.add(CounterDescriptor.PUSHES_SENT, needsCopy ? 1 : 0);
-            if (peer != null && (bodyLength < peer.askedLength() || directed != Origin.NONE))
+            if (peer != null && (bodyLength < peer.ackLengthLimit() || pointToPointStream != Origin.NONE))
             {
-                asked[askedCount++] = targets[i];
-                slowestNs = Math.max(slowestNs, rtt.roundTripNs(peer));
+                expectedPeers[expectedCount++] = targets[i];
+                slowestNs = Math.max(slowestNs, rtt.rttNs(peer));
             }
         }
 
-        if (askedCount > 0)
+        if (expectedCount > 0)
         {
             content.bodyLength(bodyLength);
-            openWindow(packetNumber, askedCount, slowestNs);
+            openWindow(packetNumber, expectedCount, slowestNs);
         }
     }
 
     /** Returns the number of destinations that a single multicast datagram would reach. */
-    private int hearingCount(final int count)
+    private int multicastReachableCount(final int count)
     {
-        int hearing = 0;
+        int reachable = 0;
         for (int i = 0; i < count && topology.isFullMesh(); i++)
         {
             final Peer peer = peers.at(targets[i]);
-            hearing += peer != null && peer.isMulticastReachable() ? 1 : 0;
+            reachable += peer != null && peer.isMulticastReachable() ? 1 : 0;
         }
 
-        return hearing;
+        return reachable;
     }
 
     /** Returns the smallest path MTU among the selected destinations. */
-    private int pathLength(final int count)
+    private int minPathMtu(final int count)
     {
         int shortest = sender.interfaceLength();
         for (int i = 0; i < count; i++)
         {
-            shortest = Math.min(shortest, sender.pathLength(peers.at(targets[i])));
+            shortest = Math.min(shortest, sender.pathMtu(peers.at(targets[i])));
         }
 
         return shortest;
     }
 
     /** In a full mesh, removes the destinations that do not need a retransmission. Returns how many remain. */
-    private int retainLacking(final int count, final int record)
+    private int retainUnacked(final int count, final int record)
     {
         int retained = 0;
         for (int i = 0; i < count; i++)
         {
             final Peer peer = peers.at(targets[i]);
-            if (!topology.isFullMesh() || peer != null && heldMessages.isLackedBy(peer, record))
+            if (!topology.isFullMesh() || peer != null && retransmitBuffer.shouldRetransmitTo(peer, record))
             {
                 targets[retained++] = targets[i];
             }
@@ -410,16 +412,16 @@ public final class Pusher
         return retained;
     }
 
-    private void openWindow(final long packetNumber, final int askedCount, final long slowestNs)
+    private void openWindow(final long packetNumber, final int expectedCount, final long slowestNs)
     {
         final long timeoutNs = rtt.rtoNs(slowestNs);
-        final boolean isAllAsked = topology.isFullMesh() || directed != Origin.NONE;
-        ackWindows.open(packetNumber, content, asked, askedCount, isAllAsked, clock.nowNs(), timeoutNs);
-        if (content.ownLength() > 0)
+        final boolean needsAllAcks = topology.isFullMesh() || pointToPointStream != Origin.NONE;
+        ackWindows.open(packetNumber, content, expectedPeers, expectedCount, needsAllAcks, clock.nowNs(), timeoutNs);
+        if (content.localLength() > 0)
         {
             // Retransmissions do not count against the congestion window, so an unresponsive peer does not slow down
             // traffic to the other peers.
-            pushLimit.onSent(content.isRepeated() ? 0 : content.ownLength());
+            congestionWindow.onSent(content.isRetransmission() ? 0 : content.localLength());
         }
     }
 
@@ -428,7 +430,7 @@ public final class Pusher
         return origins.at(RecordDescriptor.originIndex(logBuffer, record));
     }
 
-    private static int directedAt(final UnsafeBuffer logBuffer, final int record)
+    private static int pointToPointStreamAt(final UnsafeBuffer logBuffer, final int record)
     {
         return BatchFlyweight.isPointToPoint(logBuffer, record + RecordDescriptor.BODY_OFFSET) ?
             RecordDescriptor.originIndex(logBuffer, record) : Origin.NONE;

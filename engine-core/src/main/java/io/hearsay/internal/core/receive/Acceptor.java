@@ -44,7 +44,7 @@ public final class Acceptor
     private final long gapStepNs;
 
     private Packet packet;
-    private boolean hasRefused;
+    private boolean hasRejected;
     private int recordFlags;
     private int acceptedCount;
 
@@ -81,18 +81,18 @@ public final class Acceptor
     int accept(final Packet received)
     {
         packet = received;
-        hasRefused = false;
+        hasRejected = false;
         acceptedCount = 0;
 
         final boolean isPull = packet.type == PacketFlyweight.PULL_RESPONSE;
-        int run = packet.body;
-        for (int i = 0; i < packet.runCount; i++)
+        int batch = packet.body;
+        for (int i = 0; i < packet.batchCount; i++)
         {
-            final boolean isFromOrigin = BatchFlyweight.origin(packet.buffer, run) == packet.sender ||
-                BatchFlyweight.isPointToPoint(packet.buffer, run);
+            final boolean isFromOrigin = BatchFlyweight.origin(packet.buffer, batch) == packet.sender ||
+                BatchFlyweight.isPointToPoint(packet.buffer, batch);
             recordFlags = (isPull ? RecordDescriptor.BY_PULL : 0) | (isFromOrigin ? RecordDescriptor.FROM_ORIGIN : 0);
-            acceptRun(run, packet.runEnd(i));
-            run = packet.runEnd(i);
+            acceptBatch(batch, packet.batchEnd(i));
+            batch = packet.batchEnd(i);
         }
 
         counters.add(CounterDescriptor.PAYLOAD_COPIES, packet.messageCount);
@@ -102,15 +102,15 @@ public final class Acceptor
         {
             packet.peer.onMessages(packet.messageCount, acceptedCount);
         }
-        return hasRefused ? AckFlyweight.BACK_PRESSURE : acceptedCount;
+        return hasRejected ? AckFlyweight.BACK_PRESSURE : acceptedCount;
     }
 
-    private void acceptRun(final int run, final int runEnd)
+    private void acceptBatch(final int batch, final int batchEnd)
     {
         final DirectBuffer buffer = packet.buffer;
-        final long id = BatchFlyweight.origin(buffer, run);
-        final int count = BatchFlyweight.count(buffer, run);
-        final long first = BatchFlyweight.firstSequence(buffer, run);
+        final long id = BatchFlyweight.origin(buffer, batch);
+        final int count = BatchFlyweight.count(buffer, batch);
+        final long first = BatchFlyweight.firstSequence(buffer, batch);
         final long last = first + count - 1;
         final boolean isPointToPoint = first > Origin.MAX_SEQUENCE;
         if (id == localNode.id() && !isPointToPoint)
@@ -124,11 +124,11 @@ public final class Acceptor
         {
             // The sequence is out of range, or the batch is addressed to another node ID, such as a previous
             // incarnation.
-            refuse(CounterDescriptor.REJECTED_BEYOND_WINDOW, count);
+            reject(CounterDescriptor.REJECTED_BEYOND_WINDOW, count);
             return;
         }
 
-        if (authenticator != null && !isGenuine(run, runEnd, isPointToPoint ? packet.sender : id, first, last))
+        if (authenticator != null && !isAuthentic(batch, batchEnd, isPointToPoint ? packet.sender : id, first, last))
         {
             return;
         }
@@ -144,7 +144,7 @@ public final class Acceptor
             }
             else
             {
-                refuse(CounterDescriptor.REJECTED_ORIGINS_FULL, count);
+                reject(CounterDescriptor.REJECTED_ORIGINS_FULL, count);
             }
             return;
         }
@@ -156,34 +156,34 @@ public final class Acceptor
         }
         if (authenticator != null && first <= origin.window.base())
         {
-            lifecycle.onRunAcrossBase(origin, first, last);
+            lifecycle.onBatchAcrossBase(origin, first, last);
         }
 
         long sequence = first;
-        int entry = run + BatchFlyweight.HEADER_LENGTH;
+        int entry = batch + BatchFlyweight.HEADER_LENGTH;
         while (sequence <= last)
         {
-            final long stretch = sequence <= origin.window.base() ?
+            final long classified = sequence <= origin.window.base() ?
                 -(Math.min(last, origin.window.base()) - sequence + 1) : origin.window.classify(sequence, last);
-            final int part = (int)Math.abs(stretch);
-            final boolean isRest = sequence + part - 1 == last;
-            final boolean isUpToEnd = isRest && (sequence == first || !BatchFlyweight.hasAuthenticator(buffer, run));
-            final int partEnd = isUpToEnd ? runEnd : BatchFlyweight.skipEntries(buffer, entry, part);
-            if (stretch > 0)
+            final int sliceCount = (int)Math.abs(classified);
+            final boolean isRest = sequence + sliceCount - 1 == last;
+            final boolean isUpToEnd = isRest && (sequence == first || !BatchFlyweight.hasAuthenticator(buffer, batch));
+            final int sliceEnd = isUpToEnd ? batchEnd : BatchFlyweight.skipEntries(buffer, entry, sliceCount);
+            if (classified > 0)
             {
-                if (append(origin, sequence, part, run, entry, partEnd - entry))
+                if (append(origin, sequence, sliceCount, batch, entry, sliceEnd - entry))
                 {
-                    acceptedCount += part;
+                    acceptedCount += sliceCount;
                 }
             }
             else
             {
                 counters.add(sequence <= origin.window.base() ?
-                    CounterDescriptor.BELOW_BASE : CounterDescriptor.DUPLICATES_DROPPED, part);
-                origin.onDuplicates(part);
+                    CounterDescriptor.BELOW_BASE : CounterDescriptor.DUPLICATES_DROPPED, sliceCount);
+                origin.onDuplicates(sliceCount);
             }
-            sequence += part;
-            entry = partEnd;
+            sequence += sliceCount;
+            entry = sliceEnd;
         }
     }
 
@@ -191,7 +191,7 @@ public final class Acceptor
      * Verifies the origin authenticator of a batch before the batch changes any state. Verification is skipped if the
      * batch contains only duplicates, which are common and are discarded.
      */
-    private boolean isGenuine(final int run, final int runEnd, final long id, final long first, final long last)
+    private boolean isAuthentic(final int batch, final int batchEnd, final long id, final long first, final long last)
     {
         final Origin origin = first > Origin.MAX_SEQUENCE ?
             origins.findPointToPoint(id, localNode.id()) : origins.find(id);
@@ -201,17 +201,17 @@ public final class Acceptor
         }
 
         final DirectBuffer buffer = packet.buffer;
-        final int count = BatchFlyweight.count(buffer, run);
-        final int length = BatchFlyweight.skipEntries(buffer, run + BatchFlyweight.HEADER_LENGTH, count) - run +
+        final int count = BatchFlyweight.count(buffer, batch);
+        final int length = BatchFlyweight.skipEntries(buffer, batch + BatchFlyweight.HEADER_LENGTH, count) - batch +
             BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH;
-        final int result = !BatchFlyweight.hasAuthenticator(buffer, run) ? OriginAuthenticator.INVALID :
-            authenticator.verify(id, buffer, run, length, runEnd - run - length);
+        final int result = !BatchFlyweight.hasAuthenticator(buffer, batch) ? OriginAuthenticator.INVALID :
+            authenticator.verify(id, buffer, batch, length, batchEnd - batch - length);
         if (result == OriginAuthenticator.VALID)
         {
             return true;
         }
 
-        refuse(CounterDescriptor.REJECTED_ORIGIN_MAC, count);
+        reject(CounterDescriptor.REJECTED_ORIGIN_MAC, count);
         packet.isForged |= result == OriginAuthenticator.INVALID;
         if (origin != null && result == OriginAuthenticator.TOO_OLD)
         {
@@ -224,40 +224,40 @@ public final class Acceptor
         final Origin origin,
         final long first,
         final int count,
-        final int run,
+        final int batch,
         final int entries,
         final int entriesLength)
     {
         final long last = first + count - 1;
-        if (origin.window.isTooFar(last, receiveWindow))
+        if (origin.window.isBeyondWindow(last, receiveWindow))
         {
             // Mark the whole receive window as missing, so that repair or loss detection eventually advances it.
             origin.window.missingUpTo(origin.window.start() + receiveWindow, clock.nowNs(), gapStepNs);
-            return refuse(CounterDescriptor.REJECTED_BEYOND_WINDOW, count);
+            return reject(CounterDescriptor.REJECTED_BEYOND_WINDOW, count);
         }
         if (!origin.window.canAccept(first, last))
         {
-            return refuse(CounterDescriptor.REJECTED_HOLES_FULL, count);
+            return reject(CounterDescriptor.REJECTED_HOLES_FULL, count);
         }
 
         final int length = RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH + entriesLength;
         final boolean isNext = first == origin.window.contiguous() + 1;
-        final int spare = isNext ? reserve.lengthBehindNext(origin) :
-            reserve.lengthBeyond(origin, first, count, entriesLength);
-        final boolean mustWait = !isNext && (spare == OrderReserve.UNREACHABLE || reserve.isNextFirst(origin));
+        final int spare = isNext ? reserve.reserveForNext(origin) :
+            reserve.reserveForOutOfOrder(origin, first, count, entriesLength);
+        final boolean mustWait = !isNext && (spare == OrderReserve.UNREACHABLE || reserve.isInOrderOnly(origin));
         final int offset = mustWait ? MessageLog.FULL : store.claim(length, count, spare);
         if (offset == MessageLog.FULL)
         {
-            reserve.onRefused(origin, first, last);
-            lifecycle.onRefused(origin, first, last);
-            return refuse(CounterDescriptor.REJECTED_LOG_FULL, count);
+            reserve.onRejected(origin, first, last);
+            lifecycle.onRejected(origin, first, last);
+            return reject(CounterDescriptor.REJECTED_LOG_FULL, count);
         }
 
         final UnsafeBuffer logBuffer = log.buffer();
         final int body = offset + RecordDescriptor.BODY_OFFSET;
-        BatchFlyweight.copyHeader(logBuffer, body, packet.buffer, run, origin.publisher(), first, count);
+        BatchFlyweight.copyHeader(logBuffer, body, packet.buffer, batch, origin.publisher(), first, count);
         logBuffer.putBytes(body + BatchFlyweight.HEADER_LENGTH, packet.buffer, entries, entriesLength);
-        if (count < BatchFlyweight.count(packet.buffer, run))
+        if (count < BatchFlyweight.count(packet.buffer, batch))
         {
             BatchFlyweight.hasAuthenticator(logBuffer, body, false);
         }
@@ -277,10 +277,10 @@ public final class Acceptor
         return true;
     }
 
-    private boolean refuse(final CounterDescriptor cause, final int count)
+    private boolean reject(final CounterDescriptor cause, final int count)
     {
         counters.add(cause, count);
-        hasRefused = true;
+        hasRejected = true;
         return false;
     }
 }

@@ -33,7 +33,7 @@ public final class AckCollector
     private static final int MIN_RECORDS_BUSY = 8;
 
     /** Number of ACK packets that are sent without delay after a delay failed to collect more ACKs. */
-    private static final int PROMPT_COUNT = 16;
+    private static final int QUICK_ACK_COUNT = 16;
 
     private static final int BATCH_COUNT = 64;
 
@@ -78,7 +78,7 @@ public final class AckCollector
         batch = batch == null ? openBatch(peer) : batch;
         if (batch == null)
         {
-            answer(peer.id(), peer.address(), packetNumber, newCount);
+            ackImmediately(peer.id(), peer.address(), packetNumber, newCount);
             return;
         }
 
@@ -91,7 +91,7 @@ public final class AckCollector
     }
 
     /** Sends a single ACK to an address immediately, regardless of which peer is registered at that address. */
-    void answer(final long nodeId, final int address, final long packetNumber, final int newCount)
+    void ackImmediately(final long nodeId, final int address, final long packetNumber, final int newCount)
     {
         if (sender.isReady(clock.nowNs()))
         {
@@ -148,7 +148,7 @@ public final class AckCollector
             peer.onAckSent(clock.nowNs());
             if (clock.nowNs() - batch.lastNs >= ackDelayNs / 2)
             {
-                peer.enterQuickAckMode(PROMPT_COUNT);
+                peer.enterQuickAckMode(QUICK_ACK_COUNT);
             }
             close(batch);
             return true;

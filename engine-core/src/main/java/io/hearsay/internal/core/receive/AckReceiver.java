@@ -28,7 +28,7 @@ public final class AckReceiver
     private final PacketSender sender;
     private final EngineCounters counters;
     private final AckWindows ackWindows;
-    private final MulticastProber groupProber;
+    private final MulticastProber multicastProber;
 
     public AckReceiver(
         final CycleClock clock,
@@ -38,9 +38,9 @@ public final class AckReceiver
         final PacketSender sender,
         final EngineCounters counters,
         final AckWindows ackWindows,
-        final MulticastProber groupProber)
+        final MulticastProber multicastProber)
     {
-        this.groupProber = groupProber;
+        this.multicastProber = multicastProber;
         this.clock = clock;
         this.localNode = localNode;
         this.rtt = rtt;
@@ -94,17 +94,17 @@ public final class AckReceiver
         if (sentNs == PeerTable.NO_PROBE)
         {
             final Peer peer = isPeerAt(senderId, address) ? peers.at(address) : null;
-            return peer != null && (groupProber.onAnswer(peer, packetNumber) ||
-                peer.path() != null && peer.path().onAnswer(packetNumber));
+            return peer != null && (multicastProber.onAck(peer, packetNumber) ||
+                peer.pathMtu() != null && peer.pathMtu().onAck(packetNumber));
         }
 
-        if (sender.isFarewell(packetNumber))
+        if (sender.hasLeavingFlag(packetNumber))
         {
-            peers.onParted(senderId, clock.nowNs());
+            peers.onDeparted(senderId, clock.nowNs());
         }
         else if (sentNs != PeerTable.LATE)
         {
-            rtt.onRoundTrip(peers.at(address), clock.nowNs() - sentNs);
+            rtt.onRttSample(peers.at(address), clock.nowNs() - sentNs);
         }
         return true;
     }

@@ -48,7 +48,7 @@ public final class IdRenewal
     private final RandomGenerator random;
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
-    private final RetransmitBuffer heldMessages;
+    private final RetransmitBuffer retransmitBuffer;
     private final OriginLifecycle lifecycle;
     private final HotOrigins hotOrigins;
     /** Null if all nodes encrypt with the shared cluster key. */
@@ -67,7 +67,7 @@ public final class IdRenewal
         final RandomGenerator random,
         final EngineCounters counters,
         final ErrorHandler errorHandler,
-        final RetransmitBuffer heldMessages,
+        final RetransmitBuffer retransmitBuffer,
         final OriginLifecycle lifecycle,
         final HotOrigins hotOrigins,
         final KeyExchange keyExchange,
@@ -82,7 +82,7 @@ public final class IdRenewal
         this.random = random;
         this.counters = counters;
         this.errorHandler = errorHandler;
-        this.heldMessages = heldMessages;
+        this.retransmitBuffer = retransmitBuffer;
         this.lifecycle = lifecycle;
         this.hotOrigins = hotOrigins;
         this.keyExchange = keyExchange;
@@ -94,7 +94,7 @@ public final class IdRenewal
      * Handles a packet that carries this node's ID. Either a local packet was reflected or another node has the same
      * ID. With node identities, a conflict is accepted only after a handshake confirms it.
      */
-    void onOwnPacket(final int address, final long packetNumber)
+    void onPacketWithLocalId(final int address, final long packetNumber)
     {
         if (sender.isUsed(packetNumber))
         {
@@ -126,10 +126,10 @@ public final class IdRenewal
     /** Changes the node ID if necessary. Must run at the start of each duty cycle, before any packet is sent. */
     public void onCycle()
     {
-        final String twin = keyExchange == null ? null : keyExchange.pollTwin();
-        if (twin != null && isPauseOver())
+        final String cloneAddress = keyExchange == null ? null : keyExchange.pollCloneAddress();
+        if (cloneAddress != null && isPauseOver())
         {
-            onConflict(twin);
+            onConflict(cloneAddress);
         }
         final long offsetUs = clock.nowUs() - clock.nowNs() / 1_000;
         final long stepUs = offsetUs - clockOffsetUs;
@@ -160,11 +160,11 @@ public final class IdRenewal
         final Origin before = localNode.origin();
         changeId();
         lifecycle.onRenewal();
-        heldMessages.onRenewal();
+        retransmitBuffer.onRenewal();
         hotOrigins.onNewMessages(before.index(), PacketTransport.NULL_ADDRESS);
         if (keyExchange != null)
         {
-            keyExchange.draw();
+            keyExchange.rotateKey();
         }
         counters.increment(CounterDescriptor.IDS_RENEWED);
         errorHandler.onError(new IllegalStateException(

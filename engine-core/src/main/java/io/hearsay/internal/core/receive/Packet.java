@@ -31,13 +31,13 @@ final class Packet
     /** The sending peer, or null if the peer table is full or another live peer has the source address. */
     Peer peer;
 
-    int runCount;
+    int batchCount;
     int messageCount;
 
     /** True if a batch in the packet failed origin authentication. */
     boolean isForged;
 
-    private final int[] runEnds = new int[PacketFlyweight.MAX_PACKET_LENGTH / BatchFlyweight.HEADER_LENGTH];
+    private final int[] batchEnds = new int[PacketFlyweight.MAX_PACKET_LENGTH / BatchFlyweight.HEADER_LENGTH];
 
     /**
      * Decodes the header of a packet that has been authenticated and decrypted.
@@ -57,7 +57,7 @@ final class Packet
         body = offset + PacketFlyweight.BODY_OFFSET;
         bodyLength = paddedLength - PacketFlyweight.padding(datagram, offset);
         peer = null;
-        runCount = 0;
+        batchCount = 0;
         messageCount = 0;
         isForged = false;
     }
@@ -74,7 +74,7 @@ final class Packet
         }
         if (bodyLength > 0 && PacketFlyweight.hasBatches(type))
         {
-            return readRuns();
+            return readBatches();
         }
 
         return bodyLength >= 0 && PacketValidator.isBodyValid(type, buffer, body, bodyLength) ?
@@ -89,26 +89,26 @@ final class Packet
     }
 
     /** Returns the exclusive end offset of the batch with the given index. */
-    int runEnd(final int index)
+    int batchEnd(final int index)
     {
-        return runEnds[index];
+        return batchEnds[index];
     }
 
-    private CounterDescriptor readRuns()
+    private CounterDescriptor readBatches()
     {
         final int end = body + bodyLength;
         int at = body;
         while (at < end)
         {
-            final int runEnd = PacketValidator.endOfBatch(buffer, at, end);
-            if (runEnd < 0)
+            final int batchEnd = PacketValidator.endOfBatch(buffer, at, end);
+            if (batchEnd < 0)
             {
-                return runEnd == PacketValidator.UNKNOWN_FLAG ?
+                return batchEnd == PacketValidator.UNKNOWN_FLAG ?
                     CounterDescriptor.REJECTED_FLAGS : CounterDescriptor.MALFORMED_BODY;
             }
             messageCount += BatchFlyweight.count(buffer, at);
-            runEnds[runCount++] = runEnd;
-            at = runEnd;
+            batchEnds[batchCount++] = batchEnd;
+            at = batchEnd;
         }
 
         return null;

@@ -28,9 +28,9 @@ public final class PacketDispatcher
     private final AckReceiver ackReceiver;
     private final SyncReceiver syncReceiver;
     private final PullRequester requester;
-    private final PullResponder answerer;
+    private final PullResponder responder;
     private final TableSync tableSync;
-    private final PathMtuProber pathProber;
+    private final PathMtuProber pathMtuProber;
 
     public PacketDispatcher(
         final LocalNode localNode,
@@ -41,9 +41,9 @@ public final class PacketDispatcher
         final AckReceiver ackReceiver,
         final SyncReceiver syncReceiver,
         final PullRequester requester,
-        final PullResponder answerer,
+        final PullResponder responder,
         final TableSync tableSync,
-        final PathMtuProber pathProber)
+        final PathMtuProber pathMtuProber)
     {
         this.localNode = localNode;
         this.peers = peers;
@@ -53,9 +53,9 @@ public final class PacketDispatcher
         this.ackReceiver = ackReceiver;
         this.syncReceiver = syncReceiver;
         this.requester = requester;
-        this.answerer = answerer;
+        this.responder = responder;
         this.tableSync = tableSync;
-        this.pathProber = pathProber;
+        this.pathMtuProber = pathMtuProber;
     }
 
     void onPacket(final Packet packet)
@@ -101,11 +101,11 @@ public final class PacketDispatcher
     private void onPush(final Packet packet)
     {
         final int newCount = acceptor.accept(packet);
-        if (packet.bodyLength == 0 && peers.isProbeAnsweredAt(packet.peer, packet.address))
+        if (packet.bodyLength == 0 && peers.shouldAckProbeAt(packet.peer, packet.address))
         {
             // Acknowledge to the source address. If two nodes restart or move at the same time, each has a stale entry
             // for the other, and neither could be verified otherwise.
-            ackCollector.answer(packet.sender, packet.address, packet.number, AckFlyweight.PROBE);
+            ackCollector.ackImmediately(packet.sender, packet.address, packet.number, AckFlyweight.PROBE);
         }
         else if (packet.peer != null)
         {
@@ -130,8 +130,8 @@ public final class PacketDispatcher
                 return;
             }
 
-            pathProber.onRequest(packet.peer, packet.buffer, ranges, length);
-            answerer.onRequest(packet.peer, packet.buffer, ranges, length);
+            pathMtuProber.onRequest(packet.peer, packet.buffer, ranges, length);
+            responder.onRequest(packet.peer, packet.buffer, ranges, length);
         }
     }
 }

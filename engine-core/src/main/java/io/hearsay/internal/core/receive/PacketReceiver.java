@@ -32,7 +32,7 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
  */
 public final class PacketReceiver implements PacketHandler
 {
-    private static final int NO_CODE = -1;
+    private static final int NO_MAC = -1;
 
     private final CycleClock clock;
     private final LocalNode localNode;
@@ -45,14 +45,14 @@ public final class PacketReceiver implements PacketHandler
     private final Rejections rejections;
     private final Packet packet = new Packet();
     private final UnsafeBuffer hash = new UnsafeBuffer(new byte[OriginAuthenticator.HASH_LENGTH]);
-    private final PacketDispatcher bodies;
+    private final PacketDispatcher dispatcher;
     private final IdRenewal idRenewal;
     /** Null if all nodes encrypt with the shared cluster key. */
     private final KeyExchange keyExchange;
     private final Prober prober;
     private final HotOrigins hotOrigins;
     /** Offset of the pairwise MAC for this node in the packet being decrypted. */
-    private int code;
+    private int macOffset;
 
     public PacketReceiver(
         final CycleClock clock,
@@ -64,7 +64,7 @@ public final class PacketReceiver implements PacketHandler
         final EngineCounters counters,
         final PacketProtection protection,
         final Rejections rejections,
-        final PacketDispatcher bodies,
+        final PacketDispatcher dispatcher,
         final IdRenewal idRenewal,
         final KeyExchange keyExchange,
         final Prober prober,
@@ -79,7 +79,7 @@ public final class PacketReceiver implements PacketHandler
         this.counters = counters;
         this.protection = protection;
         this.rejections = rejections;
-        this.bodies = bodies;
+        this.dispatcher = dispatcher;
         this.idRenewal = idRenewal;
         this.keyExchange = keyExchange;
         this.prober = prober;
@@ -103,12 +103,12 @@ public final class PacketReceiver implements PacketHandler
         }
 
         final int sealedLength = length - PacketFlyweight.macsLength(buffer, offset, length);
-        findCode(buffer, offset, sealedLength, length);
+        locateMac(buffer, offset, sealedLength, length);
         final int paddedLength = sealedLength < PacketFlyweight.BODY_OFFSET ? PacketProtection.MALFORMED :
             protection.open(buffer, offset, sealedLength, peers.isDiscovered(address));
         if (paddedLength < 0)
         {
-            rejections.onRefused(address, paddedLength, buffer, offset);
+            rejections.onRejected(address, paddedLength, buffer, offset);
             if (keyExchange != null && paddedLength == PacketProtection.UNKNOWN_KEY)
             {
                 keyExchange.onUnknownKey(address);
@@ -120,7 +120,7 @@ public final class PacketReceiver implements PacketHandler
         // Handshakes with the local node ID are processed normally, because they detect clones of this node.
         if (packet.sender == localNode.id() && !packet.isHandshake())
         {
-            idRenewal.onOwnPacket(address, packet.number);
+            idRenewal.onPacketWithLocalId(address, packet.number);
             if (packet.type != PacketFlyweight.KEY_EXCHANGE || sender.isUsed(packet.number))
             {
                 return;
@@ -145,8 +145,8 @@ public final class PacketReceiver implements PacketHandler
                 packet.peer.onNewFlag(PacketFlyweight.isNew(buffer, offset));
             }
             counters.histogram(LatencyDescriptor.HOP).record(clock.nowUs() - packet.sentAtUs);
-            bodies.onPacket(packet);
-            if (packet.isLeaving && peers.onParted(packet.sender, clock.nowNs()))
+            dispatcher.onPacket(packet);
+            if (packet.isLeaving && peers.onDeparted(packet.sender, clock.nowNs()))
             {
                 onOriginLeft(packet.sender);
             }
@@ -162,12 +162,12 @@ public final class PacketReceiver implements PacketHandler
      * Locates this node's pairwise MAC in the packet trailer. Also restores the header's size field to the value it had
      * at encryption, before the MACs were appended.
      */
-    private void findCode(
+    private void locateMac(
         final MutableDirectBuffer buffer, final int offset, final int sealedLength, final int length)
     {
         final int count = (length - sealedLength) / Long.BYTES;
         final int index = count == 1 ? 0 : SenderKeys.memberOf(localNode.id());
-        code = index < count ? offset + sealedLength + index * Long.BYTES : NO_CODE;
+        macOffset = index < count ? offset + sealedLength + index * Long.BYTES : NO_MAC;
         PacketFlyweight.size(buffer, offset, sealedLength - PacketFlyweight.LABEL_LENGTH);
     }
 
@@ -178,14 +178,14 @@ public final class PacketReceiver implements PacketHandler
     private boolean isFromSender(final DirectBuffer buffer, final int offset, final int paddedLength)
     {
         final int bodyLength = paddedLength - PacketFlyweight.padding(buffer, offset);
-        if (bodyLength < 0 || code == NO_CODE)
+        if (bodyLength < 0 || macOffset == NO_MAC)
         {
             return false;
         }
 
         authenticator.hash(buffer, offset, PacketFlyweight.BODY_OFFSET + bodyLength, hash);
         final long expected = authenticator.mac(PacketFlyweight.sender(buffer, offset), hash);
-        return expected != 0 && expected == buffer.getLong(code, BIG_ENDIAN);
+        return expected != 0 && expected == buffer.getLong(macOffset, BIG_ENDIAN);
     }
 
     private CounterDescriptor checkHeader(final DirectBuffer buffer, final int offset, final int length)

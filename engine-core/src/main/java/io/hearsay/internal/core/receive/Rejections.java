@@ -50,9 +50,9 @@ public final class Rejections
     void onHeader(final int address, final CounterDescriptor cause, final DirectBuffer packet, final int offset)
     {
         counters.increment(cause);
-        if (cause == CounterDescriptor.MALFORMED_VERSION && isNews(address, VERSION))
+        if (cause == CounterDescriptor.MALFORMED_VERSION && shouldReport(address, VERSION))
         {
-            tell(address, "the sender uses protocol version " + PacketFlyweight.version(packet, offset) +
+            report(address, "the sender uses protocol version " + PacketFlyweight.version(packet, offset) +
                 ", but this node uses version " + PacketFlyweight.VERSION + ". Run the same Hearsay release on both.");
         }
     }
@@ -62,15 +62,15 @@ public final class Rejections
      *
      * @param code the negative result of {@link PacketProtection#open}.
      */
-    void onRefused(final int address, final int code, final DirectBuffer packet, final int offset)
+    void onRejected(final int address, final int code, final DirectBuffer packet, final int offset)
     {
         counters.increment(counterOf(code));
-        if (isNews(address, -code))
+        if (shouldReport(address, -code))
         {
             final String reason = protection.explain(code, packet, offset);
             if (reason != null)
             {
-                tell(address, reason);
+                report(address, reason);
             }
         }
     }
@@ -81,11 +81,12 @@ public final class Rejections
         counters.increment(cause);
         if (cause == CounterDescriptor.REJECTED_FLAGS && counts.incrementAndGet(key(address, FLAGS)) == 1)
         {
-            tell(address, "the sender uses a protocol feature that this release does not support. Upgrade this node.");
+            report(
+                address, "the sender uses a protocol feature that this release does not support. Upgrade this node.");
         }
     }
 
-    private boolean isNews(final int address, final int cause)
+    private boolean shouldReport(final int address, final int cause)
     {
         final Peer peer = peers.at(address);
         return (peer == null || !peers.isLive(peer)) &&
@@ -98,11 +99,11 @@ public final class Rejections
         return place << CAUSE_BITS | cause;
     }
 
-    private void tell(final int address, final String reason)
+    private void report(final int address, final String reason)
     {
-        final String who = transport.describe(address) +
+        final String source = transport.describe(address) +
             (peers.isDiscovered(address) ? "" : " (not listed by discovery)");
-        errorHandler.onError(new IllegalStateException("Rejected packet from " + who + ": " + reason));
+        errorHandler.onError(new IllegalStateException("Rejected packet from " + source + ": " + reason));
     }
 
     private static CounterDescriptor counterOf(final int code)

@@ -32,7 +32,7 @@ import org.agrona.collections.IntArrayList;
  */
 public final class SyncReceiver
 {
-    private static final int MAX_ANSWERED_ORIGINS = 256;
+    private static final int MAX_REPLY_ORIGINS = 256;
 
     private final CycleClock clock;
     private final LocalNode localNode;
@@ -44,13 +44,13 @@ public final class SyncReceiver
     private final TableStore table;
     private final EngineCounters counters;
     private final OriginLifecycle lifecycle;
-    private final AdvertisedRanges claims;
+    private final AdvertisedRanges advertisedRanges;
     private final PullRequester requester;
-    private final RetransmitBuffer heldMessages;
+    private final RetransmitBuffer retransmitBuffer;
     private final SyncWriter writer;
     private final TableSync tableSync;
     private final int receiveWindow;
-    private final IntArrayList answered = new IntArrayList(16, Origin.NONE);
+    private final IntArrayList replyOrigins = new IntArrayList(16, Origin.NONE);
     private final long gapStepNs;
 
     public SyncReceiver(
@@ -64,9 +64,9 @@ public final class SyncReceiver
         final Settings settings,
         final EngineCounters counters,
         final OriginLifecycle lifecycle,
-        final AdvertisedRanges claims,
+        final AdvertisedRanges advertisedRanges,
         final PullRequester requester,
-        final RetransmitBuffer heldMessages,
+        final RetransmitBuffer retransmitBuffer,
         final SyncWriter writer,
         final TableSync tableSync)
     {
@@ -80,9 +80,9 @@ public final class SyncReceiver
         this.table = table;
         this.counters = counters;
         this.lifecycle = lifecycle;
-        this.claims = claims;
+        this.advertisedRanges = advertisedRanges;
         this.requester = requester;
-        this.heldMessages = heldMessages;
+        this.retransmitBuffer = retransmitBuffer;
         this.writer = writer;
         this.tableSync = tableSync;
         receiveWindow = settings.getInt(EngineOption.RECEIVE_WINDOW);
@@ -91,7 +91,7 @@ public final class SyncReceiver
 
     void onSync(final Peer peer, final DirectBuffer buffer, final int offset, final int length)
     {
-        answered.clear();
+        replyOrigins.clear();
         final int end = offset + length;
         int at = offset;
         while (at < end)
@@ -105,45 +105,47 @@ public final class SyncReceiver
 
             final long id = RangeFlyweight.origin(buffer, at);
             final boolean isPointToPoint = RangeFlyweight.isPointToPoint(buffer, at);
-            final int groupEnd = endOfGroup(buffer, at, end, id, isPointToPoint);
-            if (!isAscending(buffer, at, groupEnd))
+            final int blockEnd = endOfBlock(buffer, at, end, id, isPointToPoint);
+            if (!isAscending(buffer, at, blockEnd))
             {
-                ignore(at, groupEnd);
+                ignore(at, blockEnd);
             }
             else if (isPointToPoint)
             {
-                onDirected(peer, id, buffer, at, groupEnd);
+                onPointToPoint(peer, id, buffer, at, blockEnd);
             }
             else if (id == localNode.id())
             {
-                onOwn(peer, buffer, at, groupEnd);
+                onLocalOrigin(peer, buffer, at, blockEnd);
             }
             else
             {
-                final long highest = RangeFlyweight.last(buffer, groupEnd - RangeFlyweight.LENGTH);
+                final long highest = RangeFlyweight.last(buffer, blockEnd - RangeFlyweight.LENGTH);
                 final Origin origin = highest > Origin.MAX_SEQUENCE ? null :
-                    lifecycle.findOrAddNamed(id, RangeFlyweight.first(buffer, at), highest);
-                onOrigin(peer, origin, buffer, at, groupEnd);
+                    lifecycle.findOrAddAdvertised(id, RangeFlyweight.first(buffer, at), highest);
+                onOrigin(peer, origin, buffer, at, blockEnd);
             }
-            at = groupEnd;
+            at = blockEnd;
         }
 
         requester.onSyncRead(peer);
         tableSync.onSyncRead(peer);
-        answer(peer);
+        reply(peer);
     }
 
-    private void onOwn(final Peer peer, final DirectBuffer buffer, final int from, final int to)
+    private void onLocalOrigin(final Peer peer, final DirectBuffer buffer, final int from, final int to)
     {
-        onNamed(peer, localNode.origin(), buffer, from, to);
-        answerIfLacking(localNode.origin(), buffer, from, to, false);
+        onAdvertised(peer, localNode.origin(), buffer, from, to);
+        queueReplyIfNeeded(localNode.origin(), buffer, from, to, false);
     }
 
-    private void onNamed(final Peer peer, final Origin stream, final DirectBuffer buffer, final int from, final int to)
+    private void onAdvertised(
+        final Peer peer, final Origin stream, final DirectBuffer buffer, final int from, final int to)
     {
         for (int at = from; at < to; at += RangeFlyweight.LENGTH)
         {
-            heldMessages.onNamed(peer, stream, RangeFlyweight.first(buffer, at), RangeFlyweight.last(buffer, at));
+            retransmitBuffer.onAdvertised(
+                peer, stream, RangeFlyweight.first(buffer, at), RangeFlyweight.last(buffer, at));
         }
     }
 
@@ -151,12 +153,12 @@ public final class SyncReceiver
      * Handles the advertised ranges of a point-to-point stream. Outbound ranges act as ACKs, and inbound ranges may
      * trigger requests.
      */
-    private void onDirected(final Peer peer, final long id, final DirectBuffer buffer, final int from, final int to)
+    private void onPointToPoint(final Peer peer, final long id, final DirectBuffer buffer, final int from, final int to)
     {
         final long highest = RangeFlyweight.last(buffer, to - RangeFlyweight.LENGTH);
         if (id == peer.id())
         {
-            onNamed(peer, origins.findPointToPoint(localNode.id(), id), buffer, from, to);
+            onAdvertised(peer, origins.findPointToPoint(localNode.id(), id), buffer, from, to);
         }
         else
         {
@@ -190,7 +192,7 @@ public final class SyncReceiver
             origin.window.missingUpTo(
                 Math.min(highest, origin.window.start() + receiveWindow), clock.nowNs(), gapStepNs);
         }
-        deny(origin, peer, 1, lowest - 1, isOrigin);
+        markUnavailable(origin, peer, 1, lowest - 1, isOrigin);
         long before = 0;
         for (int at = from; at < to; at += RangeFlyweight.LENGTH)
         {
@@ -198,20 +200,20 @@ public final class SyncReceiver
             final long last = RangeFlyweight.last(buffer, at);
             if (at > from + RangeFlyweight.LENGTH)
             {
-                deny(origin, peer, before + 1, first - 1, isOrigin);
+                markUnavailable(origin, peer, before + 1, first - 1, isOrigin);
             }
             if (origin.window.nextMissing(Math.max(first, origin.window.base() + 1)) <= last)
             {
-                origin.window.claimed(first, last, peer.bit(), isOrigin);
-                claims.add(origin, peer.address(), first, last);
-                requester.onClaim(origin);
+                origin.window.onAdvertised(first, last, peer.bit(), isOrigin);
+                advertisedRanges.add(origin, peer.address(), first, last);
+                requester.onAdvertised(origin);
             }
             before = last;
         }
-        answerIfLacking(origin, buffer, from, to, isOrigin);
+        queueReplyIfNeeded(origin, buffer, from, to, isOrigin);
     }
 
-    private void deny(
+    private void markUnavailable(
         final Origin origin, final Peer peer, final long first, final long last, final boolean isOrigin)
     {
         if (first <= last)
@@ -219,26 +221,26 @@ public final class SyncReceiver
             // Record reports only from live peers, because reports are cleared at the moment a peer fails.
             if (peers.isCandidate(peer.address()))
             {
-                origin.window.deny(first, last, peer.bit(), isOrigin);
+                origin.window.markUnavailable(first, last, peer.bit(), isOrigin);
             }
-            claims.retract(origin, peer.address(), first, last);
+            advertisedRanges.retract(origin, peer.address(), first, last);
         }
     }
 
-    private void answerIfLacking(
-        final Origin origin, final DirectBuffer buffer, final int from, final int to, final boolean isSendersOwn)
+    private void queueReplyIfNeeded(
+        final Origin origin, final DirectBuffer buffer, final int from, final int to, final boolean isFromPublisher)
     {
-        if (retainedRanges.isAny(origin) && answered.size() < MAX_ANSWERED_ORIGINS &&
-            (isSendersOwn || holdsMore(origin, buffer, from, to)))
+        if (retainedRanges.hasAny(origin) && replyOrigins.size() < MAX_REPLY_ORIGINS &&
+            (isFromPublisher || hasMoreThanPeer(origin, buffer, from, to)))
         {
-            answered.addInt(origin.index());
+            replyOrigins.addInt(origin.index());
         }
     }
 
-    private boolean holdsMore(final Origin origin, final DirectBuffer buffer, final int from, final int to)
+    private boolean hasMoreThanPeer(final Origin origin, final DirectBuffer buffer, final int from, final int to)
     {
         final long highest = RangeFlyweight.last(buffer, to - RangeFlyweight.LENGTH);
-        if (retainedRanges.isAny(origin, highest + 1, origin.window.highest()))
+        if (retainedRanges.hasAny(origin, highest + 1, origin.window.highest()))
         {
             return true;
         }
@@ -247,7 +249,7 @@ public final class SyncReceiver
         {
             final long gapFirst = RangeFlyweight.last(buffer, at - RangeFlyweight.LENGTH) + 1;
             final long gapLast = Math.min(RangeFlyweight.first(buffer, at) - 1, origin.window.highest());
-            if (retainedRanges.isAny(origin, gapFirst, gapLast))
+            if (retainedRanges.hasAny(origin, gapFirst, gapLast))
             {
                 return true;
             }
@@ -256,27 +258,28 @@ public final class SyncReceiver
         return false;
     }
 
-    private void answer(final Peer peer)
+    private void reply(final Peer peer)
     {
         // Send the table digest to a joining peer, so that its initial sync need not wait for a periodic sync.
-        final boolean isTableNamed = peer.isNew() && table.isComplete() && !table.isEmpty();
-        if (answered.isEmpty() && !isTableNamed || clock.nowNs() - peer.lastSyncSentNs() < rtt.syncIntervalNs() ||
+        final boolean includesTableDigest = peer.isNew() && table.isComplete() && !table.isEmpty();
+        if (replyOrigins.isEmpty() && !includesTableDigest ||
+            clock.nowNs() - peer.lastSyncSentNs() < rtt.syncIntervalNs() ||
             !sender.isReady(clock.nowNs()))
         {
             return;
         }
 
         writer.begin();
-        if (isTableNamed)
+        if (includesTableDigest)
         {
             writer.addTable();
         }
-        for (int i = 0; i < answered.size() && writer.hasRoom(); i++)
+        for (int i = 0; i < replyOrigins.size() && writer.hasCapacity(); i++)
         {
-            final Origin origin = origins.at(answered.getInt(i));
+            final Origin origin = origins.at(replyOrigins.getInt(i));
             if (origin != null)
             {
-                writer.add(origin, true, answered.size() == 1);
+                writer.add(origin, true, replyOrigins.size() == 1);
             }
         }
         if (writer.length() > 0)
@@ -286,7 +289,7 @@ public final class SyncReceiver
         }
     }
 
-    private static int endOfGroup(
+    private static int endOfBlock(
         final DirectBuffer buffer, final int from, final int end, final long id, final boolean isPointToPoint)
     {
         int at = from;

@@ -25,36 +25,36 @@ public final class AckWindows
     private final Long2LongHashMap slotByPacket;
     private final int slotMask;
     private final int stride;
-    private final int maxRuns;
+    private final int maxBatches;
 
     private final long[] packetNumbers;
     private final long[] sentNs;
     private final long[] deadlineNs;
-    private final long[] runStart;
-    private final int[] runCount;
+    private final long[] batchStart;
+    private final int[] batchCount;
     private final int[] messageCount;
     private final int[] bodyLengths;
-    private final int[] ownLength;
-    private final int[] askedCount;
-    private final int[] asked;
-    private final long[] answered;
+    private final int[] localLength;
+    private final int[] expectedCount;
+    private final int[] expectedPeers;
+    private final long[] acked;
     private final int[] newCount;
     private final byte[] states;
 
-    private final int[] runOrigins;
-    private final long[] runFirsts;
-    private final int[] runMessages;
-    private final int runMask;
+    private final int[] batchOrigins;
+    private final long[] batchFirsts;
+    private final int[] batchMessages;
+    private final int batchMask;
 
     private long openPosition;
     private long duePosition;
     private long freePosition;
-    private long runPosition;
+    private long batchPosition;
 
-    private static final byte ENDED = 1;
-    private static final byte NO_ROOM = 4;
-    private static final byte ALL_ASKED = 8;
-    private static final byte REPEATED = 16;
+    private static final byte COMPLETED = 1;
+    private static final byte BACK_PRESSURED = 4;
+    private static final byte NEEDS_ALL_ACKS = 8;
+    private static final byte RETRANSMISSION = 16;
 
     /**
      * Allocates the ring buffers for the ACK windows.
@@ -82,27 +82,27 @@ public final class AckWindows
         packetNumbers = new long[slots];
         sentNs = new long[slots];
         deadlineNs = new long[slots];
-        runStart = new long[slots];
-        runCount = new int[slots];
+        batchStart = new long[slots];
+        batchCount = new int[slots];
         messageCount = new int[slots];
         bodyLengths = new int[slots];
-        ownLength = new int[slots];
-        askedCount = new int[slots];
-        asked = new int[slots * stride];
-        answered = new long[slots];
+        localLength = new int[slots];
+        expectedCount = new int[slots];
+        expectedPeers = new int[slots * stride];
+        acked = new long[slots];
         newCount = new int[slots];
         states = new byte[slots];
 
-        maxRuns = Math.max(1, bodyLength / BatchFlyweight.HEADER_LENGTH);
-        final int runs = BitUtil.findNextPositivePowerOfTwo(Math.max(2 * maxRuns, slots * 8));
-        runMask = runs - 1;
-        runOrigins = new int[runs];
-        runFirsts = new long[runs];
-        runMessages = new int[runs];
+        maxBatches = Math.max(1, bodyLength / BatchFlyweight.HEADER_LENGTH);
+        final int batches = BitUtil.findNextPositivePowerOfTwo(Math.max(2 * maxBatches, slots * 8));
+        batchMask = batches - 1;
+        batchOrigins = new int[batches];
+        batchFirsts = new long[batches];
+        batchMessages = new int[batches];
     }
 
     /** Returns true if another push of any size can be tracked. Frees expired windows if necessary. */
-    public boolean hasRoom()
+    public boolean hasCapacity()
     {
         while (!hasFreeWindow())
         {
@@ -120,22 +120,22 @@ public final class AckWindows
     {
         final int slot = (int)freePosition & slotMask;
         final boolean isEmpty = freePosition == openPosition;
-        final long runTail = isEmpty ? runPosition : runStart[slot];
-        return openPosition - freePosition <= slotMask && runPosition - runTail + maxRuns <= runMask;
+        final long batchTail = isEmpty ? batchPosition : batchStart[slot];
+        return openPosition - freePosition <= slotMask && batchPosition - batchTail + maxBatches <= batchMask;
     }
 
     /**
-     * Starts tracking the ACKs of a push. The caller must check {@link #hasRoom} first.
+     * Starts tracking the ACKs of a push. The caller must check {@link #hasCapacity} first.
      *
      * @param count the number of peers that are expected to acknowledge, at least 1.
-     * @param isAllAsked true if the push needs an ACK from all of these peers rather than a majority.
+     * @param needsAllAcks true if the push needs an ACK from all of these peers rather than a majority.
      */
     public void open(
         final long packetNumber,
         final PushContent content,
-        final int[] askedAddresses,
+        final int[] expectedAddresses,
         final int count,
-        final boolean isAllAsked,
+        final boolean needsAllAcks,
         final long nowNs,
         final long timeoutNs)
     {
@@ -153,21 +153,21 @@ public final class AckWindows
         deadlineNs[slot] = deadline;
         messageCount[slot] = content.messageCount();
         bodyLengths[slot] = content.bodyLength();
-        ownLength[slot] = content.ownLength();
-        askedCount[slot] = count;
-        System.arraycopy(askedAddresses, 0, asked, slot * stride, count);
-        answered[slot] = 0;
+        localLength[slot] = content.localLength();
+        expectedCount[slot] = count;
+        System.arraycopy(expectedAddresses, 0, expectedPeers, slot * stride, count);
+        acked[slot] = 0;
         newCount[slot] = 0;
-        states[slot] = (byte)((isAllAsked ? ALL_ASKED : 0) | (content.isRepeated() ? REPEATED : 0));
+        states[slot] = (byte)((needsAllAcks ? NEEDS_ALL_ACKS : 0) | (content.isRetransmission() ? RETRANSMISSION : 0));
 
-        runStart[slot] = runPosition;
-        runCount[slot] = content.size();
+        batchStart[slot] = batchPosition;
+        batchCount[slot] = content.size();
         for (int i = 0; i < content.size(); i++)
         {
-            final int at = (int)runPosition++ & runMask;
-            runOrigins[at] = content.origin(i);
-            runFirsts[at] = content.first(i);
-            runMessages[at] = content.count(i);
+            final int at = (int)batchPosition++ & batchMask;
+            batchOrigins[at] = content.origin(i);
+            batchFirsts[at] = content.first(i);
+            batchMessages[at] = content.count(i);
         }
         openPosition++;
         slotByPacket.put(packetNumber, slot);
@@ -183,41 +183,41 @@ public final class AckWindows
     public boolean onAck(final int address, final long packetNumber, final int count, final long nowNs)
     {
         final int slot = (int)slotByPacket.get(packetNumber);
-        final boolean isNoRoom = count == AckFlyweight.BACK_PRESSURE;
-        if (slot < 0 || count > messageCount[slot] && !isNoRoom)
+        final boolean isBackPressure = count == AckFlyweight.BACK_PRESSURE;
+        if (slot < 0 || count > messageCount[slot] && !isBackPressure)
         {
             return false;
         }
-        final int askedIndex = indexOfAsked(slot, address);
-        if (askedIndex >= 0 && (answered[slot] & 1L << askedIndex) != 0)
+        final int peerIndex = indexOfPeer(slot, address);
+        if (peerIndex >= 0 && (acked[slot] & 1L << peerIndex) != 0)
         {
             return false;
         }
-        if (!isNoRoom)
+        if (!isBackPressure)
         {
-            reportHolder(slot, address); // Even an unexpected ACK confirms that the peer has the messages.
+            reportAcked(slot, address); // Even an unexpected ACK confirms that the peer has the messages.
         }
-        if (askedIndex < 0)
+        if (peerIndex < 0)
         {
             return false;
         }
 
-        answered[slot] |= 1L << askedIndex;
-        handler.onAnswer(address, bodyLengths[slot], nowNs - sentNs[slot]);
-        if (isNoRoom)
+        acked[slot] |= 1L << peerIndex;
+        handler.onAck(address, bodyLengths[slot], nowNs - sentNs[slot]);
+        if (isBackPressure)
         {
-            states[slot] |= NO_ROOM;
-            handler.onNoRoom();
+            states[slot] |= BACK_PRESSURED;
+            handler.onBackPressure();
         }
         else
         {
             newCount[slot] += count;
         }
-        if ((states[slot] & ENDED) == 0)
+        if ((states[slot] & COMPLETED) == 0)
         {
-            endIfDecided(slot, nowNs);
+            completeIfDecided(slot, nowNs);
         }
-        freeAnswered();
+        freeAcked();
         return true;
     }
 
@@ -246,16 +246,16 @@ public final class AckWindows
 
     private void onDue(final int slot, final long nowNs)
     {
-        for (int i = 0; i < askedCount[slot]; i++)
+        for (int i = 0; i < expectedCount[slot]; i++)
         {
-            if ((answered[slot] & 1L << i) == 0)
+            if ((acked[slot] & 1L << i) == 0)
             {
-                handler.onUnanswered(asked[slot * stride + i], bodyLengths[slot], sentNs[slot]);
+                handler.onAckTimeout(expectedPeers[slot * stride + i], bodyLengths[slot], sentNs[slot]);
             }
         }
-        if ((states[slot] & ENDED) == 0)
+        if ((states[slot] & COMPLETED) == 0)
         {
-            endMissed(slot, true, nowNs);
+            completeWithoutMajority(slot, true, nowNs);
         }
     }
 
@@ -264,57 +264,57 @@ public final class AckWindows
         return (int)(openPosition - freePosition);
     }
 
-    private void endIfDecided(final int slot, final long nowNs)
+    private void completeIfDecided(final int slot, final long nowNs)
     {
-        final boolean isAnswered = Long.bitCount(answered[slot]) == askedCount[slot];
-        final boolean isAllAsked = (states[slot] & ALL_ASKED) != 0;
-        final boolean hadRoom = (states[slot] & NO_ROOM) == 0;
-        final int majority = (askedCount[slot] / 2 + 1) * messageCount[slot];
-        if (isAllAsked ? isAnswered && hadRoom : newCount[slot] >= majority)
+        final boolean isFullyAcked = Long.bitCount(acked[slot]) == expectedCount[slot];
+        final boolean needsAllAcks = (states[slot] & NEEDS_ALL_ACKS) != 0;
+        final boolean wasAccepted = (states[slot] & BACK_PRESSURED) == 0;
+        final int majority = (expectedCount[slot] / 2 + 1) * messageCount[slot];
+        if (needsAllAcks ? isFullyAcked && wasAccepted : newCount[slot] >= majority)
         {
-            end(slot, false, nowNs);
+            complete(slot, false, nowNs);
             counters.increment(CounterDescriptor.PUSHES_ACKNOWLEDGED);
         }
-        else if (isAnswered)
+        else if (isFullyAcked)
         {
-            endMissed(slot, false, nowNs);
+            completeWithoutMajority(slot, false, nowNs);
         }
     }
 
-    private void endMissed(final int slot, final boolean isExpired, final long nowNs)
+    private void completeWithoutMajority(final int slot, final boolean isExpired, final long nowNs)
     {
-        for (int i = 0; i < runCount[slot]; i++)
+        for (int i = 0; i < batchCount[slot]; i++)
         {
-            handler.onMissed(runOrigins[(int)(runStart[slot] + i) & runMask]);
+            handler.onNoMajority(batchOrigins[(int)(batchStart[slot] + i) & batchMask]);
         }
-        end(slot, isExpired, nowNs);
+        complete(slot, isExpired, nowNs);
         counters.increment(CounterDescriptor.PUSHES_WITHOUT_MAJORITY);
     }
 
-    private void end(final int slot, final boolean isExpired, final long nowNs)
+    private void complete(final int slot, final boolean isExpired, final long nowNs)
     {
-        states[slot] |= ENDED;
-        if (ownLength[slot] > 0 && (states[slot] & REPEATED) == 0)
+        states[slot] |= COMPLETED;
+        if (localLength[slot] > 0 && (states[slot] & RETRANSMISSION) == 0)
         {
-            handler.onOwnEnded(ownLength[slot], isExpired, nowNs - sentNs[slot]);
+            handler.onLocalPushCompleted(localLength[slot], isExpired, nowNs - sentNs[slot]);
         }
     }
 
-    private void reportHolder(final int slot, final int address)
+    private void reportAcked(final int slot, final int address)
     {
-        for (int i = 0; i < runCount[slot] && ownLength[slot] > 0; i++)
+        for (int i = 0; i < batchCount[slot] && localLength[slot] > 0; i++)
         {
-            final int at = (int)(runStart[slot] + i) & runMask;
-            handler.onHeldBy(address, runOrigins[at], runFirsts[at], runMessages[at]);
+            final int at = (int)(batchStart[slot] + i) & batchMask;
+            handler.onAckedBy(address, batchOrigins[at], batchFirsts[at], batchMessages[at]);
         }
     }
 
-    private void freeAnswered()
+    private void freeAcked()
     {
         while (freePosition < openPosition)
         {
             final int slot = (int)freePosition & slotMask;
-            if (Long.bitCount(answered[slot]) < askedCount[slot])
+            if (Long.bitCount(acked[slot]) < expectedCount[slot])
             {
                 return;
             }
@@ -329,12 +329,12 @@ public final class AckWindows
         duePosition = Math.max(duePosition, freePosition);
     }
 
-    private int indexOfAsked(final int slot, final int address)
+    private int indexOfPeer(final int slot, final int address)
     {
         final int start = slot * stride;
-        for (int i = 0; i < askedCount[slot]; i++)
+        for (int i = 0; i < expectedCount[slot]; i++)
         {
-            if (asked[start + i] == address)
+            if (expectedPeers[start + i] == address)
             {
                 return i;
             }

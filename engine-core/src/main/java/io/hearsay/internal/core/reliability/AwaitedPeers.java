@@ -22,12 +22,12 @@ final class AwaitedPeers
     private final PeerTable peers;
     private final long timeoutNs;
     private long live;
-    private long answering;
-    private long answeringShort;
+    private long responsive;
+    private long responsiveIfShort;
     private int longLength;
     private long refreshedNs = Long.MIN_VALUE / 2;
     private int liveCount;
-    private int provenCount;
+    private int peerCount;
 
     AwaitedPeers(final CycleClock clock, final Topology topology, final PeerTable peers, final Settings settings)
     {
@@ -54,26 +54,26 @@ final class AwaitedPeers
      * Returns the live peers that acknowledge pushes of the given body length, as a bit mask. A peer is excluded after
      * three consecutive timeouts, once the first of them is <code>ackTimeout</code> old.
      */
-    long answering(final int bodyLength)
+    long responsive(final int bodyLength)
     {
         refresh();
-        return bodyLength < longLength ? answering : answering & ~answeringShort;
+        return bodyLength < longLength ? responsive : responsive & ~responsiveIfShort;
     }
 
     private void refresh()
     {
-        if (answering != 0 && clock.nowNs() - refreshedNs < CycleClock.MS_NS &&
-            liveCount == peers.candidateCount() && provenCount == peers.provenCount())
+        if (responsive != 0 && clock.nowNs() - refreshedNs < CycleClock.MS_NS &&
+            liveCount == peers.candidateCount() && peerCount == peers.peerCount())
         {
             return;
         }
 
         refreshedNs = clock.nowNs();
         liveCount = peers.candidateCount();
-        provenCount = peers.provenCount();
-        answering = liveCount > MAX_PEERS ? ALL : 0;
-        live = provenCount == 0 ? ALL : answering;
-        answeringShort = 0;
+        peerCount = peers.peerCount();
+        responsive = liveCount > MAX_PEERS ? ALL : 0;
+        live = peerCount == 0 ? ALL : responsive;
+        responsiveIfShort = 0;
         longLength = Integer.MAX_VALUE;
         for (int i = 0; i < liveCount && liveCount <= MAX_PEERS; i++)
         {
@@ -81,10 +81,10 @@ final class AwaitedPeers
             if (peer != null)
             {
                 final long bit = 1L << peer.bit();
-                final int awaitedLength = peer.awaitedLength(clock.nowNs(), timeoutNs);
+                final int awaitedLength = peer.retentionLengthLimit(clock.nowNs(), timeoutNs);
                 live |= bit;
-                answering |= awaitedLength > 0 ? bit : 0;
-                answeringShort |= awaitedLength < Integer.MAX_VALUE ? bit : 0;
+                responsive |= awaitedLength > 0 ? bit : 0;
+                responsiveIfShort |= awaitedLength < Integer.MAX_VALUE ? bit : 0;
                 longLength = awaitedLength > 0 ? Math.min(longLength, awaitedLength) : longLength;
             }
         }

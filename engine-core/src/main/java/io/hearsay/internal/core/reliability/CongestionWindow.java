@@ -19,7 +19,7 @@ public final class CongestionWindow
 {
     private static final int MIN_DATAGRAMS = 8;
     private static final int INITIAL_DATAGRAMS = 32;
-    private static final long UNKNOWN_ROUND_TRIP_NS = 10_000_000;
+    private static final long DEFAULT_RTT_NS = 10_000_000;
     private static final long RECOVERY_NS = 1_000_000_000;
     private static final long NONE = Long.MAX_VALUE;
 
@@ -38,16 +38,16 @@ public final class CongestionWindow
     private long periodStartNs;
     private long periodNs;
     private long quickestNs = NONE;
-    private int endedCount;
+    private int completedCount;
     private int expiredCount;
-    private boolean hadNoRoom;
+    private boolean hadBackPressure;
     private boolean isFull;
     private boolean wasReached;
     private long nowNs;
-    private long threshold = Long.MAX_VALUE;
+    private long slowStartThreshold = Long.MAX_VALUE;
 
     /** True from a window reduction caused by loss until a push sent after that reduction is acknowledged. */
-    private boolean isSilent;
+    private boolean isInRecovery;
 
     /**
      * Timeouts of pushes sent before this time belong to the same congestion event and do not shrink the window again.
@@ -93,63 +93,63 @@ public final class CongestionWindow
      * @param isExpired true if the push timed out.
      * @param elapsedNs the time since the push was sent.
      */
-    public void onEnded(final int length, final boolean isExpired, final long elapsedNs)
+    public void onCompleted(final int length, final boolean isExpired, final long elapsedNs)
     {
         inFlight -= length;
         final long sentNs = nowNs - elapsedNs;
-        final boolean isSince = sentNs - lossEndNs >= 0;
+        final boolean isAfterLoss = sentNs - lossEndNs >= 0;
         if (!isExpired)
         {
-            endedCount++;
+            completedCount++;
             quickestNs = Math.min(quickestNs, elapsedNs);
-            if (isSilent && isSince)
+            if (isInRecovery && isAfterLoss)
             {
-                isSilent = false;
+                isInRecovery = false;
                 lossEndNs = sentNs;
             }
         }
-        else if (isSince)
+        else if (isAfterLoss)
         {
-            endedCount++;
+            completedCount++;
             expiredCount++;
         }
     }
 
-    public void onNoRoom()
+    public void onBackPressure()
     {
-        hadNoRoom = true;
+        hadBackPressure = true;
     }
 
     /**
      * Adjusts the congestion window if a round trip has passed and new feedback has arrived.
      *
-     * @param roundTripNs the recent minimum RTT, or 0 if unknown.
+     * @param rttNs the recent minimum RTT, or 0 if unknown.
      * @param pullBudget the number of bytes that a peer can pull per RTT. It caps the window, because a peer that
      *     relies on pulling would otherwise fall behind until the messages are evicted everywhere.
      */
-    public void onCycle(final long cycleNs, final long roundTripNs, final long pullBudget)
+    public void onCycle(final long cycleNs, final long rttNs, final long pullBudget)
     {
         nowNs = cycleNs;
-        final long most = Math.min(maximum, Math.max(minimum, pullBudget));
-        limit = Math.min(limit, most);
-        final boolean isNews = endedCount > 0 || hadNoRoom;
-        final long shortestNs = roundTripNs == 0 ? UNKNOWN_ROUND_TRIP_NS : roundTripNs;
+        final long ceiling = Math.min(maximum, Math.max(minimum, pullBudget));
+        limit = Math.min(limit, ceiling);
+        final boolean hasFeedback = completedCount > 0 || hadBackPressure;
+        final long shortestNs = rttNs == 0 ? DEFAULT_RTT_NS : rttNs;
         final long roundNs = Math.max(periodNs, shortestNs);
-        if (!isNews || nowNs - periodStartNs < roundNs)
+        if (!hasFeedback || nowNs - periodStartNs < roundNs)
         {
             return;
         }
 
         final long queueNs = quickestNs == NONE ? 0 : quickestNs - shortestNs;
-        if (hadNoRoom)
+        if (hadBackPressure)
         {
             lowerTo(limit / 2);
         }
-        else if (expiredCount * 4 > endedCount)
+        else if (expiredCount * 4 > completedCount)
         {
-            threshold = isSilent ? threshold : Math.max(minimum, limit / 2);
+            slowStartThreshold = isInRecovery ? slowStartThreshold : Math.max(minimum, limit / 2);
             limit = Math.max(minimum, limit / 2);
-            isSilent = true;
+            isInRecovery = true;
             lossEndNs = nowNs;
         }
         else if (queueNs > LONG_QUEUE_NS && limit > safeLength)
@@ -158,29 +158,30 @@ public final class CongestionWindow
         }
         else if (wasReached && (queueNs <= SHORT_QUEUE_NS || limit < safeLength))
         {
-            limit = Math.min(most, limit < threshold ? Math.min(2 * limit, threshold) : limit + step(roundNs));
+            limit = Math.min(
+                ceiling, limit < slowStartThreshold ? Math.min(2 * limit, slowStartThreshold) : limit + step(roundNs));
         }
 
         periodStartNs = nowNs;
         // A window change takes one RTT plus the queueing delay to have a measurable effect.
         periodNs = quickestNs == NONE ? periodNs : quickestNs;
         quickestNs = NONE;
-        endedCount = 0;
+        completedCount = 0;
         expiredCount = 0;
-        hadNoRoom = false;
+        hadBackPressure = false;
         wasReached = false;
     }
 
     /** Returns the additive increase per round trip, sized so that a halved window recovers within one second. */
     private long step(final long roundNs)
     {
-        return Math.max(datagramLength, threshold / (RECOVERY_NS / Math.min(RECOVERY_NS, roundNs)));
+        return Math.max(datagramLength, slowStartThreshold / (RECOVERY_NS / Math.min(RECOVERY_NS, roundNs)));
     }
 
     private void lowerTo(final long lowered)
     {
         limit = Math.max(minimum, lowered);
-        threshold = limit;
+        slowStartThreshold = limit;
     }
 
     public long limit()

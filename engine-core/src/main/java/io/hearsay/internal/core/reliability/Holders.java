@@ -25,7 +25,7 @@ final class Holders
     private final MessageLog log;
     private final StalePeerBits staleBits;
     private final AwaitedPeers awaitedPeers;
-    private final UnackedStream everyone;
+    private final UnackedStream broadcast;
     /**
      * For each peer bit, the sequence up to which the peer has confirmed all buffered messages. Processing of the
      * peer's next sync starts there.
@@ -38,14 +38,14 @@ final class Holders
         final MessageLog log,
         final StalePeerBits staleBits,
         final AwaitedPeers awaitedPeers,
-        final UnackedStream everyone)
+        final UnackedStream broadcast)
     {
         this.topology = topology;
         this.rtt = rtt;
         this.log = log;
         this.staleBits = staleBits;
         this.awaitedPeers = awaitedPeers;
-        this.everyone = everyone;
+        this.broadcast = broadcast;
     }
 
     /** Initializes the set of outstanding ACKs for a record that was just published or extended. */
@@ -54,15 +54,15 @@ final class Holders
         if (awaitedPeers.includesAll())
         {
             // Clear the bits of removed peers first, because new peers in this record's mask may have reused them.
-            clearForgotten();
+            clearStaleBits();
             log.buffer().putShort(record + RecordDescriptor.EXPECTED_ACKS_OFFSET, RecordDescriptor.ALL_PEERS);
             log.buffer().putLong(record + RecordDescriptor.HOLDERS_OFFSET, awaitedPeers.live());
         }
     }
 
-    void onHeldBy(final Peer peer, final int record)
+    void onAckedBy(final Peer peer, final int record)
     {
-        clearForgotten();
+        clearStaleBits();
         final UnsafeBuffer logBuffer = log.buffer();
         final long bit = 1L << peer.bit();
         logBuffer.putLong(
@@ -88,39 +88,39 @@ final class Holders
             return false;
         }
 
-        clearForgotten();
+        clearStaleBits();
         final int bodyLength = RecordDescriptor.length(log.buffer(), record) - RecordDescriptor.BODY_OFFSET;
-        final long answering = awaitedPeers.answering(bodyLength);
+        final long responsive = awaitedPeers.responsive(bodyLength);
         if (isForAll(record))
         {
-            final long awaited = answering == 0 ? awaitedPeers.live() : answering;
+            final long awaited = responsive == 0 ? awaitedPeers.live() : responsive;
             return awaited != 0 && (bits(record) & awaited) == 0;
         }
 
-        final int asked = Math.min(topology.fanout(), Long.bitCount(answering));
-        return Long.bitCount(bits(record)) >= asked / 2 + 1;
+        final int expectedPeers = Math.min(topology.fanout(), Long.bitCount(responsive));
+        return Long.bitCount(bits(record)) >= expectedPeers / 2 + 1;
     }
 
     /** Returns true if a record is old enough for its first recipients to have propagated it through the cluster. */
     boolean isSpread(final int record)
     {
-        return everyone.ageNs(record) >= rtt.spreadNs(topology.rounds());
+        return broadcast.ageNs(record) >= rtt.spreadNs(topology.rounds());
     }
 
     /**
      * Returns the peers that have not acknowledged a record, as a bit mask. All bits are set if there is no ACK yet or
      * if the record needs only a majority.
      */
-    long lacking(final int record)
+    long unackedPeers(final int record)
     {
-        clearForgotten();
+        clearStaleBits();
         return isForAll(record) && isAny(record) ? bits(record) : ALL_PEERS;
     }
 
     /** Returns the sequence up to which a peer has confirmed all buffered messages. */
     long confirmedTo(final Peer peer)
     {
-        clearForgotten();
+        clearStaleBits();
         return confirmedTo[peer.bit()];
     }
 
@@ -146,14 +146,14 @@ final class Holders
     }
 
     /** Clears the bits of removed peers from all buffered records, because new peers may have reused those bits. */
-    private void clearForgotten()
+    private void clearStaleBits()
     {
         if (staleBits.mask() == 0)
         {
             return;
         }
 
-        for (int record = everyone.first(); record != UnackedStream.NONE; record = everyone.next(record))
+        for (int record = broadcast.first(); record != UnackedStream.NONE; record = broadcast.next(record))
         {
             log.buffer().putLong(
                 record + RecordDescriptor.HOLDERS_OFFSET, bits(record) & ~staleBits.mask());

@@ -13,20 +13,20 @@ public final class PushContent
     private int[] counts = new int[32];
     private int size;
     private int messageCount;
-    private int ownLength;
+    private int localLength;
     private int bodyLength;
-    private boolean isRepeated;
+    private boolean isRetransmission;
 
     public void clear()
     {
         bodyLength = 0;
-        isRepeated = false;
+        isRetransmission = false;
         size = 0;
         messageCount = 0;
-        ownLength = 0;
+        localLength = 0;
     }
 
-    public void add(final int originIndex, final long first, final int count, final int ownBytes)
+    public void add(final int originIndex, final long first, final int count, final int localBytes)
     {
         if (size == origins.length)
         {
@@ -39,18 +39,18 @@ public final class PushContent
         counts[size] = count;
         size++;
         messageCount += count;
-        ownLength += ownBytes;
+        localLength += localBytes;
     }
 
     /** Marks the packet as a retransmission. */
-    public void markRepeated()
+    public void markRetransmission()
     {
-        isRepeated = true;
+        isRetransmission = true;
     }
 
-    public boolean isRepeated()
+    public boolean isRetransmission()
     {
-        return isRepeated;
+        return isRetransmission;
     }
 
     public void bodyLength(final int length)
@@ -74,9 +74,9 @@ public final class PushContent
     }
 
     /** Returns the number of bytes of locally published messages in the packet. */
-    public int ownLength()
+    public int localLength()
     {
-        return ownLength;
+        return localLength;
     }
 
     int origin(final int i)

@@ -19,8 +19,8 @@ public final class Receipts
     private final CycleClock clock;
     private final StalePeerBits staleBits;
     private final AwaitedPeers awaitedPeers;
-    private final UnackedStream everyone;
-    private final long holdTimeoutNs;
+    private final UnackedStream broadcast;
+    private final long deliveryTimeoutNs;
 
     /**
      * ACKs for messages older than this are not trusted, because a peer also acknowledges messages that it has declared
@@ -30,29 +30,29 @@ public final class Receipts
 
     /** Number of messages that this node broadcast under its previous IDs. */
     private long formerCount;
-    private long givenUp;
+    private long lastUnconfirmed;
 
     /**
      * Bit mask of the live peers that have not acknowledged some messages already released from the retransmit buffer.
      * The arrays below store the range of those messages for each peer.
      */
-    private long lacking;
-    private final long[] firstLacking = new long[Long.SIZE];
-    private final long[] lastLacking = new long[Long.SIZE];
-    private final long[] lackingSinceNs = new long[Long.SIZE];
+    private long unackedPeers;
+    private final long[] firstUnacked = new long[Long.SIZE];
+    private final long[] lastUnacked = new long[Long.SIZE];
+    private final long[] unackedSinceNs = new long[Long.SIZE];
 
     Receipts(
         final CycleClock clock,
         final StalePeerBits staleBits,
         final Settings settings,
         final AwaitedPeers awaitedPeers,
-        final UnackedStream everyone)
+        final UnackedStream broadcast)
     {
         this.clock = clock;
         this.staleBits = staleBits;
         this.awaitedPeers = awaitedPeers;
-        this.everyone = everyone;
-        holdTimeoutNs = settings.get(EngineOption.DELIVERY_TIMEOUT);
+        this.broadcast = broadcast;
+        deliveryTimeoutNs = settings.get(EngineOption.DELIVERY_TIMEOUT);
         final long gapTimeoutNs = settings.get(EngineOption.GAP_TIMEOUT);
         lossTimeoutNs = gapTimeoutNs - Formulas.gapStepNs(gapTimeoutNs);
     }
@@ -64,26 +64,26 @@ public final class Receipts
     }
 
     /** Returns the receipt number of the last message whose delivery could not be confirmed, or 0 if there is none. */
-    public long givenUp()
+    public long lastUnconfirmed()
     {
-        return givenUp;
+        return lastUnconfirmed;
     }
 
     /** Returns the receipt number up to which every message has a final outcome, either confirmed or unconfirmed. */
     public long settled()
     {
-        long first = everyone.from;
-        for (long bits = lacking; bits != 0; bits &= bits - 1)
+        long first = broadcast.from;
+        for (long bits = unackedPeers; bits != 0; bits &= bits - 1)
         {
-            first = Math.min(first, firstLacking[Long.numberOfTrailingZeros(bits)]);
+            first = Math.min(first, firstUnacked[Long.numberOfTrailingZeros(bits)]);
         }
 
         return formerCount + first - 1;
     }
 
-    void onGivenUp(final long lastSequence)
+    void onUnconfirmed(final long lastSequence)
     {
-        givenUp = Math.max(givenUp, formerCount + lastSequence);
+        lastUnconfirmed = Math.max(lastUnconfirmed, formerCount + lastSequence);
     }
 
     /**
@@ -96,7 +96,7 @@ public final class Receipts
     {
         if (ageNs >= lossTimeoutNs)
         {
-            onGivenUp(last);
+            onUnconfirmed(last);
             return;
         }
 
@@ -104,42 +104,42 @@ public final class Receipts
         for (long bits = peers; bits != 0; bits &= bits - 1)
         {
             final int bit = Long.numberOfTrailingZeros(bits);
-            final boolean isFirst = (lacking >>> bit & 1) == 0;
-            firstLacking[bit] = isFirst ? first : Math.min(firstLacking[bit], first);
-            lastLacking[bit] = isFirst ? last : Math.max(lastLacking[bit], last);
-            lackingSinceNs[bit] = isFirst ? clock.nowNs() : lackingSinceNs[bit];
+            final boolean isFirst = (unackedPeers >>> bit & 1) == 0;
+            firstUnacked[bit] = isFirst ? first : Math.min(firstUnacked[bit], first);
+            lastUnacked[bit] = isFirst ? last : Math.max(lastUnacked[bit], last);
+            unackedSinceNs[bit] = isFirst ? clock.nowNs() : unackedSinceNs[bit];
         }
-        lacking |= peers;
+        unackedPeers |= peers;
     }
 
     /** Records that a peer has confirmed a range of messages. */
-    void onHeld(final int bit, final long first, final long last)
+    void onAcked(final int bit, final long first, final long last)
     {
-        if ((lacking >>> bit & 1) == 0)
+        if ((unackedPeers >>> bit & 1) == 0)
         {
             return;
         }
 
-        firstLacking[bit] = first <= firstLacking[bit] ? Math.max(firstLacking[bit], last + 1) : firstLacking[bit];
-        lastLacking[bit] = last >= lastLacking[bit] ? Math.min(lastLacking[bit], first - 1) : lastLacking[bit];
-        lacking &= firstLacking[bit] > lastLacking[bit] ? ~(1L << bit) : -1L;
+        firstUnacked[bit] = first <= firstUnacked[bit] ? Math.max(firstUnacked[bit], last + 1) : firstUnacked[bit];
+        lastUnacked[bit] = last >= lastUnacked[bit] ? Math.min(lastUnacked[bit], first - 1) : lastUnacked[bit];
+        unackedPeers &= firstUnacked[bit] > lastUnacked[bit] ? ~(1L << bit) : -1L;
     }
 
     void onCycle()
     {
-        if (lacking == 0)
+        if (unackedPeers == 0)
         {
             return;
         }
 
-        lacking &= awaitedPeers.live() & ~staleBits.mask();
-        for (long bits = lacking; bits != 0; bits &= bits - 1)
+        unackedPeers &= awaitedPeers.live() & ~staleBits.mask();
+        for (long bits = unackedPeers; bits != 0; bits &= bits - 1)
         {
             final int bit = Long.numberOfTrailingZeros(bits);
-            if (clock.nowNs() - lackingSinceNs[bit] >= holdTimeoutNs)
+            if (clock.nowNs() - unackedSinceNs[bit] >= deliveryTimeoutNs)
             {
-                onGivenUp(lastLacking[bit]);
-                lacking &= ~(1L << bit);
+                onUnconfirmed(lastUnacked[bit]);
+                unackedPeers &= ~(1L << bit);
             }
         }
     }
@@ -147,11 +147,11 @@ public final class Receipts
     /** Reports all pending messages as unconfirmed after this node has changed its ID. */
     void onRenewal(final long last, final boolean isSettled)
     {
-        if (!isSettled || lacking != 0)
+        if (!isSettled || unackedPeers != 0)
         {
-            onGivenUp(last);
+            onUnconfirmed(last);
         }
-        lacking = 0;
+        unackedPeers = 0;
         formerCount += last;
     }
 }

@@ -33,7 +33,7 @@ import org.agrona.ErrorHandler;
  */
 public final class RetransmitBuffer
 {
-    static final String ALONE = "No other node acknowledged the latest messages, so they may be lost (counter " +
+    static final String NO_ACK_ERROR = "No other node acknowledged the latest messages, so they may be lost (counter " +
         "delivery-timeouts). Check that other nodes are running, reachable, and listed in hearsay.discovery.";
 
     private static final int NONE = UnackedStream.NONE;
@@ -52,23 +52,23 @@ public final class RetransmitBuffer
     private final Settings settings;
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
-    private final UnackedStream everyone;
+    private final UnackedStream broadcast;
     private final AwaitedPeers awaitedPeers;
     private final Holders holders;
     private final Receipts receipts;
     /** The broadcast stream at index 0, followed by reusable entries for point-to-point streams. */
     private final ArrayList<UnackedStream> streams = new ArrayList<>();
-    private final long holdTimeoutNs;
+    private final long deliveryTimeoutNs;
     private final long ackTimeoutNs;
     private int next;
-    private long lastNoRoomNs = Long.MIN_VALUE / 2;
-    private boolean isAlone;
+    private long lastBackPressureNs = Long.MIN_VALUE / 2;
+    private boolean isIsolated;
     /**
      * Number of reliable messages that were published while no peer was live. It is reset when a peer advertises the
      * last of them.
      */
-    private long unheldCount;
-    private long lastUnheld;
+    private long unbufferedCount;
+    private long lastUnbuffered;
 
     public RetransmitBuffer(
         final CycleClock clock,
@@ -96,13 +96,13 @@ public final class RetransmitBuffer
         this.settings = settings;
         this.counters = counters;
         this.errorHandler = errorHandler;
-        everyone = new UnackedStream(clock, localNode, topology, rtt, store, peers, settings);
-        everyone.begin(localNode.origin(), 1);
-        streams.add(everyone);
+        broadcast = new UnackedStream(clock, localNode, topology, rtt, store, peers, settings);
+        broadcast.begin(localNode.origin(), 1);
+        streams.add(broadcast);
         awaitedPeers = new AwaitedPeers(clock, topology, peers, settings);
-        holders = new Holders(topology, rtt, log, staleBits, awaitedPeers, everyone);
-        receipts = new Receipts(clock, staleBits, settings, awaitedPeers, everyone);
-        holdTimeoutNs = settings.get(EngineOption.DELIVERY_TIMEOUT);
+        holders = new Holders(topology, rtt, log, staleBits, awaitedPeers, broadcast);
+        receipts = new Receipts(clock, staleBits, settings, awaitedPeers, broadcast);
+        deliveryTimeoutNs = settings.get(EngineOption.DELIVERY_TIMEOUT);
         ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
     }
 
@@ -110,19 +110,19 @@ public final class RetransmitBuffer
      * Returns true if the reliable messages of a stream must be buffered, because another node is expected to receive
      * them.
      */
-    public boolean isHeld(final Origin stream)
+    public boolean needsAck(final Origin stream)
     {
         return stream.isPointToPoint() ? stream.isOutbound() :
-            peers.candidateCount() > 0 || peers.isFirstExpected() && !isAlone;
+            peers.candidateCount() > 0 || peers.isAwaitingFirstPeer() && !isIsolated;
     }
 
-    public boolean hasRoom(final Origin stream, final int recordLength)
+    public boolean hasCapacity(final Origin stream, final int recordLength)
     {
         long free = log.capacity() / 4;
         for (int i = 1; i < streams.size(); i++)
         {
-            final UnackedStream held = streams.get(i);
-            free -= held.stream == stream ? 2 * held.length : held.length;
+            final UnackedStream pending = streams.get(i);
+            free -= pending.stream == stream ? 2 * pending.length : pending.length;
         }
 
         return log.unackedLength() + recordLength <= log.capacity() / 2 &&
@@ -133,21 +133,21 @@ public final class RetransmitBuffer
      * Starts tracking newly published messages.
      *
      * @param record the offset of the log record that contains the messages.
-     * @param heldLength the number of bytes that the messages added to the retransmit buffer.
+     * @param unackedLength the number of bytes that the messages added to the retransmit buffer.
      */
     public void onPublished(
-        final Origin stream, final int record, final int count, final long clientId, final long heldLength)
+        final Origin stream, final int record, final int count, final long clientId, final long unackedLength)
     {
-        final boolean isHeld = isHeld(record);
-        if (isHeld)
+        final boolean needsAck = needsAck(record);
+        if (needsAck)
         {
-            hold(stream, record).length += heldLength;
+            track(stream, record).length += unackedLength;
         }
         if (stream.isPointToPoint())
         {
             log.buffer().putLong(record + RecordDescriptor.CLIENT_OFFSET, clientId);
         }
-        else if (isHeld)
+        else if (needsAck)
         {
             holders.onPublished(record);
         }
@@ -158,9 +158,9 @@ public final class RetransmitBuffer
                 counters.add(CounterDescriptor.MESSAGES_CONFIRMED, count);
                 return;
             }
-            unheldCount += count;
-            lastUnheld = last(record);
-            receipts.onGivenUp(lastUnheld);
+            unbufferedCount += count;
+            lastUnbuffered = last(record);
+            receipts.onUnconfirmed(lastUnbuffered);
         }
     }
 
@@ -170,7 +170,7 @@ public final class RetransmitBuffer
      */
     private boolean isOnlyMember()
     {
-        return peers.candidateCount() == 0 && !peers.isAnybodyMissed() && !sender.isLeaving();
+        return peers.candidateCount() == 0 && !peers.expectsOtherNodes() && !sender.isLeaving();
     }
 
     public Receipts receipts()
@@ -184,12 +184,12 @@ public final class RetransmitBuffer
      */
     public long unconfirmedCount()
     {
-        long count = peers.isAnybodyMissed() ? unheldCount : 0;
-        for (final UnackedStream held : streams)
+        long count = peers.expectsOtherNodes() ? unbufferedCount : 0;
+        for (final UnackedStream pending : streams)
         {
-            for (int record = held.first(); record != NONE; record = held.next(record))
+            for (int record = pending.first(); record != NONE; record = pending.next(record))
             {
-                count += isHeld(record) ? count(record) : 0;
+                count += needsAck(record) ? count(record) : 0;
             }
         }
 
@@ -200,63 +200,63 @@ public final class RetransmitBuffer
      * Handles a peer's ACK for a range of messages. Only an ACK for a whole record confirms the record. A record that
      * was split to fit the path MTU is confirmed by a later sync instead.
      */
-    public void onHeldBy(final Peer peer, final int originIndex, final long first, final int count)
+    public void onAckedBy(final Peer peer, final int originIndex, final long first, final int count)
     {
-        final UnackedStream held = find(origins.at(originIndex));
-        if (held == everyone)
+        final UnackedStream pending = find(origins.at(originIndex));
+        if (pending == broadcast)
         {
-            receipts.onHeld(peer.bit(), first, first + count - 1);
+            receipts.onAcked(peer.bit(), first, first + count - 1);
         }
-        final int record = held == null ? NONE : retainedIndex.get(originIndex, first);
+        final int record = pending == null ? NONE : retainedIndex.get(originIndex, first);
         if (record >= 0 && count(record) == count)
         {
-            confirm(held, record, peer);
+            confirm(pending, record, peer);
         }
     }
 
     /**
      * Treats a range of local messages that a peer advertised in a sync as acknowledged. The stream is null if unknown.
      */
-    public void onNamed(final Peer peer, final Origin stream, final long first, final long last)
+    public void onAdvertised(final Peer peer, final Origin stream, final long first, final long last)
     {
-        final UnackedStream held = find(stream);
-        if (held == everyone)
+        final UnackedStream pending = find(stream);
+        if (pending == broadcast)
         {
-            unheldCount = last >= lastUnheld ? 0 : unheldCount;
-            receipts.onHeld(peer.bit(), first, last);
+            unbufferedCount = last >= lastUnbuffered ? 0 : unbufferedCount;
+            receipts.onAcked(peer.bit(), first, last);
         }
-        if (held == null || held.length == 0)
+        if (pending == null || pending.length == 0)
         {
             return;
         }
 
-        final long next = Math.max(held.from, held == everyone ? holders.confirmedTo(peer) + 1 : 0);
-        int record = held.recordFrom(Math.max(first, next));
+        final long next = Math.max(pending.from, pending == broadcast ? holders.confirmedTo(peer) + 1 : 0);
+        int record = pending.recordFrom(Math.max(first, next));
         for (int i = 0; i < MAX_VISITED && record != NONE && last(record) <= last; i++)
         {
             if (RecordDescriptor.first(log.buffer(), record) >= first)
             {
-                confirm(held, record, peer);
+                confirm(pending, record, peer);
             }
-            if (held == everyone && first <= next)
+            if (pending == broadcast && first <= next)
             {
                 holders.confirmedTo(peer, last(record));
             }
-            record = held.next(record);
+            record = pending.next(record);
         }
     }
 
-    private void confirm(final UnackedStream held, final int record, final Peer peer)
+    private void confirm(final UnackedStream pending, final int record, final Peer peer)
     {
-        if (isHeld(record) && held == everyone)
+        if (needsAck(record) && pending == broadcast)
         {
-            isAlone = false;
-            holders.onHeldBy(peer, record);
+            isIsolated = false;
+            holders.onAckedBy(peer, record);
             releaseIfEnough(record);
         }
-        else if (isHeld(record) && held.stream.wireId() == peer.id())
+        else if (needsAck(record) && pending.stream.wireId() == peer.id())
         {
-            release(held, record);
+            release(pending, record);
         }
     }
 
@@ -265,11 +265,11 @@ public final class RetransmitBuffer
         final boolean isEnough = holders.isEnough(record) || isOnlyMember();
         if (isEnough)
         {
-            release(everyone, record);
-            final long lacking = holders.lacking(record);
+            release(broadcast, record);
+            final long unackedPeers = holders.unackedPeers(record);
             receipts.onReleased(
-                everyone.ageNs(record),
-                lacking == Holders.ALL_PEERS ? 0 : lacking,
+                broadcast.ageNs(record),
+                unackedPeers == Holders.ALL_PEERS ? 0 : unackedPeers,
                 RecordDescriptor.first(log.buffer(), record),
                 last(record));
         }
@@ -277,16 +277,16 @@ public final class RetransmitBuffer
         return isEnough;
     }
 
-    private void release(final UnackedStream held, final int record)
+    private void release(final UnackedStream pending, final int record)
     {
-        held.release(record);
+        pending.release(record);
         counters.add(CounterDescriptor.MESSAGES_CONFIRMED, count(record));
     }
 
     /** Postpones delivery timeouts because a live peer has signaled back pressure. */
-    public void onNoRoom()
+    public void onBackPressure()
     {
-        lastNoRoomNs = clock.nowNs();
+        lastBackPressureNs = clock.nowNs();
     }
 
     /**
@@ -309,10 +309,10 @@ public final class RetransmitBuffer
      * Returns true if a record should be retransmitted to a peer. Until <code>ackTimeout</code> expires, peers that
      * have been silent since the publication are skipped, because they may have failed.
      */
-    public boolean isLackedBy(final Peer peer, final int record)
+    public boolean shouldRetransmitTo(final Peer peer, final int record)
     {
-        final long ageNs = everyone.ageNs(record);
-        return (holders.lacking(record) >>> peer.bit() & 1) != 0 &&
+        final long ageNs = broadcast.ageNs(record);
+        return (holders.unackedPeers(record) >>> peer.bit() & 1) != 0 &&
             (ageNs >= ackTimeoutNs || peer.lastSeenNs() >= clock.nowNs() - ageNs);
     }
 
@@ -325,45 +325,45 @@ public final class RetransmitBuffer
         receipts.onCycle();
         releaseSpread();
         next = next + 1 < streams.size() ? next + 1 : 0;
-        final UnackedStream held = streams.get(next);
-        return advance(everyone) + (held.length > 0 && held != everyone ? advance(held) : 0);
+        final UnackedStream pending = streams.get(next);
+        return advance(broadcast) + (pending.length > 0 && pending != broadcast ? advance(pending) : 0);
     }
 
     /** Releases records that had enough ACKs and were only waiting for the propagation time to pass. */
     private void releaseSpread()
     {
-        int record = everyone.length == 0 || awaitedPeers.includesAll() ?
-            NONE : everyone.recordFrom(Math.max(everyone.spreadTo, everyone.from));
+        int record = broadcast.length == 0 || awaitedPeers.includesAll() ?
+            NONE : broadcast.recordFrom(Math.max(broadcast.spreadTo, broadcast.from));
         for (int i = 0; i < MAX_VISITED && record != NONE && holders.isSpread(record); i++)
         {
-            everyone.spreadTo = last(record) + 1;
-            if (isHeld(record))
+            broadcast.spreadTo = last(record) + 1;
+            if (needsAck(record))
             {
                 releaseIfEnough(record);
             }
-            record = everyone.recordFrom(everyone.spreadTo);
+            record = broadcast.recordFrom(broadcast.spreadTo);
         }
     }
 
     /** Advances the start of a stream past the records that are confirmed or can be abandoned. */
-    private int advance(final UnackedStream held)
+    private int advance(final UnackedStream pending)
     {
-        final Origin stream = held.stream;
-        final boolean isAwaited = held == everyone ?
-            peers.candidateCount() > 0 || peers.isFirstExpected() :
+        final Origin stream = pending.stream;
+        final boolean isAwaited = pending == broadcast ?
+            peers.candidateCount() > 0 || peers.isAwaitingFirstPeer() :
             stream.publisher() == localNode.id() && !topology.isGone(stream.wireId());
         int work = 0;
-        for (int record = held.recordFrom(held.from); record != NONE && work < MAX_VISITED;)
+        for (int record = pending.recordFrom(pending.from); record != NONE && work < MAX_VISITED;)
         {
             final long last = last(record);
             // Check the ACKs again, because a peer whose ACK was outstanding may have failed or left.
-            if (isHeld(record) && !(held == everyone && releaseIfEnough(record)) &&
-                (isAwaited && !isExpired(record) || !giveUp(held, record, last)))
+            if (needsAck(record) && !(pending == broadcast && releaseIfEnough(record)) &&
+                (isAwaited && !isExpired(record) || !abandon(pending, record, last)))
             {
                 break;
             }
-            held.from = last + 1;
-            record = held.recordFrom(held.from);
+            pending.from = last + 1;
+            record = pending.recordFrom(pending.from);
             work++;
         }
 
@@ -372,34 +372,34 @@ public final class RetransmitBuffer
 
     private boolean isExpired(final int record)
     {
-        return everyone.ageNs(record) >= holdTimeoutNs && clock.nowNs() - lastNoRoomNs >= holdTimeoutNs;
+        return broadcast.ageNs(record) >= deliveryTimeoutNs && clock.nowNs() - lastBackPressureNs >= deliveryTimeoutNs;
     }
 
     /** Abandons an unacknowledged record. Returns false if the log is too full to notify the client. */
-    private boolean giveUp(final UnackedStream held, final int record, final long last)
+    private boolean abandon(final UnackedStream pending, final int record, final long last)
     {
-        if (held != everyone)
+        if (pending != broadcast)
         {
             final long client = log.buffer().getLong(record + RecordDescriptor.CLIENT_OFFSET);
-            final long reported = held.stream.reportedMessage();
-            final int count = held.countUnreported(record);
-            if (count > 0 && !report(client, held.stream.wireId(), count))
+            final long reported = pending.stream.reportedMessage();
+            final int count = pending.countUnreported(record);
+            if (count > 0 && !reportUndeliverable(client, pending.stream.wireId(), count))
             {
-                held.stream.markReported(reported);
+                pending.stream.markReported(reported);
                 return false;
             }
             // Look up the record again, because appending the notification may have moved it in the log.
-            held.release(retainedIndex.get(held.stream.index(), last));
+            pending.release(retainedIndex.get(pending.stream.index(), last));
             return true;
         }
 
-        held.release(record);
+        pending.release(record);
         counters.add(CounterDescriptor.DELIVERY_TIMEOUTS, count(record));
-        receipts.onGivenUp(last);
-        if (!holders.isAny(record) && !isAlone && peers.isAnybodyMissed())
+        receipts.onUnconfirmed(last);
+        if (!holders.isAny(record) && !isIsolated && peers.expectsOtherNodes())
         {
-            stopHolding(); // This also suppresses the error below until a peer acknowledges a message.
-            errorHandler.onError(new IllegalStateException(ALONE));
+            markIsolated(); // This also suppresses the error below until a peer acknowledges a message.
+            errorHandler.onError(new IllegalStateException(NO_ACK_ERROR));
         }
         return true;
     }
@@ -407,9 +407,10 @@ public final class RetransmitBuffer
     /**
      * Notifies a client that some of its point-to-point messages are undeliverable. Returns false if the log is full.
      */
-    public boolean report(final long clientId, final long to, final int count)
+    public boolean reportUndeliverable(final long clientId, final long to, final int count)
     {
-        final boolean isReported = store.report(clientId, to, count, DeliveryDescriptor.GAP_CAUSE_UNDELIVERABLE);
+        final boolean isReported =
+            store.appendClientGap(clientId, to, count, DeliveryDescriptor.GAP_CAUSE_UNDELIVERABLE);
         counters.add(CounterDescriptor.MESSAGES_UNDELIVERABLE, isReported ? count : 0);
         return isReported;
     }
@@ -417,35 +418,36 @@ public final class RetransmitBuffer
     /** Releases all unacknowledged point-to-point messages of a client without reporting them. */
     public void discard(final long clientId)
     {
-        for (final UnackedStream held : streams)
+        for (final UnackedStream pending : streams)
         {
-            for (int record = held == everyone ? NONE : held.first(); record != NONE; record = held.next(record))
+            for (int record = pending == broadcast ? NONE : pending.first(); record != NONE; record =
+                pending.next(record))
             {
-                if (isHeld(record) && log.buffer().getLong(record + RecordDescriptor.CLIENT_OFFSET) == clientId)
+                if (needsAck(record) && log.buffer().getLong(record + RecordDescriptor.CLIENT_OFFSET) == clientId)
                 {
-                    held.release(record);
+                    pending.release(record);
                 }
             }
         }
     }
 
     /** Stops buffering broadcasts for peers that have not appeared yet. The next ACK from any peer undoes this. */
-    public void stopHolding()
+    public void markIsolated()
     {
-        isAlone = true;
+        isIsolated = true;
     }
 
     /** Releases all unacknowledged broadcasts after this node has changed its ID. */
     public void onRenewal()
     {
-        receipts.onRenewal(everyone.stream.window.highest(), everyone.length == 0);
-        for (int record = everyone.first(); record != NONE; record = everyone.next(record))
+        receipts.onRenewal(broadcast.stream.window.highest(), broadcast.length == 0);
+        for (int record = broadcast.first(); record != NONE; record = broadcast.next(record))
         {
             log.clearUnacked(record);
         }
-        everyone.begin(localNode.origin(), 1);
+        broadcast.begin(localNode.origin(), 1);
         holders.onRenewal();
-        unheldCount = 0;
+        unbufferedCount = 0;
     }
 
     /** Returns the retransmission state of an origin, or null if there is none. */
@@ -462,26 +464,26 @@ public final class RetransmitBuffer
         return null;
     }
 
-    private UnackedStream hold(final Origin stream, final int record)
+    private UnackedStream track(final Origin stream, final int record)
     {
-        UnackedStream held = find(stream);
-        for (int i = 1; i < streams.size() && held == null; i++)
+        UnackedStream pending = find(stream);
+        for (int i = 1; i < streams.size() && pending == null; i++)
         {
-            held = streams.get(i).length == 0 ? streams.get(i) : null;
+            pending = streams.get(i).length == 0 ? streams.get(i) : null;
         }
-        if (held == null)
+        if (pending == null)
         {
-            held = new UnackedStream(clock, localNode, topology, rtt, store, peers, settings);
-            streams.add(held);
+            pending = new UnackedStream(clock, localNode, topology, rtt, store, peers, settings);
+            streams.add(pending);
         }
-        if (held.length == 0 && held != everyone)
+        if (pending.length == 0 && pending != broadcast)
         {
-            held.begin(stream, RecordDescriptor.first(log.buffer(), record));
+            pending.begin(stream, RecordDescriptor.first(log.buffer(), record));
         }
-        return held;
+        return pending;
     }
 
-    private boolean isHeld(final int record)
+    private boolean needsAck(final int record)
     {
         return RecordDescriptor.is(log.buffer(), record, RecordDescriptor.UNACKED);
     }

@@ -27,15 +27,15 @@ final class UnackedStream
     static final int NONE = -1;
 
     /** Maximum number of records that are retransmitted in one burst. */
-    private static final int MAX_REPEATED = 16;
+    private static final int MAX_BURST = 16;
     private static final int MAX_VISITED = 256;
-    private static final long NOBODY = -1;
+    private static final long NO_DESTINATION = -1;
 
     /**
      * Number of RTOs before a broadcast is retransmitted. Anti-entropy starts after one RTO and usually repairs the
      * loss first.
      */
-    private static final int REPEAT_DEADLINES = 4;
+    private static final int RETRANSMIT_RTOS = 4;
 
     private final CycleClock clock;
     private final LocalNode localNode;
@@ -52,11 +52,11 @@ final class UnackedStream
     long spreadTo;
     /** Total length of the unacknowledged records, in bytes. */
     long length;
-    private long repeatFrom;
-    private long repeatedNs;
-    private long lookedNs;
+    private long retransmitFrom;
+    private long retransmittedNs;
+    private long checkedNs;
     private long delayNs;
-    private int repeats;
+    private int retries;
     private int left;
 
     UnackedStream(
@@ -84,16 +84,16 @@ final class UnackedStream
         from = first;
         spreadTo = first;
         length = 0;
-        repeatFrom = 0;
-        repeats = 0;
+        retransmitFrom = 0;
+        retries = 0;
         left = 0;
-        lookedNs = clock.nowNs();
+        checkedNs = clock.nowNs();
     }
 
     void release(final int record)
     {
         length -= RecordDescriptor.aligned(RecordDescriptor.length(log.buffer(), record));
-        repeats = 0;
+        retries = 0;
         log.clearUnacked(record);
     }
 
@@ -153,12 +153,12 @@ final class UnackedStream
      */
     int nextOverdue(final long pushed)
     {
-        if (length == 0 || left == 0 && !isRepeatDue())
+        if (length == 0 || left == 0 && !isRetransmitDue())
         {
             return NONE;
         }
 
-        int record = recordFrom(repeatFrom);
+        int record = recordFrom(retransmitFrom);
         for (int i = 0; i < MAX_VISITED; i++)
         {
             if (record == NONE || log.position(record) >= pushed || ageNs(record) < delayNs)
@@ -167,38 +167,38 @@ final class UnackedStream
                 break;
             }
 
-            repeatFrom = RecordDescriptor.last(log.buffer(), record) + 1;
+            retransmitFrom = RecordDescriptor.last(log.buffer(), record) + 1;
             if (RecordDescriptor.is(log.buffer(), record, RecordDescriptor.UNACKED))
             {
                 left--;
                 return record;
             }
-            record = recordFrom(repeatFrom);
+            record = recordFrom(retransmitFrom);
         }
 
         return NONE;
     }
 
-    private boolean isRepeatDue()
+    private boolean isRetransmitDue()
     {
-        if (clock.nowNs() - lookedNs < CycleClock.MS_NS)
+        if (clock.nowNs() - checkedNs < CycleClock.MS_NS)
         {
             return false;
         }
 
-        lookedNs = clock.nowNs();
-        delayNs = repeatDelayNs();
-        final boolean isConfirmed = from >= repeatFrom;
-        final long pauseNs = Math.max(delayNs, Math.min(ackTimeoutNs, Formulas.backOffNs(repeats)));
-        if (delayNs == NOBODY || !isConfirmed && clock.nowNs() - repeatedNs < pauseNs)
+        checkedNs = clock.nowNs();
+        delayNs = retransmitDelayNs();
+        final boolean isConfirmed = from >= retransmitFrom;
+        final long pauseNs = Math.max(delayNs, Math.min(ackTimeoutNs, Formulas.backOffNs(retries)));
+        if (delayNs == NO_DESTINATION || !isConfirmed && clock.nowNs() - retransmittedNs < pauseNs)
         {
             return false;
         }
 
-        repeats = isConfirmed ? 0 : repeats + 1;
-        repeatedNs = clock.nowNs();
-        repeatFrom = from;
-        left = MAX_REPEATED;
+        retries = isConfirmed ? 0 : retries + 1;
+        retransmittedNs = clock.nowNs();
+        retransmitFrom = from;
+        left = MAX_BURST;
         return true;
     }
 
@@ -206,22 +206,22 @@ final class UnackedStream
      * Returns the delay before a retransmission. The delay is longer outside a full mesh, because a retransmission to
      * random peers mostly sends duplicates.
      */
-    private long repeatDelayNs()
+    private long retransmitDelayNs()
     {
         if (stream.isPointToPoint())
         {
             final Peer peer = peers.find(stream.wireId());
-            final boolean isThere =
+            final boolean isLive =
                 peer != null && peers.isCandidate(peer.address()) && stream.publisher() == localNode.id();
-            return isThere ? rtt.rtoNs(rtt.roundTripNs(peer)) : NOBODY;
+            return isLive ? rtt.rtoNs(rtt.rttNs(peer)) : NO_DESTINATION;
         }
         if (topology.eagerHops() == 0 || peers.livePeerCount() == 0)
         {
-            return NOBODY;
+            return NO_DESTINATION;
         }
 
         return !topology.isFullMesh() ?
-            ackTimeoutNs : Math.min(ackTimeoutNs, REPEAT_DEADLINES * rtt.rtoNs(rtt.roundTripNs()));
+            ackTimeoutNs : Math.min(ackTimeoutNs, RETRANSMIT_RTOS * rtt.rtoNs(rtt.rttNs()));
     }
 
     /** Returns the age of a log record with millisecond resolution, allowing for wraparound of its 32-bit timestamp. */

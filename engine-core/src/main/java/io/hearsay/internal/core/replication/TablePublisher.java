@@ -39,8 +39,8 @@ public final class TablePublisher implements ClientPort
     private final TableStore table;
     private final EngineCounters counters;
     private final Predicate<ClientPort> clients;
-    private final Answer[] answers = new Answer[MAX_PEERS];
-    private final EntryConsumer writer = this::answer;
+    private final Transfer[] transfers = new Transfer[MAX_PEERS];
+    private final EntryConsumer writer = this::transfer;
     private int count;
     private int next;
     private long to;
@@ -70,27 +70,27 @@ public final class TablePublisher implements ClientPort
     /** Schedules the table entries in a range of hash buckets to be sent to a peer. */
     void add(final Peer peer, final int firstBucket, final int lastBucket)
     {
-        final Answer answer = isClosed ? null : find(peer.id());
-        if (answer == null)
+        final Transfer transfer = isClosed ? null : find(peer.id());
+        if (transfer == null)
         {
             counters.increment(CounterDescriptor.REQUESTS_REJECTED);
             return;
         }
 
-        answer.isAsked = true;
+        transfer.hasRequest = true;
         for (int i = firstBucket; i <= lastBucket; i++)
         {
-            answer.asked[i / Long.SIZE] |= 1L << i;
+            transfer.requested[i / Long.SIZE] |= 1L << i;
         }
     }
 
-    private Answer find(final long peerId)
+    private Transfer find(final long peerId)
     {
         for (int i = 0; i < count; i++)
         {
-            if (answers[i].peerId == peerId)
+            if (transfers[i].peerId == peerId)
             {
-                return answers[i];
+                return transfers[i];
             }
         }
         if (count == MAX_PEERS || !isAttached())
@@ -98,10 +98,10 @@ public final class TablePublisher implements ClientPort
             return null;
         }
 
-        answers[count] = answers[count] == null ? new Answer() : answers[count];
-        answers[count].peerId = peerId;
-        answers[count].position = answers[count].end;
-        return answers[count++];
+        transfers[count] = transfers[count] == null ? new Transfer() : transfers[count];
+        transfers[count].peerId = peerId;
+        transfers[count].position = transfers[count].end;
+        return transfers[count++];
     }
 
     private boolean isAttached()
@@ -132,15 +132,15 @@ public final class TablePublisher implements ClientPort
         }
 
         next = next + 1 < count ? next + 1 : 0;
-        final Answer answer = answers[next];
-        to = answer.peerId;
+        final Transfer transfer = transfers[next];
+        to = transfer.peerId;
         written = 0;
-        if (isClosed || topology.isGone(to) || answer.isOver(table, writer))
+        if (isClosed || topology.isGone(to) || transfer.advance(table, writer))
         {
-            Arrays.fill(answer.asked, 0);
-            answer.isAsked = false;
-            answers[next] = answers[--count];
-            answers[count] = answer;
+            Arrays.fill(transfer.requested, 0);
+            transfer.hasRequest = false;
+            transfers[next] = transfers[--count];
+            transfers[count] = transfer;
         }
         return written;
     }
@@ -149,7 +149,7 @@ public final class TablePublisher implements ClientPort
      * Queues a table entry for the requesting peer. Returns false if the ring buffer is full or the limit per duty
      * cycle is reached.
      */
-    private boolean answer(final DirectBuffer buffer, final int offset, final int length)
+    private boolean transfer(final DirectBuffer buffer, final int offset, final int length)
     {
         final boolean isWritten =
             written < ENTRIES_PER_CYCLE && write(PublicationDescriptor.POINT_TO_POINT, buffer, offset, length);
@@ -221,24 +221,24 @@ public final class TablePublisher implements ClientPort
      * The progress of sending requested buckets to one peer. Buckets requested during a table scan wait for the next
      * scan.
      */
-    private static final class Answer
+    private static final class Transfer
     {
-        private final long[] asked = new long[TableStore.BUCKET_COUNT / Long.SIZE];
+        private final long[] requested = new long[TableStore.BUCKET_COUNT / Long.SIZE];
         private final long[] buckets = new long[TableStore.BUCKET_COUNT / Long.SIZE];
-        private boolean isAsked;
+        private boolean hasRequest;
         private long peerId;
         private long position;
         private long end;
 
         /** Continues the table scan. Returns true once all requested entries have been queued for the peer. */
-        private boolean isOver(final TableStore table, final EntryConsumer consumer)
+        private boolean advance(final TableStore table, final EntryConsumer consumer)
         {
-            final boolean isNext = position >= end && isAsked;
+            final boolean isNext = position >= end && hasRequest;
             if (isNext)
             {
-                System.arraycopy(asked, 0, buckets, 0, asked.length);
-                Arrays.fill(asked, 0);
-                isAsked = false;
+                System.arraycopy(requested, 0, buckets, 0, requested.length);
+                Arrays.fill(requested, 0);
+                hasRequest = false;
             }
             // Restart the scan, because compaction may have moved unsent entries to the head of the table.
             if (isNext || position < table.tail())
@@ -247,7 +247,7 @@ public final class TablePublisher implements ClientPort
                 end = table.head();
             }
             position = table.forEach(position, end, buckets, consumer);
-            return position >= end && !isAsked;
+            return position >= end && !hasRequest;
         }
     }
 }

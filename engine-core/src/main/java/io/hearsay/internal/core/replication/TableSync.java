@@ -26,11 +26,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class TableSync
 {
-    private static final int PART_COUNT = 16;
+    private static final int SUBRANGE_COUNT = 16;
     private static final int LAST_BUCKET = TableStore.BUCKET_COUNT - 1;
 
     /** The idle time after which a table sync with one peer is considered over and another peer may be used. */
-    private static final long SILENCE_NS = 200 * CycleClock.MS_NS;
+    private static final long IDLE_TIMEOUT_NS = 200 * CycleClock.MS_NS;
 
     /**
      * The score at which a bucket's initial sync is complete. A matching digest reaches the score immediately. Each
@@ -46,14 +46,14 @@ public final class TableSync
     private final EntryReceiver entryReceiver;
     private final EngineCounters counters;
     private final SyncWriter writer;
-    private final TablePublisher answers;
-    private final UnsafeBuffer wanted = new UnsafeBuffer(new byte[PART_COUNT * RangeFlyweight.LENGTH]);
+    private final TablePublisher tablePublisher;
+    private final UnsafeBuffer wanted = new UnsafeBuffer(new byte[SUBRANGE_COUNT * RangeFlyweight.LENGTH]);
     private int wantedLength;
-    private long askedId;
+    private long syncPeerId;
 
     /** The time at which the last table request was sent or requested entries last arrived. */
     private long activeNs;
-    private long answeredCount;
+    private long receivedCount;
 
     /** The initial sync score of each bucket, up to {@link #COMPARED}. Null unless the initial sync is in progress. */
     private byte[] comparisons;
@@ -68,7 +68,7 @@ public final class TableSync
         final EntryReceiver entryReceiver,
         final EngineCounters counters,
         final SyncWriter writer,
-        final TablePublisher answers)
+        final TablePublisher tablePublisher)
     {
         this.clock = clock;
         this.localNode = localNode;
@@ -78,7 +78,7 @@ public final class TableSync
         this.entryReceiver = entryReceiver;
         this.counters = counters;
         this.writer = writer;
-        this.answers = answers;
+        this.tablePublisher = tablePublisher;
     }
 
     /** Compares a digest from a peer with the local table, and queues a request for the bucket range if they differ. */
@@ -92,7 +92,7 @@ public final class TableSync
             onCompared(peer, first, last, COMPARED);
         }
         else if (wantedLength < wanted.capacity() && !(peer.isNew() && table.isComplete()) &&
-            mayAsk(peer, first, last))
+            mayRequest(peer, first, last))
         {
             if ((first == last || table.digest(first, last) == 0) && !table.isFull())
             {
@@ -115,7 +115,7 @@ public final class TableSync
      */
     private void onCompared(final Peer peer, final int first, final int last, final int weight)
     {
-        if (table.isComplete() || peer.isNew() && isAnybodyElse())
+        if (table.isComplete() || peer.isNew() && mayHaveSyncedPeer())
         {
             return;
         }
@@ -130,14 +130,14 @@ public final class TableSync
         {
             comparisons = null;
             table.complete();
-            sender.settle();
+            sender.onInitialSyncComplete();
         }
     }
 
     /**
      * Returns true if a live peer has a complete table, or a discovered node that has not yet responded might have one.
      */
-    private boolean isAnybodyElse()
+    private boolean mayHaveSyncedPeer()
     {
         for (int i = 0; i < peers.candidateCount(); i++)
         {
@@ -155,15 +155,15 @@ public final class TableSync
      * Returns true if a bucket range may be requested from a peer. While a sync is in progress, only subranges from the
      * same peer are requested.
      */
-    private boolean mayAsk(final Peer peer, final int first, final int last)
+    private boolean mayRequest(final Peer peer, final int first, final int last)
     {
-        if (entryReceiver.responseCount() != answeredCount)
+        if (entryReceiver.responseCount() != receivedCount)
         {
-            answeredCount = entryReceiver.responseCount();
+            receivedCount = entryReceiver.responseCount();
             activeNs = clock.nowNs();
         }
 
-        return clock.nowNs() - activeNs >= SILENCE_NS || peer.id() == askedId && last - first < LAST_BUCKET;
+        return clock.nowNs() - activeNs >= IDLE_TIMEOUT_NS || peer.id() == syncPeerId && last - first < LAST_BUCKET;
     }
 
     /** Requests the bucket ranges whose digests differed in the PullSync packet that was just processed. */
@@ -171,7 +171,7 @@ public final class TableSync
     {
         if (wantedLength > 0 && sendRequest(peer, wantedLength))
         {
-            askedId = peer.id();
+            syncPeerId = peer.id();
             activeNs = clock.nowNs();
         }
         wantedLength = 0;
@@ -216,11 +216,11 @@ public final class TableSync
             {
                 if (first == last || RangeFlyweight.origin(buffer, at) == 0)
                 {
-                    answers.add(peer, first, last);
+                    tablePublisher.add(peer, first, last);
                 }
                 else if (sender.isReady(clock.nowNs()))
                 {
-                    sendParts(peer, first, last);
+                    sendSubrangeDigests(peer, first, last);
                 }
             }
         }
@@ -232,13 +232,13 @@ public final class TableSync
         return RangeFlyweight.origin(buffer, at) != table.digest(first, last);
     }
 
-    private void sendParts(final Peer peer, final int first, final int last)
+    private void sendSubrangeDigests(final Peer peer, final int first, final int last)
     {
-        final int partLength = (last - first + PART_COUNT) / PART_COUNT;
+        final int subrangeLength = (last - first + SUBRANGE_COUNT) / SUBRANGE_COUNT;
         writer.begin();
-        for (int i = first; i <= last; i += partLength)
+        for (int i = first; i <= last; i += subrangeLength)
         {
-            writer.addBuckets(i, Math.min(last, i + partLength - 1));
+            writer.addBuckets(i, Math.min(last, i + subrangeLength - 1));
         }
         writer.seal();
         writer.sendTo(peer.address());

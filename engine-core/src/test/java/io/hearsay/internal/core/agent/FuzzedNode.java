@@ -122,7 +122,7 @@ final class FuzzedNode
         final long used = state.store.log().head() - state.store.log().tail();
         assertTrue(used >= 0 && used <= LOG_LENGTH, () -> "The number of bytes in the log is out of range: " + used);
         assertTrue(state.store.origins().count() <= MAX_ORIGINS, "Too many origins");
-        assertTrue(state.peers.provenCount() <= MAX_PEERS, "Too many peers");
+        assertTrue(state.peers.peerCount() <= MAX_PEERS, "Too many peers");
         assertTrue(state.peers.candidateCount() <= MAX_PEERS, "Too many candidates");
     }
 }

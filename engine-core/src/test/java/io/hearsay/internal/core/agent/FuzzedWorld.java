@@ -58,7 +58,7 @@ final class FuzzedWorld
         {
             step(MS_NS);
         }
-        assertEquals(1, victim.agent.state().peers.provenCount());
+        assertEquals(1, victim.agent.state().peers.peerCount());
     }
 
     /**

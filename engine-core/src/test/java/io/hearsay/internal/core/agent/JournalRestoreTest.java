@@ -57,13 +57,13 @@ class JournalRestoreTest
         final Origin origin = restore().store.origins().find(7);
 
         final long live = 3L << 30;
-        assertFalse(origin.window.isTooFar(live, width));
+        assertFalse(origin.window.isBeyondWindow(live, width));
         origin.window.jump(live, live, width);
         origin.accept(live, live, 1);
         assertEquals(100, origin.window.contiguous());
         assertEquals(live - 101, origin.window.missingCount());
-        assertFalse(origin.window.isTooFar(live + width - 1, width));
-        assertTrue(origin.window.isTooFar(live + width, width), "The receive window should jump only once");
+        assertFalse(origin.window.isBeyondWindow(live + width - 1, width));
+        assertTrue(origin.window.isBeyondWindow(live + width, width), "The receive window should jump only once");
     }
 
     @Test

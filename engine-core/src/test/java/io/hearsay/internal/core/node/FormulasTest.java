@@ -58,18 +58,18 @@ class FormulasTest
     @Test
     void shouldBoundTimeouts()
     {
-        assertEquals(300 * MS_NS, Formulas.ackDeadlineNs(0, 500_000, 300 * MS_NS));
-        assertEquals(5 * MS_NS, Formulas.ackDeadlineNs(1, 500_000, 300 * MS_NS));
-        assertEquals(31 * MS_NS, Formulas.ackDeadlineNs(10 * MS_NS, 500_000, 300 * MS_NS));
-        assertEquals(300 * MS_NS, Formulas.ackDeadlineNs(1_000 * MS_NS, 500_000, 300 * MS_NS));
-        assertEquals(MS_NS, Formulas.ackDeadlineNs(1, 500_000, MS_NS), "never above the timeout");
-        assertEquals(300 * MS_NS, Formulas.pullDeadlineNs(0, false, 300 * MS_NS));
-        assertEquals(10 * MS_NS, Formulas.pullDeadlineNs(1, false, 300 * MS_NS));
-        assertEquals(30 * MS_NS, Formulas.pullDeadlineNs(10 * MS_NS, false, 300 * MS_NS));
-        assertEquals(300 * MS_NS, Formulas.pullDeadlineNs(101 * MS_NS, false, 300 * MS_NS));
-        assertEquals(300 * MS_NS, Formulas.pullDeadlineNs(0, true, 300 * MS_NS));
-        assertEquals(2 * MS_NS, Formulas.pullDeadlineNs(1, true, 300 * MS_NS));
-        assertEquals(30 * MS_NS, Formulas.pullDeadlineNs(10 * MS_NS, true, 300 * MS_NS), "high RTT");
+        assertEquals(300 * MS_NS, Formulas.minRtoNs(0, 500_000, 300 * MS_NS));
+        assertEquals(5 * MS_NS, Formulas.minRtoNs(1, 500_000, 300 * MS_NS));
+        assertEquals(31 * MS_NS, Formulas.minRtoNs(10 * MS_NS, 500_000, 300 * MS_NS));
+        assertEquals(300 * MS_NS, Formulas.minRtoNs(1_000 * MS_NS, 500_000, 300 * MS_NS));
+        assertEquals(MS_NS, Formulas.minRtoNs(1, 500_000, MS_NS), "never above the timeout");
+        assertEquals(300 * MS_NS, Formulas.requestTimeoutNs(0, false, 300 * MS_NS));
+        assertEquals(10 * MS_NS, Formulas.requestTimeoutNs(1, false, 300 * MS_NS));
+        assertEquals(30 * MS_NS, Formulas.requestTimeoutNs(10 * MS_NS, false, 300 * MS_NS));
+        assertEquals(300 * MS_NS, Formulas.requestTimeoutNs(101 * MS_NS, false, 300 * MS_NS));
+        assertEquals(300 * MS_NS, Formulas.requestTimeoutNs(0, true, 300 * MS_NS));
+        assertEquals(2 * MS_NS, Formulas.requestTimeoutNs(1, true, 300 * MS_NS));
+        assertEquals(30 * MS_NS, Formulas.requestTimeoutNs(10 * MS_NS, true, 300 * MS_NS), "high RTT");
     }
 
     @Test

@@ -37,7 +37,7 @@ class MessageStoreTest
                 }
             }
 
-            assertTrue(node.store.makeOriginRoom());
+            assertTrue(node.store.ensureOriginCapacity());
 
             assertNull(node.store.origins().find(idle));
             assertEquals(idle == 1 ? 1 : 1 + (idle - 1) / 26, fixture.count(CounterDescriptor.ORIGINS_EVICTED));
@@ -52,18 +52,18 @@ class MessageStoreTest
         append(node.store.origins().find(150));
         for (int i = 0; i < MAX_ORIGINS - 2; i++)
         {
-            assertTrue(node.store.makeOriginRoom());
+            assertTrue(node.store.ensureOriginCapacity());
             // Sequence 1 is missing, so the new origin is not idle.
             node.store.origins().add(1_000_000 + i, 0, 0).accept(2, 2, 0);
         }
         assertNotNull(node.store.origins().find(150));
         assertEquals(0, node.store.log().tail());
 
-        assertTrue(node.store.makeOriginRoom());
+        assertTrue(node.store.ensureOriginCapacity());
         assertNull(node.store.origins().find(150));
         assertEquals(node.store.log().head(), node.store.log().tail());
         node.store.origins().add(2_000_000, 0, 0).accept(2, 2, 0);
-        assertFalse(node.store.makeOriginRoom());
+        assertFalse(node.store.ensureOriginCapacity());
     }
 
     private void fill()

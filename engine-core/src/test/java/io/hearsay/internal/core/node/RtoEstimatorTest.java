@@ -13,14 +13,14 @@ class RtoEstimatorTest
     @Test
     void shouldReturnZeroWithoutSamples()
     {
-        assertEquals(0, estimator.overdueNs());
+        assertEquals(0, estimator.rtoNs());
     }
 
     @Test
     void shouldBeThreeTimesTheFirstSample()
     {
         estimator.onSample(10 * MS_NS);
-        assertEquals(30 * MS_NS, estimator.overdueNs());
+        assertEquals(30 * MS_NS, estimator.rtoNs());
     }
 
     @Test
@@ -30,7 +30,7 @@ class RtoEstimatorTest
         {
             estimator.onSample(10 * MS_NS);
         }
-        assertEquals(10 * MS_NS, estimator.overdueNs(), 100);
+        assertEquals(10 * MS_NS, estimator.rtoNs(), 100);
     }
 
     @Test
@@ -40,11 +40,11 @@ class RtoEstimatorTest
         {
             estimator.onSample(i % 2 == 0 ? MS_NS : 20 * MS_NS);
         }
-        assertTrue(estimator.overdueNs() > 40 * MS_NS, "RTO: " + estimator.overdueNs());
+        assertTrue(estimator.rtoNs() > 40 * MS_NS, "RTO: " + estimator.rtoNs());
         for (int i = 0; i < 100; i++)
         {
             estimator.onSample(MS_NS);
         }
-        assertTrue(estimator.overdueNs() < 2 * MS_NS, "RTO: " + estimator.overdueNs());
+        assertTrue(estimator.rtoNs() < 2 * MS_NS, "RTO: " + estimator.rtoNs());
     }
 }

@@ -64,7 +64,7 @@ final class OriginModel
                 if (random.nextInt(20) == 0)
                 {
                     requiredFrom = Math.min(requiredFrom, Math.max(first, base + 1));
-                    origin.window.owe(first);
+                    origin.window.requireFrom(first);
                 }
                 break;
 
@@ -114,7 +114,7 @@ final class OriginModel
         final Long nextMissing = missing.ceiling(from);
         final long expected = nextMissing == null ? Math.max(from, highest + 1) : nextMissing;
         assertEquals(expected, origin.window.nextMissing(from));
-        final long end = origin.window.endOfLacking(expected);
+        final long end = origin.window.endOfMissing(expected);
         assertTrue(end >= expected);
         assertTrue(expected > highest ? end == Long.MAX_VALUE :
             missing.subSet(expected, end + 1).size() == end - expected + 1);
@@ -123,7 +123,7 @@ final class OriginModel
     private void checkVotes(final Hole hole, final long sequence, final boolean isExact)
     {
         final int expected = Long.bitCount(votes.getOrDefault(sequence, 0L));
-        final int actual = Long.bitCount(hole.deniedBy());
+        final int actual = Long.bitCount(hole.unavailableAt());
         assertTrue(isExact ? actual == expected : actual <= expected,
             "unavailable votes for " + sequence + ": " + actual + " instead of " + expected);
     }
@@ -172,7 +172,7 @@ final class OriginModel
         boolean isGrowable = false;
         for (Hole hole = origin.window.firstHole(); hole != null; hole = hole.next())
         {
-            isGrowable = hole.last() == highest && hole.deniedBy() == 0;
+            isGrowable = hole.last() == highest && hole.unavailableAt() == 0;
         }
 
         return isGrowable;
@@ -203,7 +203,7 @@ final class OriginModel
 
     private void reportUnavailable(final long first, final long last, final int bit)
     {
-        origin.window.deny(first, last, bit, false);
+        origin.window.markUnavailable(first, last, bit, false);
         for (final long sequence : missing.subSet(first, last + 1))
         {
             votes.merge(sequence, 1L << bit, (a, b) -> a | b);

@@ -26,7 +26,7 @@ class OriginTableTest
         assertSame(origin, table.find(-1));
         assertSame(origin, table.at(origin.index()));
         assertEquals(10, origin.window.base());
-        assertEquals(0, table.forget(origin));
+        assertEquals(0, table.evict(origin));
         assertNull(table.find(-1));
         assertNull(table.at(origin.index()));
         assertEquals(10, table.tombstone(-1));
@@ -44,7 +44,7 @@ class OriginTableTest
         }
         assertTrue(table.isFull());
         final int index = table.find(2).index();
-        table.forget(table.find(2));
+        table.evict(table.find(2));
         assertFalse(table.isFull());
         assertEquals(index, table.add(77, 0, 0).index());
         assertTrue(table.isFull());
@@ -58,7 +58,7 @@ class OriginTableTest
         {
             final Origin origin = table.add(base, 0, 0);
             origin.accept(1, 50, 0);
-            table.forget(origin);
+            table.evict(origin);
             final Origin again = table.add(base, base, 0);
             assertEquals(50, again.window.base());
             assertEquals(0, table.tombstone(base), "the receive window replaces the tombstone");
@@ -76,7 +76,7 @@ class OriginTableTest
         origin.accept(10, 10, 0);
         origin.accept(20, 20, 0);
         assertEquals(free - 2, table.holes().freeCount());
-        table.forget(origin);
+        table.evict(origin);
         assertEquals(free, table.holes().freeCount());
     }
 
@@ -126,7 +126,7 @@ class OriginTableTest
                     final Origin origin = tested.find(id);
                     assertSame(origin, tested.at(origin.index()));
                     assertEquals(known.remove(id), origin.window.highest());
-                    tested.forget(origin);
+                    tested.evict(origin);
                     tombstones.put(id, origin.window.highest());
                     assertEquals(origin.window.highest(), tested.tombstone(id), "fresh tombstone");
                 }
@@ -167,6 +167,6 @@ class OriginTableTest
         {
             origin.accept(origin.window.base() + 1, highest, 0);
         }
-        return table.forget(origin);
+        return table.evict(origin);
     }
 }

@@ -69,17 +69,17 @@ class OriginTest
     void shouldTrackRejectedMessagesUntilAccepted()
     {
         origin.accept(101, 105, 0);
-        origin.window.refused(106, 108, 1);
+        origin.window.onRejected(106, 108, 1);
         origin.window.missingUpTo(108, 1, 1);
-        assertTrue(origin.window.isRefused());
-        origin.window.refused(107, 107, 5);
+        assertTrue(origin.window.hasRejected());
+        origin.window.onRejected(107, 107, 5);
         assertEquals(1, origin.window.firstHole().sinceNs(), "only the next expected sequence resets the age");
-        origin.window.refused(106, 106, 6);
+        origin.window.onRejected(106, 106, 6);
         assertEquals(6, origin.window.firstHole().sinceNs());
         origin.accept(106, 107, 7);
-        assertTrue(origin.window.isRefused());
+        assertTrue(origin.window.hasRejected());
         origin.accept(108, 108, 7);
-        assertFalse(origin.window.isRefused());
+        assertFalse(origin.window.hasRejected());
     }
 
     @Test
@@ -89,7 +89,7 @@ class OriginTest
         assertEquals(100, origin.window.highest());
         assertEquals(3, origin.window.classify(101, 103));
         assertEquals(101, origin.window.nextMissing(1));
-        assertEquals(Long.MAX_VALUE, origin.window.endOfLacking(101));
+        assertEquals(Long.MAX_VALUE, origin.window.endOfMissing(101));
     }
 
     @Test
@@ -100,7 +100,7 @@ class OriginTest
         assertTrue(origin.window.isHistoryOpen());
         assertEquals(111, origin.window.begin());
         assertFalse(origin.window.isWaiting(), "ordered delivery has not started");
-        origin.window.owe(101);
+        origin.window.requireFrom(101);
         assertEquals(101, origin.window.begin());
         assertEquals(40, origin.dropHistory());
         assertEquals(100, origin.window.base());
@@ -136,12 +136,12 @@ class OriginTest
     void shouldCountOneUnavailableVotePerPeer()
     {
         origin.accept(111, 120, 0);
-        origin.window.deny(1, 1_000, 5, false);
-        origin.window.deny(101, 110, 5, false);
-        assertEquals(1, Long.bitCount(origin.window.firstHole().deniedBy()));
-        origin.window.deny(101, 110, 63, true);
-        assertEquals(2, Long.bitCount(origin.window.firstHole().deniedBy()));
-        assertTrue(origin.window.firstHole().isDeniedByOrigin());
+        origin.window.markUnavailable(1, 1_000, 5, false);
+        origin.window.markUnavailable(101, 110, 5, false);
+        assertEquals(1, Long.bitCount(origin.window.firstHole().unavailableAt()));
+        origin.window.markUnavailable(101, 110, 63, true);
+        assertEquals(2, Long.bitCount(origin.window.firstHole().unavailableAt()));
+        assertTrue(origin.window.firstHole().isUnavailableAtOrigin());
         assertNull(origin.window.firstHole().next());
     }
 

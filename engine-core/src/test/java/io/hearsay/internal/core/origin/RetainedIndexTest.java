@@ -55,12 +55,12 @@ class RetainedIndexTest
             final int count = 512 - 2;
             for (int page = 0; page < count; page++)
             {
-                assertTrue(index.hasRoom(1));
+                assertTrue(index.hasCapacity(1));
                 index.put(7, page * 128L + 1, 1, 8);
             }
             assertEquals(count, index.pagesInUse());
-            assertTrue(index.hasRoom(1));
-            assertFalse(index.hasRoom(128));
+            assertTrue(index.hasCapacity(1));
+            assertFalse(index.hasCapacity(128));
             assertEquals(RetainedIndex.NOT_RETAINED, index.get(7, 2), "a used page was not cleared");
             for (int page = 0; page < count; page++)
             {
@@ -142,7 +142,7 @@ class RetainedIndexTest
             tested.putGap(origin, first, offset);
             model.put(first, ~offset);
         }
-        else if (random.nextBoolean() && tested.hasRoom(count))
+        else if (random.nextBoolean() && tested.hasCapacity(count))
         {
             tested.put(origin, first, count, offset);
             for (int i = 0; i < count; i++)

@@ -127,7 +127,7 @@ class RetainedRangesTest
                 final long from = Math.max(origin.window.base() + 1, origin.window.highest() - random.nextInt(SPAN));
                 final long first = random.nextInt(3) == 0 ?
                     origin.window.highest() + 1 + random.nextInt(3) : origin.window.nextMissing(from);
-                final long end = Math.min(origin.window.endOfLacking(first), first + random.nextInt(80));
+                final long end = Math.min(origin.window.endOfMissing(first), first + random.nextInt(80));
                 accept(first, end);
                 break;
         }
@@ -167,10 +167,10 @@ class RetainedRangesTest
         final int next = available.nextSetBit((int)from);
         final boolean isAny = next >= 0 && next <= to;
         assertEquals(isAny ? next : to + 1, ranges.next(origin, from, to));
-        assertEquals(isAny, ranges.isAny(origin, from, to));
+        assertEquals(isAny, ranges.hasAny(origin, from, to));
         assertEquals(
             available.isEmpty() ? origin.window.highest() + 1 : available.nextSetBit(0), ranges.lowest(origin));
-        assertEquals(!available.isEmpty(), ranges.isAny(origin));
+        assertEquals(!available.isEmpty(), ranges.hasAny(origin));
         if (isAny && !retained.get(next))
         {
             int end = next;

@@ -21,7 +21,7 @@ class PathMtuTest
     {
         assertEquals(INTERFACE_LENGTH, path.length());
         assertEquals(1, search(INTERFACE_LENGTH));
-        assertFalse(path.isThin());
+        assertFalse(path.isReduced());
     }
 
     @ParameterizedTest
@@ -31,7 +31,7 @@ class PathMtuTest
         final int probes = search(mtu);
 
         assertEquals(mtu, path.length());
-        assertTrue(path.isThin());
+        assertTrue(path.isReduced());
         final int baseProbes = mtu < 1_152 ? 12 : 0;
         assertTrue(probes <= 3 * 11 + baseProbes, "probes: " + probes);
         assertEquals((mtu == 508 ? 3 : 4) + baseProbes, search(mtu), "nothing changed");
@@ -54,15 +54,15 @@ class PathMtuTest
         {
             assertEquals(INTERFACE_LENGTH, path.next());
             probe(10 * i);
-            path.onAnswer(10 * i + 1);
+            path.onAck(10 * i + 1);
         }
         assertEquals(INTERFACE_LENGTH, path.next());
         probe(100);
-        path.onAnswer(101);
-        path.onAnswer(100); // The probe's ACK arrives after the ACK of the control probe.
+        path.onAck(101);
+        path.onAck(100); // The probe's ACK arrives after the ACK of the control probe.
 
         assertEquals(PathMtu.FOUND, path.next());
-        assertFalse(path.isThin());
+        assertFalse(path.isReduced());
     }
 
     @Test
@@ -72,7 +72,7 @@ class PathMtuTest
         {
             assertEquals(INTERFACE_LENGTH, path.next());
             probe(10 * i);
-            path.onAnswer(10 * i - 10);
+            path.onAck(10 * i - 10);
             assertFalse(path.isReady());
         }
         assertEquals(INTERFACE_LENGTH, path.length());
@@ -82,11 +82,11 @@ class PathMtuTest
     void shouldReportMtuBelowMinimumOnce()
     {
         search(1_152);
-        assertFalse(path.isNewlyTooThin());
+        assertFalse(path.pollBelowMinimum());
         search(1_151);
 
-        assertTrue(path.isNewlyTooThin());
-        assertFalse(path.isNewlyTooThin());
+        assertTrue(path.pollBelowMinimum());
+        assertFalse(path.pollBelowMinimum());
     }
 
     private void probe(final long number)
@@ -110,9 +110,9 @@ class PathMtuTest
             path.onControl(packetNumber + 1);
             if (length <= mtu)
             {
-                path.onAnswer(packetNumber);
+                path.onAck(packetNumber);
             }
-            path.onAnswer(packetNumber + 1);
+            path.onAck(packetNumber + 1);
         }
 
         return probeCount;

@@ -15,7 +15,7 @@ class PeerBitsTest
     {
         assertEquals(64, IntStream.range(0, 64).map((i) -> bits.take()).filter((bit) -> bit >= 0 && bit < 64)
             .distinct().count());
-        bits.giveBack(17);
+        bits.release(17);
         assertEquals(17, bits.take());
     }
 

@@ -91,7 +91,7 @@ class PeerSelectionTest
         }
         assertEquals(0, table.select(selected, 3, NONE, NONE));
         assertEquals(121, table.clusterSize());
-        assertTrue(table.isAnybodyExpected());
+        assertTrue(table.hasPendingCandidates());
 
         receiveFrom(7, 77);
         receiveFrom(8, 78);
@@ -129,7 +129,7 @@ class PeerSelectionTest
             }
 
             @Override
-            public void onForgotten(final Peer peer)
+            public void onRemoved(final Peer peer)
             {
             }
         };

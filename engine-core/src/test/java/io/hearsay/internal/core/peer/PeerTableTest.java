@@ -39,7 +39,7 @@ class PeerTableTest
         }
 
         @Override
-        public void onForgotten(final Peer peer)
+        public void onRemoved(final Peer peer)
         {
             events.add("evicted " + peer.id());
         }
@@ -56,13 +56,13 @@ class PeerTableTest
         table.discovery().discover(3);
         assertEquals(2, table.clusterSize());
         assertTrue(table.isCandidate(3));
-        assertEquals(0, table.provenCount());
+        assertEquals(0, table.peerCount());
         assertEquals(0, table.livePeerCount());
         final Peer peer = receiveFrom(3, 77);
         assertSame(peer, table.at(3));
         assertSame(peer, table.find(77));
         assertTrue(peer.isVerified());
-        assertEquals(1, table.provenCount());
+        assertEquals(1, table.peerCount());
         assertEquals(1, table.livePeerCount());
         assertEquals(1, table.candidateCount());
     }
@@ -264,7 +264,7 @@ class PeerTableTest
         assertTrue(table.isCandidate(3));
         assertNull(receiveFrom(3, 77), "a late packet from the old incarnation is ignored");
         assertSame(next, table.at(3));
-        assertEquals(1, table.provenCount());
+        assertEquals(1, table.peerCount());
         assertEquals(1, table.candidateCount());
     }
 
@@ -369,7 +369,7 @@ class PeerTableTest
         assertNull(table.find(77));
         assertFalse(table.isCandidate(9));
         assertFalse(transport.isRetained(9));
-        assertEquals(0, table.provenCount());
+        assertEquals(0, table.peerCount());
         assertEquals(1, counters.get(CounterDescriptor.PEERS_EVICTED));
     }
 
@@ -431,17 +431,17 @@ class PeerTableTest
     void shouldTrackMinimumRecentRtt()
     {
         final Peer peer = new Peer(1, 0, 0);
-        assertEquals(0, peer.roundTripNs());
-        peer.onRoundTrip(500, 0);
-        peer.onRoundTrip(300, 10);
-        peer.onRoundTrip(900, 20);
-        assertEquals(300, peer.roundTripNs());
-        peer.onRoundTrip(800, SECOND_NS);
-        assertEquals(300, peer.roundTripNs());
-        peer.onRoundTrip(850, 2 * SECOND_NS);
-        assertEquals(800, peer.roundTripNs());
-        peer.onRoundTrip(0, 2 * SECOND_NS);
-        assertEquals(1, peer.roundTripNs());
+        assertEquals(0, peer.rttNs());
+        peer.onRttSample(500, 0);
+        peer.onRttSample(300, 10);
+        peer.onRttSample(900, 20);
+        assertEquals(300, peer.rttNs());
+        peer.onRttSample(800, SECOND_NS);
+        assertEquals(300, peer.rttNs());
+        peer.onRttSample(850, 2 * SECOND_NS);
+        assertEquals(800, peer.rttNs());
+        peer.onRttSample(0, 2 * SECOND_NS);
+        assertEquals(1, peer.rttNs());
     }
 
     @Test
@@ -454,23 +454,23 @@ class PeerTableTest
             peer.onAckTimeout(100, nowNs + i, nowNs + 300 * MS_NS); // Timeouts from a single burst count once.
         }
         peer.onAckTimeout(100, nowNs + 300 * MS_NS, nowNs + 600 * MS_NS);
-        assertEquals(Integer.MAX_VALUE, peer.askedLength());
+        assertEquals(Integer.MAX_VALUE, peer.ackLengthLimit());
         peer.onAckTimeout(100, nowNs + 600 * MS_NS, nowNs + 900 * MS_NS);
-        assertEquals(100, peer.askedLength());
+        assertEquals(100, peer.ackLengthLimit());
         receiveFrom(3, 77);
-        assertEquals(100, peer.askedLength(), "inbound packets do not prove that pushes arrive");
+        assertEquals(100, peer.ackLengthLimit(), "inbound packets do not prove that pushes arrive");
         peer.onPushAck(99);
-        assertEquals(100, peer.askedLength(), "an ACK for a shorter push does not lift the limit");
+        assertEquals(100, peer.ackLengthLimit(), "an ACK for a shorter push does not lift the limit");
         for (int i = 3; i < 6; i++)
         {
-            assertEquals(100, peer.askedLength());
+            assertEquals(100, peer.ackLengthLimit());
             peer.onAckTimeout(50, nowNs + i * 300 * MS_NS, nowNs + (i + 1) * 300 * MS_NS);
         }
-        assertEquals(0, peer.askedLength(), "short pushes time out too");
+        assertEquals(0, peer.ackLengthLimit(), "short pushes time out too");
         peer.onPushAck(50);
-        assertEquals(100, peer.askedLength());
+        assertEquals(100, peer.ackLengthLimit());
         peer.onPushAck(100);
-        assertEquals(Integer.MAX_VALUE, peer.askedLength());
+        assertEquals(Integer.MAX_VALUE, peer.ackLengthLimit());
         assertNotEquals(0, peer.lastSeenNs());
     }
 

@@ -100,7 +100,7 @@ class ProbeScheduleTest implements PeerHandler
         }
         // Each unlisted peer needs five probes, and the failed peers use half of the probe budget.
         runUntilNs(nowNs + 2_500 * MS_NS + 12 * SECOND_NS);
-        assertEquals(DEAD_COUNT, table.provenCount());
+        assertEquals(DEAD_COUNT, table.peerCount());
     }
 
     @Override
@@ -110,7 +110,7 @@ class ProbeScheduleTest implements PeerHandler
     }
 
     @Override
-    public void onForgotten(final Peer peer)
+    public void onRemoved(final Peer peer)
     {
         assertEquals(peer, table.find(peer.id()));
     }

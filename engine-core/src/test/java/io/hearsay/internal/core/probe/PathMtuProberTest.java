@@ -58,7 +58,7 @@ class PathMtuProberTest
                     .from(ack.address, PacketFlyweight.PUSH_ACK).to(NodeFixture.NODE_ID).ack(ack.packetNumber)
                     .bytes());
             }
-            assertEquals(sender.interfaceLength(), sender.shortestLength(), "after " + i + " ms");
+            assertEquals(sender.interfaceLength(), sender.minPathMtu(), "after " + i + " ms");
         }
     }
 

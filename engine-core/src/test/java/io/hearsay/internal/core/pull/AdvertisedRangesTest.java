@@ -40,11 +40,11 @@ class AdvertisedRangesTest
     {
         ranges.add(origin, 3, 10, 20);
         ranges.add(origin, 4, 10, 20);
-        ranges.onUnanswered(origin, 3);
+        ranges.onTimeout(origin, 3);
         ranges.retract(origin, 3, 14, 15);
         assertEquals(List.of("4: 10-20", "3: 10-13", "3: 16-20"), list());
         final AdvertisedRange rest = origin.advertisedRanges.next().next().next();
-        assertEquals(1, rest.unanswered(), "a split range inherits the timeout count");
+        assertEquals(1, rest.timeoutCount(), "a split range inherits the timeout count");
         ranges.retract(origin, 3, 1, 11);
         ranges.retract(origin, 3, 18, 100);
         assertEquals(List.of("4: 10-20", "3: 12-13", "3: 16-17"), list());
@@ -57,19 +57,19 @@ class AdvertisedRangesTest
     void shouldStopRequestingAfterThreeTimeouts()
     {
         ranges.add(origin, 3, 10, 20);
-        ranges.onUnanswered(origin, 3);
-        ranges.onUnanswered(origin, 3);
-        ranges.onAnswered(origin, 3);
-        ranges.onUnanswered(origin, 3);
-        ranges.onUnanswered(origin, 3);
-        ranges.onUnanswered(origin, 4);
-        assertTrue(ranges.isAnyAsked(origin));
-        ranges.onUnanswered(origin, 3);
-        ranges.onUnanswered(origin, 3);
-        assertFalse(ranges.isAnyAsked(origin));
+        ranges.onTimeout(origin, 3);
+        ranges.onTimeout(origin, 3);
+        ranges.onResponse(origin, 3);
+        ranges.onTimeout(origin, 3);
+        ranges.onTimeout(origin, 3);
+        ranges.onTimeout(origin, 4);
+        assertTrue(ranges.isAnyRequestable(origin));
+        ranges.onTimeout(origin, 3);
+        ranges.onTimeout(origin, 3);
+        assertFalse(ranges.isAnyRequestable(origin));
         assertEquals(1, fixture.count(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
         ranges.add(origin, 3, 10, 20);
-        assertTrue(ranges.isAnyAsked(origin), "the range was advertised again");
+        assertTrue(ranges.isAnyRequestable(origin), "the range was advertised again");
         assertEquals(List.of("3: 10-20"), list());
     }
 
@@ -80,18 +80,18 @@ class AdvertisedRangesTest
         ranges.add(origin, 3, 1, 2);
         for (int i = 0; i < 3; i++)
         {
-            ranges.onUnanswered(origin, 3);
+            ranges.onTimeout(origin, 3);
         }
         origin.accept(3, 3, 0);
         ranges.purge(origin);
-        assertTrue(ranges.isClaimed(origin, 1, 2), "a gap is not declared yet");
+        assertTrue(ranges.isAdvertised(origin, 1, 2), "a gap is not declared yet");
         ranges.retract(origin, 3, 1, 2);
-        assertFalse(ranges.isClaimed(origin, 1, 2));
+        assertFalse(ranges.isAdvertised(origin, 1, 2));
 
         ranges.add(origin, 3, 1, 9);
         for (int i = 0; i < 3; i++)
         {
-            ranges.onUnanswered(origin, 3);
+            ranges.onTimeout(origin, 3);
         }
         origin.accept(1, 2, 0);
         ranges.purge(origin);
@@ -109,7 +109,7 @@ class AdvertisedRangesTest
         assertEquals(1, fixture.count(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
         for (int i = 0; i < 3; i++)
         {
-            ranges.onUnanswered(origin, 7);
+            ranges.onTimeout(origin, 7);
         }
         ranges.add(origin, 100, 10, 20);
         assertEquals(64, list().size());
@@ -137,15 +137,15 @@ class AdvertisedRangesTest
     void shouldFindMissingMessagesAdvertisedByLivePeers()
     {
         ranges.add(origin, 3, 10, 20);
-        assertFalse(ranges.isClaimed(origin, 15, 15), "not live");
+        assertFalse(ranges.isAdvertised(origin, 15, 15), "not live");
         node.peers.onPacket(3, 77, 100, 1);
-        assertTrue(ranges.isClaimed(origin, 20, 30));
-        assertFalse(ranges.isClaimed(origin, 21, 30));
-        assertFalse(ranges.isClaimed(origin, 1, 9));
+        assertTrue(ranges.isAdvertised(origin, 20, 30));
+        assertFalse(ranges.isAdvertised(origin, 21, 30));
+        assertFalse(ranges.isAdvertised(origin, 1, 9));
         origin.accept(10, 15, 0);
-        assertFalse(ranges.isLackingClaimed(origin, 3, 1, 15));
-        assertTrue(ranges.isLackingClaimed(origin, 3, 1, 16));
-        assertFalse(ranges.isLackingClaimed(origin, 4, 1, 16));
+        assertFalse(ranges.advertisesMissing(origin, 3, 1, 15));
+        assertTrue(ranges.advertisesMissing(origin, 3, 1, 16));
+        assertFalse(ranges.advertisesMissing(origin, 4, 1, 16));
     }
 
     @Test
@@ -166,8 +166,8 @@ class AdvertisedRangesTest
         assertNull(third.advertisedRanges.next());
         assertEquals(9, fixture.count(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
         ranges.retract(other, 3, 3, 3); // The pool is too full to split the range, so its upper half is dropped.
-        assertFalse(ranges.isLackingClaimed(other, 3, 3, 5));
-        assertTrue(ranges.isLackingClaimed(other, 3, 1, 2));
+        assertFalse(ranges.advertisesMissing(other, 3, 3, 5));
+        assertTrue(ranges.advertisesMissing(other, 3, 1, 2));
     }
 
     @Test
@@ -199,7 +199,7 @@ class AdvertisedRangesTest
                 }
                 for (long sequence = 1; sequence < 165; sequence++)
                 {
-                    assertEquals(model.contains(sequence), tested.isClaimed(of, sequence, sequence));
+                    assertEquals(model.contains(sequence), tested.isAdvertised(of, sequence, sequence));
                 }
             }
         });

@@ -167,7 +167,7 @@ class JournalResponderTest
         cycles(2);
         assertEquals(1, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
         assertEquals(1, syncs(), "the peer receives a new PullSync");
-        assertEquals(Peer.NONE, peer.answer());
+        assertEquals(Peer.NONE, peer.responseSlot());
 
         request(peer, 1, 5);
         responder.onCycle();
@@ -180,7 +180,7 @@ class JournalResponderTest
         cycles(2);
         assertEquals(List.of(1L, 2L, 3L, 4L, 5L), responses());
         assertEquals(1, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
-        assertEquals(Peer.NONE, peer.answer());
+        assertEquals(Peer.NONE, peer.responseSlot());
     }
 
     @Test
@@ -258,7 +258,7 @@ class JournalResponderTest
         assertEquals(1, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
         cycles(2);
         assertEquals(List.of(11L, 12L), responses());
-        assertEquals(Peer.NONE, overtaken.answer());
+        assertEquals(Peer.NONE, overtaken.responseSlot());
     }
 
     @Test
@@ -275,7 +275,7 @@ class JournalResponderTest
         advance(1);
         cycles(3);
         assertEquals(1, fixture.count(CounterDescriptor.JOURNAL_READS_EXPIRED));
-        assertEquals(Peer.NONE, peer.answer());
+        assertEquals(Peer.NONE, peer.responseSlot());
     }
 
     @Test

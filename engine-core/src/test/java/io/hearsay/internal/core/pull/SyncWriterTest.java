@@ -51,7 +51,7 @@ class SyncWriterTest
         begin(10 * RangeFlyweight.LENGTH);
         assertTrue(writer.add(origin, true, false));
         assertEquals(List.of("1-5", "461-465", "471-475", "481-485", "491-495"), ranges());
-        assertTrue(writer.hasRoom());
+        assertTrue(writer.hasCapacity());
     }
 
     @Test

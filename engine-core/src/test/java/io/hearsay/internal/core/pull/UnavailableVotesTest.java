@@ -160,7 +160,7 @@ class UnavailableVotesTest
         fixture.receive(
             FIRST,
             fixture.node.from(idOf(FIRST), PUSH).batch(ORIGIN, 1, 1, new byte[1]).batch(ORIGIN, 3, 1, new byte[1]));
-        assertEquals(count, fixture.agent.state().peers.provenCount());
+        assertEquals(count, fixture.agent.state().peers.peerCount());
     }
 
     private void reportUnavailable(final int address)

@@ -182,13 +182,13 @@ class AckWindowsTest implements AckWindowHandler
         assertEquals(16, windows.openCount());
         for (int i = 16; i < 26; i++)
         {
-            assertTrue(windows.hasRoom());
+            assertTrue(windows.hasCapacity());
             open(i, false, TIMEOUT, 1, 1);
         }
-        assertFalse(windows.hasRoom(), "all remaining windows are awaiting ACKs");
+        assertFalse(windows.hasCapacity(), "all remaining windows are awaiting ACKs");
         assertFalse(ack(10, 9, 1));
         assertTrue(ack(10, 10, 1));
-        assertTrue(windows.hasRoom());
+        assertTrue(windows.hasCapacity());
     }
 
     @Test
@@ -196,19 +196,19 @@ class AckWindowsTest implements AckWindowHandler
     {
         for (int i = 0; i < 16; i++)
         {
-            assertTrue(windows.hasRoom());
+            assertTrue(windows.hasCapacity());
             open(i, false, 0, 1, 1);
         }
-        assertFalse(windows.hasRoom());
+        assertFalse(windows.hasCapacity());
         windows.onCycle(LINGER);
-        assertTrue(windows.hasRoom());
+        assertTrue(windows.hasCapacity());
         final PushContent many = new PushContent();
         for (int i = 0; i < MAX_BATCHES; i++)
         {
             many.add(i, 1, 1, 0);
         }
         int opened = 0;
-        for (; windows.hasRoom(); opened++)
+        for (; windows.hasCapacity(); opened++)
         {
             windows.open(100 + opened, many, new int[] {10}, 1, false, TIMEOUT, TIMEOUT);
         }
@@ -247,37 +247,37 @@ class AckWindowsTest implements AckWindowHandler
     }
 
     @Override
-    public void onAnswer(final int address, final int length, final long roundTripNs)
+    public void onAck(final int address, final int length, final long roundTripNs)
     {
         events.add("ack " + address);
     }
 
     @Override
-    public void onUnanswered(final int address, final int length, final long sentNs)
+    public void onAckTimeout(final int address, final int length, final long sentNs)
     {
         events.add("timeout " + address);
     }
 
     @Override
-    public void onNoRoom()
+    public void onBackPressure()
     {
         events.add("back pressure");
     }
 
     @Override
-    public void onMissed(final int originIndex)
+    public void onNoMajority(final int originIndex)
     {
         events.add("missed " + originIndex);
     }
 
     @Override
-    public void onHeldBy(final int address, final int originIndex, final long firstSequence, final int count)
+    public void onAckedBy(final int address, final int originIndex, final long firstSequence, final int count)
     {
         events.add("acked by " + address + ": " + originIndex + "/" + firstSequence);
     }
 
     @Override
-    public void onOwnEnded(final int length, final boolean isExpired, final long elapsedNs)
+    public void onLocalPushCompleted(final int length, final boolean isExpired, final long elapsedNs)
     {
         events.add("local completed " + length + (isExpired ? " expired" : ""));
         assertTrue(!isExpired || elapsedNs >= TIMEOUT, "expired after " + elapsedNs);

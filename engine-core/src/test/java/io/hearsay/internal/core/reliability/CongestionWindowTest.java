@@ -24,12 +24,12 @@ class CongestionWindowTest
         window.onSent(31 * DATAGRAM);
         assertTrue(window.admits(DATAGRAM - 1));
         assertFalse(window.admits(DATAGRAM));
-        window.onEnded(DATAGRAM, false, ROUND_TRIP);
+        window.onCompleted(DATAGRAM, false, ROUND_TRIP);
         assertEquals(30 * DATAGRAM, window.inFlight());
         assertFalse(window.admits(DATAGRAM), "one free datagram does not reopen the window");
-        window.onEnded(3 * DATAGRAM - 1, false, ROUND_TRIP);
+        window.onCompleted(3 * DATAGRAM - 1, false, ROUND_TRIP);
         assertFalse(window.admits(DATAGRAM));
-        window.onEnded(1, false, ROUND_TRIP);
+        window.onCompleted(1, false, ROUND_TRIP);
         assertTrue(window.admits(DATAGRAM), "an eighth is free");
         assertTrue(window.admits(5 * DATAGRAM - 1));
         assertFalse(window.admits(5 * DATAGRAM));
@@ -38,7 +38,7 @@ class CongestionWindowTest
     @Test
     void shouldNotGrowWhileApplicationLimited()
     {
-        window.onEnded(0, false, ROUND_TRIP);
+        window.onCompleted(0, false, ROUND_TRIP);
         cycle();
         assertEquals(32 * DATAGRAM, window.limit());
     }
@@ -50,7 +50,7 @@ class CongestionWindowTest
         complete(1, 0);
         cycle();
         assertEquals(64 * DATAGRAM, window.limit());
-        window.onNoRoom();
+        window.onBackPressure();
         fillWindow();
         cycle();
         assertEquals(32 * DATAGRAM, window.limit());
@@ -110,7 +110,7 @@ class CongestionWindowTest
             cycle();
         }
         assertEquals(SAFE, window.limit(), "delay does not shrink the window below the safe size");
-        window.onNoRoom();
+        window.onBackPressure();
         nowNs += 10 * MS_NS;
         cycle();
         fillWindow();
@@ -180,7 +180,7 @@ class CongestionWindowTest
             isLost |= far.limit() == 1_000_000;
             far.admits(Long.MAX_VALUE / 2);
             far.onSent(1);
-            far.onEnded(1, isLost && rounds == 0, roundTripNs);
+            far.onCompleted(1, isLost && rounds == 0, roundTripNs);
             nowNs += roundTripNs;
             far.onCycle(nowNs, roundTripNs, pullCapacity);
             rounds += isLost ? 1 : 0;
@@ -194,7 +194,7 @@ class CongestionWindowTest
     {
         for (int i = 0; i < 10; i++)
         {
-            window.onNoRoom();
+            window.onBackPressure();
             cycle();
         }
         assertEquals(8 * DATAGRAM, window.limit());
@@ -202,7 +202,7 @@ class CongestionWindowTest
         for (int i = 0; i < 10; i++)
         {
             fast.admits(Long.MAX_VALUE / 2);
-            fast.onEnded(0, false, ROUND_TRIP);
+            fast.onCompleted(0, false, ROUND_TRIP);
             nowNs += ROUND_TRIP;
             fast.onCycle(nowNs, ROUND_TRIP, Long.MAX_VALUE);
         }
@@ -258,7 +258,7 @@ class CongestionWindowTest
         for (int i = 0; i < inTime + expired; i++)
         {
             window.onSent(1);
-            window.onEnded(1, i >= inTime, elapsedNs);
+            window.onCompleted(1, i >= inTime, elapsedNs);
         }
     }
 

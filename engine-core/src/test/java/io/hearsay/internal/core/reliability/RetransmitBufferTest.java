@@ -74,8 +74,8 @@ class RetransmitBufferTest
     void shouldExtendBatchInLogFullOfSingleMessages()
     {
         init(new Settings().set(EngineOption.LOG_LENGTH, 64 * 1024));
-        node.peers.discovery().beginDiscovery(0); // Discovery returns no peers, so messages do not wait for ACKs.
-        node.peers.discovery().endDiscovery(true);
+        node.peers.discovery().beginUpdate(0); // Discovery returns no peers, so messages do not wait for ACKs.
+        node.peers.discovery().endUpdate(true);
         final Origin other = node.store.origins().add(9, 0, 0);
         // Fill the log until it has wrapped and the next batch fits before the end of the buffer.
         for (int i = 1; node.store.log().tail() < node.store.log().capacity() ||
@@ -223,7 +223,7 @@ class RetransmitBufferTest
             advanceMs(10);
             node.peers.at(6).onAckTimeout(LENGTH, node.clock.nowNs() - 5 * MS_NS, node.clock.nowNs());
         }
-        assertEquals(LENGTH, node.peers.at(6).askedLength());
+        assertEquals(LENGTH, node.peers.at(6).ackLengthLimit());
         retransmitBuffer.onCycle();
         assertEquals(
             0, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED), "a briefly paused peer is still awaited");
@@ -293,13 +293,13 @@ class RetransmitBufferTest
         drain("one", "two");
         for (int address = 3; address < 7; address++)
         {
-            retransmitBuffer.onNamed(node.peers.at(address), node.localNode.origin(), 1, 1);
-            retransmitBuffer.onNamed(node.peers.at(address), node.localNode.origin(), 2, 2);
+            retransmitBuffer.onAdvertised(node.peers.at(address), node.localNode.origin(), 1, 1);
+            retransmitBuffer.onAdvertised(node.peers.at(address), node.localNode.origin(), 2, 2);
         }
         assertEquals(0, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
         for (int address = 3; address < 7; address++)
         {
-            retransmitBuffer.onNamed(node.peers.at(address), node.localNode.origin(), 1, 2);
+            retransmitBuffer.onAdvertised(node.peers.at(address), node.localNode.origin(), 1, 2);
         }
         assertEquals(2, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
     }
@@ -336,7 +336,8 @@ class RetransmitBufferTest
 
     private int[] unackedPeers(final int record)
     {
-        return IntStream.range(3, 7).filter((i) -> retransmitBuffer.isLackedBy(node.peers.at(i), record)).toArray();
+        return IntStream.range(3, 7).filter((i) -> retransmitBuffer.shouldRetransmitTo(node.peers.at(i), record))
+            .toArray();
     }
 
     private void advanceMs(final long ms)
@@ -389,7 +390,7 @@ class RetransmitBufferTest
         final long before = node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED);
         for (final int address : addresses)
         {
-            retransmitBuffer.onHeldBy(
+            retransmitBuffer.onAckedBy(
                 node.peers.at(address), node.localNode.origin().index(), node.localNode.origin().window.highest(), 1);
         }
         assertEquals(expected, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED) - before);
@@ -406,7 +407,7 @@ class RetransmitBufferTest
     /** Acknowledges the latest message from one peer and checks the total number of confirmations. */
     private void ackAndAssertConfirmed(final long expected, final int address)
     {
-        retransmitBuffer.onHeldBy(
+        retransmitBuffer.onAckedBy(
             node.peers.at(address), node.localNode.origin().index(), node.localNode.origin().window.highest(), 1);
         assertEquals(expected, node.counters.get(CounterDescriptor.MESSAGES_CONFIRMED));
     }
@@ -416,7 +417,7 @@ class RetransmitBufferTest
     {
         for (final int address : addresses)
         {
-            retransmitBuffer.onNamed(
+            retransmitBuffer.onAdvertised(
                 node.peers.at(address), node.localNode.origin(), 1, node.localNode.origin().window.highest());
         }
         retransmitBuffer.onCycle();

@@ -36,7 +36,7 @@ class PathMtuDiscoveryScenarioTest
 
         cluster.runUntil(cluster::isComplete, SECOND_NS);
         cluster.run(200 * MS_NS);
-        assertEquals(PATH_MTU, sender(cluster).sharedLength());
+        assertEquals(PATH_MTU, sender(cluster).sharedPathMtu());
         assertNothingWasLost(cluster);
     }
 
@@ -48,7 +48,7 @@ class PathMtuDiscoveryScenarioTest
         offer(cluster, 1_003, 100);
         cluster.runUntil(cluster::isComplete, SECOND_NS);
         cluster.run(100 * MS_NS);
-        assertEquals(PATH_MTU, sender(cluster).sharedLength());
+        assertEquals(PATH_MTU, sender(cluster).sharedPathMtu());
         assertEquals(PATH_MTU, pathMtu(cluster, 3));
         assertEquals(INTERFACE_MTU, pathMtu(cluster, 1));
 
@@ -61,7 +61,7 @@ class PathMtuDiscoveryScenarioTest
 
         link(cluster, 3, SimulatedLink.LAN);
         cluster.runIdle(11 * SECOND_NS);
-        assertEquals(INTERFACE_MTU, sender(cluster).sharedLength());
+        assertEquals(INTERFACE_MTU, sender(cluster).sharedPathMtu());
         assertEquals(INTERFACE_MTU, pathMtu(cluster, 3));
         assertNothingWasLost(cluster);
     }
@@ -77,7 +77,7 @@ class PathMtuDiscoveryScenarioTest
         cluster.runUntil(cluster::isComplete, 5 * SECOND_NS);
         cluster.run(100 * MS_NS);
         assertEquals(972, pathMtu(cluster, 3));
-        assertEquals(INTERFACE_MTU, sender(cluster).sharedLength());
+        assertEquals(INTERFACE_MTU, sender(cluster).sharedPathMtu());
         assertNothingWasLost(cluster);
     }
 
@@ -148,7 +148,7 @@ class PathMtuDiscoveryScenarioTest
 
     private static int pathMtu(final SimulatedCluster cluster, final int index)
     {
-        return sender(cluster).pathLength(
+        return sender(cluster).pathMtu(
             cluster.node(0).agent().state().peers.find(cluster.node(index).nodeId()));
     }
 
