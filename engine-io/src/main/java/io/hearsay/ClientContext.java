@@ -95,7 +95,7 @@ public final class ClientContext
      */
     public ClientContext history(final History source)
     {
-        history = Objects.requireNonNull(source, "wanted");
+        history = Objects.requireNonNull(source, "source");
         return this;
     }
 

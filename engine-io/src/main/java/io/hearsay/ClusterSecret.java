@@ -90,7 +90,7 @@ final class ClusterSecret
         {
             throw new IllegalArgumentException(
                 "Option " + EngineProperty.ACCEPTED_ALGORITHMS.key() + "=" + labels(accepted) +
-                " mixes clear text with another algorithm, which would allow forged packets. Allowed values: " +
+                " mixes plaintext with another algorithm, which would allow forged packets. Allowed values: " +
                 labels(isInsecure ? Set.of() : EnumSet.complementOf(EnumSet.of(Algorithm.NONE))));
         }
     }

@@ -32,7 +32,7 @@ final class EngineMonitor
         new ServiceTask(
             () -> run(released),
             () -> {},
-            "the engine directory and discovery are no longer monitored: restart the node",
+            "the engine directory and discovery are no longer monitored. Restart the node.",
             resources.errors()).start("hearsay-monitor");
     }
 

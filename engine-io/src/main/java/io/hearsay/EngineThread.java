@@ -42,7 +42,7 @@ final class EngineThread implements AutoCloseable
 
         runner = new AgentRunner(idleStrategy, this::onFailedCycle, null, agent);
         AgentRunner.startOnThread(runner, task -> threadFactory.newThread(new ServiceTask(
-            () -> run(task), () -> {}, "the node closes, and so do its clients: start it again", this::onTerminated)));
+            () -> run(task), () -> {}, "the node and its clients are closing. Restart the node.", this::onTerminated)));
     }
 
     private int cycle()

@@ -231,7 +231,6 @@ public final class GossipEngine implements AutoCloseable
      * Opens a control for key management, which also supports in-memory keys. The thread that runs the engine must use
      * {@link #control(AgentInvoker)} instead.
      *
-     *
      * @return a new control, which the caller must close.
      * @throws IllegalStateException if the engine is closed.
      */
@@ -243,10 +242,8 @@ public final class GossipEngine implements AutoCloseable
     /**
      * Opens a control for key management that can be used on the thread that runs the engine.
      *
-     *
-@param engineInvoker the invoker of {@link #agent()}, which runs the engine while a call waits.
-     *
-@return a new control, which the caller must close.
+     * @param engineInvoker the invoker of {@link #agent()}, which runs the engine while a call waits.
+     * @return a new control, which the caller must close.
      * @throws IllegalStateException if the engine is closed.
      */
     public EngineControl control(final AgentInvoker engineInvoker)
@@ -413,7 +410,7 @@ public final class GossipEngine implements AutoCloseable
          */
         public Context discovery(final Discovery discovery)
         {
-            inputs.customDiscovery = Objects.requireNonNull(discovery, "registry");
+            inputs.customDiscovery = Objects.requireNonNull(discovery, "discovery");
             return this;
         }
 

@@ -170,7 +170,7 @@ class EngineContextTest
             "hearsay.acceptedAlgorithms=ROT13", "AES-256-OCB");
         assertRejected(
             context(Map.of()).keyFile(Path.of("a")).option("hearsay.acceptedAlgorithms", "NONE"),
-            "hearsay.acceptedAlgorithms=NONE", "clear text", "AES-256-OCB");
+            "hearsay.acceptedAlgorithms=NONE", "plaintext", "AES-256-OCB");
         assertRejected(
             context(Map.of()).insecure().option("hearsay.acceptedAlgorithms", "AES-256-OCB"),
             "hearsay.acceptedAlgorithms=AES-256-OCB", "Allowed values: none");

@@ -59,7 +59,7 @@ class FileFaultTest
     @Test
     void shouldFailLaunchIfFilesCannotBeAllocated()
     {
-        for (final int limitKb : new int[]{1_100, 2_048, 8_192})
+        for (final int limitKb : new int[]{1_100, 2_048, 4_096})
         {
             final ChildJvm engine = startEngine(limitKb);
             final String line = engine.line();

@@ -173,6 +173,6 @@ class SharedTableTest
             .journal(journal.resolve("journal")).errorHandler(errors::add);
         final String message =
             assertThrows(UncheckedIOException.class, () -> GossipEngine.launch(smaller)).getMessage();
-        assertTrue(message.contains("set that back to 8388608"), message);
+        assertTrue(message.contains("Set it to 8388608"), message);
     }
 }

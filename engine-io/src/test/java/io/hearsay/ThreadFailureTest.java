@@ -182,7 +182,7 @@ class ThreadFailureTest
             assertEquals(CloseReason.ENGINE_CLOSED, client.closeReason());
             Await.until(engine::isClosed, "the engine to close");
             assertEquals(1, engine.counter("threads-failed"));
-            assertReported("Thread hearsay-a was terminated by java.lang.StackOverflowError: ", ": start it again");
+            assertReported("Thread hearsay-a was terminated by java.lang.StackOverflowError: ", "Restart the node.");
         }
     }
 
