@@ -122,7 +122,7 @@
                                 <transformer
                                     implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                                     <manifestEntries>
-                                        <Main-Class>io.hearsay.internal.cli.Main</Main-Class>
+                                        <Main-Class>io.hearsay.internal.cli.HearsayCommand</Main-Class>
                                         <Add-Exports>${hearsay.tool.exports}</Add-Exports>
                                         <Add-Opens>${hearsay.tool.opens}</Add-Opens>
                                         <Multi-Release>true</Multi-Release>

@@ -3,8 +3,8 @@ kind: Service
 metadata:
   name: limits
 spec:
-  clusterIP: None                     # DNS answers with the address of each pod
-  publishNotReadyAddresses: true      # or discovery waits for readiness, and readiness for discovery
+  clusterIP: None                     # A headless service makes DNS return each pod's address.
+  publishNotReadyAddresses: true      # Pods must discover each other before they can become ready.
   selector: {app: limits}
   ports:
     - {name: gossip, port: 7400, protocol: UDP}
@@ -16,7 +16,7 @@ metadata:
 spec:
   serviceName: limits
   replicas: 3
-  podManagementPolicy: Parallel       # the first pod is ready only once there is a second one
+  podManagementPolicy: Parallel       # The first pod is not ready until a second pod has started.
   selector:
     matchLabels: {app: limits}
   template:
@@ -24,16 +24,16 @@ spec:
       labels: {app: limits}
     spec:
       automountServiceAccountToken: false
-      terminationGracePeriodSeconds: 15   # more than hearsay.closeTimeout, 5 s
+      terminationGracePeriodSeconds: 15   # Must exceed hearsay.closeTimeout (default 5 s).
       securityContext:
         runAsNonRoot: true
-        runAsUser: 10001              # needs no name in the image
+        runAsUser: 10001              # The image does not need a passwd entry for this UID.
         runAsGroup: 10001
-        fsGroup: 10001                # lets this user read the key
+        fsGroup: 10001                # Makes the mounted key readable by the node.
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: limits
-          image: registry.example.com/hearsay:1   # see Dockerfile
+          image: registry.example.com/hearsay:1   # Built from the Dockerfile in this directory.
           args: [node, --discovery, 'dns:limits:7400', --key-file, /keys/cluster.key, --metrics, '0.0.0.0:9100']
           ports:
             - {name: gossip, containerPort: 7400, protocol: UDP}
@@ -42,14 +42,14 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
-          readinessProbe:             # it hears another node
+          readinessProbe:             # Succeeds while the node is healthy and reaches another node.
             httpGet: {path: /ready, port: metrics}
-          livenessProbe:              # its engine works
+          livenessProbe:              # Succeeds while the engine is running.
             httpGet: {path: /live, port: metrics}
             initialDelaySeconds: 30
           resources:
             requests: {cpu: 500m, memory: 512Mi}
-            limits: {memory: 512Mi}   # heap, and what is in /dev/shm
+            limits: {memory: 512Mi}   # Includes the heap, direct memory and /dev/shm.
           volumeMounts:
             - {name: shm, mountPath: /dev/shm}
             - {name: key, mountPath: /keys, readOnly: true}

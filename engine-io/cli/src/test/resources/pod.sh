@@ -1,7 +1,7 @@
 #!/bin/sh
-# Runs a command as the pod of deploy/kubernetes.yaml does: user and group 10001 without a name, a read-only root file
-# system without a writable directory but /dev/shm of 64 MiB, no capabilities, and the key as the kubelet mounts it.
-# Root calls it in a mount namespace of its own: unshare --mount pod.sh ROOT JAVA_HOME JAR KEY COMMAND …
+# Runs a command with the restrictions of deploy/kubernetes.yaml: UID and GID 10001 without a passwd entry, a read-only
+# root file system, a 64 MiB /dev/shm, no capabilities, and the key mounted like a Kubernetes secret.
+# Run as root in a new mount namespace: unshare --mount pod.sh ROOT JAVA_HOME JAR KEY COMMAND …
 set -eu
 root=$1 java=$2 jar=$3 key=$4
 shift 4

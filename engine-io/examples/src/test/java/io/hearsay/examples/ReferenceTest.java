@@ -68,7 +68,7 @@ class ReferenceTest
     void shouldUseOnlySupportedMetricsInDashboardAndGuides() throws IOException
     {
         final String supported = String.join("", supportedMetrics());
-        final Pattern metric = Pattern.compile("\\bhearsay(_[a-z]+)+\\b");
+        final Pattern metric = Pattern.compile("\\bhearsay(?!_node\\b)(_[a-z]+)+\\b"); // Excludes a SQL example.
         try (Stream<Path> files = Files.list(DOCS))
         {
             final List<String> names = files.filter(file -> file.toString().matches(".*(\\.md|grafana\\.json)"))

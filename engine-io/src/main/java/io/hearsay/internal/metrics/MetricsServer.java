@@ -49,10 +49,10 @@ public final class MetricsServer implements AutoCloseable
         final PrometheusScrapeHandler scrapes =
             new PrometheusScrapeHandler(PrometheusProperties.builder().build(), registry);
         final ExecutorService executor = Executors.newCachedThreadPool(MetricsServer::newThread);
-        final Deque<Thread> answering = new ArrayDeque<>();
+        final Deque<Thread> activeThreads = new ArrayDeque<>();
         server.createContext(PATH, exchange -> scrapes.handleRequest(new TextExchange(exchange)));
         server.createContext("/", new StatusPage(directory, clock));
-        server.setExecutor(task -> execute(executor, () -> answer(task, answering), errorHandler));
+        server.setExecutor(task -> execute(executor, () -> handle(task, activeThreads), errorHandler));
         server.start();
         return new MetricsServer(executor, server);
     }
@@ -73,15 +73,15 @@ public final class MetricsServer implements AutoCloseable
         }
     }
 
-    private static void answer(final Runnable task, final Deque<Thread> answering)
+    private static void handle(final Runnable task, final Deque<Thread> activeThreads)
     {
-        synchronized (answering)
+        synchronized (activeThreads)
         {
-            if (answering.size() == MAX_REQUESTS)
+            if (activeThreads.size() == MAX_REQUESTS)
             {
-                answering.removeFirst().interrupt(); // The interrupt closes the request's connection.
+                activeThreads.removeFirst().interrupt(); // The interrupt closes the request's connection.
             }
-            answering.addLast(Thread.currentThread());
+            activeThreads.addLast(Thread.currentThread());
         }
         try
         {
@@ -89,9 +89,9 @@ public final class MetricsServer implements AutoCloseable
         }
         finally
         {
-            synchronized (answering)
+            synchronized (activeThreads)
             {
-                answering.remove(Thread.currentThread());
+                activeThreads.remove(Thread.currentThread());
             }
         }
     }

@@ -44,12 +44,13 @@ public final class StatusPage implements HttpHandler
         {
             switch (exchange.getRequestURI().getPath())
             {
-                case "/" -> answer(exchange, HttpURLConnection.HTTP_OK, "text/html", html());
-                case "/status" -> answer(exchange, status(), status -> true);
-                case "/live" -> answer(exchange, status(), Status::isLive);
-                case "/ready" -> answer(exchange, status(), Status::isReady);
+                case "/" -> respond(exchange, HttpURLConnection.HTTP_OK, "text/html", html());
+                case "/status" -> respond(exchange, status(), status -> true);
+                case "/live" -> respond(exchange, status(), Status::isLive);
+                case "/ready" -> respond(exchange, status(), Status::isReady);
                 default ->
-                    answer(exchange, HttpURLConnection.HTTP_NOT_FOUND, "text/plain", "Not found. Try / or /metrics.\n");
+                    respond(
+                        exchange, HttpURLConnection.HTTP_NOT_FOUND, "text/plain", "Not found. Try / or /metrics.\n");
             }
         }
     }
@@ -64,14 +65,14 @@ public final class StatusPage implements HttpHandler
     {
     }
 
-    private static void answer(final HttpExchange exchange, final Status status, final Predicate<Status> isPassed)
+    private static void respond(final HttpExchange exchange, final Status status, final Predicate<Status> isPassed)
         throws IOException
     {
         final int code = isPassed.test(status) ? HttpURLConnection.HTTP_OK : HttpURLConnection.HTTP_UNAVAILABLE;
-        answer(exchange, code, "text/plain", status.text());
+        respond(exchange, code, "text/plain", status.text());
     }
 
-    private static void answer(final HttpExchange exchange, final int code, final String type, final String text)
+    private static void respond(final HttpExchange exchange, final int code, final String type, final String text)
         throws IOException
     {
         final byte[] body = text.getBytes(UTF_8);
@@ -115,7 +116,7 @@ public final class StatusPage implements HttpHandler
             {
                 lines.add(HealthLine.of(status, nowMs));
                 isReady = HealthLine.problems(status::get).isEmpty() && status.members().stream().anyMatch(member ->
-                    member.state() == MemberEntry.STATE_ALIVE && member.nodeId() != headline.facts().nodeId());
+                    member.state() == MemberEntry.STATE_ALIVE && member.nodeId() != headline.info().nodeId());
             }
             lines.add(headline.text());
             status.errors().stream().map(ErrorEntry::summary).forEach(lines::add);

@@ -8,7 +8,7 @@ import io.hearsay.internal.shm.EngineInfo;
 /**
  * The heading of a status report, which identifies the engine and shows whether it is running.
  */
-public record EngineHeadline(EngineInfo facts, String address, EngineState state, long activityMs, long nowMs)
+public record EngineHeadline(EngineInfo info, String address, EngineState state, long activityMs, long nowMs)
 {
     public static EngineHeadline of(final EngineStatus status, final long nowMs)
     {
@@ -23,11 +23,11 @@ public record EngineHeadline(EngineInfo facts, String address, EngineState state
     /** Returns a line that identifies the node, preceded by a warning line if the engine is not running. */
     public String text()
     {
-        final String node = "node " + Amounts.nodeId(facts.nodeId()) + " at " + address;
-        final String pid = "pid " + facts.pid();
+        final String node = "node " + Amounts.nodeId(info.nodeId()) + " at " + address;
+        final String pid = "pid " + info.pid();
         return switch (state)
         {
-            case RUNNING -> node + ", " + pid + ", up " + Amounts.duration(nowMs - facts.startMs());
+            case RUNNING -> node + ", " + pid + ", up " + Amounts.duration(nowMs - info.startMs());
             case STALLED -> pid + " has not responded for " + Amounts.duration(nowMs - activityMs) + "\n" + node;
             case DEAD -> pid + " died, last heartbeat " +
                 Instant.ofEpochMilli(activityMs).truncatedTo(ChronoUnit.SECONDS) + "\n" + node;

@@ -31,7 +31,7 @@ import org.agrona.concurrent.status.CountersReader;
 public final class EngineStatus implements AutoCloseable
 {
     /** Maximum heartbeat age of a running engine. The engine updates its heartbeat every 100 ms. */
-    private static final long WORKING_MS = 1_000;
+    private static final long MAX_HEARTBEAT_AGE_MS = 1_000;
 
     private final EngineFile file;
     private final Path directory;
@@ -118,15 +118,15 @@ public final class EngineStatus implements AutoCloseable
             return EngineState.CLOSED;
         }
 
-        final long silentMs = nowMs - activityMs;
-        if (silentMs <= WORKING_MS)
+        final long heartbeatAgeMs = nowMs - activityMs;
+        if (heartbeatAgeMs <= MAX_HEARTBEAT_AGE_MS)
         {
             return EngineState.RUNNING;
         }
 
         // A process in another PID namespace is invisible, so its engine is reported as dead instead of stalled.
-        final boolean isThere = ProcessHandle.of(info.pid()).map(ProcessHandle::isAlive).orElse(false);
-        return isThere && silentMs <= TimeUnit.NANOSECONDS.toMillis(info.livenessTimeoutNs()) ?
+        final boolean isPresent = ProcessHandle.of(info.pid()).map(ProcessHandle::isAlive).orElse(false);
+        return isPresent && heartbeatAgeMs <= TimeUnit.NANOSECONDS.toMillis(info.livenessTimeoutNs()) ?
             EngineState.STALLED : EngineState.DEAD;
     }
 
@@ -180,8 +180,8 @@ public final class EngineStatus implements AutoCloseable
     public LatencySnapshot latency(final LatencyDescriptor descriptor)
     {
         final int offset = histogramsOffset + StatusDescriptor.histogramOffset(descriptor.ordinal());
-        final boolean isThere = offset + LatencyHistogramDescriptor.LENGTH <= file.status().capacity();
-        return LatencySnapshot.read(isThere ?
+        final boolean isPresent = offset + LatencyHistogramDescriptor.LENGTH <= file.status().capacity();
+        return LatencySnapshot.read(isPresent ?
             new UnsafeBuffer(file.status(), offset, LatencyHistogramDescriptor.LENGTH) :
             new UnsafeBuffer(new byte[LatencyHistogramDescriptor.LENGTH])); // The status area is truncated.
     }

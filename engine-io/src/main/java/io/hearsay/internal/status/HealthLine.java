@@ -16,7 +16,7 @@ import io.hearsay.internal.core.table.MemberEntry;
  */
 public final class HealthLine
 {
-    private static final int MAX_NAMED = 3;
+    private static final int MAX_LISTED_MEMBERS = 3;
     private static final long UNKNOWN_COUNT = -1;
     private static final Map<CounterDescriptor, String> STORAGE_PROBLEMS = new EnumMap<>(Map.of(
         CounterDescriptor.DIRECTORY_LOST, "the engine directory was deleted or replaced",
@@ -69,14 +69,15 @@ public final class HealthLine
     {
         final List<StatusRow> expected = members.stream()
             .filter(row -> state(row) != MemberEntry.STATE_LEFT).toList();
-        final List<StatusRow> missed = expected.stream().filter(row -> state(row) != MemberEntry.STATE_ALIVE).toList();
-        final int present = expected.size() - missed.size();
+        final List<StatusRow> unreachable =
+            expected.stream().filter(row -> state(row) != MemberEntry.STATE_ALIVE).toList();
+        final int present = expected.size() - unreachable.size();
         final List<String> parts = new ArrayList<>();
         parts.add(present + " of " + expected.size() + " members alive");
-        if (!missed.isEmpty())
+        if (!unreachable.isEmpty())
         {
-            final int more = missed.size() - MAX_NAMED;
-            parts.add(missed.stream().limit(MAX_NAMED).map(row -> silence(row, nowMs))
+            final int more = unreachable.size() - MAX_LISTED_MEMBERS;
+            parts.add(unreachable.stream().limit(MAX_LISTED_MEMBERS).map(row -> describeLastSeen(row, nowMs))
                 .collect(Collectors.joining(", ")) + (more > 0 ? " and " + more + " more" : ""));
         }
         parts.add(lostCount == 0 ? "no messages lost" : lostCount == UNKNOWN_COUNT ? "delivery gaps reported" :
@@ -93,7 +94,7 @@ public final class HealthLine
         return row.get(CounterDescriptor.MEMBER_STATE);
     }
 
-    private static String silence(final StatusRow row, final long nowMs)
+    private static String describeLastSeen(final StatusRow row, final long nowMs)
     {
         return row.label() + (row.is(CounterDescriptor.MEMBER_LAST_SEEN) ? " last seen " +
             Amounts.duration(Math.max(0, nowMs - row.get(CounterDescriptor.MEMBER_LAST_SEEN))) + " ago" :

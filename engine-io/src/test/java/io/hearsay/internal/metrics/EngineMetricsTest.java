@@ -39,12 +39,12 @@ class EngineMetricsTest
     @TempDir
     Path directory;
 
-    private ShownEngine engine;
+    private EngineFileFixture engine;
 
     @BeforeEach
     void create() throws IOException
     {
-        engine = new ShownEngine(directory, ShownEngine.NODE_ID);
+        engine = new EngineFileFixture(directory, EngineFileFixture.NODE_ID);
     }
 
     @AfterEach
@@ -77,7 +77,7 @@ class EngineMetricsTest
     }
 
     @Test
-    void shouldShowTheEngine() throws IOException
+    void shouldExportEngineMetrics() throws IOException
     {
         engine.counters.add(CounterDescriptor.PACKETS_RECEIVED, 12);
         engine.counters.add(CounterDescriptor.BYTES_RECEIVED, 3_456);
@@ -112,18 +112,18 @@ class EngineMetricsTest
             hearsay_up 1.0
             """,
             family(
-                text(snapshots(ShownEngine.START_MS + 1_000)),
+                text(snapshots(EngineFileFixture.START_MS + 1_000)),
                 "hearsay_info", "hearsay_up", "hearsay_start_timestamp_seconds", "hearsay_packets_received_total",
                 "hearsay_received_bytes_total", "hearsay_peers_live", "hearsay_log_length_bytes",
                 "hearsay_rtt_seconds"));
     }
 
     @Test
-    void shouldShowPeersOriginsAndClients() throws IOException
+    void shouldExportPeerOriginAndClientMetrics() throws IOException
     {
         engine.row(CounterScope.PEER, 0, 0x11, "10.0.0.2:7400", Map.of(
             CounterDescriptor.PEER_LIVE, 1L,
-            CounterDescriptor.PEER_LAST_SEEN, ShownEngine.START_MS + 1_500,
+            CounterDescriptor.PEER_LAST_SEEN, EngineFileFixture.START_MS + 1_500,
             CounterDescriptor.PEER_BYTES_SENT, 99L));
         engine.row(CounterScope.PEER, 2, 0, "[fe80::1%eth0]:7400", Map.of());
         engine.row(CounterScope.ORIGIN, 1, -1, "local", Map.of(CounterDescriptor.ORIGIN_LOST, 3L));
@@ -151,13 +151,13 @@ class EngineMetricsTest
             hearsay_peer_sent_bytes_total{id="0000000000000011",peer="10.0.0.2:7400"} 99.0
             """,
             family(
-                text(snapshots(ShownEngine.START_MS)),
+                text(snapshots(EngineFileFixture.START_MS)),
                 "hearsay_peer_live", "hearsay_peer_last_seen_timestamp_seconds", "hearsay_peer_sent_bytes_total",
                 "hearsay_origin_lost_total", "hearsay_client_stalled_seconds"));
     }
 
     @Test
-    void shouldShowLatenciesAsCumulativeBuckets() throws IOException
+    void shouldExportCumulativeLatencyBuckets() throws IOException
     {
         for (final long us : new long[]{0, 15, 16, 1_000, 8_388_607, 8_388_608, 3_600_000_000L, -1_001, -60_000_000})
         {
@@ -194,19 +194,19 @@ class EngineMetricsTest
             hearsay_hop_latency_seconds_count 7
             """,
             family(
-                text(snapshots(ShownEngine.START_MS)),
+                text(snapshots(EngineFileFixture.START_MS)),
                 "hearsay_hop_latency_seconds", "hearsay_hop_latency_negative_total"));
     }
 
     @Test
-    void shouldGiveEachCounterANameOfItsOwn() throws IOException
+    void shouldHaveUniqueMetricNames() throws IOException
     {
         for (final CounterScope scope : StatusDescriptor.TABLES)
         {
             engine.row(scope, 0, 1, "x", Map.of());
         }
         final Map<String, String> types = new HashMap<>();
-        final String text = text(snapshots(ShownEngine.START_MS));
+        final String text = text(snapshots(EngineFileFixture.START_MS));
         TYPE.matcher(text).results().forEach(each ->
         {
             assertEquals(null, types.put(each.group(1), each.group(2)), each.group(1) + " is duplicated");
@@ -233,7 +233,7 @@ class EngineMetricsTest
     void shouldExportEveryMetricThatStatusPageReads() throws IOException
     {
         StatusDescriptor.TABLES.forEach(scope -> engine.row(scope, 0, 1, "x", Map.of()));
-        final String text = text(snapshots(ShownEngine.START_MS));
+        final String text = text(snapshots(EngineFileFixture.START_MS));
         final List<String> names = Pattern.compile("(?<=\\ball\\.|')[a-z]+(_[a-z]+)+").matcher(StatusPage.html())
             .results().map(match -> match.group()).toList();
 
@@ -242,10 +242,10 @@ class EngineMetricsTest
     }
 
     @Test
-    void shouldSpeakOpenMetricsToo() throws IOException
+    void shouldSupportOpenMetricsFormat() throws IOException
     {
         final ByteArrayOutputStream out = new ByteArrayOutputStream();
-        OpenMetricsTextFormatWriter.create().write(out, snapshots(ShownEngine.START_MS));
+        OpenMetricsTextFormatWriter.create().write(out, snapshots(EngineFileFixture.START_MS));
         final String text = out.toString(StandardCharsets.UTF_8);
 
         assertTrue(text.contains("# TYPE hearsay_received_bytes counter\n# UNIT hearsay_received_bytes bytes\n"), text);
@@ -255,15 +255,15 @@ class EngineMetricsTest
     }
 
     @Test
-    void shouldBeUpOnlyWhileTheEngineWorks() throws IOException
+    void shouldReportUpOnlyWhileEngineIsRunning() throws IOException
     {
         engine.counters.increment(CounterDescriptor.PACKETS_SENT);
-        final String dead = text(snapshots(ShownEngine.START_MS + 1_001));
+        final String dead = text(snapshots(EngineFileFixture.START_MS + 1_001));
         assertTrue(dead.contains("\nhearsay_up 0.0\n"), dead);
         assertTrue(dead.contains("\nhearsay_packets_sent_total 1.0\n"), "The last values remain available");
 
         engine.file.activityMs(EngineFileDescriptor.ACTIVITY_CLOSED);
-        assertTrue(text(snapshots(ShownEngine.START_MS)).contains("\nhearsay_up 0.0\n"));
+        assertTrue(text(snapshots(EngineFileFixture.START_MS)).contains("\nhearsay_up 0.0\n"));
         assertEquals(
             "# HELP hearsay_up 1 if the engine is running, otherwise 0.\n" +
                 "# TYPE hearsay_up gauge\nhearsay_up 0.0\n",
@@ -271,19 +271,19 @@ class EngineMetricsTest
     }
 
     @Test
-    void shouldShowOnceWhatIsInTwoRows() throws IOException
+    void shouldDeduplicateRowsWithSameLabels() throws IOException
     {
         engine.row(CounterScope.PEER, 0, 5, "10.0.0.2:7400", Map.of());
         engine.row(CounterScope.PEER, 1, 5, "10.0.0.2:7400", Map.of(CounterDescriptor.PEER_LIVE, 1L));
 
         assertEquals(
             List.of("hearsay_peer_live{id=\"0000000000000005\",peer=\"10.0.0.2:7400\"} 1.0"),
-            text(snapshots(ShownEngine.START_MS)).lines()
+            text(snapshots(EngineFileFixture.START_MS)).lines()
                 .filter(line -> line.startsWith("hearsay_peer_live{")).toList());
     }
 
     @Test
-    void shouldSurviveNonsense() throws IOException
+    void shouldTolerateCorruptFile() throws IOException
     {
         final SplittableRandom random = new SplittableRandom(9100);
         for (int i = 0; i < 200; i++)

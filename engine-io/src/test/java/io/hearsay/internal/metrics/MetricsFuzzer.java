@@ -28,7 +28,7 @@ class MetricsFuzzer
 
     @MethodSource("seeds")
     @FuzzTest(maxDuration = "5m")
-    void shouldServeAnEngineFileOfAnything(final byte[] input) throws IOException
+    void shouldExportOrRejectCorruptEngineFile(final byte[] input) throws IOException
     {
         try
         {
@@ -65,11 +65,11 @@ class MetricsFuzzer
     {
         final List<byte[]> seeds = new ArrayList<>();
         seeds.add(new byte[0]);
-        for (int place = 0; place <= FuzzedStatus.SECTION_COUNT; place++)
+        for (int region = 0; region <= FuzzedStatus.SECTION_COUNT; region++)
         {
-            for (int behind = 0; behind < 128; behind += 16)
+            for (int offset = 0; offset < 128; offset += 16)
             {
-                seeds.add(new byte[]{(byte)place, 0, (byte)behind, 7, (byte)behind, 2, -1, 0x7F, 0, 0, 0, -128});
+                seeds.add(new byte[]{(byte)region, 0, (byte)offset, 7, (byte)offset, 2, -1, 0x7F, 0, 0, 0, -128});
             }
         }
         return seeds;

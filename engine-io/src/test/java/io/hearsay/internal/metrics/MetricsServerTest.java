@@ -52,7 +52,7 @@ class MetricsServerTest
         return MetricsServer.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
             directory,
-            () -> ShownEngine.START_MS + 100,
+            () -> EngineFileFixture.START_MS + 100,
             errors::add);
     }
 
@@ -64,7 +64,7 @@ class MetricsServerTest
     }
 
     @Test
-    void shouldServeAPageThatLoadsNothingFromElsewhere() throws IOException, InterruptedException
+    void shouldServeSelfContainedPage() throws IOException, InterruptedException
     {
         try (MetricsServer server = start(0))
         {
@@ -78,7 +78,7 @@ class MetricsServerTest
     }
 
     @Test
-    void shouldAnswerProbes() throws IOException, InterruptedException
+    void shouldServeHealthProbes() throws IOException, InterruptedException
     {
         try (MetricsServer server = MetricsServer.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
@@ -122,7 +122,7 @@ class MetricsServerTest
 
     /** An uncaught error would terminate the HTTP dispatcher thread, and all later scrapes would hang. */
     @Test
-    void shouldSurviveWantOfMemoryForAThread()
+    void shouldSurviveThreadCreationFailure()
     {
         MetricsServer.execute(
             task ->
@@ -154,14 +154,14 @@ class MetricsServerTest
     }
 
     @Test
-    void shouldShowEnginesAsTheyComeAndGo() throws IOException, InterruptedException
+    void shouldFollowEngineRestarts() throws IOException, InterruptedException
     {
         try (MetricsServer server = start(0))
         {
             assertEquals(
                 List.of("hearsay_up 0.0"), scrape(server).lines().filter(line -> !line.startsWith("#")).toList());
 
-            try (ShownEngine engine = new ShownEngine(directory, 1))
+            try (EngineFileFixture engine = new EngineFileFixture(directory, 1))
             {
                 engine.counters.add(CounterDescriptor.PACKETS_SENT, 5);
                 final String running = scrape(server);
@@ -171,7 +171,7 @@ class MetricsServerTest
 
                 engine.counters.increment(CounterDescriptor.PACKETS_SENT);
                 assertTrue(scrape(server).contains("\nhearsay_packets_sent_total 6.0\n"));
-                engine.file.activityMs(ShownEngine.START_MS - 60_000);
+                engine.file.activityMs(EngineFileFixture.START_MS - 60_000);
             }
 
             final String dead = scrape(server);
@@ -179,7 +179,7 @@ class MetricsServerTest
             assertTrue(dead.contains("\nhearsay_packets_sent_total 6.0\n"), dead);
             TestEngines.assertNoMapping(directory);
 
-            try (ShownEngine engine = new ShownEngine(directory, 2))
+            try (EngineFileFixture engine = new EngineFileFixture(directory, 2))
             {
                 engine.counters.set(CounterDescriptor.PEERS_LIVE, 3);
                 final String next = scrape(server);
@@ -194,7 +194,7 @@ class MetricsServerTest
     }
 
     @Test
-    void shouldSayOnceWhyAFileCanNotBeRead() throws IOException, InterruptedException
+    void shouldReportEachReadFailureOnce() throws IOException, InterruptedException
     {
         final Path file = directory.resolve(EngineFileDescriptor.FILE_NAME);
         try (MetricsServer server = start(0))
@@ -219,26 +219,26 @@ class MetricsServerTest
     }
 
     @Test
-    void shouldAnswerManyAtATime() throws IOException, InterruptedException
+    void shouldServeConcurrentScrapes() throws IOException, InterruptedException
     {
-        try (ShownEngine engine = new ShownEngine(directory, 1); MetricsServer server = start(0))
+        try (EngineFileFixture engine = new EngineFileFixture(directory, 1); MetricsServer server = start(0))
         {
             engine.counters.add(CounterDescriptor.PACKETS_SENT, 5);
-            final List<CompletableFuture<HttpResponse<String>>> answers = new ArrayList<>();
+            final List<CompletableFuture<HttpResponse<String>>> responses = new ArrayList<>();
             for (int i = 0; i < 50; i++)
             {
-                answers.add(client.sendAsync(request(server, ""), HttpResponse.BodyHandlers.ofString()));
+                responses.add(client.sendAsync(request(server, ""), HttpResponse.BodyHandlers.ofString()));
             }
 
             final String first = scrape(server);
             assertTrue(first.contains("\nhearsay_packets_sent_total 5.0\n"), first);
-            answers.forEach(answer -> assertEquals(first, answer.join().body()));
+            responses.forEach(response -> assertEquals(first, response.join().body()));
         }
         assertEquals(List.of(), errors);
     }
 
     @Test
-    void shouldAnswerWhileOthersNeverFinishTheirRequests() throws IOException, InterruptedException
+    void shouldServeScrapesDespiteStalledConnections() throws IOException, InterruptedException
     {
         final List<Socket> others = new ArrayList<>();
         try (MetricsServer server = start(0))
@@ -257,9 +257,9 @@ class MetricsServerTest
     }
 
     @Test
-    void shouldAnswerWhatScrapersAskFor() throws IOException, InterruptedException
+    void shouldHonorNameFilterAndAcceptHeader() throws IOException, InterruptedException
     {
-        try (ShownEngine engine = new ShownEngine(directory, 1); MetricsServer server = start(0))
+        try (EngineFileFixture engine = new EngineFileFixture(directory, 1); MetricsServer server = start(0))
         {
             engine.counters.set(CounterDescriptor.PEERS_LIVE, 3);
             final String some = client.send(
@@ -277,7 +277,7 @@ class MetricsServerTest
     }
 
     @Test
-    void shouldRefuseAPortThatIsTaken()
+    void shouldFailWhenPortIsInUse()
     {
         try (MetricsServer server = start(0))
         {

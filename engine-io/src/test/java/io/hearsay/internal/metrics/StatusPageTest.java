@@ -29,13 +29,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class StatusPageTest
 {
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
 
     @TempDir
     Path directory;
 
     @Test
-    void shouldSayInOneLookWhetherAllIsWell() throws IOException, InterruptedException
+    void shouldRenderHealthyCluster() throws IOException, InterruptedException
     {
         final Path browser = Stream.of(System.getenv("PATH").split(":")).map((folder) -> Path.of(folder, "chromium"))
             .filter(Files::isExecutable).findFirst().orElse(null);
@@ -49,9 +49,9 @@ class StatusPageTest
                 SystemEpochClock.INSTANCE,
                 (error) -> {}))
         {
-            assertTrue(b.awaitMembers(2, PATIENCE_NS) && a.awaitMembers(2, PATIENCE_NS));
+            assertTrue(b.awaitMembers(2, TIMEOUT_NS) && a.awaitMembers(2, TIMEOUT_NS));
 
-            final String page = look(browser, "http://127.0.0.1:" + server.port() + "/");
+            final String page = render(browser, "http://127.0.0.1:" + server.port() + "/");
 
             assertTrue(page.contains("class=\"good\">2 of 2 members alive; no messages lost</h1>"), page);
             assertEquals(2, Pattern.compile("class=\"good\">alive</td>").matcher(page).results().count());
@@ -65,7 +65,7 @@ class StatusPageTest
     }
 
     /** Returns the DOM after the browser has run the page for five seconds of virtual time. */
-    private String look(final Path browser, final String address) throws IOException, InterruptedException
+    private String render(final Path browser, final String address) throws IOException, InterruptedException
     {
         final List<String> command = new ArrayList<>(List.of(
             browser.toString(), "--headless", "--disable-gpu", "--disable-quic", "--no-first-run",

@@ -76,7 +76,7 @@ public final class FuzzedStatus
     private static void row(
         final CounterTable table, final CounterDescriptor counter, final int row, final String label)
     {
-        table.take(row, label);
+        table.allocate(row, label);
         table.begin(row, 42);
         table.set(row, counter, 123_456);
         table.end(row);

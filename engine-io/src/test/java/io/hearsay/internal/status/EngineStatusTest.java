@@ -48,14 +48,14 @@ class EngineStatusTest
     }
 
     @Test
-    void shouldShowWhatAnEngineWroteAlsoAfterItDied() throws IOException
+    void shouldReadStatusOfTerminatedEngine() throws IOException
     {
         try (EngineFile file = create(ProcessHandle.current().pid()))
         {
             final EngineCounters counters = new EngineCounters(
                 new CountersManager(file.metadata(), file.values()), file.status(), 4, 2);
             counters.add(CounterDescriptor.GAPS_DECLARED, 17);
-            counters.table(CounterScope.PEER).take(2, "10.0.0.2:7400");
+            counters.table(CounterScope.PEER).allocate(2, "10.0.0.2:7400");
             counters.histogram(LatencyDescriptor.HOP).record(100);
             final EngineErrors errors = new EngineErrors(
                 file.errorLog(), new CounterReader(counters, EngineStatus.of(file)), error -> {});
@@ -79,7 +79,7 @@ class EngineStatusTest
     }
 
     @Test
-    void shouldKnowWhetherTheEngineWorks() throws IOException
+    void shouldDeriveStateFromHeartbeat() throws IOException
     {
         try (EngineFile file = create(ProcessHandle.current().pid());
             EngineStatus status = EngineStatus.open(directory))
@@ -94,7 +94,7 @@ class EngineStatusTest
     }
 
     @Test
-    void shouldKnowThatTheProcessIsGone() throws IOException
+    void shouldDetectExitedProcess() throws IOException
     {
         try (EngineFile file = create(Long.MAX_VALUE); EngineStatus status = EngineStatus.open(directory))
         {
@@ -104,7 +104,7 @@ class EngineStatusTest
     }
 
     @Test
-    void shouldWriteNothing() throws IOException
+    void shouldNotModifyEngineFile() throws IOException
     {
         try (EngineFile file = create(1))
         {
@@ -124,7 +124,7 @@ class EngineStatusTest
     }
 
     @Test
-    void shouldSurviveNonsense() throws IOException
+    void shouldTolerateCorruptFile() throws IOException
     {
         final SplittableRandom random = new SplittableRandom(11);
         try (EngineFile file = create(1))
@@ -155,7 +155,7 @@ class EngineStatusTest
     }
 
     @Test
-    void shouldShowALiveEngine() throws IOException
+    void shouldReadStatusOfRunningEngine() throws IOException
     {
         final List<Throwable> errors = new CopyOnWriteArrayList<>();
         final UnsafeBuffer message = new UnsafeBuffer(new byte[64]);

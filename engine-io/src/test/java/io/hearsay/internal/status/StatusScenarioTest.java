@@ -59,7 +59,7 @@ class StatusScenarioTest
     }
 
     @Test
-    void shouldShowWhoIsThereAndWhoIsGone()
+    void shouldReportMemberStates()
     {
         cluster.start(4).run(1_000 * MS_NS);
         assertEquals(
@@ -80,7 +80,7 @@ class StatusScenarioTest
     }
 
     @Test
-    void shouldShowPeersAndWhatTheyDo()
+    void shouldReportPeerTraffic()
     {
         cluster.start(3).run(500 * MS_NS);
         final long entries = peer(cluster.node(1), cluster.node(0)).get(CounterDescriptor.PEER_MESSAGES_NEW);
@@ -107,7 +107,7 @@ class StatusScenarioTest
     }
 
     @Test
-    void shouldShowAPeerThatDiedAndOneThatNeverCame()
+    void shouldReportFailedAndUncontactedPeers()
     {
         cluster.start(3).run(500 * MS_NS);
         cluster.crash(2);
@@ -139,7 +139,7 @@ class StatusScenarioTest
     }
 
     @Test
-    void shouldShowOriginsAndWhatIsMissing()
+    void shouldReportOriginProgress()
     {
         cluster.start(3).run(2_000 * MS_NS);
         for (int i = 0; i < 5; i++)
@@ -149,9 +149,9 @@ class StatusScenarioTest
         }
         cluster.run(500 * MS_NS);
 
-        final StatusRow own = origin(cluster.node(0), cluster.node(0));
-        assertEquals("local", own.label());
-        assertEquals(6, own.get(CounterDescriptor.ORIGIN_HIGHEST), "including the member entry");
+        final StatusRow local = origin(cluster.node(0), cluster.node(0));
+        assertEquals("local", local.label());
+        assertEquals(6, local.get(CounterDescriptor.ORIGIN_HIGHEST), "including the member entry");
         final StatusRow origin = origin(cluster.node(1), cluster.node(0));
         assertEquals("", origin.label());
         assertEquals(0, origin.get(CounterDescriptor.ORIGIN_BASE));
@@ -164,7 +164,7 @@ class StatusScenarioTest
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldTimeNoDeliveryOfWhatIsOlderThanItsClient(final boolean isOrdered)
+    void shouldExcludeReplayedMessagesFromLatency(final boolean isOrdered)
     {
         cluster.start(3).run(2_000 * MS_NS);
         for (int i = 0; i < 5; i++)
@@ -189,7 +189,7 @@ class StatusScenarioTest
     }
 
     @Test
-    void shouldShowClientsAndWhatWaitsForThem()
+    void shouldReportClientProgress()
     {
         cluster.start(2);
         final SimulatedClient reader = cluster.node(1).attach(new SimulatedClient());
@@ -215,7 +215,7 @@ class StatusScenarioTest
     }
 
     @Test
-    void shouldShowHowLongDeliveryTook()
+    void shouldRecordDeliveryLatency()
     {
         cluster.start(2).run(500 * MS_NS);
         for (int i = 0; i < 20; i++)
@@ -232,7 +232,7 @@ class StatusScenarioTest
     }
 
     @Test
-    void shouldShowLatenciesOfHops()
+    void shouldRecordHopLatency()
     {
         cluster.start(2).run(500 * MS_NS);
         cluster.node(0).client().offer("message");

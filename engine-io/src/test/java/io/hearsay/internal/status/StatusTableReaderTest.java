@@ -60,10 +60,10 @@ class StatusTableReaderTest
     }
 
     @Test
-    void shouldShowTheRowsThatSomebodyHas()
+    void shouldReturnOnlyAllocatedRows()
     {
-        table.take(1, "10.0.0.1:7400");
-        table.take(3, "[fe80::1%eth0]:7400");
+        table.allocate(1, "10.0.0.1:7400");
+        table.allocate(3, "[fe80::1%eth0]:7400");
         write(1, 11);
         table.begin(3, 33);
         table.set(3, CounterDescriptor.PEER_LIVE, true);
@@ -83,15 +83,15 @@ class StatusTableReaderTest
         table.free(99);
         assertEquals(List.of(33L), reader().read().stream().map(StatusRow::key).toList());
 
-        table.take(1, "x".repeat(100));
+        table.allocate(1, "x".repeat(100));
         assertEquals("x".repeat(CounterTableDescriptor.MAX_LABEL_LENGTH), reader().read().get(0).label());
         assertEquals(0, reader().read().get(0).get(CounterDescriptor.PEER_RTT), "A reused row starts at zero");
     }
 
     @Test
-    void shouldReadWholeRowsWhileTheyAreWritten() throws InterruptedException
+    void shouldReadConsistentRowsDuringWrites() throws InterruptedException
     {
-        table.take(0, "peer");
+        table.allocate(0, "peer");
         write(0, 1);
         final Thread writer = new Thread(
             () ->
@@ -124,7 +124,7 @@ class StatusTableReaderTest
     void shouldKeepPreviousVersionOfRowWhileWriterIsPreempted()
     {
         final StatusTableReader reader = reader();
-        table.take(0, "member");
+        table.allocate(0, "member");
         write(0, 4);
         reader.read();
         table.begin(0, 5);
@@ -133,17 +133,17 @@ class StatusTableReaderTest
     }
 
     @Test
-    void shouldLeaveOutARowThatItsWriterDidNotFinish()
+    void shouldSkipPartiallyWrittenRow()
     {
-        table.take(0, "dead");
-        table.take(1, "whole");
+        table.allocate(0, "dead");
+        table.allocate(1, "whole");
         table.begin(0, 5);
 
         assertEquals(List.of("whole"), reader().read().stream().map(StatusRow::label).toList());
     }
 
     @Test
-    void shouldReadATableOfANewerReleaseWithMoreColumns()
+    void shouldIgnoreUnknownColumns()
     {
         final int columnCount = COLUMNS.size() + 30;
         final int length = CounterTableDescriptor.length(2, columnCount);
@@ -168,7 +168,7 @@ class StatusTableReaderTest
     }
 
     @Test
-    void shouldSurviveNonsense()
+    void shouldTolerateCorruptTable()
     {
         final SplittableRandom random = new SplittableRandom(4);
         for (int i = 0; i < 2_000; i++)

@@ -43,7 +43,7 @@ public final class StatusRowStress
 
         Row()
         {
-            table.take(0, OLD);
+            table.allocate(0, OLD);
             write(1);
         }
 
@@ -117,7 +117,7 @@ public final class StatusRowStress
             for (int i = 0; !isReaderDone; i++)
             {
                 table.free(0);
-                table.take(0, i % 2 == 0 ? NEW : OLD);
+                table.allocate(0, i % 2 == 0 ? NEW : OLD);
                 write(i % 2 == 0 ? 2 : 1);
             }
         }

@@ -81,9 +81,9 @@ final class StatusTables
             peerRows.free(address);
             return;
         }
-        if (!peerRows.isTaken(address))
+        if (!peerRows.isAllocated(address))
         {
-            peerRows.take(address, transport.describe(address));
+            peerRows.allocate(address, transport.describe(address));
         }
 
         final Peer peer = peers.at(address);
@@ -106,9 +106,9 @@ final class StatusTables
             originRows.free(index);
             return;
         }
-        if (!originRows.isTaken(index))
+        if (!originRows.isAllocated(index))
         {
-            originRows.take(index, origin == localNode.origin() ? LOCAL_LABEL :
+            originRows.allocate(index, origin == localNode.origin() ? LOCAL_LABEL :
                 origin.isOutbound() ? OUTBOUND_LABEL : origin.isPointToPoint() ? INBOUND_LABEL : "");
         }
 

@@ -282,7 +282,7 @@ final class ClientSession
         row = table.firstFree();
         if (row != CounterTable.NO_ROW)
         {
-            table.take(row, port.label());
+            table.allocate(row, port.label());
         }
     }
 

@@ -32,7 +32,7 @@ public final class CounterTable
     private final AtomicBuffer buffer;
     private final int rowCount;
     private final int rowLength;
-    private final boolean[] isTaken;
+    private final boolean[] isAllocated;
 
     CounterTable(final AtomicBuffer buffer, final CounterScope scope, final int rowCount)
     {
@@ -40,7 +40,7 @@ public final class CounterTable
         this.buffer = buffer;
         this.rowCount = rowCount;
         rowLength = CounterTableDescriptor.rowLength(columns.size());
-        isTaken = new boolean[rowCount];
+        isAllocated = new boolean[rowCount];
         for (int i = 0; i < columns.size(); i++)
         {
             buffer.putInt(COLUMN_IDS_OFFSET + i * Integer.BYTES, columns.get(i).id());
@@ -58,9 +58,9 @@ public final class CounterTable
         return rowCount;
     }
 
-    public boolean isTaken(final int row)
+    public boolean isAllocated(final int row)
     {
-        return isTaken[row];
+        return isAllocated[row];
     }
 
     /** Returns the first free row, or {@link #NO_ROW} if the table is full. */
@@ -68,7 +68,7 @@ public final class CounterTable
     {
         for (int row = 0; row < rowCount; row++)
         {
-            if (!isTaken[row])
+            if (!isAllocated[row])
             {
                 return row;
             }
@@ -78,11 +78,11 @@ public final class CounterTable
     }
 
     /** Allocates a row and sets its ASCII label, which is truncated if it is too long. */
-    public void take(final int row, final String label)
+    public void allocate(final int row, final String label)
     {
         final int offset = offset(row);
         final int length = Math.min(label.length(), MAX_LABEL_LENGTH);
-        isTaken[row] = true;
+        isAllocated[row] = true;
         begin(row, 0);
         buffer.putStringWithoutLengthAscii(offset + LABEL_OFFSET, label, 0, length);
         buffer.putInt(offset + LABEL_LENGTH_OFFSET, length);
@@ -92,9 +92,9 @@ public final class CounterTable
     /** Frees a row. Does nothing if the row is already free or out of range. */
     public void free(final int row)
     {
-        if (row >= 0 && row < rowCount && isTaken[row])
+        if (row >= 0 && row < rowCount && isAllocated[row])
         {
-            isTaken[row] = false;
+            isAllocated[row] = false;
             begin(row, 0);
             buffer.putInt(offset(row) + LABEL_LENGTH_OFFSET, FREE);
             end(row);

@@ -418,7 +418,7 @@ public final class Members
             {
                 return;
             }
-            memberRows.take(member.row, member.entry.get(MemberEntry.NAME));
+            memberRows.allocate(member.row, member.entry.get(MemberEntry.NAME));
         }
 
         member.lastSeenNs =

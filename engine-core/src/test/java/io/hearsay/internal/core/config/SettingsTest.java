@@ -18,7 +18,7 @@ class SettingsTest
 {
     @ParameterizedTest
     @EnumSource(EngineOption.class)
-    void shouldStartWithDefaultsThatAreAllowed(final EngineOption option)
+    void shouldHaveDefaultsWithinRange(final EngineOption option)
     {
         assertEquals(option.defaultValue(), new Settings().conclude().get(option));
         assertTrue(option.min() <= option.defaultValue());
@@ -27,7 +27,7 @@ class SettingsTest
 
     @ParameterizedTest
     @EnumSource(EngineOption.class)
-    void shouldAcceptTheBoundsAndNothingBeyond(final EngineOption option)
+    void shouldEnforceInclusiveRange(final EngineOption option)
     {
         final Settings settings = new Settings();
         assertEquals(option.min(), settings.set(option, option.min()).get(option));
@@ -39,7 +39,7 @@ class SettingsTest
 
     @ParameterizedTest
     @EnumSource(EngineOption.class)
-    void shouldNameEveryOptionAndExplainIt(final EngineOption option)
+    void shouldHaveKeyAndDescriptionForEveryOption(final EngineOption option)
     {
         assertTrue(option.key().matches("hearsay\\.[a-z][a-zA-Z]+"), option.key());
         assertFalse(option.explanation().isBlank());
@@ -47,7 +47,7 @@ class SettingsTest
     }
 
     @Test
-    void shouldUseEachKeyOnce()
+    void shouldHaveUniqueKeys()
     {
         final Set<String> keys = new HashSet<>();
         for (final EngineOption option : EngineOption.values())
@@ -57,7 +57,7 @@ class SettingsTest
     }
 
     @Test
-    void shouldLoadWhatIsThereAndKeepTheRest()
+    void shouldKeepDefaultsForUnsetProperties()
     {
         final Settings settings = new Settings()
             .load(Map.of("hearsay.fanout", "5", "hearsay.ackTimeout", "20ms", "hearsay.logLength", "1m")::get);
@@ -68,7 +68,7 @@ class SettingsTest
     }
 
     @Test
-    void shouldNamePropertyValueAndRangeOfWhatIsRefused()
+    void shouldReportKeyValueAndRangeOfInvalidOption()
     {
         final String tooLarge = assertThrows(
             IllegalArgumentException.class,
@@ -82,7 +82,7 @@ class SettingsTest
     }
 
     @Test
-    void shouldChangeNoMoreOnceConcluded()
+    void shouldBeImmutableAfterConclude()
     {
         final Settings settings = new Settings();
         assertSame(settings, settings.conclude());
@@ -97,7 +97,7 @@ class SettingsTest
     @EnumSource(
         value = EngineOption.class,
         names = {"LOG_LENGTH", "REPLAY_WINDOW", "PUBLICATION_RING_LENGTH", "DELIVERY_RING_LENGTH"})
-    void shouldRefuseLengthsThatAreNoPowerOfTwo(final EngineOption option)
+    void shouldRequirePowerOfTwoLengths(final EngineOption option)
     {
         final Settings settings = new Settings().set(option, option.min() * 3);
         final IllegalArgumentException exception =
@@ -107,7 +107,7 @@ class SettingsTest
     }
 
     @Test
-    void shouldRefuseABatchThatIsTooShortForAMessage()
+    void shouldRejectDatagramLengthBelowMinimum()
     {
         final Settings settings = new Settings().set(EngineOption.MAX_DATAGRAM_LENGTH, 1_151);
         assertThrows(IllegalArgumentException.class, settings::conclude);

@@ -20,7 +20,7 @@ class UnitFuzzer
 {
     @MethodSource("seeds")
     @FuzzTest(maxDuration = "5m")
-    void shouldReadWhatItSaysOrRefuse(final byte[] input)
+    void shouldParseOrRejectAnyText(final byte[] input)
     {
         final FuzzBytes bytes = new FuzzBytes(input);
         final int choice = bytes.nextByte();
@@ -33,7 +33,7 @@ class UnitFuzzer
         {
             final long value = unit.parse(text);
             assertEquals(value, unit.parse(unit.format(value)), () -> unit.format(value));
-            assertEquals(meant(unit, text), BigInteger.valueOf(value), () -> "read '" + text + "'");
+            assertEquals(expectedValue(unit, text), BigInteger.valueOf(value), () -> "read '" + text + "'");
         }
         catch (final NumberFormatException ex)
         {
@@ -55,7 +55,7 @@ class UnitFuzzer
     }
 
     /** Computes the expected value independently of {@link Unit}. */
-    private static BigInteger meant(final Unit unit, final String text)
+    private static BigInteger expectedValue(final Unit unit, final String text)
     {
         final String plain = text.strip();
         int end = plain.length();

@@ -18,7 +18,7 @@ class UnitTest
         "BYTES, 1 k, 1024",
         "TIME, 5ns, 5", "TIME, 5us, 5000", "TIME, 300ms, 300000000", "TIME, 2s, 2000000000", "TIME, 1m, 60000000000",
         "TIME, 1h, 3600000000000"})
-    void shouldReadWhatAPersonWrites(final Unit unit, final String text, final long value)
+    void shouldParseValuesWithSuffixes(final Unit unit, final String text, final long value)
     {
         assertEquals(value, unit.parse(text));
     }
@@ -29,7 +29,7 @@ class UnitTest
         "COUNT, 9223372036854775808",
         "BYTES, k", "BYTES, 5kb", "BYTES, 5t", "BYTES, 9223372036854775807g",
         "TIME, 300", "TIME, ms", "TIME, 5 days", "TIME, 9223372036854775807h"})
-    void shouldRefuseWhatIsNoValue(final Unit unit, final String text)
+    void shouldRejectMalformedValues(final Unit unit, final String text)
     {
         assertThrows(NumberFormatException.class, () -> unit.parse(text));
     }
@@ -41,14 +41,14 @@ class UnitTest
         "BYTES, 1073741824, 1g",
         "TIME, 0, 0ns", "TIME, 1, 1ns", "TIME, 1500, 1500ns", "TIME, 300000000, 300ms", "TIME, 60000000000, 1m",
         "TIME, 90000000000, 90s", "TIME, 3600000000000, 1h"})
-    void shouldWriteTheLargestUnitThatDivides(final Unit unit, final long value, final String text)
+    void shouldFormatWithLargestExactSuffix(final Unit unit, final long value, final String text)
     {
         assertEquals(text, unit.format(value));
     }
 
     @ParameterizedTest
     @EnumSource(EngineOption.class)
-    void shouldReadBackTheBoundsOfEveryOption(final EngineOption option)
+    void shouldRoundTripOptionBounds(final EngineOption option)
     {
         final Unit unit = option.unit();
         assertEquals(option.min(), unit.parse(unit.format(option.min())));
@@ -57,7 +57,7 @@ class UnitTest
     }
 
     @Test
-    void shouldSayWhatWasNotRead()
+    void shouldIncludeInputInParseError()
     {
         final NumberFormatException exception =
             assertThrows(NumberFormatException.class, () -> Unit.TIME.parse("soon"));

@@ -23,7 +23,7 @@ class EngineCountersTest
         new UnsafeBuffer(BufferUtil.allocateDirectAligned(COUNT * CountersReader.COUNTER_LENGTH, 64)));
 
     @Test
-    void shouldGiveEveryCounterAnIdAndALabelOfItsOwn()
+    void shouldHaveUniqueIdsAndLabels()
     {
         final Set<Integer> ids = new HashSet<>();
         final Set<String> labels = new HashSet<>();
@@ -38,7 +38,7 @@ class EngineCountersTest
     }
 
     @Test
-    void shouldKeepTheIdsThatToolsOfOtherVersionsRead()
+    void shouldKeepCounterIdsStable()
     {
         assertEquals(1, CounterDescriptor.PACKETS_RECEIVED.id());
         assertEquals(4, CounterDescriptor.BYTES_SENT.id());
@@ -54,7 +54,7 @@ class EngineCountersTest
     }
 
     @Test
-    void shouldShowEveryCounterToAReader()
+    void shouldExposeEveryCounterToReaders()
     {
         try (EngineCounters counters = new EngineCounters(manager))
         {
@@ -80,7 +80,7 @@ class EngineCountersTest
     }
 
     @Test
-    void shouldAddAndSetEachOnItsOwn()
+    void shouldUpdateCountersIndependently()
     {
         try (EngineCounters counters = new EngineCounters(manager))
         {
@@ -99,7 +99,7 @@ class EngineCountersTest
     }
 
     @Test
-    void shouldFreeItsCountersOnce()
+    void shouldCloseIdempotently()
     {
         final EngineCounters counters = new EngineCounters(manager);
         counters.close();
@@ -112,7 +112,7 @@ class EngineCountersTest
     }
 
     @Test
-    void shouldKeepCountersSideBySide()
+    void shouldStoreCountersInPackedLayout()
     {
         final UnsafeBuffer values =
             new UnsafeBuffer(BufferUtil.allocateDirectAligned(EngineCounters.packedLength(), 64));

@@ -15,7 +15,7 @@ class LatencyHistogramTest
     private final LatencyHistogram histogram = new LatencyHistogram(buffer, LatencyDescriptor.HOP);
 
     @Test
-    void shouldPutEveryValueIntoTheBucketThatHoldsIt()
+    void shouldMapValuesToBuckets()
     {
         for (int bucket = 0; bucket < LatencyHistogramDescriptor.BUCKET_COUNT; bucket++)
         {
@@ -33,7 +33,7 @@ class LatencyHistogramTest
     }
 
     @Test
-    void shouldCountValuesNegativeOnesAndTheLargest()
+    void shouldTrackCountsNegativeSamplesAndMaximum()
     {
         histogram.record(0);
         histogram.record(1_000);
@@ -52,7 +52,7 @@ class LatencyHistogramTest
     }
 
     @Test
-    void shouldKnowTheLargestValueBeforeItIsCounted()
+    void shouldPublishMaximumBeforeCount()
     {
         final LatencyHistogram watched = new LatencyHistogram(
             new UnsafeBuffer(buffer)

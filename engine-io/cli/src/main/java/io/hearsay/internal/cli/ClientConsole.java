@@ -11,13 +11,15 @@ import io.hearsay.MessageHandler;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
-/** Polls the client of a command until the work is done, nobody reads, or engine or command are stopped. */
+/**
+ * Polls a command's client until the work is complete, the output is closed, or the engine or command stops.
+ */
 final class ClientConsole
 {
     static final long UNLIMITED = Long.MAX_VALUE;
 
     private static final int POLL_LIMIT = 256;
-    private static final long LOOK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final PrintStream out;
     private final PrintWriter err;
@@ -36,50 +38,56 @@ final class ClientConsole
         isStopped = true;
     }
 
-    /** Print on standard error, after what was printed before. */
+    /** Flushes standard output and then prints a message to standard error, which preserves their order. */
     void report(final String text)
     {
         out.flush();
         Terminal.report(err, text);
     }
 
-    /** Publish and print, for a node: a stalled engine of this process is no reason to end. Returns the exit code. */
+    /**
+     * Publishes input and prints messages for the <code>node</code> command, even if the embedded engine stalls
+     * temporarily. Returns the exit code.
+     */
     int runNode(final GossipClient client, final MessageHandler printer, final LinePublisher publisher)
     {
         publisher.start();
-        final boolean isServed = poll(client, printer, UNLIMITED, () -> false, true);
+        final boolean isConnected = poll(client, printer, UNLIMITED, () -> false, true);
         publisher.stop();
-        return isServed ? 0 : fail(reasonOfEnd(client));
+        return isConnected ? 0 : fail(disconnectReason(client));
     }
 
-    /** Print a number of messages, or {@link #UNLIMITED}. Returns the exit code. */
+    /** Prints up to <code>count</code> messages, which may be {@link #UNLIMITED}, and returns the exit code. */
     int print(final GossipClient client, final MessageHandler printer, final long count)
     {
         final boolean isReplay = client.isReplaying();
-        final boolean isServed = poll(client, printer, count, () -> false, false);
-        if (!isServed)
+        final boolean isConnected = poll(client, printer, count, () -> false, false);
+        if (!isConnected)
         {
-            report(reasonOfEnd(client));
+            report(disconnectReason(client));
         }
         if (isReplay && client.isReplaying())
         {
-            report("ended at position " + client.replayedPosition() + " of the journal: continue with --from " +
+            report("Stopped at journal position " + client.replayedPosition() + ". To resume, use --from " +
                 client.replayedPosition());
         }
 
-        return isServed ? 0 : 1;
+        return isConnected ? 0 : 1;
     }
 
-    /** Wait until the engine has accepted all lines, which it publishes even while it closes. Returns the exit code. */
+    /**
+     * Waits until the engine has accepted all input lines and returns the exit code. A graceful engine shutdown is not
+     * a failure, because a closing engine still publishes accepted lines.
+     */
     int publish(final GossipClient client, final LinePublisher publisher)
     {
         final MessageHandler noHandler = (payload, offset, length, header) -> {};
-        poll(client, noHandler, UNLIMITED, () -> publisher.isDone, false);
-        final boolean isComplete = publisher.isDone && !publisher.hasFailed;
+        poll(client, noHandler, UNLIMITED, () -> publisher.isDone(), false);
+        final boolean isComplete = publisher.isDone() && !publisher.hasFailed();
         publisher.stop();
-        if (publisher.dropped > 0)
+        if (publisher.dropped() > 0)
         {
-            report(lines(publisher.dropped) + " dropped: best effort, and there was no room");
+            report(lines(publisher.dropped()) + " dropped because of back pressure (--best-effort).");
         }
         if (isComplete && client.closeReason() == CloseReason.ENGINE_CLOSED)
         {
@@ -87,20 +95,20 @@ final class ClientConsole
         }
         if (client.isClosed() || !client.isConnected())
         {
-            return fail(reasonOfEnd(client) + "; " + lines(publisher.accepted) + " accepted" +
-                (client.isClosed() ? "" : ", the last of them may be lost"));
+            return fail(disconnectReason(client) + " " + lines(publisher.accepted()) + " accepted." +
+                (client.isClosed() ? "" : " The most recent lines may be lost."));
         }
 
-        return publisher.hasFailed ? 1 : 0;
+        return publisher.hasFailed() ? 1 : 0;
     }
 
-    /** Wait until every live node has all messages up to a position. Returns the exit code. */
+    /** Waits until every live node has confirmed the messages up to a position, and returns the exit code. */
     int awaitConfirmed(final GossipClient client, final long position)
     {
         while (!isStopped && client.isConnected() && client.unconfirmedPosition() == 0 &&
-            !client.awaitConfirmed(position, LOOK_INTERVAL_NS))
+            !client.awaitConfirmed(position, CHECK_INTERVAL_NS))
         {
-            // look again whether there is a reason to end
+            // Wait in short intervals so that a signal or disconnection is noticed.
         }
         if (client.confirmedPosition() >= position && client.unconfirmedPosition() == 0)
         {
@@ -108,37 +116,41 @@ final class ClientConsole
         }
 
         return fail(client.unconfirmedPosition() > 0 ?
-            "not confirmed: no other node is there, or one that is did not confirm all lines within deliveryTimeout" :
-            "not confirmed: " + (client.isConnected() ? "interrupted" : reasonOfEnd(client)));
+            "Delivery was not confirmed: no other node is reachable, or a node did not acknowledge all lines within " +
+            "hearsay.deliveryTimeout." :
+            "Delivery was not confirmed. " +
+            (client.isConnected() ? "The command was interrupted." : disconnectReason(client)));
     }
 
-    /** Poll to the end. False if the engine is gone. */
+    /** Polls until the command is finished. Returns false if the connection to the engine was lost. */
     private boolean poll(
         final GossipClient client,
         final MessageHandler handler,
         final long count,
         final BooleanSupplier isDone,
-        final boolean isPatient)
+        final boolean waitsForEngine)
     {
-        long left = count;
+        long remaining = count;
         boolean isReplaying = client.isReplaying();
-        while (left > 0 && !isStopped && !isDone.getAsBoolean())
+        while (remaining > 0 && !isStopped && !isDone.getAsBoolean())
         {
-            // Read before the poll, so that what was delivered before the engine closed this client is printed.
+            // Check before polling, so that messages delivered just before the client was closed are still printed.
             final boolean isClosed = client.isClosed();
-            final int polled = client.poll(handler, (int)Math.min(POLL_LIMIT, left));
-            left -= polled;
+            final int polled = client.poll(handler, (int)Math.min(POLL_LIMIT, remaining));
+            remaining -= polled;
             if (isReplaying && !client.isReplaying())
             {
                 isReplaying = false;
-                report("the journal is printed up to position " + client.replayedPosition() + ", what follows is live");
+                report(
+                    "Journal replay finished at position " + client.replayedPosition() +
+                    ". Now printing live messages.");
             }
             if (out.checkError())
             {
                 return true;
             }
             if (polled == 0 && !isStopped &&
-                (isClosed || !isPatient && !client.isClosed() && !client.isConnected()))
+                (isClosed || !waitsForEngine && !client.isClosed() && !client.isConnected()))
             {
                 return false;
             }
@@ -160,8 +172,8 @@ final class ClientConsole
         return count == 1 ? "1 line was" : count + " lines were";
     }
 
-    static String reasonOfEnd(final GossipClient client)
+    static String disconnectReason(final GossipClient client)
     {
-        return client.isClosed() ? client.closeReason().explanation() : "the engine no longer responds";
+        return client.isClosed() ? client.closeReason().explanation() : "The engine is not responding.";
     }
 }

@@ -6,17 +6,19 @@ import java.nio.file.Path;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** Options that select the engine a command works with. */
+/**
+ * Declares the options that select the engine on which a command operates.
+ */
 final class EngineTarget
 {
     @Option(
         names = "--dir", paramLabel = "DIR", scope = ScopeType.INHERIT,
-        description = "directory of the engine; needed only if there are several here")
+        description = "Engine directory. Default: the current user's only engine in the default location.")
     private String directory;
 
     @Option(
         names = "--node", paramLabel = "NAME", scope = ScopeType.INHERIT,
-        description = "name of the engine's node, instead of its directory")
+        description = "Select the engine by node name instead of by directory.")
     private String nodeName;
 
     boolean isGiven()
@@ -24,15 +26,15 @@ final class EngineTarget
         return directory != null || nodeName != null;
     }
 
-    /** Directory of a running engine, to connect to; an IllegalStateException if there is none. */
+    /** Returns the directory of a running engine, or throws {@link IllegalStateException} if none is found. */
     Path running() throws IOException
     {
-        return EngineChoice.ofThisMachine().chooseRunning(directory, nodeName);
+        return EngineLocator.fromSystemProperties().chooseRunning(directory, nodeName);
     }
 
-    /** Directory of an engine to read from: a running one, or else the only dead one. */
-    Path deadOrAlive() throws IOException
+    /** Returns the directory of a running engine or, if none is running, of the only terminated engine. */
+    Path runningOrTerminated() throws IOException
     {
-        return EngineChoice.ofThisMachine().chooseDeadOrAlive(directory, nodeName);
+        return EngineLocator.fromSystemProperties().chooseRunningOrTerminated(directory, nodeName);
     }
 }

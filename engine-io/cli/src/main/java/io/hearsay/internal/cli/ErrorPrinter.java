@@ -8,7 +8,10 @@ import java.util.function.LongSupplier;
 
 import org.agrona.ErrorHandler;
 
-/** Prints errors, one a line; a repeated one at most once a minute, with the number of times in between. Any thread. */
+/**
+ * Prints each error on one line. A repeated error is printed at most once per minute, with the number of suppressed
+ * repetitions. This class is thread-safe.
+ */
 final class ErrorPrinter implements ErrorHandler
 {
     private static final long INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
@@ -16,19 +19,19 @@ final class ErrorPrinter implements ErrorHandler
 
     private final PrintWriter err;
     private final LongSupplier nanoClock;
-    private final Map<String, Told> toldByText = new LinkedHashMap<>(MAX_TEXTS, 0.75f, true)
+    private final Map<String, LastReport> lastReportByText = new LinkedHashMap<>(MAX_TEXTS, 0.75f, true)
     {
         @Override
-        protected boolean removeEldestEntry(final Map.Entry<String, Told> eldest)
+        protected boolean removeEldestEntry(final Map.Entry<String, LastReport> eldest)
         {
             return size() > MAX_TEXTS;
         }
     };
 
-    private static final class Told
+    private static final class LastReport
     {
         private long atNs;
-        private long silentCount;
+        private long suppressedCount;
     }
 
     ErrorPrinter(final PrintWriter err)
@@ -47,17 +50,17 @@ final class ErrorPrinter implements ErrorHandler
     {
         final String text = SafeText.line(error.getMessage() == null ? error.toString() : error.getMessage());
         final long nowNs = nanoClock.getAsLong();
-        Told told = toldByText.get(text);
-        if (told != null && nowNs - told.atNs < INTERVAL_NS)
+        LastReport lastReport = lastReportByText.get(text);
+        if (lastReport != null && nowNs - lastReport.atNs < INTERVAL_NS)
         {
-            told.silentCount++;
+            lastReport.suppressedCount++;
             return;
         }
 
-        final long silentCount = told == null ? 0 : told.silentCount;
-        told = new Told();
-        told.atNs = nowNs;
-        toldByText.put(text, told);
-        Terminal.report(err, text + (silentCount == 0 ? "" : " (and " + silentCount + " times before)"));
+        final long suppressedCount = lastReport == null ? 0 : lastReport.suppressedCount;
+        lastReport = new LastReport();
+        lastReport.atNs = nowNs;
+        lastReportByText.put(text, lastReport);
+        Terminal.report(err, text + (suppressedCount == 0 ? "" : " (" + suppressedCount + " repetitions suppressed)"));
     }
 }

@@ -19,8 +19,9 @@ import picocli.CommandLine.Option;
     name = "errors",
     mixinStandardHelpOptions = true,
     description = {
-        "Print the distinct errors of an engine, the newest last.",
-        "Each has its count and the times of its first and last occurrence. The engine may be running or dead.",
+        "Print the error log of an engine.",
+        "Each distinct error is shown with its count and its first and last occurrence, most recent last. " +
+            "This command also works after a crash.",
         "Example: hearsay errors --stack"})
 final class ErrorsCommand implements Callable<Integer>
 {
@@ -29,16 +30,16 @@ final class ErrorsCommand implements Callable<Integer>
     @Mixin
     private StatusView view;
 
-    @Option(names = "--stack", description = "also print the stack traces")
-    private boolean isStack;
+    @Option(names = "--stack", description = "Include stack traces.")
+    private boolean includesStack;
 
     @Override
     public Integer call() throws IOException
     {
-        return view.show((status, isJson) -> isJson ? json(status.errors()) : text(status.errors(), isStack));
+        return view.show((status, isJson) -> isJson ? json(status.errors()) : text(status.errors(), includesStack));
     }
 
-    static List<String> text(final List<ErrorEntry> errors, final boolean isStack)
+    static List<String> text(final List<ErrorEntry> errors, final boolean includesStack)
     {
         final List<String> lines = new ArrayList<>();
         for (final ErrorEntry error : sorted(errors))
@@ -48,26 +49,26 @@ final class ErrorsCommand implements Callable<Integer>
                 "once, " + time(error.firstMs()) :
                 Amounts.full(error.count()) + " times, first " + time(error.firstMs()) + ", last " +
                 time(error.lastMs()));
-            if (isStack)
+            if (includesStack)
             {
                 error.text().lines()
                     .forEach(line -> lines.add(INDENT + SafeText.printable(line.replace("\t", INDENT))));
             }
             else
             {
-                lines.addAll(Paragraph.lines(SafeText.printable(error.summary()), INDENT));
+                lines.addAll(TextLayout.wrap(SafeText.printable(error.summary()), INDENT.length()));
             }
         }
 
-        return lines.isEmpty() ? List.of("no errors") : lines;
+        return lines.isEmpty() ? List.of("No errors.") : lines;
     }
 
     static List<String> json(final List<ErrorEntry> errors)
     {
-        return sorted(errors).stream().map(error -> Json.object(
+        return sorted(errors).stream().map(error -> JsonLines.object(
             "count", error.count(),
-            "first", Instant.ofEpochMilli(error.firstMs()),
-            "last", Instant.ofEpochMilli(error.lastMs()),
+            "first", Instant.ofEpochMilli(error.firstMs()).toString(),
+            "last", Instant.ofEpochMilli(error.lastMs()).toString(),
             "error", error.summary(),
             "stack", error.text())).toList();
     }

@@ -19,14 +19,14 @@ import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * The command line: <code>java -jar hearsay.jar COMMAND …</code>. A failure is one line on standard error; exit codes
- * are 0 for success, 1 for failure and 2 for wrong arguments.
+ * The entry point of <code>java -jar hearsay.jar</code>. A failure is reported as one line on standard error. The exit
+ * code is 0 for success, 1 for failure and 2 for invalid arguments.
  */
 @Command(
     name = "hearsay",
     mixinStandardHelpOptions = true,
     versionProvider = HearsayCommand.Version.class,
-    description = "A gossip engine: delivers messages from any node to every node of a cluster.",
+    description = "Run, inspect and manage the nodes of a Hearsay cluster.",
     subcommands = {
         NodeCommand.class, KeygenCommand.class, KeysCommand.class, TrustCommand.class,
         PublishCommand.class, SendCommand.class, TailCommand.class, TableCommand.class, MembersCommand.class,
@@ -43,24 +43,25 @@ public final class HearsayCommand implements Runnable
 
     public static void main(final String[] args)
     {
-        // chronicle-bytes logs through SLF4J, which would complain about the missing provider.
+        // Suppress SLF4J's warning about a missing provider. Only chronicle-bytes uses SLF4J.
         System.setProperty("slf4j.internal.verbosity", "ERROR");
-        final PrintStream out = StandardOutput.OF_PROCESS.buffered();
+        final PrintStream out = StandardOutput.INSTANCE.buffered();
         System.setOut(out);
         final int code = commandLine().execute(args);
         out.flush();
-        System.exit(StandardOutput.OF_PROCESS.exitCode(new PrintWriter(System.err, true), code));
+        System.exit(StandardOutput.INSTANCE.exitCode(new PrintWriter(System.err, true), code));
     }
 
     static CommandLine commandLine()
     {
         final CommandLine commandLine = new CommandLine(new HearsayCommand());
-        commandLine.getSubcommands().get(NodeCommand.NAME).getCommandSpec().usageMessage().footer(OptionHelp.lines());
-        // a value may begin with a hyphen, as negative numbers do
+        commandLine.getSubcommands().get(NodeCommand.NAME).getHelpSectionMap()
+            .put(CommandLine.Model.UsageMessageSpec.SECTION_KEY_FOOTER, help -> OptionHelp.supported());
+        // A table value, such as a negative number, may start with a hyphen.
         commandLine.getSubcommands().get(TableCommand.NAME).setUnmatchedOptionsArePositionalParams(true);
         register(commandLine, Algorithm.class, Algorithm::named);
-        register(commandLine, Instant.class, text -> HistoryText.time(text, ZoneId.systemDefault()));
-        register(commandLine, History.class, HistoryText::parse);
+        register(commandLine, Instant.class, text -> HistoryParser.time(text, ZoneId.systemDefault()));
+        register(commandLine, History.class, HistoryParser::parse);
         commandLine.setParameterExceptionHandler((ex, args) ->
         {
             final CommandLine failed = ex.getCommandLine();
@@ -120,7 +121,7 @@ public final class HearsayCommand implements Runnable
     public void run()
     {
         throw new ParameterException(
-            spec.commandLine(), "missing command: " + String.join(" or ", spec.subcommands().keySet()));
+            spec.commandLine(), "Missing command. Expected one of: " + String.join(", ", spec.subcommands().keySet()));
     }
 
     static final class Version implements CommandLine.IVersionProvider

@@ -18,13 +18,15 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Reads a journal. Its node may be running. */
+/**
+ * Lists, verifies and prints a journal, including a journal that a running node is writing.
+ */
 @Command(
     name = "journal",
     mixinStandardHelpOptions = true,
     description = {
-        "List, verify or print the journal in a directory.",
-        "Its node may be running.",
+        "List, verify or print a journal.",
+        "The node that writes the journal does not have to be stopped.",
         "Example: hearsay journal list /var/lib/hearsay/journal"})
 final class JournalCommand implements Runnable
 {
@@ -37,15 +39,16 @@ final class JournalCommand implements Runnable
     public void run()
     {
         throw new ParameterException(
-            spec.commandLine(), "missing command: " + String.join(" or ", spec.subcommands().keySet()));
+            spec.commandLine(), "Missing command. Expected one of: " + String.join(", ", spec.subcommands().keySet()));
     }
 
     @Command(
         name = "list", mixinStandardHelpOptions = true,
-        description = "List the files with their first positions, numbers of records and times.")
+        description = "List the segment files with their positions, record counts and times.")
     int list(
-        @Parameters(paramLabel = "DIR", description = "directory of the journal") final Path directory,
-        @Option(names = "--json", description = "print one object a line") final boolean isJson) throws IOException
+        @Parameters(paramLabel = "DIR", description = "Journal directory.") final Path directory,
+        @Option(names = "--json", description = "Print one JSON object per line.") final boolean isJson)
+        throws IOException
     {
         final JournalInspector inspector = new JournalInspector(directory, this::warn);
         print(inspector.list(), isJson);
@@ -56,17 +59,18 @@ final class JournalCommand implements Runnable
         name = "verify", mixinStandardHelpOptions = true,
         description = {
             "Read all records and check them against their checksums and indexes.",
-            "Exit code 1 if anything is damaged; each damaged file is reported."})
+            "Reports each damaged file and exits with code 1 if any damage is found."})
     int verify(
-        @Parameters(paramLabel = "DIR", description = "directory of the journal") final Path directory,
-        @Option(names = "--json", description = "print one object a line") final boolean isJson) throws IOException
+        @Parameters(paramLabel = "DIR", description = "Journal directory.") final Path directory,
+        @Option(names = "--json", description = "Print one JSON object per line.") final boolean isJson)
+        throws IOException
     {
         final JournalInspector inspector = new JournalInspector(directory, this::warn);
         print(inspector.verify(), isJson);
         if (inspector.damageCount() > 0)
         {
             throw new IllegalStateException(
-                directory + " is damaged in " + Amounts.full(inspector.damageCount()) +
+                "Journal " + directory + " is damaged in " + Amounts.full(inspector.damageCount()) +
                 (inspector.damageCount() == 1 ? " place" : " places"));
         }
 
@@ -76,24 +80,28 @@ final class JournalCommand implements Runnable
     @Command(
         name = "print", mixinStandardHelpOptions = true,
         description = {
-            "Print the messages, one a line, the oldest first.",
-            "Records that are damaged, or removed by retention meanwhile, are reported and skipped."})
+            "Print one message per line, oldest first.",
+            "Records that are corrupt or are deleted during the read are reported and skipped."})
     int print(
-        @Parameters(paramLabel = "DIR", description = "directory of the journal") final Path directory,
-        @Option(names = "--from", paramLabel = "POSITION", description = "start at a position") final Long position,
+        @Parameters(paramLabel = "DIR", description = "Journal directory.") final Path directory,
+        @Option(names = "--from", paramLabel = "POSITION",
+            description = "Start at this journal position.") final Long position,
         @Option(
             names = "--since", paramLabel = "TIME",
-            description = "start at a time, for example " + HistoryText.TIME_EXAMPLES) final Instant time,
+            description = "Start at this time, for example " + HistoryParser.TIME_EXAMPLES) final Instant time,
         @Option(
             names = "--count", paramLabel = "N",
-            description = "stop after the records that hold N messages, default: all") final Long count,
-        @Option(names = "--json", description = "print one object a line") final boolean isJson) throws IOException
+            description =
+            "Stop after the record that contains the Nth message. Default: print all messages.") final Long count,
+        @Option(names = "--json", description = "Print one JSON object per line.") final boolean isJson)
+        throws IOException
     {
         if (position != null && time != null || position != null && position < 0 || count != null && count < 1)
         {
             throw new ParameterException(
                 spec.subcommands().get("print"),
-                "give --from POSITION (0 or more) or --since TIME, not both, and --count N (1 or more)");
+                "Invalid range: --from and --since are mutually exclusive, --from must be at least 0, and --count " +
+                "must be at least 1.");
         }
 
         final PrintWriter out = spec.commandLine().getOut();
@@ -113,7 +121,7 @@ final class JournalCommand implements Runnable
             final int batch = count == null ? BATCH : 1;
             while (printer.messageCount() < limit && reader.poll(printer, batch) > 0 && !out.checkError())
             {
-                // to the end
+                // The poll in the loop condition prints the records.
             }
         }
         out.flush();
@@ -132,9 +140,9 @@ final class JournalCommand implements Runnable
         out.flush();
     }
 
-    private static Table<SegmentSummary> table()
+    private static ReportTable<SegmentSummary> table()
     {
-        return new Table<SegmentSummary>()
+        return new ReportTable<SegmentSummary>()
             .text("file", segment -> segment.path().getFileName())
             .number("position", SegmentSummary::firstPosition)
             .number("records", segment -> Amounts.brief(segment.recordCount()))
@@ -146,8 +154,8 @@ final class JournalCommand implements Runnable
 
     private static String json(final SegmentSummary segment)
     {
-        return Json.object(
-            "file", segment.path().getFileName(),
+        return JsonLines.object(
+            "file", segment.path().getFileName().toString(),
             "position", segment.firstPosition(),
             "end", segment.endPosition(),
             "length", segment.length(),

@@ -12,7 +12,9 @@ import org.agrona.DirectBuffer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** Prints a journal, a message a line, as text that is safe for a terminal or as JSON objects. */
+/**
+ * Prints one journal message per line, as JSON or as text with control characters escaped.
+ */
 final class JournalPrinter implements JournalHandler
 {
     private final PrintWriter out;
@@ -33,7 +35,7 @@ final class JournalPrinter implements JournalHandler
     @Override
     public void onBatch(
         final long position,
-        final boolean isOwn,
+        final boolean isLocal,
         final long timeMs,
         final DirectBuffer buffer,
         final int offset,
@@ -51,10 +53,10 @@ final class JournalPrinter implements JournalHandler
             final long sequence = BatchFlyweight.firstSequence(buffer, offset) + i;
             final int topic = BatchFlyweight.topic(buffer, offset);
             out.println(isJson ?
-                Json.object(
-                    "position", position, "timeMs", timeMs, "local", isOwn, "origin", origin, "sequence", sequence,
+                JsonLines.object(
+                    "position", position, "timeMs", timeMs, "local", isLocal, "origin", origin, "sequence", sequence,
                     "topic", topic, "text", text) :
-                position + " " + time(timeMs) + " " + origin + "/" + sequence + (isOwn ? " own" : "") + " topic " +
+                position + " " + time(timeMs) + " " + origin + "/" + sequence + (isLocal ? " local" : "") + " topic " +
                 topic + ": " + SafeText.printable(text));
         }
         messageCount += count;
@@ -64,8 +66,8 @@ final class JournalPrinter implements JournalHandler
     public void onGap(final long position, final long count, final long timeMs)
     {
         out.println(isJson ?
-            Json.object("position", position, "timeMs", timeMs, "gap", count) :
-            position + " " + time(timeMs) + " " + count + " messages are missing: there was no room for them");
+            JsonLines.object("position", position, "timeMs", timeMs, "gap", count) :
+            position + " " + time(timeMs) + " " + count + " messages are missing because the journal was blocked");
     }
 
     @Override
@@ -73,7 +75,7 @@ final class JournalPrinter implements JournalHandler
     {
         final String name = cause.name().toLowerCase(Locale.ROOT);
         out.println(isJson ?
-            Json.object("position", position, "next", nextPosition, "skipped", name) :
+            JsonLines.object("position", position, "next", nextPosition, "skipped", name) :
             position + " skipped to " + nextPosition + ": " + name);
     }
 

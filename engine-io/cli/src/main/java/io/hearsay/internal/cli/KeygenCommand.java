@@ -20,8 +20,8 @@ import picocli.CommandLine.Spec;
     name = "keygen",
     mixinStandardHelpOptions = true,
     description = {
-        "Write a new random key to a file: a cluster's, an operator's, or a node's.",
-        "Only its owner can read it. Never overwrites a file."})
+        "Generate a cluster key, an operator key or a node identity.",
+        "The key file is readable only by its owner. An existing file is never overwritten."})
 final class KeygenCommand implements Callable<Integer>
 {
     @Spec
@@ -30,11 +30,11 @@ final class KeygenCommand implements Callable<Integer>
     @Option(
         names = "--identity",
         description = {
-            "for a key that only one node has: print its public key, for 'hearsay trust add'.",
-            "If there is such a file, print the public key of that one"})
+            "Generate a node identity and print its public key for 'hearsay trust add'.",
+            "If FILE already exists, only print its public key."})
     private boolean isIdentity;
 
-    @Parameters(paramLabel = "FILE", description = "file to create")
+    @Parameters(paramLabel = "FILE", description = "Key file to create.")
     private Path file;
 
     @Override
@@ -43,7 +43,7 @@ final class KeygenCommand implements Callable<Integer>
         if (!isIdentity || Files.notExists(file))
         {
             KeyFile.generate(file);
-            Terminal.report(spec.commandLine().getErr(), "wrote a new key to " + file);
+            Terminal.report(spec.commandLine().getErr(), "Wrote a new key to " + file);
         }
         if (isIdentity)
         {

@@ -18,7 +18,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
-/** Options and output of the commands that show and change the keyring of a running engine. Nothing in it is secret. */
+/**
+ * Provides the shared options and output of the <code>keys</code> subcommands. The output contains no key material.
+ */
 final class KeyringView
 {
     private static final long IN_USE_MS = TimeUnit.SECONDS.toMillis(10);
@@ -29,7 +31,7 @@ final class KeyringView
     @Mixin
     private EngineTarget target;
 
-    @Option(names = "--json", scope = ScopeType.INHERIT, description = "print one object a line")
+    @Option(names = "--json", scope = ScopeType.INHERIT, description = "Print one JSON object per line.")
     private boolean isJson;
 
     @FunctionalInterface
@@ -47,7 +49,7 @@ final class KeyringView
         return isJson;
     }
 
-    /** Make a request and print the keyring, a line for each key and algorithm. */
+    /** Sends a request to the engine and prints the resulting keyring, with one row per key and algorithm. */
     int show(final Request request) throws IOException
     {
         final List<KeyStatus> entries;
@@ -57,7 +59,7 @@ final class KeyringView
         }
         catch (final IllegalArgumentException ex)
         {
-            // The arguments were valid; the engine refused.
+            // A request that the engine rejects is a failure (exit code 1), not a usage error (exit code 2).
             throw new IllegalStateException(ex.getMessage(), ex);
         }
 
@@ -75,12 +77,12 @@ final class KeyringView
             return entries.stream().map(entry -> json(entry)).toList();
         }
 
-        return new Table<KeyStatus>()
+        return new ReportTable<KeyStatus>()
             .text("key", KeyStatus::keyId)
             .text("algorithm", entry -> entry.algorithm())
             .text("sending", entry -> entry.isSending() ? "yes" : "")
             .number("accepted", KeyStatus::acceptedCount)
-            .text("last one", entry -> ago(entry.lastAcceptedMs(), nowMs))
+            .text("last accepted", entry -> ago(entry.lastAcceptedMs(), nowMs))
             .lines(entries);
     }
 
@@ -92,7 +94,7 @@ final class KeyringView
         fields.put("sending", entry.isSending());
         fields.put("accepted", entry.acceptedCount());
         fields.put("lastMs", entry.lastAcceptedMs() == 0 ? null : entry.lastAcceptedMs());
-        return Json.object(fields);
+        return JsonLines.object(fields);
     }
 
     static String ago(final long timeMs, final long nowMs)
@@ -101,21 +103,21 @@ final class KeyringView
             "never" : Amounts.duration(nowMs - timeMs) + " ago";
     }
 
-    /** Check that no packet arrived in the last ten seconds under a key that is to be removed. */
-    static void requireUnused(final String name, final List<KeyStatus> entries, final Predicate<KeyStatus> isIt)
+    /** Prevents the removal of a key that authenticated a packet within the last ten seconds. */
+    static void requireUnused(final String name, final List<KeyStatus> entries, final Predicate<KeyStatus> isSelected)
     {
-        requireUnused(name, entries, isIt, System.currentTimeMillis());
+        requireUnused(name, entries, isSelected, System.currentTimeMillis());
     }
 
     static void requireUnused(
-        final String name, final List<KeyStatus> entries, final Predicate<KeyStatus> isIt, final long nowMs)
+        final String name, final List<KeyStatus> entries, final Predicate<KeyStatus> isSelected, final long nowMs)
     {
         final long lastMs = entries.stream()
-            .filter(isIt).mapToLong(KeyStatus::lastAcceptedMs).max().orElse(0);
+            .filter(isSelected).mapToLong(KeyStatus::lastAcceptedMs).max().orElse(0);
         if (lastMs != 0 && nowMs - lastMs < IN_USE_MS)
         {
-            throw new IllegalStateException(name + " is in use: a packet under it was accepted " +
-                ago(lastMs, nowMs) + ", so another node still sends with it; --force removes it all the same");
+            throw new IllegalStateException("Cannot remove " + name + " because it is in use: a packet was accepted " +
+                ago(lastMs, nowMs) + ". Switch all nodes to the new key first, or use --force.");
         }
     }
 }

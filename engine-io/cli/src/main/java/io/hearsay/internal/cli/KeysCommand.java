@@ -26,20 +26,19 @@ import picocli.CommandLine.Spec;
     name = "keys",
     mixinStandardHelpOptions = true,
     description = {
-        "Show and change the keys of a running node.",
-        "It accepts packets under each of them, and sends under one.",
-        "KEY is a key id, 8 hexadecimal digits, or a key file, which is read only for its id.",
-        "The id depends on the name of the cluster: if yours has one, add --cluster NAME wherever a file is read for " +
-            "its id."},
+        "List and rotate the cluster keys of a running node.",
+        "The node accepts packets encrypted with any of its keys and sends with one key.",
+        "KEY is a key ID (8 hexadecimal digits) or a key file from which the ID is computed.",
+        "Key IDs depend on the cluster name. For a named cluster, specify --cluster when KEY is a file."},
     footer = {
         "",
-        "A cluster changes its key in three steps, each on every node before the next:",
-        "  hearsay keygen new.key             once; then copy new.key to every node",
-        "  hearsay keys add new.key           1. accept it everywhere",
-        "  hearsay keys use new.key           2. send under it everywhere",
-        "  hearsay keys                       until nothing arrives under the old one",
-        "  hearsay keys remove old.key        3. forget the old one everywhere",
-        "From then on start nodes with --key-file new.key; in between name both:",
+        "Key rotation has three steps. Complete each step on all nodes before the next:",
+        "  hearsay keygen new.key             Run once and copy the file to all nodes.",
+        "  hearsay keys add new.key           1. Accept the new key.",
+        "  hearsay keys use new.key           2. Send with the new key.",
+        "  hearsay keys                       Check that the old key is unused.",
+        "  hearsay keys remove old.key        3. Remove the old key.",
+        "Then start nodes with --key-file new.key. During the rotation, list both keys:",
         "  --key-file old.key,new.key         after step 1",
         "  --key-file new.key,old.key         after step 2"})
 final class KeysCommand implements Callable<Integer>
@@ -52,7 +51,7 @@ final class KeysCommand implements Callable<Integer>
 
     @Option(
         names = "--cluster", paramLabel = "NAME", scope = ScopeType.INHERIT,
-        description = "name of the cluster that a key file is for, default: hearsay.cluster")
+        description = "Cluster name for computing key IDs. Default: the hearsay.cluster property.")
     private String cluster;
 
     @Override
@@ -63,7 +62,7 @@ final class KeysCommand implements Callable<Integer>
 
     @Command(
         name = "list", mixinStandardHelpOptions = true,
-        description = "Show the accepted keys, the one used for sending, and when packets arrived under each.")
+        description = "List the accepted keys, the sending key and the last use of each key.")
     int list() throws IOException
     {
         return call();
@@ -72,19 +71,20 @@ final class KeysCommand implements Callable<Integer>
     @Command(
         name = "add", mixinStandardHelpOptions = true,
         description = {
-            "Step 1: also accept packets under these keys. The node itself reads the files.",
+            "Accept additional keys (step 1). The node's process must be able to read the files.",
             "Example: hearsay keys add new.key"})
     int add(
-        @Parameters(paramLabel = "FILE", arity = "0..*", description = "key files, see keygen") final List<Path> files,
+        @Parameters(paramLabel = "FILE", arity = "0..*",
+            description = "Key files created by keygen.") final List<Path> files,
         @Option(
             names = "--passphrase-file", paramLabel = "FILE",
-            description = "file whose first line is a passphrase") final Path passphraseFile) throws IOException
+            description = "File whose first line is a passphrase.") final Path passphraseFile) throws IOException
     {
         final List<Path> keyFiles = files == null ? List.of() : files;
         if (keyFiles.isEmpty() && passphraseFile == null)
         {
             throw new ParameterException(
-                spec.subcommands().get("add"), "name a key FILE, or give --passphrase-file FILE");
+                spec.subcommands().get("add"), "Specify a key FILE or --passphrase-file FILE.");
         }
 
         return view.show(control ->
@@ -101,8 +101,8 @@ final class KeysCommand implements Callable<Integer>
     @Command(
         name = "reload", mixinStandardHelpOptions = true,
         description = {
-            "Read the node's key files again, and also accept the keys that are new in them.",
-            "Example, after the new key was written to the file of the old one: hearsay keys reload"})
+            "Reread the node's key files and accept any new keys.",
+            "Use this command after replacing the contents of a key file."})
     int reload() throws IOException
     {
         return view.show(EngineControl::reloadKeys);
@@ -110,8 +110,8 @@ final class KeysCommand implements Callable<Integer>
 
     @Command(
         name = "use", mixinStandardHelpOptions = true,
-        description = {"Step 2: send under this key from now on.", "Example: hearsay keys use new.key"})
-    int use(@Parameters(paramLabel = "KEY", description = "key id or key file") final String key)
+        description = {"Send with this key (step 2).", "Example: hearsay keys use new.key"})
+    int use(@Parameters(paramLabel = "KEY", description = "Key ID or key file.") final String key)
         throws IOException
     {
         final String keyId = keyId(key);
@@ -125,12 +125,13 @@ final class KeysCommand implements Callable<Integer>
     @Command(
         name = "remove", mixinStandardHelpOptions = true,
         description = {
-            "Step 3: no longer accept packets under this key.",
-            "Refused if a packet under it was accepted within the last 10 s.",
+            "Stop accepting this key (step 3).",
+            "Fails if a packet encrypted with the key was accepted in the last 10 seconds.",
             "Example: hearsay keys remove old.key"})
     int remove(
-        @Parameters(paramLabel = "KEY", description = "key id or key file") final String key,
-        @Option(names = "--force", description = "even if other nodes still use it") final boolean isForced)
+        @Parameters(paramLabel = "KEY", description = "Key ID or key file.") final String key,
+        @Option(names = "--force",
+            description = "Remove the key even if other nodes still use it.") final boolean isForced)
         throws IOException
     {
         final String keyId = keyId(key);
@@ -149,22 +150,22 @@ final class KeysCommand implements Callable<Integer>
     @Command(
         name = "id", mixinStandardHelpOptions = true,
         description = {
-            "Print the ids of the keys in key files, without an engine: nodes with the same id have the same key.",
+            "Print the IDs of key files, to compare keys without revealing them. No engine is needed.",
             "Example: hearsay keys id cluster.key --cluster prod"})
-    int id(@Parameters(paramLabel = "FILE", arity = "1..*", description = "key files") final List<Path> files)
+    int id(@Parameters(paramLabel = "FILE", arity = "1..*", description = "Key files.") final List<Path> files)
         throws IOException
     {
         if (view.isEngineGiven())
         {
             throw new ParameterException(
-                spec.subcommands().get("id"), "keys id asks no engine: leave out --dir and --node");
+                spec.subcommands().get("id"), "The 'keys id' command does not use an engine. Omit --dir and --node.");
         }
 
         final PrintWriter out = spec.commandLine().getOut();
         for (final Path file : files)
         {
             final String id = idOf(file);
-            out.println(view.isJson() ? Json.object("key", id, "file", file) : id + "  " + file);
+            out.println(view.isJson() ? JsonLines.object("key", id, "file", file.toString()) : id + "  " + file);
         }
         out.flush();
         return 0;
@@ -174,9 +175,9 @@ final class KeysCommand implements Callable<Integer>
     {
         if (entries.stream().noneMatch(entry -> entry.keyId().equals(keyId)))
         {
-            throw new IllegalArgumentException("the node does not accept key " + keyId +
-                (ClusterKey.isId(key) ? ": 'hearsay keys' lists those it accepts" :
-                " of " + key + ": add it first, or give the --cluster NAME that the node was started with"));
+            throw new IllegalArgumentException("The node does not accept key " + keyId +
+                (ClusterKey.isId(key) ? ". Run 'hearsay keys' to list the accepted keys." :
+                " from " + key + ". Add the key first, or specify the node's cluster name with --cluster."));
         }
     }
 
@@ -189,7 +190,7 @@ final class KeysCommand implements Callable<Integer>
         if (!Files.exists(Path.of(key)))
         {
             throw new IllegalArgumentException(
-                "'" + key + "' is neither a key id (8 hexadecimal digits) nor a key file");
+                "'" + key + "' is neither a key ID (8 hexadecimal digits) nor an existing key file.");
         }
 
         return idOf(Path.of(key));

@@ -18,10 +18,10 @@ import picocli.CommandLine.Mixin;
     name = "latency",
     mixinStandardHelpOptions = true,
     description = {
-        "Print how long packets took to an engine, and messages to its clients.",
-        "Percentiles and a bar for each power of two, since its start, or with --watch for each interval. The engine " +
-            "may be running or dead.",
-        "A latency is the difference of two machines' clocks, and as accurate as these are synchronized."})
+        "Print network and delivery latency histograms.",
+        "The histograms cover the time since startup, or each interval with --watch. This command also works " +
+            "after a crash.",
+        "Latencies are one-way, so their accuracy depends on clock synchronization."})
 final class LatencyCommand implements Callable<Integer>
 {
     @Mixin
@@ -47,7 +47,7 @@ final class LatencyCommand implements Callable<Integer>
         final List<String> lines = new ArrayList<>();
         if (!isJson)
         {
-            lines.add("as accurate as the clocks of the two machines are synchronized");
+            lines.add("One-way latencies. Accuracy depends on clock synchronization between hosts.");
         }
         for (final LatencyDescriptor descriptor : LatencyDescriptor.values())
         {

@@ -11,7 +11,9 @@ import io.hearsay.internal.core.counters.LatencyDescriptor;
 import io.hearsay.internal.status.Amounts;
 import io.hearsay.internal.status.LatencySnapshot;
 
-/** Layout of a latency histogram: percentiles, and a count for each power of two. */
+/**
+ * Formats a latency histogram as percentiles and counts per power-of-two bucket.
+ */
 final class LatencyReport
 {
     private static final int BAR_LENGTH = 48;
@@ -33,7 +35,7 @@ final class LatencyReport
         }
         lines.add("  " + Amounts.full(snapshot.count()) + (snapshot.count() == 1 ? " value" : " values") +
             (snapshot.negativeCount() == 0 ? "" :
-            ", and " + Amounts.full(snapshot.negativeCount()) + " below zero: clocks differ, or a cycle was slow"));
+            ", and " + Amounts.full(snapshot.negativeCount()) + " negative (clock skew or a slow duty cycle)"));
 
         final TreeMap<Long, Long> counts = counts(snapshot);
         final long largest = counts.values().stream().mapToLong(Long::longValue).max().orElse(1);
@@ -61,7 +63,7 @@ final class LatencyReport
         percentiles(snapshot).forEach((name, valueUs) -> fields.put(name + "Us", valueUs));
         fields.put("maxUs", snapshot.maxUs());
         fields.put("countsFromUs", counts(snapshot));
-        return Json.object(fields);
+        return JsonLines.object(fields);
     }
 
     private static Map<String, Long> percentiles(final LatencySnapshot snapshot)
@@ -75,11 +77,11 @@ final class LatencyReport
         return percentiles;
     }
 
-    /** Number of values from each power of two (and 0) to the next one, where there are any. */
+    /** Returns the sample count of each nonempty power-of-two bucket, keyed by the bucket's lower bound. */
     private static TreeMap<Long, Long> counts(final LatencySnapshot snapshot)
     {
         final TreeMap<Long, Long> counts = new TreeMap<>();
-        // A corrupt file may claim a maximum beyond the last power of two; the next one is negative.
+        // Stop if the bound overflows, which happens when a corrupt file contains a huge maximum.
         for (long fromUs = 0; fromUs >= 0 && fromUs <= snapshot.maxUs(); fromUs = next(fromUs))
         {
             final long count = snapshot.countBetween(fromUs, next(fromUs));

@@ -13,48 +13,52 @@ import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Publishes a stream, or each of its lines without its end, in a thread of its own because reading blocks. */
+/**
+ * Publishes an input stream as one message, or as one message per line without the line terminator. The publisher uses
+ * a dedicated thread because reading blocks.
+ */
 final class LinePublisher implements Runnable
 {
     private final InputStream in;
     private final GossipClient client;
-    private final Publishing publishing;
+    private final Options options;
     private final PrintWriter err;
     private final int maxLength;
     private byte[] bytes = new byte[1_024];
     private final UnsafeBuffer line = new UnsafeBuffer(bytes);
     private final IdleStrategy idleStrategy =
         new BackoffIdleStrategy(10, 5, TimeUnit.MICROSECONDS.toNanos(1), TimeUnit.MILLISECONDS.toNanos(1));
-    /** Lines that the engine accepted. */
-    volatile long accepted;
-    /** Position behind the last accepted line. */
-    volatile long position;
-    /** Best-effort lines for which there was no room. */
-    volatile long dropped;
-    /** Whether a line was skipped, or publishing ended before the input. */
-    volatile boolean hasFailed;
-    volatile boolean isDone;
+    /** Number of lines that the engine accepted. */
+    private volatile long accepted;
+    /** Publication position after the last accepted line. */
+    private volatile long position;
+    /** Number of best-effort lines dropped because of back pressure. */
+    private volatile long dropped;
+    /** True if a line was skipped or publishing stopped before the end of the input. */
+    private volatile boolean hasFailed;
+    private volatile boolean isDone;
     private volatile boolean isStopped;
 
     /**
-     * Parameters of the messages. A patient publisher waits while the engine does not respond, instead of giving up.
+     * Specifies how the input is published.
      *
-     * @param isWhole whether all of the stream is one message, instead of each line.
-     * @param to      node id of the only receiver; null for everyone.
+     * @param waitsForEngine whether to keep retrying while the engine is unresponsive.
+     * @param isSingleMessage whether the entire input is one message.
+     * @param destination the destination node ID, or null to broadcast.
      */
-    record Publishing(int topic, int flags, boolean isPatient, boolean isWhole, Long to)
+    record Options(int topic, int flags, boolean waitsForEngine, boolean isSingleMessage, Long destination)
     {
-        Publishing(final int topic, final int flags, final boolean isPatient, final boolean isWhole)
+        Options(final int topic, final int flags, final boolean waitsForEngine, final boolean isSingleMessage)
         {
-            this(topic, flags, isPatient, isWhole, null);
+            this(topic, flags, waitsForEngine, isSingleMessage, null);
         }
     }
 
-    LinePublisher(final InputStream in, final GossipClient client, final Publishing publishing, final PrintWriter err)
+    LinePublisher(final InputStream in, final GossipClient client, final Options options, final PrintWriter err)
     {
         this.in = new BufferedInputStream(in);
         this.client = client;
-        this.publishing = publishing;
+        this.options = options;
         this.err = err;
         maxLength = client.maxMessageLength();
     }
@@ -64,7 +68,7 @@ final class LinePublisher implements Runnable
         new ServiceTask(
             this,
             this::onFailed,
-            "no more lines of standard input are published",
+            "Standard input is no longer published.",
             new ErrorPrinter(err)).start("hearsay-input");
     }
 
@@ -85,17 +89,17 @@ final class LinePublisher implements Runnable
     {
         long number = 0;
         long length = readLine();
-        if (length < 0 && publishing.isWhole() && !hasFailed)
+        if (length < 0 && options.isSingleMessage() && !hasFailed)
         {
-            length = 0; // no input is an empty message
+            length = 0; // Empty input is published as an empty message.
         }
         while (length >= 0 && !isStopped)
         {
             number++;
             if (length > maxLength)
             {
-                Terminal.report(err, (publishing.isWhole() ? "the input" : "line " + number) + " is skipped: it has " +
-                    length + " bytes, a message at most " + maxLength);
+                Terminal.report(err, "Skipped " + (options.isSingleMessage() ? "the input" : "line " + number) + ": " +
+                    length + " bytes exceed the maximum message length of " + maxLength + ".");
                 hasFailed = true;
             }
             else if (!publish((int)length))
@@ -109,7 +113,8 @@ final class LinePublisher implements Runnable
     private boolean publish(final int length)
     {
         long result = offer(length);
-        while (result == GossipClient.BACK_PRESSURED || result == GossipClient.NOT_CONNECTED && publishing.isPatient())
+        while (result == GossipClient.BACK_PRESSURED ||
+            result == GossipClient.NOT_CONNECTED && options.waitsForEngine())
         {
             if (isStopped)
             {
@@ -138,9 +143,9 @@ final class LinePublisher implements Runnable
 
     private long offer(final int length)
     {
-        return publishing.to() == null ?
-            client.offer(line, 0, length, publishing.topic(), publishing.flags()) :
-            client.offerTo(publishing.to(), line, 0, length, publishing.topic());
+        return options.destination() == null ?
+            client.offer(line, 0, length, options.topic(), options.flags()) :
+            client.offerTo(options.destination(), line, 0, length, options.topic());
     }
 
     private long readLine()
@@ -154,9 +159,9 @@ final class LinePublisher implements Runnable
                 return -1;
             }
 
-            while (next >= 0 && (publishing.isWhole() || next != '\n'))
+            while (next >= 0 && (options.isSingleMessage() || next != '\n'))
             {
-                if (length <= maxLength) // and a carriage return
+                if (length <= maxLength) // Keep one extra byte for a trailing carriage return.
                 {
                     put((int)length, (byte)next);
                 }
@@ -164,13 +169,13 @@ final class LinePublisher implements Runnable
                 next = in.read();
             }
 
-            final boolean isReturn =
-                !publishing.isWhole() && length > 0 && length <= maxLength + 1 && bytes[(int)length - 1] == '\r';
-            return isReturn ? length - 1 : length;
+            final boolean endsWithCarriageReturn =
+                !options.isSingleMessage() && length > 0 && length <= maxLength + 1 && bytes[(int)length - 1] == '\r';
+            return endsWithCarriageReturn ? length - 1 : length;
         }
         catch (final IOException ex)
         {
-            Terminal.report(err, "standard input cannot be read: " + ex.getMessage());
+            Terminal.report(err, "Cannot read standard input: " + ex.getMessage());
             hasFailed = true;
             return -1;
         }
@@ -189,5 +194,30 @@ final class LinePublisher implements Runnable
     void stop()
     {
         isStopped = true;
+    }
+
+    long accepted()
+    {
+        return accepted;
+    }
+
+    long position()
+    {
+        return position;
+    }
+
+    long dropped()
+    {
+        return dropped;
+    }
+
+    boolean hasFailed()
+    {
+        return hasFailed;
+    }
+
+    boolean isDone()
+    {
+        return isDone;
     }
 }

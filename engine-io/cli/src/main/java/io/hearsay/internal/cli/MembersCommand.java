@@ -17,11 +17,12 @@ import picocli.CommandLine.Mixin;
     name = "members",
     mixinStandardHelpOptions = true,
     description = {
-        "List the nodes of the cluster, as one engine sees them.",
-        "state: alive, silent (not heard for a moment), left (closed in good order) or failed (no longer heard). " +
-            "Those that are gone are listed for an hour.",
-        "does not hear: what each node says itself, so you see where the network is cut.",
-        "The engine may be running or dead.",
+        "List the cluster members known to an engine.",
+        "state: alive, suspect (not responding), left (shut down gracefully) or failed (timed out). Departed " +
+            "members remain listed for one hour.",
+        "seen: time since the member's last packet.",
+        "cannot reach: nodes that the member reports as unreachable, which helps to locate a partition.",
+        "This command also works after a crash.",
         "Example: hearsay members --watch"})
 final class MembersCommand implements Callable<Integer>
 {
@@ -44,13 +45,13 @@ final class MembersCommand implements Callable<Integer>
         }
 
         final List<String> lines = new ArrayList<>(List.of(""));
-        lines.addAll(new Table<MemberStatus>()
+        lines.addAll(new ReportTable<MemberStatus>()
             .text("name", member -> SafeText.line(name(member)))
             .text("state", MembersCommand::state)
             .text("address", member -> SafeText.line(member.entry().get(MemberEntry.ADDRESS)))
-            .number("heard", member -> member.lastSeenMs() == 0 ?
+            .number("seen", member -> member.lastSeenMs() == 0 ?
                 "never" : Amounts.duration(Math.max(0, nowMs - member.lastSeenMs())))
-            .text("does not hear", member -> SafeText.line(String.join(" ", member.entry().unreachable())))
+            .text("cannot reach", member -> SafeText.line(String.join(" ", member.entry().unreachable())))
             .text("version", member -> SafeText.line(member.entry().get(MemberEntry.VERSION)))
             .text("metadata", member -> SafeText.line(member.entry().text()))
             .lines(sorted));
@@ -69,21 +70,21 @@ final class MembersCommand implements Callable<Integer>
             case MemberEntry.STATE_ALIVE -> "alive";
             case MemberEntry.STATE_LEFT -> "left";
             case MemberEntry.STATE_FAILED -> "failed";
-            default -> "silent";
+            default -> "suspect";
         };
     }
 
     private static String json(final MemberStatus member)
     {
-        return Json.object(
+        return JsonLines.object(
             "id", Amounts.nodeId(member.nodeId()),
             "name", name(member),
             "state", state(member),
             "address", member.entry().get(MemberEntry.ADDRESS),
             "version", member.entry().get(MemberEntry.VERSION),
             "metadata", member.entry().text(),
-            "unheard", member.entry().get(MemberEntry.UNREACHABLE),
+            "unreachable", member.entry().get(MemberEntry.UNREACHABLE),
             "startedMs", member.entry().startedMs(),
-            "lastHeardMs", member.lastSeenMs());
+            "lastSeenMs", member.lastSeenMs());
     }
 }

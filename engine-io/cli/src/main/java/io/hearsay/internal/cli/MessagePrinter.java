@@ -17,8 +17,8 @@ import org.agrona.DirectBuffer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * Prints messages, one a line: unchanged, or as JSON, or for a terminal, which gets safe text and the publisher's name.
- * Or raw, without line ends.
+ * Prints messages, gaps and membership changes. Each payload is written unchanged on one line unless JSON or raw output
+ * is selected. On a terminal, the publisher's name is added and control characters are escaped.
  */
 final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
 {
@@ -48,7 +48,7 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
         this.isTerminal = isTerminal;
     }
 
-    /** Writes payloads as they are, and nothing in between. */
+    /** Creates a printer that writes payloads unchanged and without separators. */
     static MessagePrinter raw(final PrintStream out, final PrintWriter err)
     {
         return new MessagePrinter(out, err, false, false, true);
@@ -69,7 +69,10 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
             final String text = new String(bytes, 0, length, UTF_8);
             if (header.isPointToPoint())
             {
-                printJson("origin", node, "directed", plain(header.sequence()), "topic", header.topic(), "text", text);
+                printJson(
+                    "origin", node, "pointToPointSequence", displaySequence(header.sequence()), "topic", header.topic(),
+                    "text",
+                    text);
             }
             else
             {
@@ -93,15 +96,15 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
         }
     }
 
-    /** Messages to one node are counted by themselves, above those to everyone. */
-    private static long plain(final long sequence)
+    /** Removes the offset that separates point-to-point sequence numbers from broadcast sequence numbers. */
+    private static long displaySequence(final long sequence)
     {
         return BatchFlyweight.isPointToPoint(sequence) ? sequence - BatchFlyweight.MAX_BROADCAST_SEQUENCE : sequence;
     }
 
     private void printJson(final Object... fields)
     {
-        final byte[] line = (Json.object(fields) + "\n").getBytes(UTF_8);
+        final byte[] line = (JsonLines.object(fields) + "\n").getBytes(UTF_8);
         out.write(line, 0, line.length);
     }
 
@@ -112,12 +115,12 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
         {
             case JOINED -> " joined" + (member.name().equals(member.address()) ? "" : " at " + member.address());
             case LEFT -> " left";
-            case FAILED -> " is no longer heard";
+            case FAILED -> " failed (unreachable)";
             case UPDATED -> null;
         };
         if (change != null)
         {
-            out.flush(); // its messages come before it is gone
+            out.flush(); // Print a member's last messages before reporting its departure.
             Terminal.report(err, member.name() + change);
         }
     }
@@ -127,10 +130,10 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
     {
         if (!isJson)
         {
-            out.flush(); // the messages before the gap
+            out.flush(); // Print the preceding messages before reporting the gap.
             final String publisher =
                 Amounts.nodeId(origin) + (BatchFlyweight.isPointToPoint(first) ? " to this node" : "");
-            Terminal.report(err, text(publisher, plain(first), plain(last), cause));
+            Terminal.report(err, text(publisher, displaySequence(first), displaySequence(last), cause));
             return;
         }
 
@@ -147,24 +150,22 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
     private static String text(final String origin, final long first, final long last, final GapCause cause)
     {
         final boolean isOne = first == last;
-        final String messages = (isOne ? "message " + first : "messages " + first + " to " + last) + " of " + origin;
-        final String positions = "positions " + first + " to " + last + " of the journal are ";
+        final String messages = (isOne ? "message " + first : "messages " + first + " to " + last) + " from " + origin;
+        final String positions = "Journal positions " + first + " to " + last;
+        final String count = isOne ? "1 message" : last + " messages";
         return switch (cause)
         {
-            case DISCONNECTED, LISTENER_OVERFLOW -> "messages may be missing: " + cause.explanation();
-            case LOST -> messages + " lost: no node holds " + (isOne ? "it" : "them");
-            case ORDER -> messages + " skipped: the log was full of later ones";
-            case JOURNAL_FULL -> (isOne ? "1 message is" : last + " messages are") +
-                " missing in the journal: there was no room for " + (isOne ? "it" : "them");
-            case JOURNAL_REMOVED -> positions + "no longer kept";
-            case JOURNAL_CORRUPT -> positions + "corrupt and skipped";
-            case SLOW_CONSUMER -> (isOne ? "1 message was" : last + " messages were") +
-                " missed: they arrived faster than they were read here";
-            case UNDELIVERABLE -> (isOne ? "1 message was" : last + " messages were") +
-                " not delivered to " + origin + ": it is gone or does not respond";
-            case INCOMPLETE -> "a long message of " + origin + " is incomplete: of its parts only some from " + first +
-                " to " + last + " arrived";
-            case UNKNOWN -> messages + " will not come";
+            case DISCONNECTED, LISTENER_OVERFLOW -> "Messages may be missing. " + cause.explanation();
+            case LOST -> "Lost " + messages + ": no reachable node has a copy.";
+            case ORDER -> "Skipped " + messages + ": later messages filled the log.";
+            case JOURNAL_FULL -> "The journal skipped " + count + " while it was blocked.";
+            case JOURNAL_REMOVED -> positions + " were deleted by the retention policy.";
+            case JOURNAL_CORRUPT -> positions + " are corrupt and were skipped.";
+            case SLOW_CONSUMER -> "Missed " + count + " because the output was read too slowly.";
+            case UNDELIVERABLE -> "Could not deliver " + count + " to " + origin + ": the node left or is unreachable.";
+            case INCOMPLETE -> "Dropped an incomplete fragmented message from " + origin + " (sequence numbers " +
+                first + " to " + last + ").";
+            case UNKNOWN -> "Missed " + messages + " for an unknown reason.";
         };
     }
 }

@@ -16,17 +16,21 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Serves the status of an engine to people and to Prometheus. */
+/**
+ * Serves an engine's Prometheus metrics, health probes and status page from a separate process.
+ */
 @Command(
     name = "metrics",
     mixinStandardHelpOptions = true,
     description = {
-        "Serve the status of an engine: as a page at http://HOST:PORT/, and to Prometheus at /metrics.",
-        "Runs until interrupted or terminated, which is exit code 0.",
-        "For probes, /live answers 200 while the engine works and /ready while it is healthy and has a peer, else 503.",
-        "hearsay_up is 1 while the engine works, else 0, with the last values of a dead one. A new engine in the " +
-            "same directory is picked up at once.",
-        "Anybody who can reach the port can read the metrics; nobody can change anything.",
+        "Serve Prometheus metrics, health probes and a status page.",
+        "The metrics are at /metrics and the page is at /. The server runs until SIGINT or SIGTERM and then " +
+            "exits with code 0.",
+        "/live returns 200 while the engine is running, and /ready returns 200 while it is also healthy and " +
+            "has a live peer. Otherwise they return 503.",
+        "After an engine crashes, hearsay_up is 0 and the other metrics keep their last values. A restarted " +
+            "engine is detected automatically.",
+        "The endpoints are read-only and do not require authentication.",
         "Example: hearsay metrics --bind 127.0.0.1:9100 --node node-7400"})
 final class MetricsCommand implements Callable<Integer>
 {
@@ -35,7 +39,7 @@ final class MetricsCommand implements Callable<Integer>
 
     @Option(
         names = "--bind", paramLabel = "HOST:PORT", defaultValue = "127.0.0.1:9100",
-        description = "address to listen at, port 0 picks a free one, default: ${DEFAULT-VALUE}")
+        description = "HTTP listen address. Port 0 selects a free port. Default: ${DEFAULT-VALUE}.")
     private String bind;
 
     @Mixin
@@ -45,17 +49,17 @@ final class MetricsCommand implements Callable<Integer>
     public Integer call() throws IOException, InterruptedException
     {
         final InetSocketAddress address = LocalAddress.parseBind(bind);
-        final Path chosen = target.deadOrAlive();
+        final Path chosen = target.runningOrTerminated();
         final CountDownLatch stopped = new CountDownLatch(1);
         final StopSignal signal = new StopSignal(stopped::countDown);
         try
         {
             serve(address, chosen, stopped);
-            signal.onEnded(0);
+            signal.onCompleted(0);
         }
         finally
         {
-            signal.onEnded();
+            signal.onCompleted();
         }
 
         return 0;
@@ -79,7 +83,7 @@ final class MetricsCommand implements Callable<Integer>
 
     static String describe(final InetSocketAddress bind, final Path directory, final MetricsServer server)
     {
-        return "metrics of " + directory + " at http://" +
+        return "Serving metrics for " + directory + " at http://" +
             AddressLiteral.format(new InetSocketAddress(bind.getAddress(), server.port())) + MetricsServer.PATH;
     }
 }

@@ -27,17 +27,20 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Runs a node between standard input and standard output. */
+/**
+ * Runs a node that publishes standard input and prints received messages to standard output.
+ */
 @Command(
     name = NodeCommand.NAME,
     mixinStandardHelpOptions = true,
     description = {
-        "Run a node that publishes standard input and prints what it receives.",
-        "Each line is a message. On a terminal those that arrive begin with the name of their node.",
-        "Nodes that join and leave are reported on standard error.",
-        "So are messages that will not come, with --json among the messages.",
-        "A slow reader of the output delays nobody: it misses messages, and is told how many.",
-        "The node runs until interrupted or terminated, even if the input has ended."})
+        "Run a node that publishes input and prints received messages.",
+        "Each line of standard input is one message. On a terminal, received messages are prefixed with the " +
+            "publisher's name.",
+        "Membership changes, errors and gaps (lost messages) are reported on standard error.",
+        "With --json, gaps are printed to standard output instead.",
+        "If the output is read too slowly, messages are skipped and counted. Publishers are not delayed.",
+        "The node runs until SIGINT or SIGTERM, even after the end of the input."})
 final class NodeCommand implements Callable<Integer>
 {
     static final String NAME = "node";
@@ -45,91 +48,102 @@ final class NodeCommand implements Callable<Integer>
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--name", paramLabel = "NAME", description = "name of the node on this machine")
+    @Option(names = "--name", paramLabel = "NAME", description = "Node name, as shown in the member list.")
     private String name;
 
-    @Option(names = "--bind", paramLabel = "HOST:PORT", description = "address to receive at; port 0 picks a free one")
+    @Option(names = "--bind", paramLabel = "HOST:PORT", description = "Local UDP address. Port 0 selects a free port.")
     private String bind;
 
     @Option(
         names = "--advertise", paramLabel = "HOST:PORT",
-        description = "address where others reach this node, if it differs (NAT, containers)")
+        description = "Address at which other nodes reach this node, if NAT or port mapping is used.")
     private String advertised;
 
     @Option(
-        names = "--discovery", paramLabel = "WHERE",
-        description = "where to find other nodes, separated by commas: HOST:PORT, file:PATH (one a line), " +
-            "dns:NAME:PORT (all addresses of a name), dns:SERVICE (SRV records)")
+        names = "--discovery", paramLabel = "SOURCES",
+        description = "Comma-separated sources of peer addresses: HOST:PORT, file:PATH (one address per line), " +
+        "dns:NAME:PORT (A and AAAA records) or dns:SERVICE (SRV records).")
     private String discovery;
 
     @ArgGroup
     private Secret secret;
 
-    @Option(names = "--cluster", paramLabel = "NAME", description = "name of the cluster")
+    @Option(names = "--cluster", paramLabel = "NAME", description = "Cluster name. Must be the same on all nodes.")
     private String cluster;
 
-    @Option(names = "--algorithm", paramLabel = "NAME", description = "encryption of packets, default AES-256-OCB")
+    @Option(names = "--algorithm", paramLabel = "NAME", description = "Cipher suite. Default: AES-256-OCB.")
     private Algorithm algorithm;
 
     @Option(
-        names = "--accept", paramLabel = "NAME", split = ",",
-        description = "other algorithms to accept, separated by commas")
+        names = "--accepted-algorithms", paramLabel = "NAME", split = ",",
+        description = "Additional cipher suites to accept, separated by commas.")
     private Algorithm[] accepted;
 
     @Option(
         names = "--topic", paramLabel = "TOPIC", converter = TopicConverter.class,
-        description = "topic to publish on, default 0: a number or a name")
+        description = "Topic name or number. Default: 0.")
     private int topic;
 
     @Option(
         names = "--identity", paramLabel = "FILE",
-        description = "this node's own key, see keygen --identity: only members of --trust are heard")
+        description = "Private key of this node, created by 'keygen --identity'. Requires --trust.")
     private Path identity;
 
-    @Option(names = "--trust", paramLabel = "FILE", description = "list of members that the operator signed, see trust")
+    @Option(names = "--trust", paramLabel = "FILE", description = "Signed list of admitted nodes. See 'hearsay trust'.")
     private Path trustList;
 
-    @Option(names = "--dir", paramLabel = "DIR", description = "directory of the engine")
+    @Option(names = "--dir", paramLabel = "DIR", description = "Directory for the engine's shared-memory files.")
     private Path directory;
 
     @Option(
         names = "--journal", paramLabel = "DIR",
-        description = "also keep all messages in files: they survive a restart, and other nodes can get them")
+        description = "Persist messages in this directory for replay and for peers that missed them.")
     private Path journal;
 
     @Option(
         names = "--metrics", paramLabel = "HOST:PORT",
-        description = "also serve what 'hearsay metrics' does: metrics, a page, and probes at /live and /ready")
+        description = "Serve metrics, health probes and a status page over HTTP, like 'hearsay metrics'.")
     private String metrics;
 
     @Option(
         names = "--json",
-        description = "print one object a line. Message: origin (16 hex digits), sequence, topic, text. Messages " +
-            "that will not come: origin, gap (lost), first, last. Missed by a slow reader: gap (overtaken), count")
+        description = "Print one JSON object per line. See 'hearsay tail --help' for the fields.")
     private boolean isJson;
+
+    @Option(names = "--help-diagnostic", description = "Show the diagnostic options and exit.")
+    private boolean isDiagnosticHelp;
 
     static final class Secret
     {
         @Option(
             names = "--key-file", paramLabel = "FILE", split = ",",
-            description = "key of the cluster, see keygen; of several, all are accepted, the first is for sending")
+            description = "Cluster key file, created by keygen. If several are listed, all are accepted and the " +
+            "first is used for sending.")
         private Path[] keyFiles;
 
         @Option(
             names = "--passphrase-file", paramLabel = "FILE",
-            description = "file whose first line is the passphrase")
+            description = "File whose first line is the cluster passphrase.")
         private Path passphraseFile;
 
-        @Option(names = "--insecure", description = "no encryption: anybody can read, forge and change messages")
+        @Option(
+            names = "--insecure",
+            description = "Disable encryption. Any host on the network can read and forge messages.")
         private boolean isInsecure;
     }
 
     @Override
     public Integer call()
     {
+        if (isDiagnosticHelp)
+        {
+            spec.commandLine().getOut().append(OptionHelp.diagnostic()).flush();
+            return 0;
+        }
+
         final GossipEngine.Context context = context();
         final InetSocketAddress metricsBind = metrics == null ? null : LocalAddress.parseBind(metrics);
-        final PrintStream out = StandardOutput.OF_PROCESS.buffered();
+        final PrintStream out = StandardOutput.INSTANCE.buffered();
         final PrintWriter err = spec.commandLine().getErr();
         final MessagePrinter printer = new MessagePrinter(out, err, isJson, Terminal.isStandardOutput());
         final ClientConsole console = new ClientConsole(out, err);
@@ -149,17 +163,17 @@ final class NodeCommand implements Callable<Integer>
                 return console.runNode(client, printer, new LinePublisher(
                     StandardInput.open(),
                     client,
-                    new LinePublisher.Publishing(topic, GossipClient.RELIABLE, true, false),
+                    new LinePublisher.Options(topic, GossipClient.RELIABLE, true, false),
                     err));
             }
         }
         finally
         {
-            signal.onEnded();
+            signal.onCompleted();
         }
     }
 
-    /** Attach a client to a new engine; it also gets what arrived since the launch, and hears of other members. */
+    /** Attaches a client that receives all messages since the engine's launch and events about other members. */
     static GossipClient attach(
         final GossipEngine engine, final GapHandler gapHandler, final MemberHandler memberHandler)
     {
@@ -179,7 +193,7 @@ final class NodeCommand implements Callable<Integer>
     {
         if (journal != null && journal.toString().isBlank())
         {
-            throw new ParameterException(spec.commandLine(), "--journal: the name of the directory is empty");
+            throw new ParameterException(spec.commandLine(), "The --journal directory must not be an empty string.");
         }
 
         final GossipEngine.Context context = new GossipEngine.Context();

@@ -1,47 +1,52 @@
 package io.hearsay.internal.cli;
 
-import java.util.ArrayList;
-import java.util.List;
-
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.EngineProperty;
 
-/** System properties in <code>--help</code>, from the declarations of the options. */
+/**
+ * Generates the help text for system properties from the option declarations.
+ */
 final class OptionHelp
 {
-    private static final String INDENT = "      ";
-    private static final int FIRST_INDENT_LENGTH = 2;
+    private static final int INDENT = 6;
 
     private OptionHelp()
     {
     }
 
-    static String[] lines()
+    static String supported()
     {
-        final List<String> lines = new ArrayList<>();
-        lines.add("");
-        lines.add("All options, as system properties (java -Dhearsay.fanout=4 -jar …):");
+        return "\nSystem properties and their defaults (java -Dhearsay.logLength=64m -jar ...):\n" + options(true);
+    }
+
+    static String diagnostic()
+    {
+        return "Diagnostic system properties and their defaults. Any release may change them:\n" + options(false);
+    }
+
+    private static String options(final boolean isSupported)
+    {
+        final StringBuilder text = new StringBuilder();
         for (final EngineProperty property : EngineProperty.values())
         {
-            lines.addAll(lines(property.key(), property.defaultValue(), property.explanation()));
+            if (property.isSupported() == isSupported)
+            {
+                text.append(entry(property.key(), property.defaultValue(), property.explanation()));
+            }
         }
         for (final EngineOption option : EngineOption.values())
         {
-            lines.addAll(lines(
-                option.key(),
-                option.unit().format(option.defaultValue()),
-                option.explanation() + ", " + option.range()));
+            if (option.isSupported() == isSupported)
+            {
+                final String description = option.explanation() + " Range: " + option.range() + ".";
+                text.append(entry(option.key(), option.unit().format(option.defaultValue()), description));
+            }
         }
-
-        return lines.toArray(new String[0]);
+        return text.toString();
     }
 
-    private static List<String> lines(final String key, final String defaultValue, final String explanation)
+    private static String entry(final String key, final String defaultValue, final String description)
     {
-        final List<String> lines = Paragraph.lines(key + "=" + defaultValue + "  " + explanation, INDENT);
-        lines.set(0, lines.get(0).substring(INDENT.length() - FIRST_INDENT_LENGTH));
-        // Escape what the formatter would interpret.
-        lines.replaceAll(line -> line.replace("%", "%%").replace("@|", "@ |"));
-        return lines;
+        return "  " + key + "=" + defaultValue + "\n" + String.join("\n", TextLayout.wrap(description, INDENT)) + "\n";
     }
 }

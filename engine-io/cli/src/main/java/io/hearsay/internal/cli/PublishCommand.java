@@ -19,8 +19,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
         "Publish each line of standard input through a running engine.",
-        "Its bytes are unchanged, without the end of the line. With --whole all of the input is one message.",
-        "Ends when the engine has accepted all lines. Exit code 1 if a line was too long or the engine is gone.",
+        "Each line is published unchanged, without its line terminator.",
+        "Exits when the engine has accepted all lines. The exit code is 1 if a line is too long or the engine stops.",
         "Example: tail -f prices.log | hearsay publish --topic 7",
         "Example: hearsay publish --whole < limits.json"})
 final class PublishCommand implements Callable<Integer>
@@ -33,19 +33,20 @@ final class PublishCommand implements Callable<Integer>
 
     @Option(
         names = "--topic", paramLabel = "TOPIC", converter = TopicConverter.class,
-        description = "topic to publish on, default 0: a number or a name")
+        description = "Topic name or number. Default: 0.")
     private int topic;
 
-    @Option(names = "--best-effort", description = "drop lines when there is no room, instead of waiting")
+    @Option(names = "--best-effort", description = "Drop lines under back pressure instead of waiting.")
     private boolean isBestEffort;
 
     @Option(
         names = "--confirm",
-        description = "end only when every live node has all lines. Exit code 1, with the reason, if one may lack some")
+        description =
+        "Wait until every live node has acknowledged all lines, and exit with code 1 if confirmation fails.")
     private boolean isConfirmed;
 
-    @Option(names = "--whole", description = "publish all of the input as one message, unchanged")
-    private boolean isWhole;
+    @Option(names = "--whole", description = "Publish the entire input unchanged as one message.")
+    private boolean isSingleMessage;
 
     @Override
     public Integer call() throws IOException
@@ -53,24 +54,24 @@ final class PublishCommand implements Callable<Integer>
         if (isConfirmed && isBestEffort)
         {
             throw new ParameterException(
-                spec.commandLine(), "--confirm does not go together with --best-effort: no receipt is kept for these");
+                spec.commandLine(), "The options --confirm and --best-effort are mutually exclusive.");
         }
 
         final PrintWriter err = spec.commandLine().getErr();
-        final ClientConsole console = new ClientConsole(StandardOutput.OF_PROCESS.buffered(), err);
+        final ClientConsole console = new ClientConsole(StandardOutput.INSTANCE.buffered(), err);
         final StopSignal signal = new StopSignal(console::stop);
         try (GossipClient client = GossipClient.connect(target.running(), new ClientContext().publishOnly()))
         {
             final int flags = isBestEffort ? GossipClient.BEST_EFFORT : GossipClient.RELIABLE;
             final LinePublisher publisher = new LinePublisher(
-                StandardInput.open(), client, new LinePublisher.Publishing(topic, flags, false, isWhole), err);
+                StandardInput.open(), client, new LinePublisher.Options(topic, flags, false, isSingleMessage), err);
             publisher.start();
             final int exitCode = console.publish(client, publisher);
-            return exitCode == 0 && isConfirmed ? console.awaitConfirmed(client, publisher.position) : exitCode;
+            return exitCode == 0 && isConfirmed ? console.awaitConfirmed(client, publisher.position()) : exitCode;
         }
         finally
         {
-            signal.onEnded();
+            signal.onCompleted();
         }
     }
 }

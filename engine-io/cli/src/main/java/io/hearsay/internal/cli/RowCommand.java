@@ -19,7 +19,10 @@ import io.hearsay.internal.status.StatusRow;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Lists of peers, origins and clients: the columns that matter for a person, all counters for a program. */
+/**
+ * Implements the <code>peers</code>, <code>origins</code> and <code>clients</code> commands. The text output shows
+ * selected counters, and the JSON output contains all counters.
+ */
 final class RowCommand
 {
     private RowCommand()
@@ -30,11 +33,14 @@ final class RowCommand
         name = "peers",
         mixinStandardHelpOptions = true,
         description = {
-            "List the peers of an engine: addresses and the nodes behind them.",
-            "live: heard from, and not silent since. heard: time since its last packet. rtt: smallest recent round " +
-                "trip. path: longest datagram in bytes that reaches it unfragmented. new: messages accepted from it. " +
-                "late: pushes that it did not acknowledge in time.",
-            "--json has all counters. The engine may be running or dead."})
+            "List the peers of an engine with their RTT and path MTU.",
+            "live: whether the peer responds.",
+            "seen: time since the peer's last packet.",
+            "rtt: recent minimum round-trip time.",
+            "mtu: largest UDP payload that reaches the peer, in bytes.",
+            "new: new messages received from the peer.",
+            "late: pushes that the peer did not acknowledge in time.",
+            "Use --json for all counters. This command also works after a crash."})
     static final class Peers implements Callable<Integer>
     {
         @Mixin
@@ -51,10 +57,14 @@ final class RowCommand
         name = "origins",
         mixinStandardHelpOptions = true,
         description = {
-            "List the nodes whose messages an engine knows.",
-            "contiguous: sequence up to which nothing is missing. missing: being requested. retained: still in the " +
-                "log. lost: held by no node. hot: being spread. heard: time since its last message or mention.",
-            "--json has all counters. The engine may be running or dead."})
+            "Show the receive progress for each publishing node (origin).",
+            "contiguous: sequence number up to which no message is missing.",
+            "missing: messages that are being requested.",
+            "retained: messages in the log.",
+            "lost: messages that no peer supplied.",
+            "hot: whether additional syncs are advertising recent messages.",
+            "seen: time since the last message or sync record for the origin.",
+            "Use --json for all counters. This command also works after a crash."})
     static final class Origins implements Callable<Integer>
     {
         @Mixin
@@ -72,9 +82,11 @@ final class RowCommand
         mixinStandardHelpOptions = true,
         description = {
             "List the clients that are attached to an engine.",
-            "in use: share of its publication ring, and of its delivery ring. lag: bytes of the log not yet in its " +
-                "delivery ring. stalled: time for which the log has been waiting for it.",
-            "--json has all counters. The engine may be running or dead."})
+            "in use: utilization of the publication ring and of the delivery ring.",
+            "lag: bytes in the log that have not been delivered to the client.",
+            "dropped: best-effort messages dropped because the log was full.",
+            "stalled: time for which the client has been blocking the log.",
+            "Use --json for all counters. This command also works after a crash."})
     static final class Clients implements Callable<Integer>
     {
         @Mixin
@@ -100,7 +112,7 @@ final class RowCommand
             return rows.stream().map(row -> json(scope, row)).toList();
         }
 
-        final Table<StatusRow> table = switch (scope)
+        final ReportTable<StatusRow> table = switch (scope)
         {
             case PEER -> peers(nowMs);
             case ORIGIN -> origins(nowMs);
@@ -113,23 +125,23 @@ final class RowCommand
         return lines;
     }
 
-    private static Table<StatusRow> peers(final long nowMs)
+    private static ReportTable<StatusRow> peers(final long nowMs)
     {
-        return new Table<StatusRow>()
-            .text("node", row -> row.key() == 0 ? "(not met yet)" : Amounts.nodeId(row.key()))
+        return new ReportTable<StatusRow>()
+            .text("node", row -> row.key() == 0 ? "(unknown)" : Amounts.nodeId(row.key()))
             .text("address", StatusRow::label)
             .text("live", yesOrNo(CounterDescriptor.PEER_LIVE))
-            .number("heard", ago(CounterDescriptor.PEER_LAST_SEEN, nowMs))
+            .number("seen", ago(CounterDescriptor.PEER_LAST_SEEN, nowMs))
             .number("rtt", row -> unlessZero(
                 TimeUnit.NANOSECONDS.toMicros(row.get(CounterDescriptor.PEER_RTT)), Amounts::time))
-            .number("path", row -> unlessZero(row.get(CounterDescriptor.PEER_PATH_MTU), Long::toString))
+            .number("mtu", row -> unlessZero(row.get(CounterDescriptor.PEER_PATH_MTU), Long::toString))
             .number("new", brief(CounterDescriptor.PEER_MESSAGES_NEW))
             .number("late", brief(CounterDescriptor.PEER_ACK_TIMEOUTS));
     }
 
-    private static Table<StatusRow> origins(final long nowMs)
+    private static ReportTable<StatusRow> origins(final long nowMs)
     {
-        return new Table<StatusRow>()
+        return new ReportTable<StatusRow>()
             .text("origin", row -> Amounts.nodeId(row.key()))
             .text("", StatusRow::label)
             .number("contiguous", row -> row.get(CounterDescriptor.ORIGIN_CONTIGUOUS))
@@ -137,12 +149,12 @@ final class RowCommand
             .number("retained", brief(CounterDescriptor.ORIGIN_RETAINED))
             .number("lost", brief(CounterDescriptor.ORIGIN_LOST))
             .text("hot", yesOrNo(CounterDescriptor.ORIGIN_HOT))
-            .number("heard", ago(CounterDescriptor.ORIGIN_LAST_SEEN, nowMs));
+            .number("seen", ago(CounterDescriptor.ORIGIN_LAST_SEEN, nowMs));
     }
 
-    private static Table<StatusRow> clients()
+    private static ReportTable<StatusRow> clients()
     {
-        return new Table<StatusRow>()
+        return new ReportTable<StatusRow>()
             .number("id", StatusRow::key)
             .text("process", StatusRow::label)
             .number("published", brief(CounterDescriptor.CLIENT_PUBLISHED))
@@ -187,6 +199,6 @@ final class RowCommand
         fields.put("label", row.label());
         row.values().forEach((descriptor, value) ->
             fields.put(descriptor.label(), descriptor.unit().equals("boolean") ? (Object)(value != 0) : value));
-        return Json.object(fields);
+        return JsonLines.object(fields);
     }
 }

@@ -19,14 +19,15 @@ import picocli.CommandLine.Spec;
     name = "send",
     mixinStandardHelpOptions = true,
     description = {
-        "Send each line of standard input to one other node, through a running engine.",
-        "Only the clients of that node get it. Whoever has the cluster's key could still read it on the wire.",
-        "Ends when the engine has accepted all lines. Exit code 1 if a line was too long, the node was gone, or the " +
-            "engine is.",
+        "Send each line of standard input to one node.",
+        "The lines are sent through a running engine and delivered only on the destination node. Any holder " +
+            "of the cluster key can still decrypt captured packets.",
+        "Exits when the engine has accepted all lines. The exit code is 1 if a line is too long, a line is " +
+            "reported as undeliverable, or the engine stops.",
         "Example: echo reload | hearsay send --to pricing-3"})
 final class SendCommand implements Callable<Integer>
 {
-    /** The engine delivers next to nothing to this client: reports of what the node did not get. */
+    /** The client subscribes to an unused topic because it only needs reports of undeliverable messages. */
     private static final int NO_TOPIC = Integer.MAX_VALUE;
 
     @Spec
@@ -37,19 +38,19 @@ final class SendCommand implements Callable<Integer>
 
     @Option(
         names = "--to", paramLabel = "NODE", required = true,
-        description = "name, address or id of the node, as 'hearsay members' shows them")
-    private String to;
+        description = "Name, address or ID of the destination node. See 'hearsay members'.")
+    private String destination;
 
     @Option(
         names = "--topic", paramLabel = "TOPIC", converter = TopicConverter.class,
-        description = "topic of the messages, default 0: a number or a name")
+        description = "Topic name or number. Default: 0.")
     private int topic;
 
     @Override
     public Integer call() throws IOException
     {
         final PrintWriter err = spec.commandLine().getErr();
-        final ClientConsole console = new ClientConsole(StandardOutput.OF_PROCESS.buffered(), err);
+        final ClientConsole console = new ClientConsole(StandardOutput.INSTANCE.buffered(), err);
         final StopSignal signal = new StopSignal(console::stop);
         final long[] lostCount = {0};
         final ClientContext context = new ClientContext().topics(NO_TOPIC).observer(true).gapHandler(
@@ -57,23 +58,25 @@ final class SendCommand implements Callable<Integer>
                 lostCount[0] += cause == GapCause.UNDELIVERABLE ? last : 0);
         try (GossipClient client = GossipClient.connect(target.running(), context))
         {
-            final long node = Member.find(to, client.members()).nodeId();
+            final long node = Member.find(destination, client.members()).nodeId();
             final LinePublisher publisher = new LinePublisher(
                 StandardInput.open(),
                 client,
-                new LinePublisher.Publishing(topic, GossipClient.RELIABLE, false, false, node),
+                new LinePublisher.Options(topic, GossipClient.RELIABLE, false, false, node),
                 err);
             publisher.start();
             final int code = console.publish(client, publisher);
             if (lostCount[0] > 0)
             {
-                console.report(to + " did not get " + lostCount[0] + " of the lines: it is gone or does not respond");
+                console.report(
+                    "Could not deliver " + lostCount[0] + " of the lines to " + destination +
+                    ": the node left or is unreachable.");
             }
             return lostCount[0] > 0 ? 1 : code;
         }
         finally
         {
-            signal.onEnded();
+            signal.onCompleted();
         }
     }
 }

@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Standard input. If it is closed at the start, one of the JVM's own files gets its descriptor, and that file would be
- * published.
+ * Detects whether the process was started with standard input closed. In that case the JVM reuses file descriptor 0 for
+ * a JDK file, whose contents must not be published.
  */
 final class StandardInput
 {
@@ -17,13 +17,13 @@ final class StandardInput
     {
     }
 
-    /** Standard input, or a stream that fails if it is closed. */
+    /** Returns standard input or, if it was closed at startup, a stream whose reads fail. */
     static InputStream open()
     {
-        return isOfTheJvm() ? closed() : System.in;
+        return isJdkFile() ? closed() : System.in;
     }
 
-    private static boolean isOfTheJvm()
+    private static boolean isJdkFile()
     {
         try
         {
@@ -31,7 +31,7 @@ final class StandardInput
         }
         catch (final IOException | UnsupportedOperationException ignore)
         {
-            // A system without /proc cannot tell.
+            // Without /proc, assume that standard input is open.
             return false;
         }
     }
@@ -43,7 +43,7 @@ final class StandardInput
             @Override
             public int read() throws IOException
             {
-                throw new IOException("it is closed");
+                throw new IOException("the stream is closed");
             }
         };
     }

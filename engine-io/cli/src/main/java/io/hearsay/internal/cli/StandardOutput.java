@@ -14,10 +14,13 @@ import java.util.Locale;
 
 import org.agrona.CloseHelper;
 
-/** Standard output that remembers why a write failed: a reader that left is no failure, a full disk is one. */
+/**
+ * Wraps standard output and records the first write failure. A broken pipe ends a command normally, but other failures,
+ * such as a full disk, cause a nonzero exit code.
+ */
 final class StandardOutput extends OutputStream
 {
-    static final StandardOutput OF_PROCESS =
+    static final StandardOutput INSTANCE =
         new StandardOutput(Channels.newOutputStream(new FileOutputStream(FileDescriptor.out).getChannel()));
 
     private final OutputStream out;
@@ -28,33 +31,33 @@ final class StandardOutput extends OutputStream
         this.out = out;
     }
 
-    /** A buffered stream to this output, in the encoding of the terminal. */
+    /** Returns a buffered stream that uses the terminal's encoding. */
     PrintStream buffered()
     {
-        // JDK 17 does not know the property: its default is the terminal's encoding already.
+        // JDK 17 does not define stdout.encoding, but its default charset is the terminal's encoding.
         final String charset = System.getProperty("stdout.encoding", Charset.defaultCharset().name());
         return new PrintStream(new BufferedOutputStream(this), false, Charset.forName(charset));
     }
 
-    /** Exit code of a command that wrote here: its own, or 1 if output was lost that somebody wanted. */
+    /** Returns the command's exit code, replacing 0 with 1 if a write failed other than by a broken pipe. */
     int exitCode(final PrintWriter err, final int code)
     {
-        if (failure == null || isReaderGone() || code != 0)
+        if (failure == null || isBrokenPipe() || code != 0)
         {
             return code;
         }
 
-        Terminal.report(err, "standard output cannot be written: " + failure.getMessage());
+        Terminal.report(err, "Cannot write to standard output: " + failure.getMessage());
         return 1;
     }
 
-    private boolean isReaderGone()
+    private boolean isBrokenPipe()
     {
         return failure instanceof ClosedChannelException ||
             String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT).contains("pipe");
     }
 
-    /** Fail a write that is blocked because nobody reads, and all later ones. Any thread. */
+    /** Aborts a blocked write and causes later writes to fail. Any thread may call this method. */
     @Override
     public void close()
     {

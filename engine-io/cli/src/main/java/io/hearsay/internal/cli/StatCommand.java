@@ -16,23 +16,26 @@ import picocli.CommandLine.Parameters;
     name = "stat",
     mixinStandardHelpOptions = true,
     description = {
-        "Say whether all is well, then print the counters of an engine that are not zero.",
-        "The engine is not disturbed. It may be running or dead.",
+        "Print a health summary and the nonzero counters of an engine.",
+        "This command only reads shared memory and also works after a crash.",
         "Example: hearsay stat --watch 2 --changed",
-        "Example: hearsay stat refused rejected"})
+        "Example: hearsay stat rejected journal"})
 final class StatCommand implements Callable<Integer>, StatusView.Report
 {
     @Mixin
     private StatusView view;
 
-    @Option(names = "--changed", description = "only counters that changed since the last look, at first within 1 s")
+    @Option(
+        names = "--changed",
+        description = "Show only counters that changed since the previous sample. The first interval is 1 second.")
     private boolean isChanged;
 
-    @Option(names = "--zero", description = "also counters that are zero; --json always has them")
-    private boolean isZero;
+    @Option(names = "--zero", description = "Include counters that are zero. Implied by --json.")
+    private boolean includesZero;
 
     @Parameters(
-        paramLabel = "NAME", arity = "0..*", description = "only counters whose names contain this, with explanations")
+        paramLabel = "NAME", arity = "0..*",
+        description = "Show and describe only the counters whose names contain NAME.")
     private List<String> names;
 
     private StatReport.Selection selection;
@@ -43,7 +46,7 @@ final class StatCommand implements Callable<Integer>, StatusView.Report
     public Integer call() throws IOException
     {
         selection =
-            new StatReport.Selection(names == null ? List.of() : names, isZero, isChanged);
+            new StatReport.Selection(names == null ? List.of() : names, includesZero, isChanged);
         selection.validate();
         return view.show(this);
     }
@@ -59,14 +62,14 @@ final class StatCommand implements Callable<Integer>, StatusView.Report
     {
         if (isChanged && last == null)
         {
-            look(status);
+            sample(status);
             view.pause(1);
         }
-        look(status);
+        sample(status);
         return isJson ? last.json(selection) : last.text(selection);
     }
 
-    private void look(final EngineStatus status)
+    private void sample(final EngineStatus status)
     {
         final boolean isSame = status.info().startMs() == lastStartMs;
         lastStartMs = status.info().startMs();

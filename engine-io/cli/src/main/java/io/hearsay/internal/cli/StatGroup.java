@@ -4,7 +4,9 @@ import java.util.Arrays;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 
-/** What counters are about, by their ids, in the order in which they are shown. */
+/**
+ * Assigns counters to the sections of the <code>stat</code> output by ID range. The constants are in display order.
+ */
 enum StatGroup
 {
     NODE("node", 95, 109),
@@ -12,7 +14,7 @@ enum StatGroup
     MESSAGES("messages and clients", 30, 59),
     DATAGRAMS("datagrams", 1, 9),
     TRANSPORT("sockets", 110, 119),
-    REFUSED("datagrams dropped", 10, 29),
+    REJECTED("datagrams dropped", 10, 29),
     PUSH("push", 60, 69),
     PULL("sync and pull", 70, 89),
     TABLE("table", 120, 129),
@@ -21,25 +23,26 @@ enum StatGroup
 
     final String title;
     private final int from;
-    private final int to;
+    private final int destination;
 
-    StatGroup(final String title, final int from, final int to)
+    StatGroup(final String title, final int from, final int destination)
     {
         this.title = title;
         this.from = from;
-        this.to = to;
+        this.destination = destination;
     }
 
     static StatGroup of(final CounterDescriptor descriptor)
     {
         return switch (descriptor)
         {
-            case DIRECTORY_LOST -> NODE;
-            case DELIVERY_PROBLEMS, DELIVERY_GAPS, REQUEST_HANDLERS -> MESSAGES;
+            case DIRECTORY_LOST, MEMBERS -> NODE;
+            case DELIVERY_PROBLEMS, DELIVERY_GAPS, REQUEST_HANDLERS, MESSAGES_POINT_TO_POINT, MESSAGES_UNDELIVERABLE,
+                REJECTED_ORIGIN_MAC -> MESSAGES;
             case RETRANSMITS -> PUSH;
             case DISCOVERY_FAILURES, PEERS_CONTESTED, PROBES_SENT, REJECTED_PEERS_FULL -> PEERS;
             default -> Arrays.stream(values())
-                .filter(group -> descriptor.id() >= group.from && descriptor.id() <= group.to)
+                .filter(group -> descriptor.id() >= group.from && descriptor.id() <= group.destination)
                 .findFirst().orElseThrow();
         };
     }

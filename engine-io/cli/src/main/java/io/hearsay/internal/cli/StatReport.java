@@ -16,7 +16,9 @@ import io.hearsay.internal.core.counters.CounterKind;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.status.Amounts;
 
-/** Counters of an engine at a time, and their rates since an earlier time. */
+/**
+ * A sample of the engine counters, with rates computed from the previous sample.
+ */
 final class StatReport
 {
     private static final double MS_PER_S = 1_000.0;
@@ -31,7 +33,7 @@ final class StatReport
         this.values = new EnumMap<>(CounterDescriptor.class);
         CounterDescriptor.of(CounterScope.ENGINE).forEach(
             descriptor -> this.values.put(descriptor, values.applyAsLong(descriptor)));
-        // A copy without a predecessor: a chain of all reports would never be freed.
+        // Copy the previous sample without its predecessor, so that older samples can be garbage collected.
         this.before = before == null ? null : new StatReport(before);
     }
 
@@ -42,17 +44,24 @@ final class StatReport
         before = null;
     }
 
-    /** Counters to show: those with one of these parts of names (all if none), that are zero, or that changed. */
-    record Selection(List<String> names, boolean isZero, boolean isChanged)
+    /**
+     * Selects the counters to print.
+     *
+     * @param names substrings of counter names, or an empty list for all counters.
+     * @param includesZero whether to include counters that are zero.
+     * @param isChanged whether to include only counters that changed.
+     */
+    record Selection(List<String> names, boolean includesZero, boolean isChanged)
     {
-        /** Check that each name selects a counter; an IllegalArgumentException names the first one that does not. */
+        /** Throws {@link IllegalArgumentException} if a name matches no counter. */
         void validate()
         {
             for (final String name : names)
             {
                 if (CounterDescriptor.of(CounterScope.ENGINE).stream().noneMatch(each -> each.label().contains(name)))
                 {
-                    throw new IllegalArgumentException("there is no counter whose name contains '" + name + "'");
+                    throw new IllegalArgumentException(
+                        "No counter name contains '" + name + "'. Run 'hearsay stat --zero' to list all counters.");
                 }
             }
         }
@@ -63,7 +72,7 @@ final class StatReport
         }
     }
 
-    /** Lines for a person, in groups; counters selected by name are explained. */
+    /** Formats the counters in sections. Counters that were selected by name include their descriptions. */
     List<String> text(final Selection selection)
     {
         final List<String> lines = new ArrayList<>();
@@ -81,16 +90,17 @@ final class StatReport
                 lines.add(line(descriptor));
                 if (!selection.names().isEmpty())
                 {
-                    lines.addAll(Paragraph.lines(descriptor.unit() + " " + descriptor.explanation(), "    "));
+                    lines.addAll(TextLayout.wrap(descriptor.explanation(), 4));
                 }
             }
         }
 
-        return lines.isEmpty() ? List.of("", selection.isChanged() ? "nothing changed" : "all counters are zero") :
+        return lines.isEmpty() ?
+            List.of("", selection.isChanged() ? "No counters changed." : "All counters are zero.") :
             lines;
     }
 
-    /** A JSON object for each counter, also for those that are zero. */
+    /** Returns one JSON object per selected counter, including counters that are zero. */
     List<String> json(final Selection selection)
     {
         return values.keySet().stream().filter(each -> isShown(selection, each, true)).map(this::json).toList();
@@ -101,7 +111,7 @@ final class StatReport
         final boolean isChanged =
             before != null && !Objects.equals(before.values.get(descriptor), values.get(descriptor));
         return selection.isNamed(descriptor) && (selection.isChanged() ? isChanged :
-            isZeroShown || selection.isZero() || values.get(descriptor) != 0);
+            isZeroShown || selection.includesZero() || values.get(descriptor) != 0);
     }
 
     private boolean hasRate(final CounterDescriptor descriptor)
@@ -139,6 +149,6 @@ final class StatReport
             fields.put("perSecond", BigDecimal.valueOf(perSecond(descriptor)).setScale(1, RoundingMode.HALF_UP));
         }
 
-        return Json.object(fields);
+        return JsonLines.object(fields);
     }
 }

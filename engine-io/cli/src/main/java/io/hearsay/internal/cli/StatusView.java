@@ -17,7 +17,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Options and loop of the commands that show the status of an engine. On a terminal each view replaces the last. */
+/**
+ * Provides the shared options and the refresh loop of the status commands. With <code>--watch</code> on a terminal,
+ * each report replaces the previous report.
+ */
 final class StatusView
 {
     private static final String HOME = "\u001b[H";
@@ -30,12 +33,12 @@ final class StatusView
     @Mixin
     private EngineTarget target;
 
-    @Option(names = "--json", description = "print one object a line")
+    @Option(names = "--json", description = "Print one JSON object per line.")
     private boolean isJson;
 
     @Option(
         names = "--watch", paramLabel = "SECONDS", arity = "0..1", fallbackValue = "1",
-        description = "repeat at this interval, default 1")
+        description = "Refresh the report at this interval. Default: 1.")
     private Double seconds;
 
     private final CountDownLatch stopped = new CountDownLatch(1);
@@ -43,29 +46,32 @@ final class StatusView
     @FunctionalInterface
     interface Report
     {
-        /** Lines for a person, or for a program one JSON object each. */
+        /** Returns the report as lines of text, or as one JSON object per line. */
         List<String> lines(EngineStatus status, boolean isJson) throws IOException;
 
-        /** What a person sees first if the engine runs; null for nothing. */
+        /** Returns a summary to print above the text report of a running engine, or null for no summary. */
         default String summary(final EngineStatus status, final long nowMs)
         {
             return null;
         }
     }
 
-    /** Print a report, once or until interrupted or nobody reads. Returns the exit code. */
+    /**
+     * Prints a report once, or repeatedly until the command is stopped or the output is closed. Returns the exit code.
+     */
     int show(final Report report) throws IOException
     {
         if (seconds != null && !(seconds >= 0.1 && seconds <= TimeUnit.DAYS.toSeconds(1)))
         {
-            throw new IllegalArgumentException("--watch: " + seconds + " is not in 0.1 ... 86400 seconds");
+            throw new IllegalArgumentException(
+                "The --watch interval must be from 0.1 to 86400 seconds, but was " + seconds + ".");
         }
 
-        final Path path = target.deadOrAlive();
+        final Path path = target.runningOrTerminated();
         final PrintWriter out = spec.commandLine().getOut();
         if (seconds == null)
         {
-            look(path, report).forEach(out::println);
+            render(path, report).forEach(out::println);
             out.flush();
             return 0;
         }
@@ -76,7 +82,7 @@ final class StatusView
         {
             do
             {
-                final List<String> lines = look(path, report);
+                final List<String> lines = render(path, report);
                 if (isTerminal)
                 {
                     out.print(screen(lines, Terminal.rows()));
@@ -91,17 +97,17 @@ final class StatusView
         }
         finally
         {
-            signal.onEnded();
+            signal.onCompleted();
         }
 
         return 0;
     }
 
-    /** Replaces the last screen without scrolling or flicker. Says so if there are more lines than fit. */
+    /** Returns ANSI output that redraws the screen in place. Lines that do not fit are replaced by their count. */
     static String screen(final List<String> lines, final int rows)
     {
         final StringBuilder screen = new StringBuilder(HOME);
-        final int shown = lines.size() < rows ? lines.size() : Math.max(0, rows - 2); // the cursor takes a line
+        final int shown = lines.size() < rows ? lines.size() : Math.max(0, rows - 2); // The cursor needs one line.
         lines.subList(0, shown).forEach(line -> screen.append(line).append(CLEAR_REST_OF_LINE).append('\n'));
         if (shown < lines.size())
         {
@@ -110,7 +116,7 @@ final class StatusView
         return screen.append(CLEAR_BELOW).toString();
     }
 
-    private List<String> look(final Path path, final Report report) throws IOException
+    private List<String> render(final Path path, final Report report) throws IOException
     {
         try (EngineStatus status = EngineStatus.open(path))
         {
@@ -122,7 +128,7 @@ final class StatusView
                 final String summary = headline.isRunning() ? report.summary(status, nowMs) : null;
                 final List<String> heading = new ArrayList<>();
                 Stream.concat(Stream.ofNullable(summary), headline.text().lines())
-                    .forEach(line -> heading.addAll(Paragraph.lines(SafeText.line(line), "")));
+                    .forEach(line -> heading.addAll(TextLayout.wrap(SafeText.line(line), 0)));
                 heading.addAll(lines);
                 return heading;
             }
@@ -134,17 +140,17 @@ final class StatusView
         }
         catch (final NoSuchFileException ex)
         {
-            throw EngineChoice.noEngineIn(path, ex);
+            throw EngineLocator.noEngineIn(path, ex);
         }
     }
 
     private static boolean isBroken(final PrintWriter out)
     {
-        // The command line's writer does not notice that standard output below it failed.
+        // Check both streams, because picocli's writer does not see errors in the underlying System.out.
         return out.checkError() || System.out.checkError();
     }
 
-    /** Wait. True if the command was stopped meanwhile. */
+    /** Waits for the given time and returns true if the command was stopped during the wait. */
     boolean pause(final double pauseSeconds)
     {
         try

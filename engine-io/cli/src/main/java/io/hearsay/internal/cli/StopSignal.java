@@ -3,20 +3,22 @@ package io.hearsay.internal.cli;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Handler of SIGINT and SIGTERM: stops a command and gives it some time to end in good order before the JVM exits. */
+/**
+ * Stops a command on SIGINT or SIGTERM and delays the JVM's exit so that the command can shut down gracefully.
+ */
 final class StopSignal
 {
     private static final long SHUTDOWN_TIMEOUT_S = 10;
 
-    /** A command that runs longer is taken to be blocked on its output. */
+    /** A command that takes longer to stop is assumed to be blocked on standard output, which is then closed. */
     private static final long OUTPUT_TIMEOUT_S = 1;
 
-    private static final int OF_THE_SIGNAL = -1;
+    private static final int SIGNAL_EXIT_CODE = -1;
 
     private final CountDownLatch done = new CountDownLatch(1);
-    private volatile int exitCode = OF_THE_SIGNAL;
+    private volatile int exitCode = SIGNAL_EXIT_CODE;
 
-    /** Install the handler, which is called in a thread of its own. */
+    /** Installs a shutdown hook that calls <code>onStop</code> on a separate thread. */
     StopSignal(final Runnable onStop)
     {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(onStop), "hearsay-shutdown"));
@@ -29,11 +31,11 @@ final class StopSignal
         {
             if (!done.await(OUTPUT_TIMEOUT_S, TimeUnit.SECONDS))
             {
-                StandardOutput.OF_PROCESS.close();
+                StandardOutput.INSTANCE.close();
             }
-            if (done.await(SHUTDOWN_TIMEOUT_S, TimeUnit.SECONDS) && exitCode != OF_THE_SIGNAL)
+            if (done.await(SHUTDOWN_TIMEOUT_S, TimeUnit.SECONDS) && exitCode != SIGNAL_EXIT_CODE)
             {
-                // The only way to replace the JVM's exit code for a signal.
+                // Only halt() can override the exit code that the JVM uses after a signal.
                 Runtime.getRuntime().halt(exitCode);
             }
         }
@@ -43,14 +45,14 @@ final class StopSignal
         }
     }
 
-    /** The command has ended, the JVM may exit. */
-    void onEnded()
+    /** Signals that the command has completed and the JVM may exit. */
+    void onCompleted()
     {
         done.countDown();
     }
 
-    /** The command has ended as it should, by the signal: the process exits with this code. */
-    void onEnded(final int code)
+    /** Signals that the command has completed, and replaces the signal's exit code with the given code. */
+    void onCompleted(final int code)
     {
         exitCode = code;
         done.countDown();

@@ -21,12 +21,14 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Reads and changes the values that every node has. */
+/**
+ * Reads and writes replicated tables through a running engine.
+ */
 @Command(
     name = TableCommand.NAME,
     mixinStandardHelpOptions = true,
     description = {
-        "Read and change tables of values that every node has, even one that starts tomorrow.",
+        "Read and write replicated key-value tables.",
         "Example: hearsay table put limits EURUSD 1000000"})
 final class TableCommand implements Runnable
 {
@@ -43,7 +45,7 @@ final class TableCommand implements Runnable
 
     private volatile boolean isStopped;
 
-    /** What a subcommand does with a table; returns the exit code. */
+    /** The action of a table subcommand, which returns the exit code. */
     @FunctionalInterface
     private interface TableTask
     {
@@ -54,34 +56,34 @@ final class TableCommand implements Runnable
     public void run()
     {
         throw new ParameterException(
-            spec.commandLine(), "missing command: " + String.join(" or ", spec.subcommands().keySet()));
+            spec.commandLine(), "Missing command. Expected one of: " + String.join(", ", spec.subcommands().keySet()));
     }
 
-    @Command(name = "put", mixinStandardHelpOptions = true, description = "Give a key a value, on all nodes.")
+    @Command(name = "put", mixinStandardHelpOptions = true, description = "Set the value of a key on all nodes.")
     int put(
-        @Parameters(paramLabel = "TABLE", description = "name of the table") final String name,
+        @Parameters(paramLabel = "TABLE", description = "Table name.") final String name,
         @Parameters(paramLabel = "KEY") final String key,
         @Parameters(paramLabel = "VALUE") final String value) throws IOException
     {
-        return with(name, (client, table) -> report(client, table.put(key, value)));
+        return withTable(name, (client, table) -> report(client, table.put(key, value)));
     }
 
-    @Command(name = "remove", mixinStandardHelpOptions = true, description = "Remove a key, on all nodes.")
+    @Command(name = "remove", mixinStandardHelpOptions = true, description = "Remove a key on all nodes.")
     int remove(
-        @Parameters(paramLabel = "TABLE", description = "name of the table") final String name,
+        @Parameters(paramLabel = "TABLE", description = "Table name.") final String name,
         @Parameters(paramLabel = "KEY") final String key) throws IOException
     {
-        return with(name, (client, table) -> report(client, table.remove(key)));
+        return withTable(name, (client, table) -> report(client, table.remove(key)));
     }
 
     @Command(
         name = "get", mixinStandardHelpOptions = true,
-        description = "Print the value of a key. Exit code 1 if it has none.")
+        description = "Print the value of a key. Exits with code 1 if the key does not exist.")
     int get(
-        @Parameters(paramLabel = "TABLE", description = "name of the table") final String name,
+        @Parameters(paramLabel = "TABLE", description = "Table name.") final String name,
         @Parameters(paramLabel = "KEY") final String key) throws IOException
     {
-        return with(name, (client, table) ->
+        return withTable(name, (client, table) ->
         {
             final String value = table.get(key);
             if (value == null)
@@ -98,19 +100,20 @@ final class TableCommand implements Runnable
 
     @Command(name = "list", mixinStandardHelpOptions = true, description = "Print all keys and their values.")
     int list(
-        @Parameters(paramLabel = "TABLE", description = "name of the table") final String name,
-        @Option(names = "--json", description = "one JSON object a line") final boolean isJson) throws IOException
+        @Parameters(paramLabel = "TABLE", description = "Table name.") final String name,
+        @Option(names = "--json", description = "Print one JSON object per line.") final boolean isJson)
+        throws IOException
     {
-        return with(name, (client, table) ->
+        return withTable(name, (client, table) ->
         {
             final Map<String, String> values = new TreeMap<>();
             final ChangeHandler handler = (buffer, keyAt, keyLength, valueAt, valueLength) -> values.compute(
                 buffer.getStringWithoutLengthUtf8(keyAt, keyLength),
-                (key, old) -> text(buffer, valueAt, valueLength)); // null removes it
+                (key, old) -> text(buffer, valueAt, valueLength)); // A null value removes the key.
             reportIfIncomplete(table);
             while (table.poll(handler, POLL_LIMIT) == POLL_LIMIT)
             {
-                // until there is nothing more
+                // Poll until all entries have been read.
             }
             values.forEach((key, value) -> spec.commandLine().getOut().println(line(key, value, isJson)));
             spec.commandLine().getOut().flush();
@@ -120,20 +123,21 @@ final class TableCommand implements Runnable
 
     @Command(
         name = "watch", mixinStandardHelpOptions = true,
-        description = "Print all keys and their values, then each change, until the engine ends or you press Ctrl-C.")
+        description = "Print all entries and then each change, until interrupted or the engine stops.")
     int watch(
-        @Parameters(paramLabel = "TABLE", description = "name of the table") final String name,
-        @Option(names = "--json", description = "one JSON object a line") final boolean isJson) throws IOException
+        @Parameters(paramLabel = "TABLE", description = "Table name.") final String name,
+        @Option(names = "--json", description = "Print one JSON object per line.") final boolean isJson)
+        throws IOException
     {
-        final PrintStream out = StandardOutput.OF_PROCESS.buffered();
+        final PrintStream out = StandardOutput.INSTANCE.buffered();
         final StopSignal signal = new StopSignal(() -> isStopped = true);
         try
         {
-            return with(name, (client, table) -> watch(client, table, isJson, out));
+            return withTable(name, (client, table) -> watch(client, table, isJson, out));
         }
         finally
         {
-            signal.onEnded();
+            signal.onCompleted();
         }
     }
 
@@ -149,7 +153,7 @@ final class TableCommand implements Runnable
             final int count = table.poll(handler, POLL_LIMIT);
             if (count == 0 && !isConnected)
             {
-                Terminal.report(spec.commandLine().getErr(), ClientConsole.reasonOfEnd(client));
+                Terminal.report(spec.commandLine().getErr(), ClientConsole.disconnectReason(client));
                 return 1;
             }
             idleStrategy.idle(count);
@@ -164,7 +168,8 @@ final class TableCommand implements Runnable
         {
             Terminal.report(
                 spec.commandLine().getErr(),
-                "values may be missing: this node has just started, or no node that discovery names answers");
+                "Entries may be missing because the initial table sync has not finished. The node has just started " +
+                "or cannot reach its peers.");
         }
     }
 
@@ -177,13 +182,13 @@ final class TableCommand implements Runnable
     {
         if (isJson)
         {
-            return Json.object("key", key, "value", value);
+            return JsonLines.object("key", key, "value", value);
         }
 
         return SafeText.printable(key) + (value == null ? " removed" : " = " + SafeText.printable(value));
     }
 
-    private int with(final String name, final TableTask task) throws IOException
+    private int withTable(final String name, final TableTask task) throws IOException
     {
         try (GossipClient client = GossipClient.connect(target.running(), new ClientContext().publishOnly()))
         {
@@ -191,7 +196,7 @@ final class TableCommand implements Runnable
         }
     }
 
-    /** Waits for the receipt of a write, and returns the exit code. */
+    /** Waits for a write to be confirmed and returns the exit code. */
     private int report(final GossipClient client, final long result)
     {
         if (result >= 0 && client.awaitConfirmed(result, RECEIPT_TIMEOUT_NS))
@@ -200,7 +205,8 @@ final class TableCommand implements Runnable
         }
 
         Terminal.report(spec.commandLine().getErr(), result < 0 ? OfferResult.of(result).explanation() :
-            "not confirmed: the table rejected the write, or a member did not acknowledge it. See 'hearsay errors'.");
+            "The write was not confirmed: the table rejected it, or a member did not acknowledge it. See 'hearsay " +
+            "errors'.");
         return 1;
     }
 }

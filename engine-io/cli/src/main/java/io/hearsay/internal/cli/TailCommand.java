@@ -20,14 +20,14 @@ import picocli.CommandLine.Spec;
     name = "tail",
     mixinStandardHelpOptions = true,
     description = {
-        "Print the messages that a running engine receives, one a line.",
-        "Their bytes are unchanged, but a terminal gets no control characters. Runs until interrupted.",
-        "Messages that will not come are reported on standard error, or with --json among the messages.",
-        "A slow reader delays nobody: it misses messages, and is told how many.",
-        "Exit code 1 if the engine ends.",
+        "Print the messages that a running engine receives.",
+        "Each payload is printed unchanged on one line. On a terminal, control characters are escaped.",
+        "Gaps (lost messages) are reported on standard error, or on standard output with --json.",
+        "If the output is read too slowly, messages are skipped and counted. Publishers are not delayed.",
+        "Runs until interrupted. Exits with code 1 if the engine stops.",
         "Example: hearsay tail --topic 7 --json | jq .text",
         "Example: hearsay tail --raw --count 1 > limits.json",
-        "Example: hearsay tail --from 2026-01-31T12:00:00Z --own"})
+        "Example: hearsay tail --from 2026-01-31T12:00:00Z --local"})
 final class TailCommand implements Callable<Integer>
 {
     @Spec
@@ -38,34 +38,34 @@ final class TailCommand implements Callable<Integer>
 
     @Option(
         names = "--topic", paramLabel = "TOPIC", split = ",", converter = TopicConverter.class,
-        description = "numbers or names of topics, separated by commas; default: all")
+        description = "Comma-separated topic names or numbers. Default: all topics.")
     private int[] topics;
 
     @Option(
-        names = "--unordered", description = "as messages arrive; default: those of each publisher in order")
+        names = "--unordered", description = "Print messages on arrival instead of in each publisher's order.")
     private boolean isUnordered;
 
-    @Option(names = "--own", description = "also what other clients of this engine publish")
-    private boolean deliversOwn;
+    @Option(names = "--local", description = "Include messages published on this node.")
+    private boolean deliversLocal;
 
     @Option(
-        names = "--from", paramLabel = "WHERE",
-        description = "start with what the engine still has in 'memory', or with its journal: from its 'beginning', " +
-            "from a position as journal print shows it, or from a time like " + HistoryText.TIME_EXAMPLES)
+        names = "--from", paramLabel = "START",
+        description = "Replay earlier messages first. Use 'memory' for the in-memory log. For the journal, use " +
+        "'beginning', a position from 'journal print', or a time such as " + HistoryParser.TIME_EXAMPLES)
     private History from;
 
     @Option(
         names = "--json",
-        description = "print one object a line. Message: origin (16 hex digits), sequence, topic, text. Messages " +
-            "that will not come: origin, gap (lost, order or incomplete), first, last. Missed by a slow reader: " +
-            "gap (overtaken), count. Missing in the journal: gap (journal-full), count; or gap (journal-removed or " +
-            "journal-corrupt), first and last position")
+        description = "Print one JSON object per line. A message has the fields origin, sequence (or " +
+        "pointToPointSequence), topic and text. A gap has its cause in the field gap, and also origin, first and " +
+        "last (lost, order, incomplete), count (slow-consumer, journal-full), or the positions first and last " +
+        "(journal-removed, journal-corrupt).")
     private boolean isJson;
 
-    @Option(names = "--raw", description = "write the payloads as they are, without line ends, also to a terminal")
+    @Option(names = "--raw", description = "Write payloads unchanged and without separators, even to a terminal.")
     private boolean isRaw;
 
-    @Option(names = "--count", paramLabel = "N", description = "end after N messages")
+    @Option(names = "--count", paramLabel = "N", description = "Exit after N messages.")
     private Long count;
 
     @Override
@@ -73,14 +73,15 @@ final class TailCommand implements Callable<Integer>
     {
         if (count != null && count < 1)
         {
-            throw new ParameterException(spec.commandLine(), "--count: " + count + " is less than 1");
+            throw new ParameterException(
+                spec.commandLine(), "The --count value must be at least 1, but was " + count + ".");
         }
         if (isRaw && isJson)
         {
-            throw new ParameterException(spec.commandLine(), "--raw does not go together with --json");
+            throw new ParameterException(spec.commandLine(), "The options --raw and --json are mutually exclusive.");
         }
 
-        final ClientContext context = new ClientContext().deliverLocal(deliversOwn).observer(true);
+        final ClientContext context = new ClientContext().deliverLocal(deliversLocal).observer(true);
         if (isUnordered)
         {
             context.unordered();
@@ -94,7 +95,7 @@ final class TailCommand implements Callable<Integer>
             context.topics(topics);
         }
 
-        final PrintStream out = StandardOutput.OF_PROCESS.buffered();
+        final PrintStream out = StandardOutput.INSTANCE.buffered();
         final PrintWriter err = spec.commandLine().getErr();
         final MessagePrinter printer = isRaw ? MessagePrinter.raw(out, err) :
             new MessagePrinter(out, err, isJson, Terminal.isStandardOutput());
@@ -106,7 +107,7 @@ final class TailCommand implements Callable<Integer>
         }
         finally
         {
-            signal.onEnded();
+            signal.onCompleted();
         }
     }
 }

@@ -8,21 +8,23 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Messages on standard error, and the terminal, if standard output is one. */
+/**
+ * Writes diagnostics to standard error and detects whether standard output is a terminal.
+ */
 final class Terminal
 {
     private static final Path STANDARD_OUTPUT = Path.of("/dev/stdout");
-    /** Mask of the file type in st_mode, see sys/stat.h. */
+    /** The file type mask for st_mode (S_IFMT in sys/stat.h). */
     private static final int FILE_TYPE = 0xF000;
     private static final int CHARACTER_DEVICE = 0x2000;
 
-    private static final File CONTROLLING = new File("/dev/tty");
+    private static final File CONTROLLING_TERMINAL = new File("/dev/tty");
 
     private Terminal()
     {
     }
 
-    /** Print a message on standard error, after what was printed before. */
+    /** Prints a message as one escaped line with the program name as its prefix. */
     static void report(final PrintWriter err, final String message)
     {
         err.println("hearsay: " + SafeText.line(message));
@@ -37,20 +39,20 @@ final class Terminal
         }
         catch (final IOException | UnsupportedOperationException | IllegalArgumentException ignore)
         {
-            return isConsole(); // other systems: true only if standard input is a terminal, too
+            return isConsole(); // This fallback for non-Unix systems also requires standard input to be a terminal.
         }
     }
 
-    /** Number of lines that fit; as many as there are if the terminal does not say. */
+    /** Returns the terminal height in lines, or {@link Integer#MAX_VALUE} if it is unknown. */
     static int rows()
     {
         try
         {
-            // the JDK cannot ask
+            // The JDK has no API for the terminal size.
             final Process size = new ProcessBuilder("stty", "size")
-                .redirectInput(CONTROLLING).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-            final String answer = new String(size.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-            final int rows = Integer.parseInt(answer.split(" ")[0]);
+                .redirectInput(CONTROLLING_TERMINAL).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+            final String output = new String(size.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+            final int rows = Integer.parseInt(output.split(" ")[0]);
             return rows > 0 ? rows : Integer.MAX_VALUE;
         }
         catch (final IOException | NumberFormatException ignore)
@@ -69,7 +71,7 @@ final class Terminal
 
         try
         {
-            // Since JDK 22 there may be a console without a terminal.
+            // Since JDK 22, System.console() can return a console that is not a terminal.
             return (Boolean)Console.class.getMethod("isTerminal").invoke(console);
         }
         catch (final ReflectiveOperationException ignore)

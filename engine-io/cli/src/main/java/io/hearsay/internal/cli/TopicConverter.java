@@ -3,7 +3,9 @@ package io.hearsay.internal.cli;
 import io.hearsay.internal.core.ids.TopicNumber;
 import picocli.CommandLine.ITypeConverter;
 
-/** Topics of an option: a number, or a name as <code>Hearsay</code> takes it. */
+/**
+ * Converts a topic argument to a number. Names are mapped in the same way as in the <code>Hearsay</code> API.
+ */
 final class TopicConverter implements ITypeConverter<Integer>
 {
     @Override

@@ -21,14 +21,14 @@ import picocli.CommandLine.Spec;
     name = "trust",
     mixinStandardHelpOptions = true,
     description = {
-        "Show and change the list of nodes that may join a cluster, each with a key of its own.",
-        "An operator's key signs it. That key is needed here only: keep it off the nodes."},
+        "Manage the trust list of nodes that may join the cluster.",
+        "The list is signed with the operator key. Only this command needs that key, so do not copy it to the nodes."},
     footer = {
         "",
-        "From nothing to a list:",
-        "  hearsay keygen operator.key         once",
-        "  hearsay keygen --identity node.key  on each node; prints its public key",
-        "  hearsay trust add NAME PUBLIC-KEY   for each node; makes the list"})
+        "To create a trust list:",
+        "  hearsay keygen operator.key         Run once.",
+        "  hearsay keygen --identity node.key  Run on each node. Prints the public key.",
+        "  hearsay trust add NAME PUBLIC-KEY   Run once for each node."})
 final class TrustCommand implements Callable<Integer>
 {
     @Spec
@@ -36,15 +36,15 @@ final class TrustCommand implements Callable<Integer>
 
     @Option(
         names = "--file", paramLabel = "FILE", scope = ScopeType.INHERIT, defaultValue = "cluster.trust",
-        description = "the list, default: ${DEFAULT-VALUE}")
+        description = "Trust list file. Default: ${DEFAULT-VALUE}.")
     private Path file;
 
     @Option(
         names = "--key", paramLabel = "FILE", scope = ScopeType.INHERIT, defaultValue = "operator.key",
-        description = "key file of the operator, default: ${DEFAULT-VALUE}")
+        description = "Operator key file. Default: ${DEFAULT-VALUE}.")
     private Path keyFile;
 
-    @Option(names = "--json", scope = ScopeType.INHERIT, description = "print one object a line")
+    @Option(names = "--json", scope = ScopeType.INHERIT, description = "Print one JSON object per line.")
     private boolean isJson;
 
     @FunctionalInterface
@@ -59,7 +59,7 @@ final class TrustCommand implements Callable<Integer>
         return show(TrustFile.read(file));
     }
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "Show the members, and those removed.")
+    @Command(name = "list", mixinStandardHelpOptions = true, description = "List the current and removed members.")
     int list() throws IOException
     {
         return call();
@@ -67,51 +67,52 @@ final class TrustCommand implements Callable<Integer>
 
     @Command(
         name = "add", mixinStandardHelpOptions = true,
-        description = {"Add a node. Makes the list if there is none.", "Example: hearsay trust add ny-1 PUBLIC-KEY"})
+        description = {"Add a node, creating the list if necessary.", "Example: hearsay trust add ny-1 PUBLIC-KEY"})
     int add(
-        @Parameters(paramLabel = "NAME", description = "a name for the node") final String name,
-        @Parameters(paramLabel = "PUBLIC-KEY", description = "as 'hearsay keygen --identity' printed it")
+        @Parameters(paramLabel = "NAME", description = "Node name.") final String name,
+        @Parameters(paramLabel = "PUBLIC-KEY", description = "Public key printed by 'hearsay keygen --identity'.")
         final String publicKey) throws IOException
     {
         final byte[] key = TrustList.parseKey(publicKey);
-        return change("added " + name, (list, operator) -> list.add(name, key, operator));
+        return change("Added " + name, (list, operator) -> list.add(name, key, operator));
     }
 
     @Command(
         name = "remove", mixinStandardHelpOptions = true,
         description = {
-            "Remove a node. This list then rejects its key, but accepts a new key with the same name.",
+            "Revoke a node's key. The name can be added again with a new key.",
             "Example: hearsay trust remove ny-1"})
-    int remove(@Parameters(paramLabel = "NAME", description = "name of the node") final String name) throws IOException
+    int remove(@Parameters(paramLabel = "NAME", description = "Node name.") final String name) throws IOException
     {
-        return change("removed " + name, (list, operator) -> list.remove(name, operator));
+        return change("Removed " + name, (list, operator) -> list.remove(name, operator));
     }
 
     @Command(
         name = "sign", mixinStandardHelpOptions = true,
-        description = "Sign the list as it is, after a change by hand or with the key of a new operator.")
+        description = "Sign the list again after a manual edit or with a new operator key.")
     int sign() throws IOException
     {
         try (OperatorKey key = operatorKey())
         {
             final TrustList list = TrustFile.sign(file, key);
-            write("signed", list);
+            write("Signed the list", list);
             return show(list);
         }
     }
 
-    private int change(final String what, final Change change) throws IOException
+    private int change(final String summary, final Change change) throws IOException
     {
         try (OperatorKey key = operatorKey())
         {
             if (Files.exists(file))
             {
-                write(what, change.apply(TrustFile.read(file), key));
+                write(summary, change.apply(TrustFile.read(file), key));
             }
             else
             {
                 TrustFile.write(file, change.apply(TrustList.create(key), key));
-                report(what + " to the new list " + file + ". Add the other nodes, then copy it to each");
+                report(
+                    summary + " to the new list " + file + ". Add the other nodes, then copy the list to every node.");
             }
             return 0;
         }
@@ -121,18 +122,18 @@ final class TrustCommand implements Callable<Integer>
     {
         if (Files.notExists(keyFile))
         {
-            throw new IllegalArgumentException("there is no operator's key " + keyFile +
-                ": name yours with --key, or make one with 'hearsay keygen " + keyFile + "'");
+            throw new IllegalArgumentException("The operator key " + keyFile + " does not exist. " +
+                "Specify the file with --key, or create it with 'hearsay keygen " + keyFile + "'.");
         }
 
         return OperatorKey.read(keyFile);
     }
 
-    private void write(final String what, final TrustList list) throws IOException
+    private void write(final String summary, final TrustList list) throws IOException
     {
         TrustFile.write(file, list);
-        report(what + ". A running node that uses " + file +
-            " applies it within a second and tells all others; else copy it to one of them");
+        report(summary + ". A running node that uses " + file +
+            " applies the change within a second and distributes it. If no node uses this file, copy it to one node.");
     }
 
     private void report(final String message)
@@ -145,16 +146,17 @@ final class TrustCommand implements Callable<Integer>
         final PrintWriter out = spec.commandLine().getOut();
         if (isJson)
         {
-            list.members().forEach(member -> out.println(Json.object(
+            list.members().forEach(member -> out.println(JsonLines.object(
                 "number", member.number(), "name", member.name(), "key", TrustList.format(member.publicKey()),
                 "removed", member.isRemoved())));
         }
         else
         {
-            new Table<TrustList.Member>()
+            new ReportTable<TrustList.Member>()
                 .number("number", TrustList.Member::number)
                 .text("name", TrustList.Member::name)
-                .number("public key", member -> TrustList.format(member.publicKey())) // never shortened
+                // A number column is never abbreviated.
+                .number("public key", member -> TrustList.format(member.publicKey()))
                 .text("removed", member -> member.isRemoved() ? "yes" : "")
                 .lines(list.members()).forEach(out::println);
         }

@@ -1,6 +1,5 @@
 /**
- * The command line, {@link HearsayCommand}. Its commands run a node, publish and read messages and tables, manage keys
- * and trust lists, show status and metrics, and inspect journals and datagrams. Only this package needs the optional
- * picocli dependency.
+ * The command-line interface, whose entry point is {@link HearsayCommand}. The commands run a node, publish and read
+ * messages and tables, manage keys and trust lists, show status and metrics, and inspect journals.
  */
 package io.hearsay.internal.cli;

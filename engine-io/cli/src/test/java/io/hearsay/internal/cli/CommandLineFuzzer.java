@@ -16,20 +16,22 @@ import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
 /**
- * Arguments of any kind: they are understood, or refused in one line with exit code 2. Commands that only look and find
- * no engine are run, too, and fail in one line. An input: the arguments, a line each, the first one by its number.
+ * Checks that arbitrary arguments are either parsed or rejected with a one-line error and exit code 2. Read-only
+ * commands are also executed against a missing engine. The input has one argument per line, and its first byte can
+ * select the command.
  */
 class CommandLineFuzzer
 {
     private static final String[] COMMANDS = {
         "node", "keygen", "keys", "publish", "tail", "stat", "peers", "origins", "clients", "latency",
         "errors", "metrics", "trust"};
-    private static final Set<String> HARMLESS = Set.of("stat", "peers", "origins", "clients", "latency", "errors");
+    private static final Set<String> READ_ONLY_COMMANDS =
+        Set.of("stat", "peers", "origins", "clients", "latency", "errors");
     private static final String NOWHERE = "/nonexistent/hearsay";
 
     @MethodSource("seeds")
     @FuzzTest(maxDuration = "5m")
-    void shouldUnderstandOrRefuseAnyArguments(final byte[] input)
+    void shouldParseOrRejectAnyArguments(final byte[] input)
     {
         final String[] args = new String(input, StandardCharsets.UTF_8).split("\n", -1);
         if (!args[0].isEmpty() && args[0].charAt(0) < COMMANDS.length)
@@ -38,7 +40,7 @@ class CommandLineFuzzer
         }
         for (int i = 0; i < args.length; i++)
         {
-            args[i] = args[i].replace("\0", ""); // no system passes it
+            args[i] = args[i].replace("\0", ""); // Process arguments cannot contain NUL.
         }
         final CommandLine line = HearsayCommand.commandLine().setExpandAtFiles(false);
         try
@@ -51,7 +53,7 @@ class CommandLineFuzzer
             return;
         }
 
-        if (HARMLESS.contains(args[0]) && args.length < 20 && List.of(args).stream().noneMatch(
+        if (READ_ONLY_COMMANDS.contains(args[0]) && args.length < 20 && List.of(args).stream().noneMatch(
             arg -> arg.startsWith("--dir") || arg.startsWith("--node") || arg.startsWith("--w")))
         {
             final String[] nowhere = java.util.Arrays.copyOf(args, args.length + 1);

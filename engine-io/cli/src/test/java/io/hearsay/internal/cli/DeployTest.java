@@ -14,18 +14,20 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The files in <code>deploy</code> are valid, as far as the tools of this machine can tell without a server. */
+/**
+ * Validates the deployment files offline with kubectl and systemd-analyze, if these tools are installed.
+ */
 @Timeout(60)
 class DeployTest
 {
-    private static final Path DEPLOY = Path.of("deploy").toAbsolutePath();
+    private static final Path DEPLOY = Path.of("..", "deploy").toAbsolutePath().normalize();
 
     private static void assumeInstalled(final String tool)
     {
         assumeTrue(
             Stream.of(System.getenv("PATH").split(File.pathSeparator))
                 .anyMatch((folder) -> Files.isExecutable(Path.of(folder, tool))),
-            "no " + tool + " on the path: its file in deploy was not checked");
+            tool + " is not on the path");
     }
 
     private static List<String> run(final String input, final String... command)
@@ -40,11 +42,11 @@ class DeployTest
     }
 
     /**
-     * Some commands of kubectl work on a local file and read it into the types of the API, which refuses wrong values
-     * and drops unknown fields. Others keep whatever is there.
+     * Finds unknown manifest fields by comparing two offline commands: <code>kubectl set</code> drops unknown fields,
+     * and <code>kubectl label</code> preserves them.
      */
     @Test
-    void shouldHaveFieldsThatKubernetesKnows() throws IOException, InterruptedException
+    void shouldUseOnlyValidKubernetesFields() throws IOException, InterruptedException
     {
         assumeInstalled("kubectl");
         final String[] objects = Files.readString(DEPLOY.resolve("kubernetes.yaml")).split("(?m)^---$");
@@ -71,17 +73,17 @@ class DeployTest
     }
 
     @Test
-    void shouldBeAUnitThatSystemdAcceptsAndConfines() throws IOException, InterruptedException
+    void shouldHaveValidHardenedSystemdUnit() throws IOException, InterruptedException
     {
         assumeInstalled("systemd-analyze");
         final String unit = DEPLOY.resolve("hearsay.service").toString();
         assertEquals(List.of(), run("", "systemd-analyze", "verify", "--man=no", unit));
-        // an exposure of 2.0 of 10
+        // The systemd exposure score must not exceed 2.0 out of 10.
         run("", "systemd-analyze", "security", "--no-pager", "--offline=true", "--threshold=20", unit);
     }
 
     @Test
-    void shouldStartANodeWithOptionsThatExist() throws IOException
+    void shouldUseValidOptionsInSystemdUnit() throws IOException
     {
         final String unit = Files.readString(DEPLOY.resolve("hearsay.service")).replace("\\\n", "");
         final String command = unit.lines().filter((line) -> line.startsWith("ExecStart=")).findFirst().orElseThrow();

@@ -16,7 +16,7 @@ class ErrorPrinterTest
     private final ErrorPrinter printer = new ErrorPrinter(new PrintWriter(errors, true), () -> nowNs);
 
     @Test
-    void shouldSayTheSameAtMostOnceAMinute()
+    void shouldPrintRepeatedErrorOncePerMinute()
     {
         for (int i = 0; i < 100; i++)
         {
@@ -29,14 +29,14 @@ class ErrorPrinterTest
             """
             hearsay: no file
             hearsay: java.lang.IllegalStateException
-            hearsay: no file (and 49 times before)
-            hearsay: java.lang.IllegalStateException (and 49 times before)
+            hearsay: no file (49 repetitions suppressed)
+            hearsay: java.lang.IllegalStateException (49 repetitions suppressed)
             """,
             errors.toString());
     }
 
     @Test
-    void shouldRememberNoMoreThanItsBound()
+    void shouldLimitNumberOfTrackedErrors()
     {
         for (int i = 0; i < 1_000; i++)
         {

@@ -46,9 +46,9 @@ class HearsayCommandTest
     }
 
     @Test
-    void shouldGiveOneLineAndExitTwoForWrongArguments()
+    void shouldReportUsageErrorsOnOneLine()
     {
-        assertUsageError("node or keygen");
+        assertUsageError("node, keygen");
         assertUsageError("--colour", "--colour");
         assertUsageError("fly", "fly");
         assertUsageError("did you mean stat or", "stats");
@@ -60,28 +60,32 @@ class HearsayCommandTest
         assertUsageError("'here'", "node", "--insecure", "--discovery", "127.0.0.1:7402,here");
         assertUsageError("'here:0'", "node", "--insecure", "--discovery", "here:0");
         assertUsageError("FILE", "keygen");
-        assertUsageError("ROT13", "node", "--insecure", "--accept", "ROT13");
-        assertUsageError("hearsay.acceptedAlgorithms=NONE", "node", "--key-file", "a", "--accept", "NONE");
+        assertUsageError("ROT13", "node", "--insecure", "--accepted-algorithms", "ROT13");
+        assertUsageError("hearsay.acceptedAlgorithms=NONE", "node", "--key-file", "a", "--accepted-algorithms", "NONE");
         assertUsageError("a: there is no", "node", "--bind", "127.0.0.1:0", "--key-file", "a,b", "--key-file", "c");
         assertUsageError("key FILE", "keys", "add");
         assertUsageError("FILE", "keys", "id");
         assertUsageError("KEY", "keys", "use");
-        assertUsageError("neither a key id", "keys", "use", "1234567");
-        assertUsageError("neither a key id", "keys", "remove", "nowhere");
+        assertUsageError("neither a key ID", "keys", "use", "1234567");
+        assertUsageError("neither a key ID", "keys", "remove", "nowhere");
         assertUsageError("fly", "keys", "fly");
         assertUsageError("nowhere", "node", "--bind", "127.0.0.1:0", "--key-file", "nowhere");
-        assertUsageError("--journal: the name", "node", "--insecure", "--bind", "127.0.0.1:0", "--journal", "");
-        assertUsageError("'noon' is neither", "tail", "--from", "noon");
-        assertUsageError("'-1' is neither", "tail", "--from", "-1");
+        assertUsageError(
+            "--journal directory must not be", "node", "--insecure", "--bind", "127.0.0.1:0", "--journal", "");
+        assertUsageError("'noon' is not a valid starting point", "tail", "--from", "noon");
+        assertUsageError("'-1' is not a valid starting point", "tail", "--from", "-1");
     }
 
     @Test
-    void shouldHelpEverywhere()
+    void shouldPrintHelpForCommands()
     {
         assertEquals(0, run("--help"));
         assertEquals(0, run("node", "--help"));
         assertEquals(0, run("keygen", "--help"));
         assertTrue(out.toString().contains("--passphrase-file"));
+        assertTrue(out.toString().contains("hearsay.logLength=16m"));
+        assertFalse(out.toString().contains("hearsay.fanout"));
+        assertEquals(0, run("node", "--help-diagnostic"));
         assertTrue(out.toString().contains("hearsay.fanout=3"));
         assertTrue(out.toString().contains("hearsay.bind=0.0.0.0:7400"));
         for (final String command : List.of("list", "add", "use", "remove"))
@@ -101,7 +105,7 @@ class HearsayCommandTest
     }
 
     @Test
-    void shouldHelpWithinTheTerminal()
+    void shouldFitHelpInEightyColumns()
     {
         for (final String command : HearsayCommand.commandLine().getSubcommands().keySet())
         {
@@ -113,7 +117,7 @@ class HearsayCommandTest
     }
 
     @Test
-    void shouldWriteAKeyForItsOwnerAloneAndNeverOverwriteOne() throws IOException
+    void shouldCreatePrivateKeyFileWithoutOverwriting() throws IOException
     {
         final Path key = directory.resolve("key");
         assertEquals(0, run("keygen", key.toString()));
@@ -128,7 +132,7 @@ class HearsayCommandTest
     }
 
     @Test
-    void shouldPrintTheIdsOfKeyFilesAndNotTheKeys() throws IOException
+    void shouldPrintKeyIdsWithoutKeyMaterial() throws IOException
     {
         final Path key = directory.resolve("a \"key\"");
         run("keygen", key.toString());
@@ -152,7 +156,7 @@ class HearsayCommandTest
     }
 
     @Test
-    void shouldTakeEachKeyFileThatIsNamed() throws IOException
+    void shouldReadEveryListedKeyFile() throws IOException
     {
         final String first = directory.resolve("first").toString();
         final String second = directory.resolve("second").toString();
@@ -170,13 +174,13 @@ class HearsayCommandTest
         assertEquals(1, run("keys", "--dir", directory.resolve("nowhere").toString()));
         assertEquals(1, run("keys", "list", "--dir", directory.toString()));
         assertEquals(1, run("keys", "--dir", directory.toString(), "reload"));
-        assertEquals(3, err.toString().lines().filter(line -> line.contains("there is no engine in")).count(),
+        assertEquals(3, err.toString().lines().filter(line -> line.contains("No engine found in")).count(),
             err.toString());
         assertEquals("", out.toString());
     }
 
     @Test
-    void shouldShowAndChangeARunningEngine() throws IOException
+    void shouldRotateKeyOfRunningEngine() throws IOException
     {
         final Path first = directory.resolve("first");
         final Path second = directory.resolve("second");
@@ -205,7 +209,7 @@ class HearsayCommandTest
     }
 
     @Test
-    void shouldMakeTheClustersNamePartOfEachKey() throws IOException
+    void shouldIncludeClusterNameInKeyDerivation() throws IOException
     {
         final String first = directory.resolve("first").toString();
         final String second = directory.resolve("second").toString();
@@ -218,7 +222,8 @@ class HearsayCommandTest
             assertFalse(engine.isClosed());
             assertEquals(0, run("keys", "add", second, "--dir", node));
             assertEquals(1, run("keys", "use", second, "--dir", node));
-            assertTrue(err.toString().contains("second: add it first, or give the --cluster NAME"), err.toString());
+            assertTrue(
+                err.toString().contains("second. Add the key first, or specify the node's cluster"), err.toString());
             assertEquals(0, run("keys", "use", second, "--cluster", "prod", "--dir", node));
             out.getBuffer().setLength(0);
             assertEquals(0, run("keys", "remove", first, "--cluster", "prod", "--dir", node));
@@ -228,11 +233,11 @@ class HearsayCommandTest
             assertTrue(keys.contains("\n" + out.toString().substring(0, 8) + "  AES-256-OCB"), keys + out);
         }
         out.getBuffer().setLength(0);
-        assertUsageError("leave out --dir", "keys", "id", second, "--dir", node);
+        assertUsageError("Omit --dir", "keys", "id", second, "--dir", node);
     }
 
     @Test
-    void shouldRefuseAKeyThatOthersCanRead() throws IOException
+    void shouldRejectWorldReadableKeyFile() throws IOException
     {
         final Path key = directory.resolve("key");
         run("keygen", key.toString());

@@ -30,18 +30,18 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The jar that was built; run by the build once it is there, and not among the other tests.
+ * Tests the packaged <code>hearsay.jar</code>. Maven runs this class after packaging, separately from the unit tests.
  */
 @Timeout(60)
 class HearsayJarCheck
 {
-    private static final Path JAR = Path.of("target", "hearsay.jar").toAbsolutePath();
+    private static final Path JAR = Path.of("..", "target", "hearsay.jar").toAbsolutePath();
 
     @RegisterExtension
     final HearsayProcesses processes = new HearsayProcesses();
 
     @Test
-    void shouldNotTakeOverTheLogOfAnApplication() throws IOException
+    void shouldNotBundleSlf4jProvider() throws IOException
     {
         try (JarFile jar = new JarFile(JAR.toFile()))
         {
@@ -51,7 +51,7 @@ class HearsayJarCheck
     }
 
     @Test
-    void shouldBeQuietWithoutAProviderForSlf4j(@TempDir final Path directory) throws IOException
+    void shouldSuppressSlf4jProviderWarning(@TempDir final Path directory) throws IOException
     {
         final List<String> command = List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-jar", JAR.toString(), "node",
@@ -62,7 +62,7 @@ class HearsayJarCheck
         assertTrue(line.startsWith("hearsay: node ") && line.contains(" ready "), line);
     }
 
-    /** The command of the image and the arguments of the manifest, under the manifest's restrictions. */
+    /** Runs the Dockerfile's entry point with the arguments and security restrictions of the Kubernetes manifest. */
     @Test
     void shouldWorkAsDeployedOnKubernetes(@TempDir final Path directory) throws IOException, InterruptedException
     {
@@ -71,7 +71,7 @@ class HearsayJarCheck
             Files.isExecutable(Path.of("/usr/bin/setpriv")) && "root".equals(System.getProperty("user.name")) &&
                 processes.start(List.of("unshare", "--mount", "mount", "-t", "tmpfs", "tmpfs", root), (builder) -> {})
                     .waitFor() == 0,
-            "only root with unshare, mount and setpriv can restrict a node as a pod does: not tried");
+            "Emulating a pod requires root, unshare, mount and setpriv");
 
         final Path key = TestEngines.keyFile(directory, "cluster.key");
         final List<String> command = new ArrayList<>(List.of(
@@ -82,11 +82,11 @@ class HearsayJarCheck
         command.addAll(words("kubernetes.yaml", "args: "));
         command.replaceAll((word) -> word.equals("0.0.0.0:9100") ? "127.0.0.1:0" : word);
         command.addAll(List.of("--bind", "127.0.0.1:0"));
-        command.set(command.indexOf("dns:limits:7400"), "dns:localhost:1"); // there is no name server
+        command.set(command.indexOf("dns:limits:7400"), "dns:localhost:1"); // The sandbox has no DNS server.
 
         final BufferedReader err = processes.start(command, (builder) -> {}).errorReader(UTF_8);
-        final String address = found(err, "ready at ([^,]*),");
-        final URI ready = URI.create(found(err, "at (http:.*)/metrics") + "/ready");
+        final String address = awaitMatch(err, "ready at ([^,]*),");
+        final URI ready = URI.create(awaitMatch(err, "at (http:.*)/metrics") + "/ready");
         assertEquals(503, status(ready));
         try (GossipEngine other = GossipEngine.launch(new GossipEngine.Context()
             .bind("127.0.0.1:0").directory(directory.resolve("other")).keyFile(key).discovery(address)))
@@ -98,12 +98,12 @@ class HearsayJarCheck
 
     private static List<String> words(final String file, final String begin) throws IOException
     {
-        final String line = Files.readAllLines(Path.of("deploy", file)).stream().map(String::strip)
+        final String line = Files.readAllLines(Path.of("..", "deploy", file)).stream().map(String::strip)
             .filter((text) -> text.startsWith(begin)).findFirst().orElseThrow();
         return List.of(line.substring(begin.length()).replaceAll("[\\[\\]'\"]", "").split(", "));
     }
 
-    private static String found(final BufferedReader reader, final String pattern) throws IOException
+    private static String awaitMatch(final BufferedReader reader, final String pattern) throws IOException
     {
         final StringBuilder before = new StringBuilder();
         for (String line = reader.readLine(); line != null; line = reader.readLine())

@@ -16,11 +16,11 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import picocli.CommandLine;
 
 /**
- * Commands in processes of their own, which do not outlive their test.
+ * Starts CLI commands in child processes and kills the processes after each test.
  */
 final class HearsayProcesses implements AfterEachCallback
 {
-    /** Exit code of a process that was asked to terminate and did not do so in good order. */
+    /** Exit code of a JVM that was terminated by SIGTERM. */
     static final int TERMINATED = 128 + 15;
 
     private final List<Process> processes = new ArrayList<>();
@@ -33,7 +33,7 @@ final class HearsayProcesses implements AfterEachCallback
     Process start(final Consumer<ProcessBuilder> redirection, final String... args) throws IOException
     {
         final List<String> command = ChildJvm.command(HearsayCommand.class, args);
-        command.remove(ChildJvm.SMALL_HEAP); // too small for a passphrase
+        command.remove(ChildJvm.SMALL_HEAP); // Deriving a key from a passphrase needs a larger heap.
         command.addAll(1, ChildJvm.moduleFlags());
         return start(command, redirection);
     }
@@ -47,7 +47,7 @@ final class HearsayProcesses implements AfterEachCallback
         return process;
     }
 
-    /** Run a command to its end; what it printed, or what it complained of if it is to fail. */
+    /** Runs a command to completion. Returns standard output, or standard error if a failure is expected. */
     String run(final int exitCode, final String... args)
     {
         try
@@ -65,7 +65,9 @@ final class HearsayProcesses implements AfterEachCallback
         }
     }
 
-    /** The same in this JVM, in a fraction of the time: for commands that only ask an engine, or write a file. */
+    /**
+     * Behaves like {@link #run}, but executes the command in this JVM. The command must not use the process's streams.
+     */
     static String call(final int exitCode, final String... args)
     {
         final StringWriter out = new StringWriter();

@@ -34,9 +34,9 @@ class JournalCommandTest
 
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
-    private final UnsafeBuffer run = new UnsafeBuffer(new byte[8_192]);
+    private final UnsafeBuffer batch = new UnsafeBuffer(new byte[8_192]);
 
-    /** Two messages of the node itself, 150 long ones of another, a gap. */
+    /** Writes a journal that contains two local messages, 150 large remote messages and a gap. */
     @BeforeEach
     void write() throws IOException
     {
@@ -55,20 +55,20 @@ class JournalCommandTest
         final Journal journal,
         final long origin,
         final long sequence,
-        final boolean isOwn,
+        final boolean isLocal,
         final long timeMs,
         final byte[]... messages)
     {
-        BatchFlyweight.putHeader(run, 0, origin, sequence, 7, 1, messages.length);
+        BatchFlyweight.putHeader(batch, 0, origin, sequence, 7, 1, messages.length);
         int at = BatchFlyweight.HEADER_LENGTH;
         for (final byte[] message : messages)
         {
-            BatchFlyweight.entryLength(run, at, message.length);
-            run.putBytes(at + BatchFlyweight.ENTRY_HEADER_LENGTH, message);
+            BatchFlyweight.entryLength(batch, at, message.length);
+            batch.putBytes(at + BatchFlyweight.ENTRY_HEADER_LENGTH, message);
             at += BatchFlyweight.ENTRY_HEADER_LENGTH + message.length;
         }
         final int length = at;
-        Await.until(() -> journal.append(run, 0, length, isOwn, timeMs) > 0, "room");
+        Await.until(() -> journal.append(batch, 0, length, isLocal, timeMs) > 0, "the end of back pressure");
     }
 
     private List<String> run(final int exitCode, final String... args)
@@ -88,7 +88,7 @@ class JournalCommandTest
     }
 
     @Test
-    void shouldListTheFiles()
+    void shouldListSegments()
     {
         final List<String> lines = run(0, "journal", "list", dir());
         assertEquals(3, lines.size());
@@ -111,17 +111,17 @@ class JournalCommandTest
     {
         final List<String> lines = run(0, "journal", "print", dir());
         assertEquals(153, lines.size());
-        assertEquals("64 2026-01-01T12:00:00Z 00000000000000ab/1 own topic 7: one", lines.get(0));
+        assertEquals("64 2026-01-01T12:00:00Z 00000000000000ab/1 local topic 7: one", lines.get(0));
         assertEquals(
-            "64 2026-01-01T12:00:00Z 00000000000000ab/2 own topic 7: w\u00f6r\\u001bld\"", lines.get(1));
+            "64 2026-01-01T12:00:00Z 00000000000000ab/2 local topic 7: w\u00f6r\\u001bld\"", lines.get(1));
         assertTrue(lines.get(2).startsWith("136 2026-01-01T12:00:01Z 00000000000000cd/1 topic 7: "), lines.get(2));
         assertTrue(lines.get(152).endsWith(
-            " 2026-01-01T12:03:20Z 17 messages are missing: there was no room for them"), lines.get(152));
+            " 2026-01-01T12:03:20Z 17 messages are missing because the journal was blocked"), lines.get(152));
 
         assertEquals(List.of(
-            "{\"position\":64,\"timeMs\":" + NOON_MS + ",\"own\":true,\"origin\":\"00000000000000ab\"," +
+            "{\"position\":64,\"timeMs\":" + NOON_MS + ",\"local\":true,\"origin\":\"00000000000000ab\"," +
             "\"sequence\":1,\"topic\":7,\"text\":\"one\"}",
-            "{\"position\":64,\"timeMs\":" + NOON_MS + ",\"own\":true,\"origin\":\"00000000000000ab\"," +
+            "{\"position\":64,\"timeMs\":" + NOON_MS + ",\"local\":true,\"origin\":\"00000000000000ab\"," +
             "\"sequence\":2,\"topic\":7,\"text\":\"w\u00f6r\\u001bld\\\"\"}"),
             run(0, "journal", "print", "--json", "--count", "1", dir()));
     }
@@ -144,7 +144,7 @@ class JournalCommandTest
     }
 
     @Test
-    void shouldVerify() throws IOException
+    void shouldDetectCorruptSegments() throws IOException
     {
         assertEquals(3, run(0, "journal", "verify", dir()).size());
         flip(directory.resolve(FIRST), 136 + 100);
@@ -153,7 +153,7 @@ class JournalCommandTest
         final List<String> errors = err.toString().lines().toList();
         assertEquals("hearsay: " + directory.resolve(FIRST) +
             " at offset 136: Skipped a record with a CRC mismatch or an invalid body.", errors.get(0));
-        assertEquals("hearsay: " + dir() + " is damaged in 2 places", errors.get(errors.size() - 1));
+        assertEquals("hearsay: Journal " + dir() + " is damaged in 2 places", errors.get(errors.size() - 1));
         final List<String> printed = run(0, "journal", "print", dir());
         assertTrue(printed.get(2).startsWith("136 skipped to ") && printed.get(2).endsWith(": corrupt"));
 
@@ -176,7 +176,7 @@ class JournalCommandTest
     }
 
     @Test
-    void shouldLookAtAJournalThatIsWritten() throws IOException
+    void shouldReadJournalWhileWriterIsOpen() throws IOException
     {
         try (Journal journal = Journal.open(new JournalContext(directory).segmentLength(1024 * 1024)))
         {
@@ -188,16 +188,16 @@ class JournalCommandTest
     }
 
     @Test
-    void shouldSayWhatIsWrongWithItsArguments()
+    void shouldReportInvalidArguments()
     {
         run(2, "journal");
-        assertTrue(err.toString().contains("missing command: "), err.toString());
+        assertTrue(err.toString().contains("Missing command."), err.toString());
         run(2, "journal", "list");
         run(2, "journal", "print", "--from", "1", "--since", "2026-01-01T12:00:00Z", dir());
         run(2, "journal", "print", "--from", "-1", dir());
         run(2, "journal", "print", "--count", "0", dir());
         run(2, "journal", "print", "--since", "noon", dir());
-        assertTrue(err.toString().contains("'noon' is no time"), err.toString());
+        assertTrue(err.toString().contains("'noon' is not a valid time"), err.toString());
         for (final String command : new String[]{"list", "verify", "print"})
         {
             run(1, "journal", command, directory.resolve("nothing").toString());
@@ -207,7 +207,7 @@ class JournalCommandTest
     }
 
     @Test
-    void shouldSayThatADirectoryHoldsNoJournal(@TempDir final Path empty)
+    void shouldReportDirectoryWithoutJournal(@TempDir final Path empty)
     {
         run(1, "journal", "list", empty.toString());
         assertEquals("hearsay: " + empty + " does not contain a journal.\n", err.toString());
@@ -216,7 +216,7 @@ class JournalCommandTest
     }
 
     @Test
-    void shouldSayThatAFileIsNoDirectory(@TempDir final Path parent) throws IOException
+    void shouldRejectRegularFileAsDirectory(@TempDir final Path parent) throws IOException
     {
         final Path file = Files.createFile(parent.resolve("file"));
         for (final String command : new String[]{"list", "verify", "print"})

@@ -28,7 +28,7 @@ class KeyringViewTest
     void shouldShowKeys()
     {
         assertEquals("""
-            key       algorithm    sending  accepted  last one
+            key       algorithm    sending  accepted  last accepted
             957bcabe  AES-256-OCB            1234567  95 s ago
             957bcabe  NONE                         0  never
             00c0ffee  AES-256-OCB  yes            42  0.4 s ago""",
@@ -36,7 +36,7 @@ class KeyringViewTest
     }
 
     @Test
-    void shouldShowOneObjectALineToPrograms()
+    void shouldPrintJsonLines()
     {
         assertEquals(
             "{\"key\":\"957bcabe\",\"algorithm\":\"AES-256-OCB\",\"sending\":false,\"accepted\":1234567," +
@@ -48,7 +48,7 @@ class KeyringViewTest
     }
 
     @Test
-    void shouldFitAScreen()
+    void shouldFitInEightyColumns()
     {
         for (final Algorithm algorithm : Algorithm.values())
         {
@@ -63,7 +63,7 @@ class KeyringViewTest
     }
 
     @Test
-    void shouldSayHowLongAgo()
+    void shouldFormatElapsedTime()
     {
         final long second = 1_000;
         assertEquals("never", KeyringView.ago(0, NOW_MS));
@@ -80,18 +80,19 @@ class KeyringViewTest
     }
 
     @Test
-    void shouldNotRemoveWhatIsInUse()
+    void shouldRejectRemovalOfRecentlyUsedKey()
     {
         final List<KeyStatus> entries = List.of(
             new KeyStatus("1", "AES-256-OCB", false, 5, NOW_MS - 9_999),
             new KeyStatus("2", "AES-256-OCB", false, 5, NOW_MS - 10_000),
             new KeyStatus("3", "AES-256-OCB", true, 0, 0));
 
-        final IllegalStateException refusal = assertThrows(
+        final IllegalStateException rejection = assertThrows(
             IllegalStateException.class,
             () -> KeyringView.requireUnused("key 00000001", entries, entry -> entry.keyId().equals("1"), NOW_MS));
-        assertEquals("key 00000001 is in use: a packet under it was accepted 9.9 s ago, so another node still sends " +
-            "with it; --force removes it all the same", refusal.getMessage());
+        assertEquals(
+            "Cannot remove key 00000001 because it is in use: a packet was accepted 9.9 s ago. Switch all nodes to " +
+            "the new key first, or use --force.", rejection.getMessage());
         assertDoesNotThrow(() ->
         {
             KeyringView.requireUnused("key", entries, entry -> entry.keyId().equals("2"), NOW_MS);

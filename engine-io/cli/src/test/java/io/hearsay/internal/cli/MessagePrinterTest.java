@@ -31,13 +31,13 @@ class MessagePrinterTest
     }
 
     @Test
-    void shouldPrintBytesAsTheyAre()
+    void shouldPrintPayloadUnchanged()
     {
         assertArrayEquals(new byte[]{(byte)0xFF, 0, 'x', '\n'}, print(false, new byte[]{(byte)0xFF, 0, 'x'}));
     }
 
     @Test
-    void shouldNotLetAnotherNodeCommandTheTerminal()
+    void shouldEscapeTerminalControlCharacters()
     {
         final String hostile = "{\"h\u00e9\":1}\u001b]0;owned\u0007\u009b2J\r\nhearsay: \u202efake\u2069\u007f\t\\";
 
@@ -48,15 +48,16 @@ class MessagePrinterTest
     }
 
     @Test
-    void shouldPrintOneObjectALine()
+    void shouldPrintJsonLines()
     {
         assertEquals(
-            "{\"origin\":\"00000000000000ab\",\"sequence\":7,\"topic\":-1,\"text\":\"say \\\"hé\\\"\\\\\\t\\u0001\"}\n",
-            new String(print(true, "say \"hé\"\\\t\u0001".getBytes(UTF_8)), UTF_8));
+            "{\"origin\":\"00000000000000ab\",\"sequence\":7,\"topic\":-1,\"text\":\"text " +
+            "\\\"hé\\\"\\\\\\t\\u0001\"}\n",
+            new String(print(true, "text \"hé\"\\\t\u0001".getBytes(UTF_8)), UTF_8));
     }
 
     @Test
-    void shouldPrintNothingButThePayloadIfRaw()
+    void shouldOmitSeparatorsInRawMode()
     {
         final PrintStream stream = new PrintStream(out, true, UTF_8);
         final MessagePrinter printer = MessagePrinter.raw(stream, new PrintWriter(stream));
@@ -67,7 +68,7 @@ class MessagePrinterTest
     }
 
     @Test
-    void shouldPrintWhatIsLongerThanUsual()
+    void shouldGrowBufferForLargePayload()
     {
         final byte[] payload = new byte[8_096];
         payload[8_095] = 1;

@@ -78,7 +78,7 @@ class MetricsCommandTest
         {
             final Process process = processes.start("metrics", "--bind", "127.0.0.1:0", "--dir", path.toString());
             final String line = process.errorReader(UTF_8).readLine();
-            assertTrue(line.startsWith("hearsay: metrics of " + path + " at http://127.0.0.1:"), line);
+            assertTrue(line.startsWith("hearsay: Serving metrics for " + path + " at http://127.0.0.1:"), line);
             final String text = get(line.substring(line.indexOf("http:")));
             assertTrue(text.contains("\nhearsay_up 1.0\n"), text);
             assertTrue(text.contains("\nhearsay_duty_cycles_total "), text);

@@ -41,7 +41,7 @@ class NodeProcessTest
     private static String readyAddress(final BufferedReader err) throws IOException
     {
         final String line = err.readLine();
-        assertNotNull(line, "it ended");
+        assertNotNull(line, "The node exited before it was ready");
         assertTrue(line.contains(" ready at "), line);
         return line.replaceAll(".* ready at ([^,]*),.*", "$1");
     }
@@ -63,18 +63,18 @@ class NodeProcessTest
             "--dir", directory.resolve("b").toString(), "--discovery", address);
         readyAddress(b.errorReader(UTF_8));
         type(b, "hello\n");
-        assertEquals("hello", a.inputReader(UTF_8).readLine()); // they know each other
+        assertEquals("hello", a.inputReader(UTF_8).readLine()); // The nodes are now connected.
 
         final Process send = processes.start("send", "--dir", directory.resolve("b").toString(), "--to", address);
-        type(send, "for a alone\n");
+        type(send, "only for a\n");
         send.getOutputStream().close();
 
-        assertEquals("for a alone", a.inputReader(UTF_8).readLine());
+        assertEquals("only for a", a.inputReader(UTF_8).readLine());
         assertEquals(0, send.waitFor());
     }
 
     @Test
-    void shouldCarryLinesBetweenProcessesUntilTerminated() throws IOException, InterruptedException
+    void shouldExchangeLinesUntilTerminated() throws IOException, InterruptedException
     {
         final Path key = directory.resolve("key");
         processes.run(0, "keygen", key.toString());
@@ -94,7 +94,7 @@ class NodeProcessTest
         a.getOutputStream().close();
         final String joined = a.errorReader(UTF_8).readLine();
         assertTrue(joined.matches("hearsay: b joined at 127.0.0.1:[0-9]+"), joined);
-        assertTrue(a.errorReader(UTF_8).readLine().contains("line 1 is skipped"));
+        assertTrue(a.errorReader(UTF_8).readLine().contains("Skipped line 1"));
         final String json = b.inputReader(UTF_8).readLine();
         assertTrue(json.matches(
             "\\{\"origin\":\"[0-9a-f]{16}\",\"sequence\":[0-9]+,\"topic\":5,\"text\":\"back\"}"), json);
@@ -111,7 +111,7 @@ class NodeProcessTest
     }
 
     @Test
-    void shouldLeaveInGoodOrderWhenNobodyReadsItsOutput() throws IOException, InterruptedException
+    void shouldShutDownGracefullyWhenOutputIsBlocked() throws IOException, InterruptedException
     {
         final Process a = processes.start(
             "node", "--insecure", "--bind", "127.0.0.1:0", "--dir", directory.resolve("a").toString());
@@ -122,7 +122,7 @@ class NodeProcessTest
         type(a, ("x".repeat(1_000) + "\n").repeat(1_000));
         Await.until(() -> unread(b) > 32_000, "a full pipe");
 
-        b.toHandle().destroy(); // unlike Process.destroy() this leaves the pipe open
+        b.toHandle().destroy(); // Unlike Process.destroy(), this call leaves the pipe open.
         assertTrue(b.waitFor(20, TimeUnit.SECONDS));
         assertFalse(Files.exists(directory.resolve("b")));
     }
@@ -139,7 +139,7 @@ class NodeProcessTest
         }
     }
 
-    private void say(final Process from, final Process to, final String text) throws IOException
+    private void assertDelivered(final Process from, final Process to, final String text) throws IOException
     {
         type(from, text + "\n");
         final byte[] line = new byte[text.length() + 1];
@@ -148,7 +148,7 @@ class NodeProcessTest
     }
 
     @Test
-    void shouldChangeTheKeyOfRunningNodes() throws IOException, InterruptedException
+    void shouldRotateKeyOfRunningNodes() throws IOException, InterruptedException
     {
         final String oldKey = directory.resolve("old.key").toString();
         final String newKey = directory.resolve("new.key").toString();
@@ -161,7 +161,7 @@ class NodeProcessTest
         final Process b = processes.start("node", "--bind", "127.0.0.1:0", "--key-file", oldKey, "--dir", dirB,
             "--discovery", address);
         readyAddress(b.errorReader(UTF_8));
-        say(b, a, "under the old key");
+        assertDelivered(b, a, "under the old key");
 
         for (final String dir : List.of(dirA, dirB))
         {
@@ -170,21 +170,21 @@ class NodeProcessTest
         call(0, "keys", "use", newKey, "--dir", dirA);
         assertTrue(call(1, "keys", "remove", oldKey, "--dir", dirA).contains("is in use"));
         call(0, "keys", "use", newKey, "--dir", dirB);
-        say(a, b, "under the new key");
-        say(b, a, "and back");
+        assertDelivered(a, b, "under the new key");
+        assertDelivered(b, a, "and back");
         for (final String dir : List.of(dirA, dirB))
         {
             final String left = call(0, "keys", "remove", oldKey, "--force", "--dir", dir);
             assertEquals(2, left.lines().count(), left);
             assertTrue(left.contains(call(0, "keys", "id", newKey).substring(0, 8)), left);
         }
-        say(a, b, "without the old key");
-        say(b, a, "and back again");
+        assertDelivered(a, b, "without the old key");
+        assertDelivered(b, a, "and back again");
 
         final Process c = processes.start("node", "--bind", "127.0.0.1:0", "--key-file", newKey + "," + oldKey,
             "--dir", directory.resolve("c").toString(), "--discovery", address);
         readyAddress(c.errorReader(UTF_8));
-        say(c, a, "joined");
+        assertDelivered(c, a, "joined");
     }
 
     @Test
@@ -230,16 +230,16 @@ class NodeProcessTest
         return all;
     }
 
-    /** Each message of its journal once, whatever becomes of the node. */
+    /** A reattaching client must receive each journaled message exactly once across repeated node crashes. */
     @Test
-    void shouldLetAClientFollowItsJournalAcrossItsDeaths() throws IOException, InterruptedException
+    void shouldFollowJournalAcrossNodeCrashes() throws IOException, InterruptedException
     {
         final String path = directory.resolve("a").toString();
         final List<String> received = new ArrayList<>();
         GossipClient client = null;
         try
         {
-            for (int life = 1; life <= 3; life++)
+            for (int incarnation = 1; incarnation <= 3; incarnation++)
             {
                 final Process node = processes.start("node", "--insecure", "--bind", "127.0.0.1:0", "--dir", path,
                     "--journal", directory.resolve("journal").toString());
@@ -249,15 +249,15 @@ class NodeProcessTest
                     client = GossipClient.connect(Path.of(path), new ClientContext()
                         .history(History.inJournal()).deliverLocal(true).reattach(true));
                 }
-                type(node, ("life " + life + "\n").repeat(100));
+                type(node, ("incarnation " + incarnation + "\n").repeat(100));
                 final GossipClient follower = client;
-                final int count = 100 * life;
+                final int count = 100 * incarnation;
                 Await.until(() ->
                 {
                     follower.poll((payload, offset, length, header) ->
                         received.add(payload.getStringWithoutLengthUtf8(offset, length)), 10);
                     return received.size() >= count;
-                }, "what node " + life + " published");
+                }, "the messages of incarnation " + incarnation);
                 node.destroyForcibly().waitFor();
             }
         }
@@ -267,18 +267,18 @@ class NodeProcessTest
         }
 
         assertEquals(
-            IntStream.range(0, 300).mapToObj(i -> "life " + (1 + i / 100)).toList(), received);
+            IntStream.range(0, 300).mapToObj(i -> "incarnation " + (1 + i / 100)).toList(), received);
     }
 
     @Test
-    void shouldTakeOverTheDirectoryOfANodeThatWasKilled() throws IOException, InterruptedException
+    void shouldReuseDirectoryOfKilledNode() throws IOException, InterruptedException
     {
         final String path = directory.resolve("a").toString();
         final Process a = processes.start("node", "--insecure", "--bind", "127.0.0.1:0", "--dir", path);
         readyAddress(a.errorReader(UTF_8));
-        final Process refused = processes.start("node", "--insecure", "--bind", "127.0.0.1:0", "--dir", path);
-        assertEquals(1, refused.waitFor());
-        assertTrue(refused.errorReader(UTF_8).readLine().contains("process ID " + a.pid()));
+        final Process rejected = processes.start("node", "--insecure", "--bind", "127.0.0.1:0", "--dir", path);
+        assertEquals(1, rejected.waitFor());
+        assertTrue(rejected.errorReader(UTF_8).readLine().contains("process ID " + a.pid()));
 
         a.destroyForcibly().waitFor();
         final Process b = processes.start("node", "--insecure", "--bind", "127.0.0.1:0", "--dir", path);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /**
- * What the command line prints, for people and into log files, holds nothing of a key or a passphrase.
+ * Checks that CLI output never contains any part of a key or passphrase.
  */
 @Timeout(60)
 class SecretsInOutputTest
@@ -40,35 +40,35 @@ class SecretsInOutputTest
     final HearsayProcesses processes = new HearsayProcesses();
 
     @Test
-    void shouldPrintNothingOfAKeyFileThatIsRefused() throws IOException
+    void shouldNotLeakRejectedKey() throws IOException
     {
         for (final String content : List.of(
             HEX + "x\n", HEX.substring(1) + "\n", HEX + HEX + "\n", "key: " + HEX + "\n", HEX.replace('9', 'g') + "\n"))
         {
             final Path file = write("key", content, "rw-------");
-            assertRefused("node", "--bind", "127.0.0.1:0", "--key-file", file.toString());
+            assertRejected("node", "--bind", "127.0.0.1:0", "--key-file", file.toString());
         }
-        assertRefused(
+        assertRejected(
             "node", "--bind", "127.0.0.1:0", "--key-file", write("key", HEX + "\n", "rw-r--r--").toString());
-        assertRefused("keygen", write("key", HEX + "\n", "rw-------").toString());
-        assertRefused("trust", "add", "ny-1", HEX);
+        assertRejected("keygen", write("key", HEX + "\n", "rw-------").toString());
+        assertRejected("trust", "add", "ny-1", HEX);
     }
 
     @Test
-    void shouldPrintNothingOfAPassphraseFileThatIsRefused() throws IOException
+    void shouldNotLeakRejectedPassphrase() throws IOException
     {
-        assertRefused("node", "--bind", "127.0.0.1:0", "--passphrase-file",
+        assertRejected("node", "--bind", "127.0.0.1:0", "--passphrase-file",
             write("passphrase", PASSPHRASE + "\n", "rw-r--r--").toString());
-        assertRefused("node", "--bind", "127.0.0.1:0", "--passphrase-file",
+        assertRejected("node", "--bind", "127.0.0.1:0", "--passphrase-file",
             write("passphrase", PASSPHRASE.repeat(10_000), "rw-------").toString());
         final Path file = write("passphrase", "", "rw-------");
         Files.write(file, (PASSPHRASE + "\u00ff").getBytes(ISO_8859_1));
-        assertRefused("node", "--bind", "127.0.0.1:0", "--passphrase-file", file.toString());
-        assertRefused("node", "--bind", "127.0.0.1:0", "--passphrase-file", file.toString(), "--insecure");
+        assertRejected("node", "--bind", "127.0.0.1:0", "--passphrase-file", file.toString());
+        assertRejected("node", "--bind", "127.0.0.1:0", "--passphrase-file", file.toString(), "--insecure");
     }
 
     @Test
-    void shouldPrintNothingOfTheKeyOrThePassphraseThatItUses() throws IOException, InterruptedException
+    void shouldNotLeakActiveKeyOrPassphrase() throws IOException, InterruptedException
     {
         assertNothingPrinted("--key-file", write("key", HEX + "\n", "rw-------").toString());
         assertNothingPrinted("--passphrase-file", write("passphrase", PASSPHRASE + "\n", "rw-------").toString());
@@ -83,7 +83,7 @@ class SecretsInOutputTest
         Await.until(() -> read(printed).contains(" ready at ") || !process.isAlive(), "the node is ready");
         process.destroy();
         assertTrue(process.waitFor(20, TimeUnit.SECONDS));
-        assertTrue(read(printed).contains(" ready at "), "it did not start");
+        assertTrue(read(printed).contains(" ready at "), "The node did not start");
         assertNothingSecret(read(printed));
     }
 
@@ -99,7 +99,7 @@ class SecretsInOutputTest
         }
     }
 
-    private void assertRefused(final String... args)
+    private void assertRejected(final String... args)
     {
         final StringWriter printed = new StringWriter();
         final CommandLine commandLine = HearsayCommand.commandLine();
@@ -108,7 +108,7 @@ class SecretsInOutputTest
 
         assertNotEquals(0, commandLine.execute(args));
 
-        assertEquals(1, printed.toString().lines().count(), "not one line");
+        assertEquals(1, printed.toString().lines().count(), "Expected a one-line error");
         assertNothingSecret(printed.toString());
     }
 
@@ -117,11 +117,11 @@ class SecretsInOutputTest
         final String lower = printed.toLowerCase(Locale.ROOT);
         for (int at = 0; at + 12 <= HEX.length(); at += 4)
         {
-            assertFalse(lower.contains(HEX.substring(at, at + 12)), "prints the key");
+            assertFalse(lower.contains(HEX.substring(at, at + 12)), "The output contains the key");
         }
         for (final String word : List.of("correct", "horse", "battery", "staple"))
         {
-            assertFalse(lower.contains(word), "prints the passphrase");
+            assertFalse(lower.contains(word), "The output contains the passphrase");
         }
     }
 

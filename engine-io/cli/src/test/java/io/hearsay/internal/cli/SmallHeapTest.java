@@ -24,7 +24,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * A heap of 64 MiB is enough for a node, but not for a passphrase: whoever turns one into a key is told what to do.
+ * Checks that a node runs with a 64 MiB heap, and that operations that need more memory fail with a remedy.
  */
 @Timeout(120)
 class SmallHeapTest
@@ -45,12 +45,12 @@ class SmallHeapTest
         Files.setPosixFilePermissions(passphrase, PosixFilePermissions.fromString("rw-------"));
     }
 
-    private Process startNode(final String option, final Path file, final String... moreArguments) throws IOException
+    private Process startNode(final String option, final Path file, final String... jvmFlags) throws IOException
     {
         final List<String> command = new ArrayList<>(ChildJvm.command(
             HearsayCommand.class, "node", "--bind", "127.0.0.1:0", "--dir", engine().toString(), option,
             file.toString()));
-        command.addAll(List.of(moreArguments));
+        command.addAll(command.indexOf(ChildJvm.SMALL_HEAP), List.of(jvmFlags));
         assertTrue(command.contains(ChildJvm.SMALL_HEAP));
         return processes.start(command, (builder) -> builder.redirectErrorStream(true));
     }
@@ -60,22 +60,22 @@ class SmallHeapTest
         return directory.resolve("engine");
     }
 
-    private static void assertTellsWhatToDo(final String message)
+    private static void assertContainsRemedy(final String message)
     {
         assertTrue(message.contains("64 MiB of free heap") && message.contains("raise -Xmx by ") &&
             message.contains("keygen FILE"), message);
     }
 
     @Test
-    void shouldSayWhatANodeWithAPassphraseNeeds() throws IOException, InterruptedException
+    void shouldReportInsufficientHeapForPassphraseAtStartup() throws IOException, InterruptedException
     {
         final Process node = startNode("--passphrase-file", passphrase);
         final List<String> printed = new String(node.getInputStream().readAllBytes(), UTF_8).lines().toList();
 
         assertEquals(1, printed.size(), () -> String.join("\n", printed));
-        assertTellsWhatToDo(printed.get(0));
+        assertContainsRemedy(printed.get(0));
         assertEquals(1, node.waitFor());
-        assertTrue(Files.notExists(engine()), "nothing is left behind");
+        assertTrue(Files.notExists(engine()), "The engine directory was not removed");
     }
 
     @Test
@@ -83,7 +83,7 @@ class SmallHeapTest
     {
         final Path key = directory.resolve("key");
         KeyFile.generate(key);
-        final Process node = startNode("--key-file", key, "--log-length", "128m");
+        final Process node = startNode("--key-file", key, "-Dhearsay.logLength=128m");
 
         final String output = new String(node.getInputStream().readAllBytes(), UTF_8);
         assertTrue(output.contains("hearsay.logLength=128m") && output.contains("-XX:MaxDirectMemorySize"), output);
@@ -116,7 +116,7 @@ class SmallHeapTest
     }
 
     @Test
-    void shouldSayWhatARunningNodeNeedsForAPassphrase() throws IOException
+    void shouldReportInsufficientHeapWhenAddingPassphrase() throws IOException
     {
         final Path key = directory.resolve("key");
         KeyFile.generate(key);
@@ -126,7 +126,7 @@ class SmallHeapTest
 
         try (EngineControl control = EngineControl.connect(engine()))
         {
-            assertTellsWhatToDo(
+            assertContainsRemedy(
                 assertThrows(RuntimeException.class, () -> control.addPassphrase(passphrase)).getMessage());
         }
     }

@@ -22,9 +22,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * An <code>engine.dat</code> in which anything may stand is refused, or shown by all that shows it: in lines that a
- * terminal can print, and in objects that a program can read. An input: the time (1 byte), then changes to the file,
- * see {@link FuzzedFile#corrupt}, and what is left after a 0x80 comes while it is shown.
+ * Checks that a corrupt <code>engine.dat</code> is either rejected or rendered as printable text and valid JSON by
+ * every status report. The first input byte selects the current time. {@link FuzzedFile} applies the remaining bytes as
+ * mutations.
  */
 class StatusFuzzer
 {
@@ -34,12 +34,12 @@ class StatusFuzzer
     private static final String NAME = "\"[a-zA-Z0-9.-]++\":";
     private static final String NUMBER = "-?[0-9]++(?:\\.[0-9]++)?+";
     private static final Pattern OBJECT = Pattern.compile(
-        "\\{(?:" + NAME + "(?:\"(?:[^\"\\\\\\p{Cc}]|\\\\[\"\\\\trn]|\\\\u[0-9a-f]{4})*+\"|" + NUMBER +
+        "\\{(?:" + NAME + "(?:\"(?:[^\"\\\\\\p{Cc}]|\\\\[\"\\\\trnbf]|\\\\u[0-9a-f]{4})*+\"|" + NUMBER +
         "|true|false|\\{(?:" + NAME + NUMBER + ",?)*+}),?)*+}");
 
     @MethodSource("seeds")
     @FuzzTest(maxDuration = "5m")
-    void shouldShowAnEngineFileOfAnything(final byte[] input) throws IOException
+    void shouldRenderOrRejectCorruptEngineFile(final byte[] input) throws IOException
     {
         final FuzzBytes bytes = new FuzzBytes(input);
         final long nowMs = TIMES_MS[bytes.below(TIMES_MS.length)];
@@ -94,23 +94,23 @@ class StatusFuzzer
 
     private static void checkText(final String line)
     {
-        assertTrue(line.chars().noneMatch(Character::isISOControl), () -> "not printable: " + line);
+        assertTrue(line.chars().noneMatch(Character::isISOControl), () -> "Unescaped control character: " + line);
     }
 
     private static void checkObject(final String line)
     {
-        assertTrue(OBJECT.matcher(line).matches(), () -> "no object: " + line);
+        assertTrue(OBJECT.matcher(line).matches(), () -> "Invalid JSON object: " + line);
     }
 
     static List<byte[]> seeds()
     {
         final List<byte[]> seeds = new ArrayList<>();
         seeds.add(new byte[0]);
-        for (int place = 0; place <= FuzzedStatus.SECTION_COUNT; place++)
+        for (int region = 0; region <= FuzzedStatus.SECTION_COUNT; region++)
         {
-            for (int behind = 0; behind < 160; behind += place == 0 ? 4 : 32)
+            for (int offset = 0; offset < 160; offset += region == 0 ? 4 : 32)
             {
-                seeds.add(new byte[]{1, (byte)place, 0, (byte)behind, 7, (byte)behind, 2, -1, 0x7F, 0, 0, 0, -128});
+                seeds.add(new byte[]{1, (byte)region, 0, (byte)offset, 7, (byte)offset, 2, -1, 0x7F, 0, 0, 0, -128});
             }
         }
         return seeds;

@@ -25,7 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * What the tools print, from fixed data.
+ * Checks the text and JSON output of the status commands for fixed input data.
  */
 class StatusReportsTest
 {
@@ -76,7 +76,7 @@ class StatusReportsTest
               bytes-sent                     199,999,999,998 bytes      99,999,999,999/s
 
             push
-              retransmits                              3 pushes                  0/s
+              retransmits                                  3 pushes                  0/s
             """,
             text(stat(NOW_MS + 2_000, before).text(ALL)));
         values.remove(CounterDescriptor.BYTES_SENT);
@@ -92,13 +92,13 @@ class StatusReportsTest
 
             datagrams dropped
               reflected                                    0 datagrams
-                datagrams dropped: sent by this node itself
+                Datagrams dropped because this node sent them.
             """,
             text(stat(NOW_MS, null).text(new StatReport.Selection(List.of("reflect"), false, false))));
-        assertEquals(List.of("", "nothing changed"),
+        assertEquals(List.of("", "No counters changed."),
             stat(NOW_MS, stat(NOW_MS, null)).text(new StatReport.Selection(List.of(), true, true)));
         values.clear();
-        assertEquals(List.of("", "all counters are zero"), stat(NOW_MS, null).text(ALL));
+        assertEquals(List.of("", "All counters are zero."), stat(NOW_MS, null).text(ALL));
     }
 
     @Test
@@ -113,7 +113,7 @@ class StatusReportsTest
     }
 
     @Test
-    void shouldGiveCountersToPrograms()
+    void shouldPrintCountersAsJson()
     {
         final StatReport before = stat(NOW_MS, null);
         values.put(CounterDescriptor.ACKS_SENT, 5L);
@@ -129,21 +129,21 @@ class StatusReportsTest
     }
 
     @Test
-    void shouldExplainEachCounterWithinTheTerminal()
+    void shouldWrapCounterDescriptions()
     {
         final String lines = text(stat(NOW_MS, null).text(new StatReport.Selection(List.of(""), false, false)));
         assertTrue(
             lines.contains(
                 """
                   publications-abandoned                       0 bytes
-                    bytes of publication rings, never published: open claims of dead clients, or
-                    the client was closed first
+                    Unpublished bytes discarded from the publication rings of clients that died
+                    or were disconnected.
                 """),
             lines);
     }
 
     @Test
-    void shouldStayInPlaceOnATerminal()
+    void shouldRedrawTerminalInPlace()
     {
         final List<String> lines = List.of("one", "two", "three");
         assertEquals(
@@ -152,9 +152,9 @@ class StatusReportsTest
     }
 
     @Test
-    void shouldShortenTheMiddleOfLongTexts()
+    void shouldAbbreviateLongCells()
     {
-        final List<String> lines = new Table<String>()
+        final List<String> lines = new ReportTable<String>()
             .text("text", text -> text).text("rest", text -> "16 characters...").number("n", String::length)
             .lines(List.of("a" + "-".repeat(100) + "z", "short"));
         assertEquals("a" + "-".repeat(27) + ".." + "-".repeat(26) + "z  16 characters...  102", lines.get(1));
@@ -162,14 +162,36 @@ class StatusReportsTest
     }
 
     @Test
-    void shouldRefuseNamesThatMeanNothing()
+    void shouldNotInterpretUntrustedText()
+    {
+        for (final String text : List.of("@|red x|@", "@|nostyle x|@", "@|@", "@||@", "100%n ${x}", "\u6771".repeat(9)))
+        {
+            assertEquals(List.of(text), TextLayout.wrap(text, 0));
+            assertEquals(
+                text + "  1",
+                new ReportTable<String>().text("t", row -> row).number("n", row -> 1).lines(List.of(text)).get(1));
+        }
+        assertEquals("{\"a\":\"\\u001b\\u009b\\u202e\\u007f\"}", JsonLines.object("a", "\u001b\u009b\u202e\u007f"));
+    }
+
+    @Test
+    void shouldWrapLongWordsWithoutLosingCharacters()
+    {
+        for (final String word : List.of("x".repeat(200), "\u6771".repeat(200), "\ud83d\ude00".repeat(100)))
+        {
+            assertEquals(word, text(TextLayout.wrap(word, 4)).replaceAll("\\s", ""));
+        }
+    }
+
+    @Test
+    void shouldRejectUnknownCounterName()
     {
         final StatReport.Selection unknown = new StatReport.Selection(List.of("acks", "fish"), false, false);
         assertTrue(assertThrows(IllegalArgumentException.class, unknown::validate).getMessage().contains("'fish'"));
     }
 
     @Test
-    void shouldShowDiscoveryBesideThePeers()
+    void shouldGroupDiscoveryWithPeerCounters()
     {
         values.put(CounterDescriptor.PEERS_LIVE, 2L);
         values.put(CounterDescriptor.DISCOVERY_FAILURES, 1L);
@@ -178,7 +200,7 @@ class StatusReportsTest
 
             peers and discovery
               peers-live                                   2 peers
-              discovery-failures                           1 times
+              discovery-failures                           1 events
             """,
             text(stat(NOW_MS, null).text(ALL)));
     }
@@ -205,8 +227,8 @@ class StatusReportsTest
         assertEquals(
             """
 
-            node              address                live  heard     rtt  path     new  late
-            (not met yet)     10.0.0.2:7400          no    never       -     -       0     0
+            node              address                live   seen     rtt   mtu     new  late
+            (unknown)         10.0.0.2:7400          no    never       -     -       0     0
             00000000000000ab  255.255.255.254:65535  yes   1.2 s  412 us  1372  123.4k     7
             """,
             text(RowCommand.lines(CounterScope.PEER, rows, NOW_MS, false)));
@@ -222,14 +244,14 @@ class StatusReportsTest
             row(-1, "", CounterDescriptor.ORIGIN_CONTIGUOUS, 123_456_789_012L, CounterDescriptor.ORIGIN_MISSING, 9_999,
                 CounterDescriptor.ORIGIN_RETAINED, 10_000, CounterDescriptor.ORIGIN_LOST, 999_999,
                 CounterDescriptor.ORIGIN_HOT, 1, CounterDescriptor.ORIGIN_LAST_SEEN, NOW_MS - 90_000_000),
-            row(0xCD, "own", CounterDescriptor.ORIGIN_LAST_SEEN, NOW_MS));
+            row(0xCD, "local", CounterDescriptor.ORIGIN_LAST_SEEN, NOW_MS));
 
         assertEquals(
             """
 
-            origin                   contiguous  missing  retained    lost  hot  heard
-            00000000000000cd  own             0        0         0       0  no   0.0 s
-            ffffffffffffffff       123456789012     9999     10.0k  999.9k  yes   25 h
+            origin                     contiguous  missing  retained    lost  hot   seen
+            00000000000000cd  local             0        0         0       0  no   0.0 s
+            ffffffffffffffff         123456789012     9999     10.0k  999.9k  yes   25 h
             """,
             text(RowCommand.lines(CounterScope.ORIGIN, rows, NOW_MS, false)));
     }
@@ -278,7 +300,7 @@ class StatusReportsTest
             """
             hop
               p50 20 us   p90 2.0 s   p99 2.0 s   p99.9 2.0 s   max 2.0 s
-              6 values, and 1 below zero: clocks differ, or a cycle was slow
+              6 values, and 1 negative (clock skew or a slow duty cycle)
                   16 us |################################################              4
                   32 us |
                   64 us |############                                                  1
@@ -310,7 +332,7 @@ class StatusReportsTest
     }
 
     @Test
-    void shouldShowNonsenseAsLatenciesAndEnd()
+    void shouldTolerateCorruptHistogram()
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(ByteBuffer.allocateDirect(LatencyHistogramDescriptor.LENGTH));
         for (int offset = 0; offset < LatencyHistogramDescriptor.LENGTH; offset += Long.BYTES)
@@ -349,7 +371,7 @@ class StatusReportsTest
             "{\"count\":1,\"first\":\"2023-11-14T22:13:11Z\",\"last\":\"2023-11-14T22:13:11Z\",\"error\":\"x: y\"," +
                 "\"stack\":\"x: y\\n\\tat A.b(A.java:1)\\n\"}",
             ErrorsCommand.json(errors).get(0));
-        assertEquals(List.of("no errors"), ErrorsCommand.text(List.of(), true));
+        assertEquals(List.of("No errors."), ErrorsCommand.text(List.of(), true));
     }
 
     @Test
@@ -373,7 +395,7 @@ class StatusReportsTest
     }
 
     @Test
-    void shouldSayWhetherTheEngineLives()
+    void shouldShowEngineStateInHeadline()
     {
         assertEquals(
             "node 00000000000000ab at 10.0.0.1:7400, pid 1234, up 2 h", headline(EngineState.RUNNING, NOW_MS));

@@ -80,7 +80,7 @@ class TableCommandTest
     }
 
     @Test
-    void shouldWatchUntilItIsStoppedOrTheEngineEnds() throws IOException, InterruptedException
+    void shouldWatchUntilSignalOrEngineShutdown() throws IOException, InterruptedException
     {
         final Process text;
         final GossipEngine engine = GossipEngine.launch(TestEngines.context(parent.resolve("a")));
@@ -110,9 +110,9 @@ class TableCommandTest
         assertEquals("hearsay: " + CloseReason.ENGINE_CLOSED.explanation(), text.errorReader(UTF_8).readLine());
     }
 
-    /** The only node is killed, so nobody else can give the values back. */
+    /** The cluster has one node, so the entries can only be restored from its journal directory. */
     @Test
-    void shouldKeepTheTableThroughAKillWithAJournal() throws IOException, InterruptedException
+    void shouldRestoreTableAfterCrashWithJournal() throws IOException, InterruptedException
     {
         final String directory = parent.resolve("a").toString();
         final String[] node = {"node", "--bind", "127.0.0.1:0", "--insecure", "--dir", directory,

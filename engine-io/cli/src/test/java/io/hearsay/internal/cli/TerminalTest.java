@@ -17,28 +17,28 @@ class TerminalTest
 {
     private static final Path SCRIPT = Path.of("/usr/bin/script");
 
-    /** In the child. */
+    /** Runs in the child process and prints whether standard output is a terminal. */
     public static void main(final String[] args)
     {
         System.out.println(Terminal.isStandardOutput());
     }
 
-    private static String answer(final List<String> command) throws IOException
+    private static String outputOf(final List<String> command) throws IOException
     {
-        // standard input is a pipe either way, as in: date | hearsay node
+        // Standard input is never a terminal in this test, as in "date | hearsay node".
         final Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
     }
 
     @Test
-    void shouldTellATerminalFromAPipe() throws IOException
+    void shouldDistinguishTerminalFromPipe() throws IOException
     {
         final String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         final List<String> command =
             List.of(java, "-cp", System.getProperty("java.class.path"), TerminalTest.class.getName());
-        assertEquals("false", answer(command));
-        assumeTrue(Files.isExecutable(SCRIPT), "no " + SCRIPT + " to make a terminal with");
+        assertEquals("false", outputOf(command));
+        assumeTrue(Files.isExecutable(SCRIPT), SCRIPT + " is required to create a pseudo-terminal");
         final String line = "'" + String.join("' '", command) + "' < /dev/null";
-        assertEquals("true", answer(List.of(SCRIPT.toString(), "-qec", line, "/dev/null")));
+        assertEquals("true", outputOf(List.of(SCRIPT.toString(), "-qec", line, "/dev/null")));
     }
 }

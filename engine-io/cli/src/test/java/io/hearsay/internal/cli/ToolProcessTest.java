@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The tools as an operator runs them: in processes of their own, beside a running or a killed engine.
+ * Runs CLI commands as separate processes against running and killed engines.
  */
 @Timeout(90)
 class ToolProcessTest
@@ -56,7 +56,7 @@ class ToolProcessTest
             GossipClient client = GossipClient.connect(engine.directory()))
         {
             final Process tail = processes.start(
-                "tail", "--dir", node(), "--own", "--from", "memory", "--topic", "7,8");
+                "tail", "--dir", node(), "--local", "--from", "memory", "--topic", "7,8");
             final Process publish = processes.start("publish", "--dir", node(), "--topic", "7");
             try (OutputStream in = publish.getOutputStream())
             {
@@ -71,10 +71,11 @@ class ToolProcessTest
             assertEquals("last", lines.readLine());
             assertEquals(
                 "one\n",
-                processes.run(0, "tail", "--dir", node(), "--own", "--from", "memory", "--topic", "7", "--count", "1"));
+                processes.run(
+                    0, "tail", "--dir", node(), "--local", "--from", "memory", "--topic", "7", "--count", "1"));
 
             tail.getInputStream().close();
-            final UnsafeBuffer message = new UnsafeBuffer("nobody reads".getBytes(UTF_8));
+            final UnsafeBuffer message = new UnsafeBuffer("unread".getBytes(UTF_8));
             Await.until(
                 () -> client.offer(message, 0, message.capacity(), 8) != 0 && !tail.isAlive(), "the end of tail");
             assertEquals(0, tail.exitValue());
@@ -83,16 +84,18 @@ class ToolProcessTest
     }
 
     @Test
-    void shouldConfirmThatEveryNodeHasWhatItPublished() throws IOException, InterruptedException
+    void shouldReportConfirmationInExitCode() throws IOException, InterruptedException
     {
         try (GossipEngine engine = GossipEngine.launch(TestEngines.context(Path.of(node())).discovery("127.0.0.1:9")
             .option(EngineOption.DELIVERY_TIMEOUT.key(), TimeUnit.SECONDS.toNanos(3)).errorHandler(error -> {})))
         {
-            final Process alone = processes.start("publish", "--dir", node(), "--confirm");
-            alone.getOutputStream().write("nobody hears".getBytes(UTF_8));
-            alone.getOutputStream().close();
-            assertEquals(1, alone.waitFor());
-            assertTrue(alone.errorReader(UTF_8).readLine().startsWith("hearsay: not confirmed: no other node"));
+            final Process isolated = processes.start("publish", "--dir", node(), "--confirm");
+            isolated.getOutputStream().write("unconfirmed".getBytes(UTF_8));
+            isolated.getOutputStream().close();
+            assertEquals(1, isolated.waitFor());
+            assertTrue(
+                isolated.errorReader(UTF_8).readLine()
+                    .startsWith("hearsay: Delivery was not confirmed: no other node"));
 
             try (GossipEngine other = GossipEngine.launch(TestEngines.context(directory.resolve("other"))
                 .discovery(engine.localAddress())))
@@ -110,7 +113,7 @@ class ToolProcessTest
     }
 
     @Test
-    void shouldEndWithASignalOrWithTheEngine() throws IOException, InterruptedException
+    void shouldExitOnSignalOrEngineShutdown() throws IOException, InterruptedException
     {
         final Process engine = processes.start("node", "--insecure", "--bind", "127.0.0.1:0", "--dir", node());
         assertTrue(engine.errorReader(UTF_8).readLine().contains(" ready at "));
@@ -119,7 +122,7 @@ class ToolProcessTest
         final List<Process> tails = new ArrayList<>();
         for (int i = 0; i < 2; i++)
         {
-            final Process tail = processes.start("tail", "--dir", node(), "--own", "--from", "memory");
+            final Process tail = processes.start("tail", "--dir", node(), "--local", "--from", "memory");
             assertEquals("hello", tail.inputReader(UTF_8).readLine());
             tails.add(tail);
         }
@@ -132,12 +135,12 @@ class ToolProcessTest
         assertEquals(1, tails.get(1).exitValue());
         assertEquals("hearsay: the engine was closed", tails.get(1).errorReader(UTF_8).readLine());
         assertTrue(
-            processes.run(1, "publish", "--dir", node()).startsWith("hearsay: there is no engine in " + node()),
+            processes.run(1, "publish", "--dir", node()).startsWith("hearsay: No engine found in " + node()),
             "publish");
     }
 
     @Test
-    void shouldReadTheJournalFirst() throws IOException, InterruptedException
+    void shouldReplayJournalBeforeLiveMessages() throws IOException, InterruptedException
     {
         final String journal = directory.resolve("journal").toString();
         final Process engine = processes.start(
@@ -145,12 +148,12 @@ class ToolProcessTest
         assertTrue(engine.errorReader(UTF_8).readLine().contains(" ready at "));
         engine.getOutputStream().write("one\ntwo\n".getBytes(UTF_8));
         engine.getOutputStream().flush();
-        final Process tail = processes.start("tail", "--dir", node(), "--own", "--from", "beginning");
+        final Process tail = processes.start("tail", "--dir", node(), "--local", "--from", "beginning");
         final BufferedReader lines = tail.inputReader(UTF_8);
         assertEquals("one", lines.readLine());
         assertEquals("two", lines.readLine());
         final String live = tail.errorReader(UTF_8).readLine();
-        assertTrue(live.startsWith("hearsay: the journal is printed up to position "), live);
+        assertTrue(live.startsWith("hearsay: Journal replay finished at position "), live);
         engine.getOutputStream().write("three\n".getBytes(UTF_8));
         engine.getOutputStream().flush();
         assertEquals("three", lines.readLine());
@@ -158,11 +161,12 @@ class ToolProcessTest
         assertTrue(
             processes.run(1, "tail", "--dir", node(), "--from", "1000000").contains("1000000 is beyond the end of "));
         final String position = live.replaceAll("[^0-9]", "");
-        assertEquals("three\n", processes.run(0, "tail", "--dir", node(), "--own", "--from", position, "--count", "1"));
+        assertEquals(
+            "three\n", processes.run(0, "tail", "--dir", node(), "--local", "--from", position, "--count", "1"));
     }
 
     @Test
-    void shouldSayThatThereIsNoJournal()
+    void shouldReportMissingJournal()
     {
         try (GossipEngine engine = launch())
         {
@@ -173,7 +177,7 @@ class ToolProcessTest
     }
 
     @Test
-    void shouldShowARunningEngineAndWhatAKilledOneLeft() throws IOException, InterruptedException
+    void shouldInspectRunningAndKilledEngine() throws IOException, InterruptedException
     {
         final Process engine = processes.start("node", "--insecure", "--bind", "127.0.0.1:0", "--dir", node());
         assertTrue(engine.errorReader(UTF_8).readLine().contains(" ready at "));
@@ -185,7 +189,7 @@ class ToolProcessTest
         engine.destroyForcibly().waitFor();
         Await.until(
             () -> call(0, "stat", "--dir", node()).startsWith("pid " + engine.pid() + " died, last heartbeat "),
-            "its death to show");
+            "stat to report the terminated engine");
         for (final String tool : List.of("peers", "origins", "clients", "latency", "errors"))
         {
             assertTrue(call(0, tool, "--dir", node()).startsWith("pid " + engine.pid() + " died"), tool);
@@ -193,13 +197,13 @@ class ToolProcessTest
         final Process json = processes.start("origins", "--json", "--dir", node());
         assertTrue(json.inputReader(UTF_8).readLine().startsWith("{\"origin\":"), "json");
         assertTrue(json.errorReader(UTF_8).readLine().startsWith("hearsay: pid " + engine.pid() + " died"), "json");
-        assertTrue(call(1, "stat", "--dir", directory.toString()).contains("there is no engine in " + directory));
+        assertTrue(call(1, "stat", "--dir", directory.toString()).contains("No engine found in " + directory));
         assertTrue(call(2, "stat", "fish", "--dir", node()).contains("fish"), "fish");
         assertTrue(call(2, "peers", "--watch", "0", "--dir", node()).contains("--watch"), "watch");
     }
 
     @Test
-    void shouldWatchUntilNobodyReads() throws IOException, InterruptedException
+    void shouldWatchUntilOutputIsClosed() throws IOException, InterruptedException
     {
         try (GossipEngine engine = launch())
         {
@@ -221,7 +225,7 @@ class ToolProcessTest
     }
 
     @Test
-    void shouldGiveProgramsNothingButObjects() throws IOException
+    void shouldPrintOnlyJsonWhenWatching() throws IOException
     {
         try (GossipEngine engine = launch())
         {
@@ -245,7 +249,7 @@ class ToolProcessTest
         final Process help = processes.start(builder -> builder.redirectOutput(full), "stat", "--help");
 
         assertEquals(
-            "hearsay: standard output cannot be written: No space left on device",
+            "hearsay: Cannot write to standard output: No space left on device",
             help.errorReader(UTF_8).readLine());
         assertEquals(1, help.waitFor());
     }
@@ -261,7 +265,7 @@ class ToolProcessTest
                 "publish", "--dir", engine.directory().toString());
 
             assertEquals(
-                "hearsay: standard input cannot be read: it is closed", publish.errorReader(UTF_8).readLine());
+                "hearsay: Cannot read standard input: the stream is closed", publish.errorReader(UTF_8).readLine());
             assertEquals(1, publish.waitFor());
             assertEquals(TestEngines.STARTUP_MESSAGES, engine.counter("messages-published"));
         }

@@ -26,7 +26,7 @@ class TrustCommandTest
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
-    /** Runs a command and returns what it printed; names of files are below the test's directory. */
+    /** Runs a command, checks its exit code and returns its standard output. */
     private String run(final int expectedCode, final String... args)
     {
         out.getBuffer().setLength(0);
@@ -58,7 +58,7 @@ class TrustCommandTest
     }
 
     @Test
-    void shouldGoFromNothingToAListAndRemoveAMember() throws IOException
+    void shouldCreateListAndRemoveMember() throws IOException
     {
         final String first = run(0, "keygen", "--identity", path("1.key")).strip();
         final String second = run(0, "keygen", "--identity", path("2.key")).strip();
@@ -68,9 +68,9 @@ class TrustCommandTest
         run(0, "keygen", path("operator.key"));
 
         trust(0, "add", "ny-1", first);
-        assertReported("added ny-1 to the new list " + path("cluster.trust"));
+        assertReported("Added ny-1 to the new list " + path("cluster.trust"));
         trust(0, "add", "ny-2", second);
-        assertReported("added ny-2. A running node that uses " + path("cluster.trust"));
+        assertReported("Added ny-2. A running node that uses " + path("cluster.trust"));
         trust(0, "remove", "ny-1");
 
         assertEquals(
@@ -88,7 +88,7 @@ class TrustCommandTest
     }
 
     @Test
-    void shouldSignWhatWasChangedByHand() throws IOException
+    void shouldSignManuallyEditedList() throws IOException
     {
         final Path file = directory.resolve("cluster.trust");
         run(0, "keygen", path("operator.key"));
@@ -103,7 +103,7 @@ class TrustCommandTest
     }
 
     @Test
-    void shouldRefuseAListThatOthersCanChange() throws IOException
+    void shouldRejectWorldWritableOrOversizedList() throws IOException
     {
         final Path file = directory.resolve("cluster.trust");
         run(0, "keygen", path("operator.key"));

@@ -31,6 +31,6 @@ public final class SecondAddress
     public static long listedPeers(final SimulatedNode node)
     {
         final CounterTable peers = node.agent().state().counters.table(CounterScope.PEER);
-        return IntStream.range(0, peers.rowCount()).filter(peers::isTaken).count();
+        return IntStream.range(0, peers.rowCount()).filter(peers::isAllocated).count();
     }
 }

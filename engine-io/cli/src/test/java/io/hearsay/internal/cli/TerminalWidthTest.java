@@ -17,12 +17,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** No report is wider than a terminal, however long names are. Messages, and values of tables, are shown whole. */
+/**
+ * Checks that status reports and help fit in 80 columns, even with long names. Commands that print payloads are exempt.
+ */
 @Timeout(60)
-class WidthTest
+class TerminalWidthTest
 {
     private static final int COLUMNS = 80;
-    private static final Set<String> OTHERS =
+    private static final Set<String> EXEMPT_COMMANDS =
         Set.of("keygen", "metrics", "node", "publish", "send", "table", "tail", "trust");
 
     @TempDir
@@ -34,7 +36,7 @@ class WidthTest
     }
 
     @Test
-    void shouldFitTheTerminal()
+    void shouldFitReportsInEightyColumns()
     {
         final String journal = directory.resolve("journal").toString();
         final Path a = directory.resolve("a");
@@ -50,7 +52,7 @@ class WidthTest
 
             for (final String name : HearsayCommand.commandLine().getSubcommands().keySet())
             {
-                if (!OTHERS.contains(name))
+                if (!EXEMPT_COMMANDS.contains(name))
                 {
                     assertFits(name, switch (name)
                     {
@@ -65,14 +67,14 @@ class WidthTest
     }
 
     @Test
-    void shouldExplainEachCommandWithinTheTerminal()
+    void shouldFitHelpInEightyColumns()
     {
-        explain(HearsayCommand.commandLine());
+        assertHelpFits(HearsayCommand.commandLine());
     }
 
-    private static void explain(final CommandLine command)
+    private static void assertHelpFits(final CommandLine command)
     {
         assertFits(command.getCommandSpec().qualifiedName(), command.getUsageMessage());
-        command.getSubcommands().values().forEach(WidthTest::explain);
+        command.getSubcommands().values().forEach(TerminalWidthTest::assertHelpFits);
     }
 }

@@ -14,20 +14,24 @@ import io.hearsay.internal.shm.EngineDirectory;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.EngineFileDescriptor;
 
-/** Selection of an engine by directory or node name, from options or system properties, or of the only one. */
-record EngineChoice(Path base, Function<String, String> properties)
+/**
+ * Finds the engine directory that a command targets. Command-line options take precedence over system properties. If
+ * neither selects an engine, the base directory must contain exactly one.
+ */
+record EngineLocator(Path base, Function<String, String> properties)
 {
-    static EngineChoice ofThisMachine()
+    static EngineLocator fromSystemProperties()
     {
         EngineProperty.requireKnown(System.getProperties().stringPropertyNames());
-        return new EngineChoice(EngineDirectory.defaultPath("any").getParent(), System::getProperty);
+        return new EngineLocator(EngineDirectory.defaultPath("any").getParent(), System::getProperty);
     }
 
-    /** Directory of the named engine, or of the only one that runs. Throws what to do if there are none or several. */
+    /** Returns the directory of the selected engine or, without a selection, of the only running engine. */
     Path chooseRunning(final String directory, final String nodeName) throws IOException
     {
-        final Path named = named(directory, nodeName);
-        final Path chosen = named != null ? named : theOnlyOne(found(true), "runs");
+        final Path explicitDirectory = explicitDirectory(directory, nodeName);
+        final Path chosen =
+            explicitDirectory != null ? explicitDirectory : requireSingle(findEngines(true), "running engine");
         if (Files.notExists(chosen.resolve(EngineFileDescriptor.FILE_NAME)))
         {
             throw noEngineIn(chosen, null);
@@ -36,26 +40,28 @@ record EngineChoice(Path base, Function<String, String> properties)
         return chosen;
     }
 
-    /** Like {@link #chooseRunning}, but if no engine runs, the only dead one will do. */
-    Path chooseDeadOrAlive(final String directory, final String nodeName) throws IOException
+    /** Behaves like {@link #chooseRunning}, but falls back to the only terminated engine if none is running. */
+    Path chooseRunningOrTerminated(final String directory, final String nodeName) throws IOException
     {
-        final Path named = named(directory, nodeName);
-        if (named != null)
+        final Path explicitDirectory = explicitDirectory(directory, nodeName);
+        if (explicitDirectory != null)
         {
-            return named;
+            return explicitDirectory;
         }
 
-        final List<Path> running = found(true);
-        return running.isEmpty() ? theOnlyOne(found(false), "ran or runs") : theOnlyOne(running, "runs");
+        final List<Path> running = findEngines(true);
+        return running.isEmpty() ? requireSingle(findEngines(false), "engine") :
+            requireSingle(running, "running engine");
     }
 
-    /** An exception that names the engines beside a directory without one. */
+    /** Creates the exception for a directory without an engine. The message lists engines in sibling directories. */
     static IllegalStateException noEngineIn(final Path path, final Exception cause) throws IOException
     {
         final Path parent = path.toAbsolutePath().normalize().getParent();
-        final List<Path> others = parent == null ? List.of() : new EngineChoice(parent, key -> null).found(false);
-        return new IllegalStateException("there is no engine in " + path + (others.isEmpty() ? "" :
-            "; beside it there is " + names(others)), cause);
+        final List<Path> others =
+            parent == null ? List.of() : new EngineLocator(parent, key -> null).findEngines(false);
+        return new IllegalStateException("No engine found in " + path + (others.isEmpty() ? "" :
+            ". Engines in the parent directory: " + names(others)), cause);
     }
 
     private static String names(final List<Path> engines)
@@ -63,47 +69,47 @@ record EngineChoice(Path base, Function<String, String> properties)
         return engines.stream().map(path -> path.getFileName().toString()).collect(Collectors.joining(", "));
     }
 
-    private Path named(final String directory, final String nodeName)
+    private Path explicitDirectory(final String directory, final String nodeName)
     {
         if (directory != null && nodeName != null)
         {
-            throw new IllegalArgumentException("give --dir or --node, not both");
+            throw new IllegalArgumentException("The options --dir and --node are mutually exclusive.");
         }
 
-        final String path = given(directory, nodeName, EngineProperty.DIRECTORY);
+        final String path = optionOrProperty(directory, nodeName, EngineProperty.DIRECTORY);
         if (path != null)
         {
             return Path.of(path);
         }
 
-        final String name = given(nodeName, null, EngineProperty.NODE_NAME);
+        final String name = optionOrProperty(nodeName, null, EngineProperty.NODE_NAME);
         return name == null ? null : base.resolve(name);
     }
 
-    private String given(final String value, final String other, final EngineProperty property)
+    private String optionOrProperty(final String value, final String other, final EngineProperty property)
     {
-        // Either option overrides both properties.
+        // Either command-line option overrides both system properties.
         final String text = value != null || other != null ? value : properties.apply(property.key());
         return text == null || text.isBlank() ? null : text.trim();
     }
 
-    private Path theOnlyOne(final List<Path> engines, final String verb)
+    private Path requireSingle(final List<Path> engines, final String kind)
     {
         if (engines.isEmpty())
         {
-            throw new IllegalStateException("no engine " + verb + " in " + base + ": give --dir DIR");
+            throw new IllegalStateException(
+                "No " + kind + " found in " + base + ". Specify the engine directory with --dir.");
         }
         if (engines.size() > 1)
         {
             throw new IllegalArgumentException(
-                "several engines " + (verb.equals("runs") ? "run" : "ran") + " in " + base +
-                ", give --node with one of " + names(engines));
+                "Found more than one " + kind + " in " + base + ". Specify --node with one of " + names(engines));
         }
 
         return engines.get(0);
     }
 
-    private List<Path> found(final boolean isRunning) throws IOException
+    private List<Path> findEngines(final boolean isRunning) throws IOException
     {
         final List<Path> engines = new ArrayList<>();
         if (Files.isDirectory(base))

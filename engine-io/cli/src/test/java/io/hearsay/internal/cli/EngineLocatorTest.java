@@ -16,7 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-class EngineChoiceTest
+class EngineLocatorTest
 {
     @TempDir
     Path base;
@@ -24,13 +24,13 @@ class EngineChoiceTest
     private Path choose(final Map<String, String> properties, final String directory, final String nodeName)
         throws IOException
     {
-        return new EngineChoice(base, properties::get).chooseRunning(directory, nodeName);
+        return new EngineLocator(base, properties::get).chooseRunning(directory, nodeName);
     }
 
     private Path named(final Map<String, String> properties, final String directory, final String nodeName)
         throws IOException
     {
-        return new EngineChoice(base, properties::get).chooseDeadOrAlive(directory, nodeName);
+        return new EngineLocator(base, properties::get).chooseRunningOrTerminated(directory, nodeName);
     }
 
     private GossipEngine launch(final String name)
@@ -39,7 +39,7 @@ class EngineChoiceTest
     }
 
     @Test
-    void shouldTakeWhatIsSaid() throws IOException
+    void shouldPreferOptionsToSystemProperties() throws IOException
     {
         final Map<String, String> none = Map.of();
         final Map<String, String> both = Map.of("hearsay.directory", "/d", "hearsay.nodeName", "n");
@@ -54,12 +54,12 @@ class EngineChoiceTest
     }
 
     @Test
-    void shouldTakeTheOnlyOneThatRuns() throws IOException
+    void shouldSelectOnlyRunningEngine() throws IOException
     {
         final Map<String, String> none = Map.of();
-        final IllegalStateException nobody =
+        final IllegalStateException notFound =
             assertThrows(IllegalStateException.class, () -> choose(none, null, null));
-        assertTrue(nobody.getMessage().contains("no engine runs in " + base), nobody.getMessage());
+        assertTrue(notFound.getMessage().contains("No running engine found in " + base), notFound.getMessage());
 
         Files.createDirectory(base.resolve("empty"));
         Files.write(Files.createDirectory(base.resolve("broken")).resolve("engine.dat"), new byte[10_000]);
@@ -75,34 +75,36 @@ class EngineChoiceTest
         b.close();
         assertThrows(
             IllegalStateException.class,
-            () -> new EngineChoice(base.resolve("nowhere"), none::get).chooseRunning(null, null));
+            () -> new EngineLocator(base.resolve("nowhere"), none::get).chooseRunning(null, null));
     }
 
     @Test
-    void shouldTakeWhatADeadEngineLeftIfNoneRuns() throws IOException
+    void shouldFallBackToTerminatedEngine() throws IOException
     {
-        final EngineChoice choice = new EngineChoice(base, Map.<String, String>of()::get);
-        assertTrue(assertThrows(IllegalStateException.class, () -> choice.chooseDeadOrAlive(null, null))
-            .getMessage().contains("no engine ran or runs in " + base));
+        final EngineLocator locator = new EngineLocator(base, Map.<String, String>of()::get);
+        assertTrue(assertThrows(IllegalStateException.class, () -> locator.chooseRunningOrTerminated(null, null))
+            .getMessage().contains("No engine found in " + base));
 
         EngineFile.create(Files.createDirectory(base.resolve("dead")),
             new EngineInfo(1, 1, 1, 1, 64 * 1024, 64 * 1024, 4, 2)).close();
-        assertThrows(IllegalStateException.class, () -> choice.chooseRunning(null, null));
-        assertEquals(base.resolve("dead"), choice.chooseDeadOrAlive(null, null));
-        assertEquals(base.resolve("b"), choice.chooseDeadOrAlive(null, "b"));
+        assertThrows(IllegalStateException.class, () -> locator.chooseRunning(null, null));
+        assertEquals(base.resolve("dead"), locator.chooseRunningOrTerminated(null, null));
+        assertEquals(base.resolve("b"), locator.chooseRunningOrTerminated(null, "b"));
 
         EngineFile.create(Files.createDirectory(base.resolve("dead too")),
             new EngineInfo(1, 1, 1, 1, 64 * 1024, 64 * 1024, 4, 2)).close();
-        assertTrue(assertThrows(IllegalArgumentException.class, () -> choice.chooseDeadOrAlive(null, null))
-            .getMessage().endsWith("several engines ran in " + base + ", give --node with one of dead, dead too"));
+        assertTrue(assertThrows(IllegalArgumentException.class, () -> locator.chooseRunningOrTerminated(null, null))
+            .getMessage().endsWith(
+                "Found more than one engine in " + base + ". Specify --node with one of dead, dead too"));
 
         try (GossipEngine engine = launch("alive"))
         {
-            assertEquals(base.resolve("alive"), choice.chooseDeadOrAlive(null, null), engine.directory().toString());
-            assertEquals(base.resolve("alive"), choice.chooseRunning(null, "alive"));
+            assertEquals(
+                base.resolve("alive"), locator.chooseRunningOrTerminated(null, null), engine.directory().toString());
+            assertEquals(base.resolve("alive"), locator.chooseRunning(null, "alive"));
         }
         assertEquals(
-            "there is no engine in " + base.resolve("7400") + "; beside it there is dead, dead too",
-            assertThrows(IllegalStateException.class, () -> choice.chooseRunning(null, "7400")).getMessage());
+            "No engine found in " + base.resolve("7400") + ". Engines in the parent directory: dead, dead too",
+            assertThrows(IllegalStateException.class, () -> locator.chooseRunning(null, "7400")).getMessage());
     }
 }

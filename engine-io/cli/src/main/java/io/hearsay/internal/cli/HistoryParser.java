@@ -8,16 +8,18 @@ import java.time.ZoneId;
 
 import io.hearsay.History;
 
-/** Parser of histories: <code>memory</code>, or in a journal <code>beginning</code>, a position, or a time. */
-final class HistoryText
+/**
+ * Parses the starting point of a replay: <code>memory</code>, <code>beginning</code>, a journal position or a time.
+ */
+final class HistoryParser
 {
-    static final String TIME_EXAMPLES = "2026-01-31T12:00:00Z, or local: 2026-01-31T12:00 or 2026-01-31";
+    static final String TIME_EXAMPLES = "2026-01-31T12:00:00Z, or 2026-01-31T12:00 or 2026-01-31 in local time.";
 
     private static final String MEMORY = "memory";
     private static final String BEGINNING = "beginning";
     private static final int DATE_LENGTH = 10;
 
-    private HistoryText()
+    private HistoryParser()
     {
     }
 
@@ -42,8 +44,8 @@ final class HistoryText
         }
         catch (final IllegalArgumentException ex)
         {
-            throw new IllegalArgumentException("'" + text + "' is neither '" + MEMORY + "' nor '" + BEGINNING +
-                "' nor a position nor a time like " + TIME_EXAMPLES, ex);
+            throw new IllegalArgumentException("'" + text + "' is not a valid starting point. " +
+                "Use 'memory', 'beginning', a journal position or a time such as " + TIME_EXAMPLES, ex);
         }
     }
 
@@ -55,11 +57,11 @@ final class HistoryText
         }
         catch (final NumberFormatException ex)
         {
-            throw new IllegalArgumentException("position " + text + " is behind the end of any journal", ex);
+            throw new IllegalArgumentException("Journal position " + text + " is too large.", ex);
         }
     }
 
-    /** Parse a time, in this zone if the text names none. */
+    /** Parses an ISO 8601 date or time. The given zone applies if the text has no UTC offset. */
     static Instant time(final String text, final ZoneId zone)
     {
         try
@@ -70,7 +72,7 @@ final class HistoryText
         }
         catch (final DateTimeException | ArithmeticException ex)
         {
-            throw new IllegalArgumentException("'" + text + "' is no time like " + TIME_EXAMPLES, ex);
+            throw new IllegalArgumentException("'" + text + "' is not a valid time. Examples: " + TIME_EXAMPLES, ex);
         }
     }
 

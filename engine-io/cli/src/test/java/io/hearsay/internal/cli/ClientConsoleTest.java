@@ -1,10 +1,5 @@
 package io.hearsay.internal.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -18,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.ClientContext;
+import io.hearsay.CloseReason;
 import io.hearsay.GapCause;
 import io.hearsay.GossipClient;
 import io.hearsay.GossipEngine;
@@ -31,11 +27,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /**
- * publish, tail and the client of node, against engines of this process.
+ * Tests the client side of the publish, tail and node commands against in-process engines.
  */
 @Timeout(60)
-class ClientConsolesTest
+class ClientConsoleTest
 {
     @TempDir
     Path directory;
@@ -54,7 +55,7 @@ class ClientConsolesTest
         return new LinePublisher(
             new ByteArrayInputStream(text.getBytes(UTF_8)),
             client,
-            new LinePublisher.Publishing(
+            new LinePublisher.Options(
                 5, isBestEffort ? GossipClient.BEST_EFFORT : GossipClient.RELIABLE, false, false),
             err);
     }
@@ -64,11 +65,11 @@ class ClientConsolesTest
         return new LinePublisher(
             new ByteArrayInputStream(text.getBytes(UTF_8)),
             client,
-            new LinePublisher.Publishing(0, GossipClient.RELIABLE, false, true),
+            new LinePublisher.Options(0, GossipClient.RELIABLE, false, true),
             err);
     }
 
-    /** Only of what is certain to come: it waits for ever. */
+    /** Prints the given number of messages. This method has no timeout and blocks if fewer messages arrive. */
     private int tail(final GossipClient client, final boolean isJson, final long count)
     {
         final PrintStream stream = new PrintStream(out);
@@ -81,12 +82,12 @@ class ClientConsolesTest
         for (final String text : texts)
         {
             final UnsafeBuffer message = new UnsafeBuffer(text.getBytes(UTF_8));
-            Await.until(() -> client.offer(message, 0, message.capacity(), 5) > 0, "room");
+            Await.until(() -> client.offer(message, 0, message.capacity(), 5) > 0, "the end of back pressure");
         }
     }
 
     @Test
-    void shouldGiveTheClientOfANodeWhatCameBeforeIt()
+    void shouldDeliverMessagesReceivedBeforeAttach()
     {
         try (GossipEngine a = GossipEngine.launch(context("a"));
             GossipEngine b = GossipEngine.launch(context("b", a.localAddress()));
@@ -106,7 +107,7 @@ class ClientConsolesTest
     }
 
     @Test
-    void shouldNotHoldUpPublishersWhenNobodyReadsWhatANodePrints()
+    void shouldNotBlockPublishersWhenOutputIsUnread()
     {
         final int logLength = 64 * 1024;
         try (GossipEngine a = GossipEngine.launch(context("a").logLength(logLength));
@@ -115,7 +116,7 @@ class ClientConsolesTest
             GossipClient client = NodeCommand.attach(a, (origin, first, last, cause) -> {}, (event, member) -> {}))
         {
             assertTrue(b.awaitMembers(2, TimeUnit.SECONDS.toNanos(30)));
-            for (int i = 0; i < 6_000; i++) // longer than the delivery ring and the log
+            for (int i = 0; i < 6_000; i++) // The total size exceeds the delivery ring and the log.
             {
                 publish(publisher, "x".repeat(1_000));
             }
@@ -124,7 +125,7 @@ class ClientConsolesTest
     }
 
     @Test
-    void shouldLeaveWhatWasAcceptedToTheEngine()
+    void shouldPublishAcceptedLinesAfterClientCloses()
     {
         try (GossipEngine engine = GossipEngine.launch(context("a").externalAgent(true)))
         {
@@ -137,7 +138,7 @@ class ClientConsolesTest
                 publisher.run();
 
                 assertEquals(0, new ClientConsole(new PrintStream(out), err).publish(client, publisher));
-                assertEquals(2, publisher.accepted);
+                assertEquals(2, publisher.accepted());
                 assertTrue(engine.counter("messages-published") <= TestEngines.STARTUP_MESSAGES);
             }
             invoker.close();
@@ -146,7 +147,7 @@ class ClientConsolesTest
     }
 
     @Test
-    void shouldPublishInTheBackgroundOfItsWait()
+    void shouldWaitForBackgroundPublisher()
     {
         try (GossipEngine engine = GossipEngine.launch(context("a"));
             GossipClient client = GossipClient.connect(engine.directory()))
@@ -157,13 +158,13 @@ class ClientConsolesTest
             assertEquals(0, new ClientConsole(new PrintStream(out), err).publish(client, publisher));
             Await.until(
                 () -> engine.counter("messages-published") == 10_000 + TestEngines.STARTUP_MESSAGES,
-                "what was accepted");
+                "publication of all accepted lines");
             assertEquals("", errors.toString());
         }
     }
 
     @Test
-    void shouldWaitUntilTheOtherNodesHaveAllLines()
+    void shouldWaitForConfirmationOfAllLines()
     {
         final GossipEngine a = GossipEngine.launch(context("a"));
         try (GossipEngine b = GossipEngine.launch(context("b", a.localAddress()));
@@ -172,18 +173,18 @@ class ClientConsolesTest
             final LinePublisher publisher = publisher(client, "x\n".repeat(1_000), false);
             publisher.run();
 
-            assertEquals(0, new ClientConsole(new PrintStream(out), err).awaitConfirmed(client, publisher.position));
+            assertEquals(0, new ClientConsole(new PrintStream(out), err).awaitConfirmed(client, publisher.position()));
             assertTrue(a.counter("messages-by-push") + a.counter("messages-by-pull") >= 1_000);
 
             final LinePublisher whole = wholePublisher(client, "x\n".repeat(100_000));
             whole.run();
-            assertEquals(1, whole.accepted);
-            assertEquals(0, new ClientConsole(new PrintStream(out), err).awaitConfirmed(client, whole.position));
+            assertEquals(1, whole.accepted());
+            assertEquals(0, new ClientConsole(new PrintStream(out), err).awaitConfirmed(client, whole.position()));
 
             a.close();
-            final LinePublisher alone = publisher(client, "nobody is left", false);
-            alone.run();
-            assertEquals(0, new ClientConsole(new PrintStream(out), err).awaitConfirmed(client, alone.position));
+            final LinePublisher isolated = publisher(client, "after the peer left", false);
+            isolated.run();
+            assertEquals(0, new ClientConsole(new PrintStream(out), err).awaitConfirmed(client, isolated.position()));
         }
     }
 
@@ -195,11 +196,12 @@ class ClientConsolesTest
             .errorHandler(error -> {}));
             GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().publishOnly()))
         {
-            final LinePublisher alone = publisher(client, "lost", false);
-            alone.run();
-            assertEquals(1, new ClientConsole(new PrintStream(out), err).awaitConfirmed(client, alone.position));
-            assertEquals("hearsay: not confirmed: no other node is there, or one that is did not confirm all lines " +
-                "within deliveryTimeout\n", errors.toString());
+            final LinePublisher isolated = publisher(client, "lost", false);
+            isolated.run();
+            assertEquals(1, new ClientConsole(new PrintStream(out), err).awaitConfirmed(client, isolated.position()));
+            assertEquals(
+                "hearsay: Delivery was not confirmed: no other node is reachable, or a node did not acknowledge all " +
+                "lines within hearsay.deliveryTimeout.\n", errors.toString());
         }
     }
 
@@ -214,7 +216,7 @@ class ClientConsolesTest
             {
                 final LinePublisher publisher = wholePublisher(client, input);
                 publisher.run();
-                assertEquals(1, publisher.accepted);
+                assertEquals(1, publisher.accepted());
             }
             final PrintStream stream = new PrintStream(out);
             assertEquals(0, new ClientConsole(stream, err).print(client, MessagePrinter.raw(stream, err), 2));
@@ -233,14 +235,15 @@ class ClientConsolesTest
             publisher.run();
 
             assertEquals(1, new ClientConsole(new PrintStream(out), err).publish(client, publisher));
-            assertEquals(2, publisher.accepted);
+            assertEquals(2, publisher.accepted());
             assertEquals(
-                "hearsay: line 2 is skipped: it has 1048577 bytes, a message at most 1048576\n", errors.toString());
+                "hearsay: Skipped line 2: 1048577 bytes exceed the maximum message length of 1048576.\n",
+                errors.toString());
         }
     }
 
     @Test
-    void shouldFailWhenAnErrorEndsTheThreadThatReads()
+    void shouldFailWhenInputThreadTerminates()
     {
         try (GossipEngine engine = GossipEngine.launch(context("a"));
             GossipClient client = GossipClient.connect(engine.directory()))
@@ -254,17 +257,17 @@ class ClientConsolesTest
                 }
             };
             final LinePublisher publisher = new LinePublisher(
-                in, client, new LinePublisher.Publishing(5, GossipClient.RELIABLE, false, false), err);
+                in, client, new LinePublisher.Options(5, GossipClient.RELIABLE, false, false), err);
             publisher.start();
 
             assertEquals(1, new ClientConsole(new PrintStream(out), err).publish(client, publisher));
             Await.until(() -> errors.toString().endsWith(
-                "Java heap space: no more lines of standard input are published\n"), "a word about it");
+                "Java heap space: Standard input is no longer published.\n"), "the error report");
         }
     }
 
     @Test
-    void shouldDropWhatIsNotWorthWaiting()
+    void shouldDropBestEffortLinesUnderBackPressure()
     {
         try (GossipEngine engine = GossipEngine.launch(context("a").externalAgent(true)))
         {
@@ -276,20 +279,20 @@ class ClientConsolesTest
             {
                 final LinePublisher publisher = publisher(client, ("y".repeat(8_000) + "\n").repeat(20), true);
                 publisher.run();
-                assertEquals(20, publisher.accepted + publisher.dropped);
-                assertTrue(publisher.dropped > 0, "nothing is dropped");
-                assertFalse(publisher.hasFailed);
+                assertEquals(20, publisher.accepted() + publisher.dropped());
+                assertTrue(publisher.dropped() > 0, "No line was dropped");
+                assertFalse(publisher.hasFailed());
 
                 assertEquals(0, new ClientConsole(new PrintStream(out), err).publish(client, publisher));
-                assertEquals("hearsay: " + publisher.dropped +
-                    " lines were dropped: best effort, and there was no room\n", errors.toString());
+                assertEquals("hearsay: " + publisher.dropped() +
+                    " lines were dropped because of back pressure (--best-effort).\n", errors.toString());
             }
             invoker.close();
         }
     }
 
     @Test
-    void shouldSayThatTheEngineEnded()
+    void shouldReportClosedEngine()
     {
         final GossipEngine engine = GossipEngine.launch(context("a"));
         try (GossipClient client = GossipClient.connect(engine.directory()))
@@ -303,12 +306,13 @@ class ClientConsolesTest
             final LinePublisher late = publisher(client, "too late\n", false);
             late.run();
             assertEquals(1, new ClientConsole(new PrintStream(out), err).publish(client, late));
-            assertEquals("hearsay: the engine was closed; 0 lines were accepted\n", errors.toString());
+            assertEquals(
+                "hearsay: " + CloseReason.ENGINE_CLOSED.explanation() + " 0 lines were accepted.\n", errors.toString());
         }
     }
 
     @Test
-    void shouldPrintWhatTheEngineDeliveredBeforeItEnded()
+    void shouldPrintMessagesDeliveredBeforeEngineClosed()
     {
         final GossipEngine engine = GossipEngine.launch(context("a"));
         try (GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().deliverLocal(true)))
@@ -324,7 +328,7 @@ class ClientConsolesTest
     }
 
     @Test
-    void shouldEndWithEnoughMessagesOrWithoutAReader()
+    void shouldStopAtCountOrBrokenPipe()
     {
         try (GossipEngine engine = GossipEngine.launch(context("a"));
             GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().deliverLocal(true)))
@@ -349,7 +353,7 @@ class ClientConsolesTest
     }
 
     @Test
-    void shouldTellWhoJoinsAndLeaves()
+    void shouldReportMembershipChanges()
     {
         final MessagePrinter printer = new MessagePrinter(new PrintStream(out), err, false, false);
         final Member member = new Member(0xAB, "b\u001b", "10.0.0.6:7400", "", "", 0, Member.State.ALIVE, 0);
@@ -362,13 +366,13 @@ class ClientConsolesTest
             """
             hearsay: b\\u001b joined at 10.0.0.6:7400
             hearsay: b\\u001b left
-            hearsay: b\\u001b is no longer heard
+            hearsay: b\\u001b failed (unreachable)
             """,
             errors.toString());
     }
 
     @Test
-    void shouldTellOfGaps()
+    void shouldReportGaps()
     {
         final PrintStream stream = new PrintStream(out, true);
         new MessagePrinter(stream, err, true, false).onGap(0xAB, 3, 9, GapCause.LOST);
@@ -384,14 +388,14 @@ class ClientConsolesTest
             out.toString(UTF_8));
         assertEquals(
             """
-            hearsay: messages 3 to 9 of 00000000000000ab lost: no node holds them
-            hearsay: message 3 of 00000000000000ab skipped: the log was full of later ones
+            hearsay: Lost messages 3 to 9 from 00000000000000ab: no reachable node has a copy.
+            hearsay: Skipped message 3 from 00000000000000ab: later messages filled the log.
             """,
             errors.toString());
     }
 
     @Test
-    void shouldTellOfWhatTheJournalLacks()
+    void shouldReportJournalGaps()
     {
         final PrintStream stream = new PrintStream(out, true);
         for (final boolean isJson : new boolean[]{true, false})
@@ -412,35 +416,37 @@ class ClientConsolesTest
             {"gap":"journal-removed","first":0,"last":1023}
             {"gap":"journal-corrupt","first":128,"last":191}
             {"origin":"00000000000000ab","gap":"unknown","first":1,"last":2}
-            {"gap":"overtaken","count":17}
+            {"gap":"slow-consumer","count":17}
             """,
             out.toString(UTF_8));
         assertEquals(
             """
-            hearsay: 17 messages are missing in the journal: there was no room for them
-            hearsay: 1 message is missing in the journal: there was no room for it
-            hearsay: positions 0 to 1023 of the journal are no longer kept
-            hearsay: positions 128 to 191 of the journal are corrupt and skipped
-            hearsay: messages 1 to 2 of 00000000000000ab will not come
-            hearsay: 17 messages were missed: they arrived faster than they were read here
+            hearsay: The journal skipped 17 messages while it was blocked.
+            hearsay: The journal skipped 1 message while it was blocked.
+            hearsay: Journal positions 0 to 1023 were deleted by the retention policy.
+            hearsay: Journal positions 128 to 191 are corrupt and were skipped.
+            hearsay: Missed messages 1 to 2 from 00000000000000ab for an unknown reason.
+            hearsay: Missed 17 messages because the output was read too slowly.
             """,
             errors.toString());
     }
 
     @Test
-    void shouldSayWhereItIsInTheJournal()
+    void shouldReportReplayPosition()
     {
         try (GossipEngine engine = GossipEngine.launch(context("a").journal(directory.resolve("j")));
             GossipClient client = GossipClient.connect(engine.directory()))
         {
             publish(client, "one", "two");
-            Await.until(() -> engine.counter("journal-appended") == 2 + TestEngines.STARTUP_MESSAGES, "both");
+            Await.until(
+                () -> engine.counter("journal-appended") == 2 + TestEngines.STARTUP_MESSAGES,
+                "both messages in the journal");
             try (GossipClient reader = GossipClient.connect(
-                engine.directory(), new ClientContext().history(HistoryText.parse("beginning")).deliverLocal(true)))
+                engine.directory(), new ClientContext().history(HistoryParser.parse("beginning")).deliverLocal(true)))
             {
                 assertEquals(0, tail(reader, false, 1));
                 assertTrue(errors.toString().matches(
-                    "hearsay: ended at position [0-9]+ of the journal: continue with --from [0-9]+\n"),
+                    "hearsay: Stopped at journal position [0-9]+. To resume, use --from [0-9]+\n"),
                     errors.toString());
                 errors.getBuffer().setLength(0);
                 new Thread(() ->
@@ -450,8 +456,8 @@ class ClientConsolesTest
                 }).start();
                 assertEquals(0, tail(reader, false, 2));
                 assertEquals("one\ntwo\nthree\n", out.toString(UTF_8));
-                assertEquals("hearsay: the journal is printed up to position " + reader.replayedPosition() +
-                    ", what follows is live\n", errors.toString());
+                assertEquals("hearsay: Journal replay finished at position " + reader.replayedPosition() +
+                    ". Now printing live messages.\n", errors.toString());
             }
         }
     }

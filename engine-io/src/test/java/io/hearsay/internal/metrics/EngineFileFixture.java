@@ -16,7 +16,7 @@ import org.agrona.concurrent.status.CountersManager;
 /**
  * Writes an <code>engine.dat</code> file for tests without running an engine.
  */
-final class ShownEngine implements AutoCloseable
+final class EngineFileFixture implements AutoCloseable
 {
     static final long START_MS = 1_700_000_000_000L;
     static final long NODE_ID = 0x00AB_CDEF_0123_4567L;
@@ -25,7 +25,7 @@ final class ShownEngine implements AutoCloseable
     final EngineFile file;
     final EngineCounters counters;
 
-    ShownEngine(final Path directory, final long nodeId) throws IOException
+    EngineFileFixture(final Path directory, final long nodeId) throws IOException
     {
         // The PID does not exist, so the engine is reported as dead as soon as its heartbeat is overdue.
         file = EngineFile.create(directory, new EngineInfo(
@@ -46,7 +46,7 @@ final class ShownEngine implements AutoCloseable
         final Map<CounterDescriptor, Long> values)
     {
         final CounterTable table = counters.table(scope);
-        table.take(row, label);
+        table.allocate(row, label);
         table.begin(row, key);
         values.forEach((descriptor, value) -> table.set(row, descriptor, value));
         table.end(row);

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class HistoryTextTest
+class HistoryParserTest
 {
     private static final ZoneId ZONE = ZoneOffset.ofHours(2);
     private static final long NOON_MS = 1_767_268_800_000L; // 2026-01-01T12:00:00Z
@@ -24,9 +24,9 @@ class HistoryTextTest
         "2026-01-01T13:00:00+01:00, 0", "2026-01-01T07:00:00-05:00, 0",
         "2026-01-01T14:00, 0", "2026-01-01 14:00:01, 1000", "2026-01-01T14:00:00.5, 500", "2026-01-01, -50400000"
     })
-    void shouldReadTimesWithAZoneOrInTheMachines(final String text, final long offsetMs)
+    void shouldParseTimesWithAndWithoutOffset(final String text, final long offsetMs)
     {
-        assertEquals(NOON_MS + offsetMs, HistoryText.time(text, ZONE).toEpochMilli());
+        assertEquals(NOON_MS + offsetMs, HistoryParser.time(text, ZONE).toEpochMilli());
     }
 
     @ParameterizedTest
@@ -34,26 +34,26 @@ class HistoryTextTest
         "", "noon", "2026-13-01", "2026-01-01T25:00", "2026-01-01T12:00Zulu", "12:00", "-5",
         "+1000000000-01-01T00:00:00Z"
     })
-    void shouldRefuseWhatIsNoTime(final String text)
+    void shouldRejectInvalidTimes(final String text)
     {
         final String message =
-            assertThrows(IllegalArgumentException.class, () -> HistoryText.time(text, ZONE)).getMessage();
-        assertTrue(message.startsWith("'" + text + "' is no time like 2026-"), message);
-        assertTrue(assertThrows(IllegalArgumentException.class, () -> HistoryText.parse(text)).getMessage()
-            .startsWith("'" + text + "' is neither 'memory' nor 'beginning' nor a position nor a time like 2026-"));
+            assertThrows(IllegalArgumentException.class, () -> HistoryParser.time(text, ZONE)).getMessage();
+        assertTrue(message.startsWith("'" + text + "' is not a valid time. Examples: 2026-"), message);
+        assertTrue(assertThrows(IllegalArgumentException.class, () -> HistoryParser.parse(text)).getMessage()
+            .startsWith("'" + text + "' is not a valid starting point. Use 'memory', 'beginning', a journal"));
     }
 
     @Test
-    void shouldReadPlaces()
+    void shouldParseStartingPoints()
     {
-        assertNotNull(HistoryText.parse("memory"));
-        assertNotNull(HistoryText.parse("beginning"));
-        assertNotNull(HistoryText.parse("0"));
-        assertNotNull(HistoryText.parse("67108864"));
-        assertNotNull(HistoryText.parse("2026-01-01"));
-        assertThrows(IllegalArgumentException.class, () -> HistoryText.parse("Beginning"));
+        assertNotNull(HistoryParser.parse("memory"));
+        assertNotNull(HistoryParser.parse("beginning"));
+        assertNotNull(HistoryParser.parse("0"));
+        assertNotNull(HistoryParser.parse("67108864"));
+        assertNotNull(HistoryParser.parse("2026-01-01"));
+        assertThrows(IllegalArgumentException.class, () -> HistoryParser.parse("Beginning"));
         assertTrue(assertThrows(
-            IllegalArgumentException.class, () -> HistoryText.parse("9223372036854775808")).getMessage()
-            .contains("behind the end of any journal"));
+            IllegalArgumentException.class, () -> HistoryParser.parse("9223372036854775808")).getMessage()
+            .contains("9223372036854775808 is too large"));
     }
 }

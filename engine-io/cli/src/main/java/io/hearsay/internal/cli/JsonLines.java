@@ -1,0 +1,49 @@
+package io.hearsay.internal.cli;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.jr.ob.JSON;
+
+/**
+ * Configures jackson-jr for the <code>--json</code> output, which has one object per line.
+ */
+final class JsonLines
+{
+    private static final JsonFactory FACTORY =
+        new JsonFactoryBuilder().disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE).build();
+    private static final JSON WRITER = JSON.builder(FACTORY).enable(JSON.Feature.WRITE_NULL_PROPERTIES).build();
+
+    private JsonLines()
+    {
+    }
+
+    /** Serializes alternating field names and values as a JSON object. */
+    static String object(final Object... namesAndValues)
+    {
+        final Map<String, Object> fields = new LinkedHashMap<>();
+        for (int i = 0; i < namesAndValues.length; i += 2)
+        {
+            fields.put((String)namesAndValues[i], namesAndValues[i + 1]);
+        }
+        return object(fields);
+    }
+
+    static String object(final Map<String, ?> fields)
+    {
+        try
+        {
+            // JSON allows unescaped C1 control characters and bidirectional marks, which terminals interpret.
+            return SafeText.printable(WRITER.asString(fields));
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+}
