@@ -174,6 +174,7 @@ final class ClientConsole
 
     static String disconnectReason(final GossipClient client)
     {
-        return client.isClosed() ? client.closeReason().explanation() : "The engine is not responding.";
+        return client.isClosed() ? "Disconnected: " + client.closeReason().explanation() + "." :
+            "The engine is not responding.";
     }
 }

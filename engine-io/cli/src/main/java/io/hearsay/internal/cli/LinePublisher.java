@@ -68,7 +68,7 @@ final class LinePublisher implements Runnable
         new ServiceTask(
             this,
             this::onFailed,
-            "Standard input is no longer published.",
+            "standard input is no longer published.",
             new ErrorPrinter(err)).start("hearsay-input");
     }
 

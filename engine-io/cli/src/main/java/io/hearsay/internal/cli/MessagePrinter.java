@@ -155,7 +155,7 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
         final String count = isOne ? "1 message" : last + " messages";
         return switch (cause)
         {
-            case DISCONNECTED, LISTENER_OVERFLOW -> "Messages may be missing. " + cause.explanation();
+            case DISCONNECTED, LISTENER_OVERFLOW -> "Messages may be missing: " + cause.explanation();
             case LOST -> "Lost " + messages + ": no reachable node has a copy.";
             case ORDER -> "Skipped " + messages + ": later messages filled the log.";
             case JOURNAL_FULL -> "The journal skipped " + count + " while it was blocked.";

@@ -204,7 +204,8 @@ final class TableCommand implements Runnable
             return 0;
         }
 
-        Terminal.report(spec.commandLine().getErr(), result < 0 ? OfferResult.of(result).explanation() :
+        Terminal.report(spec.commandLine().getErr(), result < 0 ?
+            "The write was not accepted: " + OfferResult.of(result).explanation() + "." :
             "The write was not confirmed: the table rejected it, or a member did not acknowledge it. See 'hearsay " +
             "errors'.");
         return 1;

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.ClientContext;
-import io.hearsay.CloseReason;
 import io.hearsay.GapCause;
 import io.hearsay.GossipClient;
 import io.hearsay.GossipEngine;
@@ -262,7 +261,7 @@ class ClientConsoleTest
 
             assertEquals(1, new ClientConsole(new PrintStream(out), err).publish(client, publisher));
             Await.until(() -> errors.toString().endsWith(
-                "Java heap space: Standard input is no longer published.\n"), "the error report");
+                "Java heap space: standard input is no longer published.\n"), "the error report");
         }
     }
 
@@ -307,7 +306,7 @@ class ClientConsoleTest
             late.run();
             assertEquals(1, new ClientConsole(new PrintStream(out), err).publish(client, late));
             assertEquals(
-                "hearsay: " + CloseReason.ENGINE_CLOSED.explanation() + " 0 lines were accepted.\n", errors.toString());
+                "hearsay: Disconnected: the engine was closed. 0 lines were accepted.\n", errors.toString());
         }
     }
 
@@ -323,7 +322,7 @@ class ClientConsoleTest
 
             assertEquals(1, tail(client, false, ClientConsole.UNLIMITED));
             assertEquals("last\nwords\n", out.toString(UTF_8));
-            assertEquals("hearsay: the engine was closed\n", errors.toString());
+            assertEquals("hearsay: Disconnected: the engine was closed.\n", errors.toString());
         }
     }
 

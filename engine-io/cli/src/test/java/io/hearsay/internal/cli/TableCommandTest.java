@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.hearsay.ClientContext;
-import io.hearsay.CloseReason;
 import io.hearsay.GossipClient;
 import io.hearsay.GossipEngine;
 import io.hearsay.TestEngines;
@@ -107,7 +106,7 @@ class TableCommandTest
         }
 
         assertEquals(1, text.waitFor());
-        assertEquals("hearsay: " + CloseReason.ENGINE_CLOSED.explanation(), text.errorReader(UTF_8).readLine());
+        assertEquals("hearsay: Disconnected: the engine was closed.", text.errorReader(UTF_8).readLine());
     }
 
     /** The cluster has one node, so the entries can only be restored from its journal directory. */

@@ -133,7 +133,7 @@ class ToolProcessTest
         engine.destroy();
         assertTrue(tails.get(1).waitFor(20, TimeUnit.SECONDS));
         assertEquals(1, tails.get(1).exitValue());
-        assertEquals("hearsay: the engine was closed", tails.get(1).errorReader(UTF_8).readLine());
+        assertEquals("hearsay: Disconnected: the engine was closed.", tails.get(1).errorReader(UTF_8).readLine());
         assertTrue(
             processes.run(1, "publish", "--dir", node()).startsWith("hearsay: No engine found in " + node()),
             "publish");
