@@ -82,7 +82,7 @@ public final class GossipAgent implements Agent
     private final OriginLifecycle lifecycle;
     /** Null if all nodes encrypt with the shared cluster key. */
     private final KeyExchange keyExchange;
-    private final TrustListDistributor trustSpread;
+    private final TrustListDistributor trustListDistributor;
     private final Prober prober;
     private final PathMtuProber pathMtuProber;
     private final MulticastProber multicastProber;
@@ -138,8 +138,7 @@ public final class GossipAgent implements Agent
             node.authenticator != null, node.settings);
         lifecycle = new OriginLifecycle(
             node.clock, node.localNode, node.store, node.peers, node.settings, node.counters, advertisedRanges,
-            requester,
-            lossDetector);
+            requester, lossDetector);
         final Publisher publisher = new Publisher(
             node.clock, node.localNode, node.store, node.peers, node.sender, node.table, node.authenticator,
             node.settings, node.counters, retransmitBuffer, lifecycle, reserve, congestionWindow);
@@ -184,7 +183,7 @@ public final class GossipAgent implements Agent
             node.clock, node.localNode, node.rtt, node.store, node.peers, node.table, members, tableSync);
         addressBook = new AddressBook(
             node.clock, node.localNode, node.peers, node.counters, node.errorHandler, transport, members);
-        trustSpread = keyExchange == null ? null :
+        trustListDistributor = keyExchange == null ? null :
             new TrustListDistributor(
                 node.clock, node.localNode, node.topology, node.peers, node.table, node.keys, node.random,
                 node.errorHandler, keyExchange, members, tablePublisher);
@@ -447,7 +446,7 @@ public final class GossipAgent implements Agent
         work += lifecycle.onCycle();
         if (keyExchange != null)
         {
-            trustSpread.onCycle();
+            trustListDistributor.onCycle();
             work += keyExchange.onCycle();
         }
         work += prober.onCycle();

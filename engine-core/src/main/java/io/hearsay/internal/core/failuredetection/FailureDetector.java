@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  *
  * @param <P> the type that represents a peer.
  */
-public final class FailureDetector<P>
+public final class FailureDetector<P extends Liveness<P>>
 {
     private static final long US_NS = 1_000L;
     private static final int PROBES_PER_TIMEOUT = 100;
@@ -49,82 +49,82 @@ public final class FailureDetector<P>
         return healthy.size() + suspect.size();
     }
 
-    public boolean isLive(final Liveness<P> liveness)
+    public boolean isLive(final P peer)
     {
-        return !failed.contains(liveness);
+        return !failed.contains(peer);
     }
 
     /** Returns true if probes to a peer have gone unacknowledged for a tenth of <code>peerTimeout</code>. */
-    public boolean isUnresponsive(final Liveness<P> liveness)
+    public boolean isUnresponsive(final P peer)
     {
-        return liveness.waitedUs() >= maxWaitNs / US_NS;
+        return peer.waitedUs() >= maxWaitNs / US_NS;
     }
 
-    public void markHealthy(final Liveness<P> liveness)
+    public void markHealthy(final P peer)
     {
-        healthy.addLast(liveness);
+        healthy.addLast(peer);
     }
 
     /** Marks a peer that has left as not live. Its address is still probed, in case another node starts there. */
-    public void onDeparted(final Liveness<P> liveness, final long nowNs)
+    public void onDeparted(final P peer, final long nowNs)
     {
-        liveness.restartProbeTimer(nowNs);
-        markFailed(liveness);
+        peer.restartProbeTimer(nowNs);
+        markFailed(peer);
     }
 
-    public void remove(final Liveness<P> liveness)
+    public void remove(final P peer)
     {
-        Liveness.Queue.remove(liveness);
+        Liveness.Queue.remove(peer);
     }
 
     /** Returns a peer that has just become suspect and is due for its first probe, or null if there is none. */
     public P pollHealthy(final long nowNs)
     {
-        final Liveness<P> liveness = healthy.first();
-        return liveness == null || nowNs - liveness.lastSeenNs() < suspectAfterNs ?
-            null : onProbeDue(liveness, nowNs - liveness.lastSeenNs() - suspectAfterNs, nowNs);
+        final P peer = healthy.first();
+        return peer == null || nowNs - peer.lastSeenNs() < suspectAfterNs ?
+            null : onProbeDue(peer, nowNs - peer.lastSeenNs() - suspectAfterNs, nowNs);
     }
 
     /** Returns a suspect peer that is due for another probe, or null. Marks the peer as failed if it has timed out. */
     public P pollSuspect(final long nowNs)
     {
-        final Liveness<P> liveness = suspect.first();
-        return liveness == null || nowNs - liveness.probedNs() < retryIntervalNs ?
-            null : onProbeDue(liveness, nowNs - liveness.probedNs(), nowNs);
+        final P peer = suspect.first();
+        return peer == null || nowNs - peer.probedNs() < retryIntervalNs ?
+            null : onProbeDue(peer, nowNs - peer.probedNs(), nowNs);
     }
 
     /** Returns a failed peer that is due for a probe, or null if there is none. */
     public P pollFailed(final long nowNs)
     {
-        final Liveness<P> liveness = failed.first();
-        if (liveness == null || nowNs - liveness.probedNs() < probeIntervalNs)
+        final P peer = failed.first();
+        if (peer == null || nowNs - peer.probedNs() < probeIntervalNs)
         {
             return null;
         }
-        liveness.restartProbeTimer(nowNs);
-        failed.addLast(liveness);
-        return liveness.peer();
+        peer.restartProbeTimer(nowNs);
+        failed.addLast(peer);
+        return peer;
     }
 
-    private P onProbeDue(final Liveness<P> liveness, final long waitedNs, final long nowNs)
+    private P onProbeDue(final P peer, final long waitedNs, final long nowNs)
     {
-        liveness.restartProbeTimer(nowNs);
-        liveness.addWait((int)(Math.min(waitedNs, maxWaitNs) / US_NS));
-        if (liveness.waitedUs() >= (suspectAfterNs - retryIntervalNs) / US_NS)
+        peer.restartProbeTimer(nowNs);
+        peer.addWait((int)(Math.min(waitedNs, maxWaitNs) / US_NS));
+        if (peer.waitedUs() >= (suspectAfterNs - retryIntervalNs) / US_NS)
         {
-            markFailed(liveness); // The next probe would be due only after the peer timeout.
+            markFailed(peer); // The next probe would be due only after the peer timeout.
         }
         else
         {
-            liveness.countProbe();
-            suspect.addLast(liveness);
+            peer.countProbe();
+            suspect.addLast(peer);
         }
-        return liveness.peer();
+        return peer;
     }
 
-    private void markFailed(final Liveness<P> liveness)
+    private void markFailed(final P peer)
     {
-        failed.addLast(liveness);
-        failureHandler.accept(liveness.peer());
+        failed.addLast(peer);
+        failureHandler.accept(peer);
     }
 }

@@ -1,26 +1,20 @@
 package io.hearsay.internal.core.failuredetection;
 
 /**
- * State that the {@link FailureDetector} keeps for one peer.
+ * State that the {@link FailureDetector} keeps for one peer. Peers extend this class, which saves one object per peer.
  *
- * @param <P> the type that represents a peer.
+ * @param <P> the subclass that represents a peer.
  */
-public final class Liveness<P>
+public abstract class Liveness<P extends Liveness<P>>
 {
-    private final P peer;
     private long lastSeenNs;
     private long probedNs;
     private byte unackedProbes;
     /** Total time that this node has waited for probe ACKs since the last packet from the peer. */
     private int waitedUs;
     private Queue<P> queue;
-    private Liveness<P> previous;
-    private Liveness<P> next;
-
-    public Liveness(final P peer)
-    {
-        this.peer = peer;
-    }
+    private P previous;
+    private P next;
 
     public long lastSeenNs()
     {
@@ -33,7 +27,7 @@ public final class Liveness<P>
     }
 
     /** Records that an authenticated packet arrived from the peer. */
-    public void onPacket(final long nowNs)
+    protected void markSeen(final long nowNs)
     {
         lastSeenNs = nowNs;
         if (unackedProbes > 0)
@@ -41,11 +35,6 @@ public final class Liveness<P>
             unackedProbes = 0;
             waitedUs = 0;
         }
-    }
-
-    P peer()
-    {
-        return peer;
     }
 
     long probedNs()
@@ -74,13 +63,13 @@ public final class Liveness<P>
     }
 
     /** An intrusive FIFO queue of peers. A peer is in at most one queue, and moving a peer does not allocate. */
-    static final class Queue<P>
+    static final class Queue<P extends Liveness<P>>
     {
-        private Liveness<P> first;
-        private Liveness<P> last;
+        private P first;
+        private P last;
         private int size;
 
-        Liveness<P> first()
+        P first()
         {
             return first;
         }
@@ -96,24 +85,27 @@ public final class Liveness<P>
         }
 
         /** Moves a peer from its current queue, if any, to the end of this queue. */
-        void addLast(final Liveness<P> entry)
+        void addLast(final P peer)
         {
+            final Liveness<P> entry = peer;
+
             remove(entry);
             entry.queue = this;
             entry.previous = last;
-            if (last == null)
+            final Liveness<P> tail = last;
+            if (tail == null)
             {
-                first = entry;
+                first = peer;
             }
             else
             {
-                last.next = entry;
+                tail.next = peer;
             }
-            last = entry;
+            last = peer;
             size++;
         }
 
-        static <P> void remove(final Liveness<P> entry)
+        static <P extends Liveness<P>> void remove(final Liveness<P> entry)
         {
             final Queue<P> queue = entry.queue;
             if (queue == null)
@@ -121,21 +113,23 @@ public final class Liveness<P>
                 return;
             }
 
-            if (entry.previous == null)
+            final Liveness<P> before = entry.previous;
+            final Liveness<P> after = entry.next;
+            if (before == null)
             {
                 queue.first = entry.next;
             }
             else
             {
-                entry.previous.next = entry.next;
+                before.next = entry.next;
             }
-            if (entry.next == null)
+            if (after == null)
             {
                 queue.last = entry.previous;
             }
             else
             {
-                entry.next.previous = entry.previous;
+                after.previous = entry.previous;
             }
             queue.size--;
             entry.queue = null;

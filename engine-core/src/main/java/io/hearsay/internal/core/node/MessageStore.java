@@ -170,7 +170,7 @@ public final class MessageStore implements EvictionHandler
     public boolean isEvictable(final Origin origin)
     {
         return origin != localNode.origin() && origin.retainedCount() == 0 && origin.gapCount() == 0 &&
-            origin.window.firstHole() == null && origin.advertisedRanges.next() == null && origin.session() < 0;
+            origin.window.firstHole() == null && origin.firstAdvertisedRange() == null && origin.session() < 0;
     }
 
     public void evictOrigin(final Origin origin)

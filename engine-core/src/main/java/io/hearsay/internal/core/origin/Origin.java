@@ -29,8 +29,8 @@ public final class Origin
     public final ReceiveWindow window;
     public final SyncState sync = new SyncState();
 
-    /** Sentinel of the list of ranges that peers have advertised and this node has not received, newest first. */
-    public final AdvertisedRange advertisedRanges = new AdvertisedRange();
+    /** Head of the list of ranges that peers have advertised and this node has not received, newest first. */
+    private AdvertisedRange firstAdvertisedRange;
     /** True if this origin is queued for a pull request. */
     private boolean isPullQueued;
     /** Index of the pending pull request for this origin, or {@link #NONE}. */
@@ -88,7 +88,7 @@ public final class Origin
         duplicateCount = 0;
         reportedMessage = 0;
         sync.reset();
-        advertisedRanges.linkTo(null);
+        firstAdvertisedRange = null;
         isPullQueued = false;
         session = NONE;
     }
@@ -402,6 +402,16 @@ public final class Origin
     public void markReported(final long firstFragment)
     {
         reportedMessage = firstFragment;
+    }
+
+    public AdvertisedRange firstAdvertisedRange()
+    {
+        return firstAdvertisedRange;
+    }
+
+    public void firstAdvertisedRange(final AdvertisedRange range)
+    {
+        firstAdvertisedRange = range;
     }
 
     /** Per-origin state that is allocated only if journaling is enabled. */

@@ -45,7 +45,7 @@ final class IdlePeerReaper
             next = (next > 0 ? Math.min(next, addresses.peerCount()) : addresses.peerCount()) - 1;
             final Peer peer = addresses.peerAtIndex(next);
             if (!addresses.isDiscovered(peer.address()) &&
-                !detector.isLive(peer.liveness()) && nowNs - peer.lastSeenNs() >= peerTimeoutNs)
+                !detector.isLive(peer) && nowNs - peer.lastSeenNs() >= peerTimeoutNs)
             {
                 return peer;
             }

@@ -8,7 +8,7 @@ import io.hearsay.internal.core.failuredetection.Liveness;
  * A remote node from which this node has received an authenticated packet. Stores the node's ID, address, RTT and
  * traffic statistics, and the per-peer state of the push and pull protocols.
  */
-public final class Peer
+public final class Peer extends Liveness<Peer>
 {
     /** The slot index of a peer that has no pending ACK batch, pull request or pull response. */
     public static final int NONE = -1;
@@ -17,11 +17,13 @@ public final class Peer
     private static final long MS_NS = 1_000_000L;
     private static final int MAX_TIMEOUTS = 3;
     private static final int MAX_MULTICAST_TIMEOUTS = 2;
+    /** Each timely response reduces the minimum request timeout by one sixteenth. */
+    private static final int TIMEOUT_DECAY_DIVISOR = 16;
+    /** A response that takes longer than this multiple of <code>ackTimeout</code> is not attributed to the request. */
+    private static final int MAX_LATE_TIMEOUTS = 10;
 
     private final long id;
     private final byte bit;
-    private final Liveness<Peer> liveness = new Liveness<>(this);
-    private final RequestTimer requestTimer = new RequestTimer();
     private int address;
     /** Index of this peer in the peer array of {@link KnownAddresses}. */
     private int index;
@@ -48,6 +50,12 @@ public final class Peer
     private byte ackBatch = NONE;
     /** Index of the pull request that is waiting for this peer's response, or {@link #NONE}. */
     private byte session = NONE;
+    /** Send time of the oldest request that has had no response, or 0 if there is no such request. */
+    private long requestedNs;
+    private long retryAtNs;
+    private long minRequestTimeoutNs;
+    private byte requestTimeouts;
+
     /** Index of the pull response that is being sent to this peer, or {@link #NONE}. */
     private byte responseSlot = NONE;
     /** True if the peer has not yet finished its initial sync of the replicated table. */
@@ -122,11 +130,6 @@ public final class Peer
         return unackedForNs < timeoutNs ? Integer.MAX_VALUE : ackLengthLimit();
     }
 
-    public long lastSeenNs()
-    {
-        return liveness.lastSeenNs();
-    }
-
     /**
      * Records that a push to this peer was not acknowledged in time. The length is tracked because a path may drop only
      * long datagrams. Pushes that were in flight together count as one timeout.
@@ -169,13 +172,13 @@ public final class Peer
         packetsReceived++;
         bytesReceived += length;
         credit += length;
-        if (liveness.unackedProbes() > 0)
+        if (unackedProbes() > 0)
         {
             // The peer is back after a silence. If it missed pushes, multicast reachability must be probed again.
             isMulticastReachable &= consecutiveTimeouts == 0;
             consecutiveTimeouts = 0;
         }
-        liveness.onPacket(nowNs);
+        markSeen(nowNs);
     }
 
     boolean takeCredit(final int length)
@@ -206,7 +209,7 @@ public final class Peer
         table.set(row, CounterDescriptor.PEER_MESSAGES_NEW, messagesNew);
         table.set(row, CounterDescriptor.PEER_ACK_TIMEOUTS, ackTimeouts);
         table.set(row, CounterDescriptor.PEER_BACK_PRESSURE, backPressureCount);
-        table.set(row, CounterDescriptor.PEER_PROBES_UNACKED, liveness.unackedProbes());
+        table.set(row, CounterDescriptor.PEER_PROBES_UNACKED, unackedProbes());
     }
 
     /** Returns true if discovery lists the peer's address or a probe was acknowledged from that address. */
@@ -309,9 +312,67 @@ public final class Peer
         responseSlot = NONE;
     }
 
-    public RequestTimer requestTimer()
+    /** Returns the minimum request timeout, which is raised when the peer responds late. */
+    public long minRequestTimeoutNs()
     {
-        return requestTimer;
+        return minRequestTimeoutNs;
+    }
+
+    public boolean isAwaitingResponse()
+    {
+        return requestedNs != 0;
+    }
+
+    public boolean isBackingOff(final long nowNs)
+    {
+        return retryAtNs - nowNs > 0;
+    }
+
+    public void onRequestSent(final long nowNs, final long ackTimeoutNs)
+    {
+        if (!isAwaitingResponse() || nowNs - requestedNs > MAX_LATE_TIMEOUTS * ackTimeoutNs)
+        {
+            requestedNs = nowNs;
+        }
+    }
+
+    public void onTimelyResponse()
+    {
+        if (isAwaitingResponse())
+        {
+            requestedNs = 0;
+            minRequestTimeoutNs -= minRequestTimeoutNs / TIMEOUT_DECAY_DIVISOR;
+        }
+    }
+
+    public void onLateResponse(final long nowNs, final long ackTimeoutNs)
+    {
+        final long elapsedNs = nowNs - requestedNs;
+        minRequestTimeoutNs = Math.max(minRequestTimeoutNs, Math.min(ackTimeoutNs, elapsedNs + elapsedNs / 2));
+        requestedNs = 0;
+    }
+
+    public void onRequestCompleted()
+    {
+        requestedNs = 0;
+    }
+
+    /** Counts a request timeout and returns the number of consecutive timeouts. */
+    public int onRequestTimeout()
+    {
+        requestTimeouts += (byte)(requestTimeouts < Byte.MAX_VALUE ? 1 : 0);
+        return requestTimeouts;
+    }
+
+    public void backOffUntil(final long deadlineNs)
+    {
+        retryAtNs = deadlineNs;
+    }
+
+    public void resetBackOff(final long nowNs)
+    {
+        requestTimeouts = 0;
+        retryAtNs = nowNs;
     }
 
     public boolean isNew()
@@ -354,11 +415,6 @@ public final class Peer
     public void onBackPressure()
     {
         backPressureCount++;
-    }
-
-    Liveness<Peer> liveness()
-    {
-        return liveness;
     }
 
     int index()

@@ -160,7 +160,7 @@ final class PeerRegistry
     {
         handler.onRemoved(peer);
         bits.release(peer.bit());
-        detector.remove(peer.liveness());
+        detector.remove(peer);
         peerById.remove(SecretHash.mix(peer.id()));
         addresses.remove(peer);
     }

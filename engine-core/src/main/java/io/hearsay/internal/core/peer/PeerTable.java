@@ -96,7 +96,7 @@ public final class PeerTable
     /** Returns true if the failure detector considers the peer live. */
     public boolean isLive(final Peer peer)
     {
-        return detector.isLive(peer.liveness());
+        return detector.isLive(peer);
     }
 
     /** Returns the number of peers in the table, including failed and departed peers. */
@@ -270,7 +270,7 @@ public final class PeerTable
         peer.onPacket(length, nowNs);
         if (!peer.hasDeparted()) // A delayed packet or an ACK must not make a departed peer live again.
         {
-            detector.markHealthy(peer.liveness());
+            detector.markHealthy(peer);
             addresses.addCandidate(peer.address());
         }
     }
@@ -285,7 +285,7 @@ public final class PeerTable
         }
 
         peer.markDeparted();
-        detector.onDeparted(peer.liveness(), nowNs);
+        detector.onDeparted(peer, nowNs);
         return true;
     }
 
@@ -362,7 +362,7 @@ public final class PeerTable
         final Peer peer = at(address);
         final boolean isVerified = peer == null ? isDiscovered(address) : peer.isVerified();
         return isVerified &&
-            (sender == null || sender.address() != address && detector.isUnresponsive(sender.liveness()));
+            (sender == null || sender.address() != address && detector.isUnresponsive(sender));
     }
 
     /** Dequeues the address of a newly verified peer, or returns {@link PacketTransport#NULL_ADDRESS}. */

@@ -41,7 +41,7 @@ public final class AdvertisedRanges
     public void add(final Origin origin, final int address, final long first, final long last)
     {
         int count = 0;
-        for (AdvertisedRange range = origin.advertisedRanges.next(); range != null; range = range.next())
+        for (AdvertisedRange range = origin.firstAdvertisedRange(); range != null; range = range.next())
         {
             if (range.address() == address && first <= range.last() + 1 && last >= range.first() - 1)
             {
@@ -56,25 +56,25 @@ public final class AdvertisedRanges
             counters.increment(CounterDescriptor.ADVERTISED_RANGES_DROPPED);
             return;
         }
-        insertAfter(origin.advertisedRanges, address, first, last, 0);
+        insertAfter(origin, null, address, first, last, 0);
     }
 
     /** Removes a range that a peer reported as unavailable from the peer's advertised ranges. */
     public void retract(final Origin origin, final int address, final long first, final long last)
     {
-        AdvertisedRange before = origin.advertisedRanges;
-        while (before.next() != null)
+        AdvertisedRange before = null;
+        while (successor(origin, before) != null)
         {
-            final AdvertisedRange range = before.next();
+            final AdvertisedRange range = successor(origin, before);
             if (range.address() == address && range.first() >= first && range.last() <= last)
             {
-                removeAfter(before);
+                removeAfter(origin, before);
             }
             else
             {
                 if (range.address() == address && range.first() <= last && range.last() >= first)
                 {
-                    cut(range, first, last);
+                    cut(origin, range, first, last);
                 }
                 before = range;
             }
@@ -85,7 +85,7 @@ public final class AdvertisedRanges
      * Removes sequences from an advertised range. If that splits the range and the pool is empty, the upper half is
      * dropped.
      */
-    private void cut(final AdvertisedRange range, final long first, final long last)
+    private void cut(final Origin origin, final AdvertisedRange range, final long first, final long last)
     {
         if (range.first() >= first)
         {
@@ -95,7 +95,7 @@ public final class AdvertisedRanges
 
         if (range.last() > last && hasCapacity())
         {
-            insertAfter(range, range.address(), last + 1, range.last(), range.timeoutCount());
+            insertAfter(origin, range, range.address(), last + 1, range.last(), range.timeoutCount());
         }
         range.resize(range.first(), first - 1);
     }
@@ -103,7 +103,7 @@ public final class AdvertisedRanges
     /** Returns true if a message can be requested from a live peer that has advertised it. */
     boolean isAvailable(final Origin origin, final long sequence)
     {
-        for (AdvertisedRange range = origin.advertisedRanges.next(); range != null; range = range.next())
+        for (AdvertisedRange range = origin.firstAdvertisedRange(); range != null; range = range.next())
         {
             if (range.first() <= sequence && sequence <= range.last() && range.isRequestable() &&
                 peers.isCandidate(range.address()))
@@ -118,7 +118,7 @@ public final class AdvertisedRanges
     /** Returns true if any advertised range of an origin has not yet reached its limit of request timeouts. */
     boolean isAnyRequestable(final Origin origin)
     {
-        AdvertisedRange range = origin.advertisedRanges.next();
+        AdvertisedRange range = origin.firstAdvertisedRange();
         while (range != null && !range.isRequestable())
         {
             range = range.next();
@@ -129,16 +129,16 @@ public final class AdvertisedRanges
 
     private boolean removeExhausted(final Origin origin)
     {
-        AdvertisedRange before = origin.advertisedRanges;
-        while (before.next() != null && before.next().isRequestable())
+        AdvertisedRange before = null;
+        while (successor(origin, before) != null && successor(origin, before).isRequestable())
         {
-            before = before.next();
+            before = successor(origin, before);
         }
 
-        final boolean isFound = before.next() != null;
+        final boolean isFound = successor(origin, before) != null;
         if (isFound)
         {
-            removeAfter(before);
+            removeAfter(origin, before);
         }
         return isFound;
     }
@@ -149,15 +149,15 @@ public final class AdvertisedRanges
      */
     void purge(final Origin origin)
     {
-        AdvertisedRange before = origin.advertisedRanges;
-        while (before.next() != null)
+        AdvertisedRange before = null;
+        while (successor(origin, before) != null)
         {
-            final AdvertisedRange range = before.next();
+            final AdvertisedRange range = successor(origin, before);
             final Peer peer = peers.at(range.address());
             if (origin.window.nextMissing(range.first()) > range.last() || peer == null || peer.hasDeparted() ||
                 !range.isRequestable() && origin.window.firstHole() == null)
             {
-                removeAfter(before);
+                removeAfter(origin, before);
             }
             else
             {
@@ -169,7 +169,7 @@ public final class AdvertisedRanges
     /** Counts a request timeout against all ranges of an origin that a peer has advertised. */
     void onTimeout(final Origin origin, final int address)
     {
-        for (AdvertisedRange range = origin.advertisedRanges.next(); range != null; range = range.next())
+        for (AdvertisedRange range = origin.firstAdvertisedRange(); range != null; range = range.next())
         {
             if (range.address() == address && range.onTimeout())
             {
@@ -180,7 +180,7 @@ public final class AdvertisedRanges
 
     void onResponse(final Origin origin, final int address)
     {
-        for (AdvertisedRange range = origin.advertisedRanges.next(); range != null; range = range.next())
+        for (AdvertisedRange range = origin.firstAdvertisedRange(); range != null; range = range.next())
         {
             if (range.address() == address)
             {
@@ -192,7 +192,7 @@ public final class AdvertisedRanges
     /** Returns true if a request has timed out for any range of an origin that the peer still advertises. */
     boolean hasTimedOut(final Origin origin, final int address)
     {
-        AdvertisedRange range = origin.advertisedRanges.next();
+        AdvertisedRange range = origin.firstAdvertisedRange();
         while (range != null && (range.address() != address || range.timeoutCount() == 0))
         {
             range = range.next();
@@ -204,7 +204,7 @@ public final class AdvertisedRanges
     /** Returns true if a live peer has advertised any message of a range. */
     boolean isAdvertised(final Origin origin, final long first, final long last)
     {
-        for (AdvertisedRange range = origin.advertisedRanges.next(); range != null; range = range.next())
+        for (AdvertisedRange range = origin.firstAdvertisedRange(); range != null; range = range.next())
         {
             if (range.first() <= last && range.last() >= first && peers.isCandidate(range.address()))
             {
@@ -218,7 +218,7 @@ public final class AdvertisedRanges
     /** Returns true if the given peer has advertised a message in the range that this node has not received. */
     boolean advertisesMissing(final Origin origin, final int address, final long first, final long last)
     {
-        for (AdvertisedRange range = origin.advertisedRanges.next(); range != null; range = range.next())
+        for (AdvertisedRange range = origin.firstAdvertisedRange(); range != null; range = range.next())
         {
             if (range.address() == address &&
                 origin.window.nextMissing(Math.max(range.first(), first)) <= Math.min(range.last(), last))
@@ -236,7 +236,8 @@ public final class AdvertisedRanges
     }
 
     private void insertAfter(
-        final AdvertisedRange before, final int address, final long first, final long last, final int timeouts)
+        final Origin origin, final AdvertisedRange before, final int address, final long first, final long last,
+        final int timeouts)
     {
         if (free == null)
         {
@@ -247,15 +248,33 @@ public final class AdvertisedRanges
         final AdvertisedRange range = free;
         free = range.next();
         range.init(address, first, last, timeouts);
-        range.linkTo(before.next());
-        before.linkTo(range);
+        range.linkTo(successor(origin, before));
+        link(origin, before, range);
     }
 
-    private void removeAfter(final AdvertisedRange before)
+    private void removeAfter(final Origin origin, final AdvertisedRange before)
     {
-        final AdvertisedRange range = before.next();
-        before.linkTo(range.next());
+        final AdvertisedRange range = successor(origin, before);
+        link(origin, before, range.next());
         range.linkTo(free);
         free = range;
+    }
+
+    /** Returns the range that follows <code>before</code>, or the origin's first range if that argument is null. */
+    private static AdvertisedRange successor(final Origin origin, final AdvertisedRange before)
+    {
+        return before == null ? origin.firstAdvertisedRange() : before.next();
+    }
+
+    private static void link(final Origin origin, final AdvertisedRange before, final AdvertisedRange range)
+    {
+        if (before == null)
+        {
+            origin.firstAdvertisedRange(range);
+        }
+        else
+        {
+            before.linkTo(range);
+        }
     }
 }

@@ -336,7 +336,7 @@ public final class OriginLifecycle
         final Hole hole = origin.window.firstHole();
         if (hole != null && (hole.first() == origin.window.base() + 1 || origin.isPointToPoint()) &&
             !hole.isUnavailableAtOrigin() &&
-            origin.advertisedRanges.next() == null && clock.nowNs() - hole.sinceNs() >= SCAN_INTERVAL_NS)
+            origin.firstAdvertisedRange() == null && clock.nowNs() - hole.sinceNs() >= SCAN_INTERVAL_NS)
         {
             requestFromPublisher(origin, hole.first(), origin.isPointToPoint() ? origin.window.highest() : hole.last());
         }

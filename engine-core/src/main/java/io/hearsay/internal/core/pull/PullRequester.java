@@ -18,7 +18,6 @@ import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.peer.RequestTimer;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.collections.IntArrayQueue;
@@ -108,14 +107,14 @@ public final class PullRequester
         {
             return;
         }
-        peer.requestTimer().resetBackOff(clock.nowNs());
+        peer.resetBackOff(clock.nowNs());
         if (peer.session() == Peer.NONE)
         {
             onLateResponse(peer, originId);
             return;
         }
 
-        peer.requestTimer().onTimelyResponse();
+        peer.onTimelyResponse();
         final Session session = sessions[peer.session()];
         session.deadlineNs = clock.nowNs() + (hasLastMessage(session) ? rtt.rttNs(peer) / 2 : deadlineNs(peer, false));
         session.hasResponse = true;
@@ -130,14 +129,14 @@ public final class PullRequester
      */
     private void onLateResponse(final Peer peer, final long originId)
     {
-        if (!peer.requestTimer().isPending())
+        if (!peer.isAwaitingResponse())
         {
             return;
         }
 
-        peer.requestTimer().onLateResponse(clock.nowNs(), ackTimeoutNs);
+        peer.onLateResponse(clock.nowNs(), ackTimeoutNs);
         final Origin origin = origins.find(originId);
-        if (origin != null && origin.advertisedRanges.next() != null)
+        if (origin != null && origin.firstAdvertisedRange() != null)
         {
             advertisedRanges.onResponse(origin, peer.address());
             onAdvertised(origin);
@@ -147,7 +146,7 @@ public final class PullRequester
     private long deadlineNs(final Peer peer, final boolean isShort)
     {
         return Math.max(
-            peer.requestTimer().minTimeoutNs(), Formulas.requestTimeoutNs(rtt.rttNs(peer), isShort, ackTimeoutNs));
+            peer.minRequestTimeoutNs(), Formulas.requestTimeoutNs(rtt.rttNs(peer), isShort, ackTimeoutNs));
     }
 
     /** Ends the pending request to a peer if its latest sync shows that it has none of the outstanding messages. */
@@ -282,7 +281,7 @@ public final class PullRequester
         final long next = origin.window.contiguous() + 1;
         Peer best = null;
         int fewestTimeouts = Integer.MAX_VALUE;
-        for (AdvertisedRange range = origin.advertisedRanges.next(); range != null; range = range.next())
+        for (AdvertisedRange range = origin.firstAdvertisedRange(); range != null; range = range.next())
         {
             final Peer peer = peers.at(range.address());
             final boolean isUseful = !isOnlyNext || range.first() <= next && next <= range.last();
@@ -303,7 +302,7 @@ public final class PullRequester
      */
     private boolean isRequestableNow(final AdvertisedRange range, final Peer peer)
     {
-        return range.isRequestable() && (range.timeoutCount() == 0 || !peer.requestTimer().isBackingOff(clock.nowNs()));
+        return range.isRequestable() && (range.timeoutCount() == 0 || !peer.isBackingOff(clock.nowNs()));
     }
 
     private void addRanges(final Session session, final Origin origin, final Peer peer)
@@ -312,7 +311,7 @@ public final class PullRequester
         final boolean isOnlyNext = reserve.acceptsOnlyNext(origin);
         final long windowEnd = isOnlyNext ? Math.min(origin.window.endOfMissing(next), next + receiveWindow - 1) :
             origin.window.start() + receiveWindow;
-        for (AdvertisedRange range = origin.advertisedRanges.next(); range != null; range = range.next())
+        for (AdvertisedRange range = origin.firstAdvertisedRange(); range != null; range = range.next())
         {
             if (range.address() != peer.address() || !isRequestableNow(range, peer))
             {
@@ -365,7 +364,7 @@ public final class PullRequester
         final boolean isShort = session.length <= sender.batchCapacity() &&
             !advertisedRanges.hasTimedOut(origins.at(session.origins[0]), peer.address());
         session.deadlineNs = clock.nowNs() + deadlineNs(peer, isShort);
-        peer.requestTimer().onRequest(clock.nowNs(), ackTimeoutNs);
+        peer.onRequestSent(clock.nowNs(), ackTimeoutNs);
         peer.assignSession(session.index);
         outstanding += session.length;
         openSessions++;
@@ -422,16 +421,16 @@ public final class PullRequester
             return;
         }
 
-        // The request timer keeps running, so that the delay of a late response can be measured.
-        final RequestTimer timer = session.peer.requestTimer();
+        // Keep the send time of the request, so that the delay of a late response can be measured.
+        final Peer peer = session.peer;
         counters.increment(CounterDescriptor.REQUESTS_EXPIRED);
-        timer.backOffUntil(clock.nowNs() + Formulas.backOffNs(timer.onTimeout()));
+        peer.backOffUntil(clock.nowNs() + Formulas.backOffNs(peer.onRequestTimeout()));
         release(session);
     }
 
     private void end(final Session session)
     {
-        session.peer.requestTimer().onCompleted();
+        session.peer.onRequestCompleted();
         release(session);
     }
 

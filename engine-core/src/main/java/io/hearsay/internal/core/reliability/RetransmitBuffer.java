@@ -54,7 +54,7 @@ public final class RetransmitBuffer
     private final ErrorHandler errorHandler;
     private final UnackedStream broadcast;
     private final AwaitedPeers awaitedPeers;
-    private final Holders holders;
+    private final AckMasks ackMasks;
     private final Receipts receipts;
     /** The broadcast stream at index 0, followed by reusable entries for point-to-point streams. */
     private final ArrayList<UnackedStream> streams = new ArrayList<>();
@@ -100,7 +100,7 @@ public final class RetransmitBuffer
         broadcast.begin(localNode.origin(), 1);
         streams.add(broadcast);
         awaitedPeers = new AwaitedPeers(clock, topology, peers, settings);
-        holders = new Holders(topology, rtt, log, staleBits, awaitedPeers, broadcast);
+        ackMasks = new AckMasks(topology, rtt, log, staleBits, awaitedPeers, broadcast);
         receipts = new Receipts(clock, staleBits, settings, awaitedPeers, broadcast);
         deliveryTimeoutNs = settings.get(EngineOption.DELIVERY_TIMEOUT);
         ackTimeoutNs = settings.get(EngineOption.ACK_TIMEOUT);
@@ -149,7 +149,7 @@ public final class RetransmitBuffer
         }
         else if (needsAck)
         {
-            holders.onPublished(record);
+            ackMasks.onPublished(record);
         }
         else if (!RecordDescriptor.is(log.buffer(), record, RecordDescriptor.BEST_EFFORT))
         {
@@ -230,7 +230,7 @@ public final class RetransmitBuffer
             return;
         }
 
-        final long next = Math.max(pending.from, pending == broadcast ? holders.confirmedTo(peer) + 1 : 0);
+        final long next = Math.max(pending.from, pending == broadcast ? ackMasks.confirmedTo(peer) + 1 : 0);
         int record = pending.recordFrom(Math.max(first, next));
         for (int i = 0; i < MAX_VISITED && record != NONE && last(record) <= last; i++)
         {
@@ -240,7 +240,7 @@ public final class RetransmitBuffer
             }
             if (pending == broadcast && first <= next)
             {
-                holders.confirmedTo(peer, last(record));
+                ackMasks.confirmedTo(peer, last(record));
             }
             record = pending.next(record);
         }
@@ -251,7 +251,7 @@ public final class RetransmitBuffer
         if (needsAck(record) && pending == broadcast)
         {
             isIsolated = false;
-            holders.onAckedBy(peer, record);
+            ackMasks.onAckedBy(peer, record);
             releaseIfEnough(record);
         }
         else if (needsAck(record) && pending.stream.wireId() == peer.id())
@@ -262,14 +262,14 @@ public final class RetransmitBuffer
 
     private boolean releaseIfEnough(final int record)
     {
-        final boolean isEnough = holders.isEnough(record) || isOnlyMember();
+        final boolean isEnough = ackMasks.isEnough(record) || isOnlyMember();
         if (isEnough)
         {
             release(broadcast, record);
-            final long unackedPeers = holders.unackedPeers(record);
+            final long unackedPeers = ackMasks.unackedPeers(record);
             receipts.onReleased(
                 broadcast.ageNs(record),
-                unackedPeers == Holders.ALL_PEERS ? 0 : unackedPeers,
+                unackedPeers == AckMasks.ALL_PEERS ? 0 : unackedPeers,
                 RecordDescriptor.first(log.buffer(), record),
                 last(record));
         }
@@ -312,7 +312,7 @@ public final class RetransmitBuffer
     public boolean shouldRetransmitTo(final Peer peer, final int record)
     {
         final long ageNs = broadcast.ageNs(record);
-        return (holders.unackedPeers(record) >>> peer.bit() & 1) != 0 &&
+        return (ackMasks.unackedPeers(record) >>> peer.bit() & 1) != 0 &&
             (ageNs >= ackTimeoutNs || peer.lastSeenNs() >= clock.nowNs() - ageNs);
     }
 
@@ -334,7 +334,7 @@ public final class RetransmitBuffer
     {
         int record = broadcast.length == 0 || awaitedPeers.includesAll() ?
             NONE : broadcast.recordFrom(Math.max(broadcast.spreadTo, broadcast.from));
-        for (int i = 0; i < MAX_VISITED && record != NONE && holders.isSpread(record); i++)
+        for (int i = 0; i < MAX_VISITED && record != NONE && ackMasks.isSpread(record); i++)
         {
             broadcast.spreadTo = last(record) + 1;
             if (needsAck(record))
@@ -396,7 +396,7 @@ public final class RetransmitBuffer
         pending.release(record);
         counters.add(CounterDescriptor.DELIVERY_TIMEOUTS, count(record));
         receipts.onUnconfirmed(last);
-        if (!holders.isAny(record) && !isIsolated && peers.expectsOtherNodes())
+        if (!ackMasks.isAny(record) && !isIsolated && peers.expectsOtherNodes())
         {
             markIsolated(); // This also suppresses the error below until a peer acknowledges a message.
             errorHandler.onError(new IllegalStateException(NO_ACK_ERROR));
@@ -446,7 +446,7 @@ public final class RetransmitBuffer
             log.clearUnacked(record);
         }
         broadcast.begin(localNode.origin(), 1);
-        holders.onRenewal();
+        ackMasks.onRenewal();
         unbufferedCount = 0;
     }
 

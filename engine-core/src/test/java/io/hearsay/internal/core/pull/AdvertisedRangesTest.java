@@ -43,7 +43,7 @@ class AdvertisedRangesTest
         ranges.onTimeout(origin, 3);
         ranges.retract(origin, 3, 14, 15);
         assertEquals(List.of("4: 10-20", "3: 10-13", "3: 16-20"), list());
-        final AdvertisedRange rest = origin.advertisedRanges.next().next().next();
+        final AdvertisedRange rest = origin.firstAdvertisedRange().next().next();
         assertEquals(1, rest.timeoutCount(), "a split range inherits the timeout count");
         ranges.retract(origin, 3, 1, 11);
         ranges.retract(origin, 3, 18, 100);
@@ -163,7 +163,7 @@ class AdvertisedRangesTest
             ranges.add(other, 3, i * 10 + 1, i * 10 + 5);
         }
         ranges.add(third, 3, 1, 2);
-        assertNull(third.advertisedRanges.next());
+        assertNull(third.firstAdvertisedRange());
         assertEquals(9, fixture.count(CounterDescriptor.ADVERTISED_RANGES_DROPPED));
         ranges.retract(other, 3, 3, 3); // The pool is too full to split the range, so its upper half is dropped.
         assertFalse(ranges.advertisesMissing(other, 3, 3, 5));
@@ -208,7 +208,7 @@ class AdvertisedRangesTest
     private List<String> list()
     {
         final List<String> result = new ArrayList<>();
-        for (AdvertisedRange range = origin.advertisedRanges.next(); range != null; range = range.next())
+        for (AdvertisedRange range = origin.firstAdvertisedRange(); range != null; range = range.next())
         {
             result.add(range.address() + ": " + range.first() + "-" + range.last());
         }

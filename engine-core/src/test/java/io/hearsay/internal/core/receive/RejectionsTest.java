@@ -32,8 +32,8 @@ class RejectionsTest
         }
 
         assertEquals(3, fixture.node.errors.size(), fixture.node.errors::toString);
-        assertTrue(message(0).contains(fixture.node.transport.describe(ADDRESS) + " was refused with -1"), message(0));
-        assertTrue(message(1).contains(fixture.node.transport.describe(ADDRESS) + " was refused with -3"), message(1));
+        assertTrue(message(0).contains(fixture.node.transport.describe(ADDRESS) + ": rejected with -1"), message(0));
+        assertTrue(message(1).contains(fixture.node.transport.describe(ADDRESS) + ": rejected with -3"), message(1));
         assertTrue(message(2).contains(fixture.node.transport.describe(OTHER_ADDRESS)), message(2));
     }
 

@@ -76,7 +76,7 @@ public final class PassThroughProtection implements PacketProtection
     @Override
     public String explain(final int code, final DirectBuffer packet, final int offset)
     {
-        return code == REPLAYED ? null : "was refused with " + code;
+        return code == REPLAYED ? null : "rejected with " + code;
     }
 
     @Override

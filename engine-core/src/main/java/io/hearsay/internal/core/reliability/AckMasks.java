@@ -15,7 +15,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * peers that were live at publication must acknowledge. In larger clusters, a majority of the fanout is sufficient once
  * the message has had time to propagate.
  */
-final class Holders
+final class AckMasks
 {
     /** A peer mask with all bits set, including unassigned bits. */
     static final long ALL_PEERS = -1L;
@@ -32,7 +32,7 @@ final class Holders
      */
     private final long[] confirmedTo = new long[Long.SIZE];
 
-    Holders(
+    AckMasks(
         final Topology topology,
         final RttStats rtt,
         final MessageLog log,
