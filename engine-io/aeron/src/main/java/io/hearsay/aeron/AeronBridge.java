@@ -2,7 +2,6 @@ package io.hearsay.aeron;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -220,13 +219,7 @@ public final class AeronBridge implements Agent, AutoCloseable
      */
     public Map<AeronBridgeCounter, Long> counters()
     {
-        final Map<AeronBridgeCounter, Long> values = new EnumMap<>(AeronBridgeCounter.class);
-        for (final AeronBridgeCounter counter : AeronBridgeCounter.values())
-        {
-            values.put(counter, counters.get(counter));
-        }
-
-        return values;
+        return counters.snapshot();
     }
 
     /**

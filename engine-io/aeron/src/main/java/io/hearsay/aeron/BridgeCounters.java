@@ -1,5 +1,7 @@
 package io.hearsay.aeron;
 
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
@@ -12,6 +14,16 @@ final class BridgeCounters
     long get(final AeronBridgeCounter counter)
     {
         return values.getAcquire(counter.ordinal());
+    }
+
+    Map<AeronBridgeCounter, Long> snapshot()
+    {
+        final Map<AeronBridgeCounter, Long> snapshot = new EnumMap<>(AeronBridgeCounter.class);
+        for (final AeronBridgeCounter counter : AeronBridgeCounter.values())
+        {
+            snapshot.put(counter, get(counter));
+        }
+        return snapshot;
     }
 
     void increment(final AeronBridgeCounter counter)

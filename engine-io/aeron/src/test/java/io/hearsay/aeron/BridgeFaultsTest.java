@@ -422,7 +422,8 @@ class BridgeFaultsTest
         final long[] cycles = new long[1];
         fixture.await(() -> !fixture.errors.isEmpty() && cycles[0]++ > 100, "the error");
         assertEquals(1, fixture.errors.size());
-        assertTrue(fixture.errors.get(0).getMessage().contains("no sign of life"), fixture.errors.get(0)::getMessage);
+        assertTrue(
+            fixture.errors.get(0).getMessage().contains("heartbeat timed out"), fixture.errors.get(0)::getMessage);
         fixture.takeErrors(IllegalStateException.class);
         assertEquals(0, count(bridge, AeronBridgeCounter.OFFERED));
     }

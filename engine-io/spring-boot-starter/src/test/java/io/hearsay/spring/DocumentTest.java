@@ -72,12 +72,12 @@ class DocumentTest
     void shouldListSupportedOptionsInMetadata() throws IOException
     {
         final String declared = Stream.concat(
-            Arrays.stream(EngineProperty.values()).map(option -> property(
+            Arrays.stream(EngineProperty.values()).filter(EngineProperty::isSupported).map(option -> property(
                 option.key(),
                 option.defaultValue().matches("true|false") ? Boolean.class : String.class,
                 option.defaultValue(),
                 option.explanation())),
-            Arrays.stream(EngineOption.values()).map(option -> property(
+            Arrays.stream(EngineOption.values()).filter(EngineOption::isSupported).map(option -> property(
                 option.key(),
                 option.unit() == Unit.COUNT ? Integer.class : String.class,
                 option.unit().format(option.defaultValue()),

@@ -115,6 +115,6 @@ class TrustCommandTest
         Files.write(file, new byte[TrustList.MAX_LENGTH + 2]);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
         trust(1, "list");
-        assertReported("more than the 65536 bytes");
+        assertReported("exceeds the limit of 65536 bytes");
     }
 }
