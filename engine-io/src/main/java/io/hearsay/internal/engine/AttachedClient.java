@@ -100,9 +100,9 @@ final class AttachedClient implements ClientPort
     }
 
     @Override
-    public void onSettled(final long confirmed, final long givenUp)
+    public void onSettled(final long confirmed, final long unconfirmed)
     {
-        file.settled(confirmed, givenUp);
+        file.settled(confirmed, unconfirmed);
     }
 
     @Override

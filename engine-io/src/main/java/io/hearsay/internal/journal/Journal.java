@@ -51,9 +51,9 @@ public final class Journal implements MessageJournal, AutoCloseable
     private Journal(final JournalContext context, final DirectoryLock directory) throws IOException
     {
         this.directory = directory;
-        damage = new DamageReport(context.errorHandler);
-        history = new RangeTable(context.maxOrigins, context.maxRanges);
-        stored = new StoredOrigins(context.maxOrigins);
+        damage = new DamageReport(context.errorHandler());
+        history = new RangeTable(context.maxOrigins(), context.maxRanges());
+        stored = new StoredOrigins(context.maxOrigins());
         notices = new RemovalNotices(stored);
         final Recovery recovery = Recovery.run(context, history, damage);
         final ActiveSegment active = recovery.active();
@@ -61,7 +61,7 @@ public final class Journal implements MessageJournal, AutoCloseable
         writer = new SegmentWriter(active, position);
         catalog = new SegmentCatalog(context, recovery, history, notices);
         stored.restore(recovery.segments, history);
-        sync = new JournalSync(context, catalog.forcedPosition(position), context.nanoClock.nanoTime());
+        sync = new JournalSync(context, catalog.forcedPosition(position), context.nanoClock().nanoTime());
         maintenance = new JournalMaintenance(
             context,
             writer,
@@ -70,7 +70,7 @@ public final class Journal implements MessageJournal, AutoCloseable
             sync,
             new RangeScan(readRequests, catalog, damage),
             recovery.nextFirst());
-        errorHandler = context.errorHandler;
+        errorHandler = context.errorHandler();
     }
 
     /**
@@ -87,10 +87,10 @@ public final class Journal implements MessageJournal, AutoCloseable
         try
         {
             final Journal journal = new Journal(context, directory);
-            if (!context.isManualMaintenance)
+            if (!context.isManualMaintenance())
             {
                 journal.prepare();
-                journal.start(context.host);
+                journal.start(context.host());
             }
             return journal;
         }

@@ -24,25 +24,95 @@ public final class JournalContext
     private static final int MAX_MAX_RANGES = 64 * 1024;
 
     private final Path directory;
-    int segmentLength = DEFAULT_SEGMENT_LENGTH;
-    SyncPolicy syncPolicy = SyncPolicy.INTERVAL;
-    long syncIntervalNs = EngineOption.JOURNAL_SYNC_INTERVAL.defaultValue();
-    long retainedLength = EngineOption.JOURNAL_LENGTH.defaultValue();
-    long retainedMs = Long.MAX_VALUE;
-    int maxOrigins = DEFAULT_MAX_ORIGINS;
-    int maxRanges = DEFAULT_MAX_RANGES;
-    long retryIntervalNs = TimeUnit.SECONDS.toNanos(1);
-    EpochClock epochClock = SystemEpochClock.INSTANCE;
-    NanoClock nanoClock = SystemNanoClock.INSTANCE;
-    ErrorHandler errorHandler = Throwable::printStackTrace;
-    BlockWriter blockWriter = BlockWriter::writeFully;
-    Host host = Host.REAL;
-    boolean isManualMaintenance;
+    private int segmentLength = DEFAULT_SEGMENT_LENGTH;
+    private SyncPolicy syncPolicy = SyncPolicy.INTERVAL;
+    private long syncIntervalNs = EngineOption.JOURNAL_SYNC_INTERVAL.defaultValue();
+    private long retainedLength = EngineOption.JOURNAL_LENGTH.defaultValue();
+    private long retainedMs = Long.MAX_VALUE;
+    private int maxOrigins = DEFAULT_MAX_ORIGINS;
+    private int maxRanges = DEFAULT_MAX_RANGES;
+    private long retryIntervalNs = TimeUnit.SECONDS.toNanos(1);
+    private EpochClock epochClock = SystemEpochClock.INSTANCE;
+    private NanoClock nanoClock = SystemNanoClock.INSTANCE;
+    private ErrorHandler errorHandler = Throwable::printStackTrace;
+    private BlockWriter blockWriter = BlockWriter::writeFully;
+    private Host host = Host.REAL;
+    private boolean isManualMaintenance;
 
     /** Creates a configuration for a dedicated journal directory, which is created on open if it does not exist. */
     public JournalContext(final Path directory)
     {
         this.directory = Objects.requireNonNull(directory);
+    }
+
+    int segmentLength()
+    {
+        return segmentLength;
+    }
+
+    SyncPolicy syncPolicy()
+    {
+        return syncPolicy;
+    }
+
+    long syncIntervalNs()
+    {
+        return syncIntervalNs;
+    }
+
+    long retainedLength()
+    {
+        return retainedLength;
+    }
+
+    long retainedMs()
+    {
+        return retainedMs;
+    }
+
+    int maxOrigins()
+    {
+        return maxOrigins;
+    }
+
+    int maxRanges()
+    {
+        return maxRanges;
+    }
+
+    long retryIntervalNs()
+    {
+        return retryIntervalNs;
+    }
+
+    EpochClock epochClock()
+    {
+        return epochClock;
+    }
+
+    NanoClock nanoClock()
+    {
+        return nanoClock;
+    }
+
+    ErrorHandler errorHandler()
+    {
+        return errorHandler;
+    }
+
+    BlockWriter blockWriter()
+    {
+        return blockWriter;
+    }
+
+    Host host()
+    {
+        return host;
+    }
+
+    boolean isManualMaintenance()
+    {
+        return isManualMaintenance;
     }
 
     void conclude()

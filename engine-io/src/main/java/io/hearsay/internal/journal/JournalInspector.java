@@ -143,11 +143,11 @@ public final class JournalInspector
 
     private void compare(final StoredSegment found, final StoredSegment indexed)
     {
-        if (found.endPosition != indexed.endPosition || found.recordCount != indexed.recordCount)
+        if (found.endPosition() != indexed.endPosition() || found.recordCount() != indexed.recordCount())
         {
-            damage.onDamage(found.path, 0, "The index lists " + indexed.recordCount + " records up to position " +
-                indexed.endPosition + ", but the segment has " + found.recordCount + " up to position " +
-                found.endPosition + ".");
+            damage.onDamage(found.path, 0, "The index lists " + indexed.recordCount() + " records up to position " +
+                indexed.endPosition() + ", but the segment has " + found.recordCount() + " up to position " +
+                found.endPosition() + ".");
         }
     }
 
@@ -158,12 +158,12 @@ public final class JournalInspector
         return new SegmentSummary(
             segment.path,
             segment.firstPosition,
-            segment.endPosition,
+            segment.endPosition(),
             fileLength,
-            segment.recordCount,
+            segment.recordCount(),
             segment.originCount(),
-            segment.firstMs,
-            segment.lastMs,
+            segment.firstMs(),
+            segment.lastMs(),
             isOpen ? SegmentSummary.State.OPEN : SegmentSummary.State.COMPLETE,
             damageCount);
     }

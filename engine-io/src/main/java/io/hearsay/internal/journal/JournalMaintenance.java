@@ -59,7 +59,7 @@ final class JournalMaintenance implements Agent
         this.nextFirst = nextFirst;
         preparation = new SegmentPreparation(context, catalog.spare);
         this.context = context;
-        retryNs = context.nanoClock.nanoTime();
+        retryNs = context.nanoClock().nanoTime();
     }
 
     /** Returns true if the most recent attempt to create a segment failed. Thread-safe. */
@@ -87,7 +87,7 @@ final class JournalMaintenance implements Agent
         workCount = 0;
         try
         {
-            final long nowNs = context.nanoClock.nanoTime();
+            final long nowNs = context.nanoClock().nanoTime();
             if (isOutOfMemory && memoryRetryNs - nowNs > 0)
             {
                 return;
@@ -111,10 +111,10 @@ final class JournalMaintenance implements Agent
         }
 
         isOutOfMemory = true;
-        memoryRetryNs = context.nanoClock.nanoTime() + context.retryIntervalNs;
+        memoryRetryNs = context.nanoClock().nanoTime() + context.retryIntervalNs();
         rangeScan.leaveSegment();
         tail.release();
-        context.errorHandler.onError(new IllegalStateException(
+        context.errorHandler().onError(new IllegalStateException(
             "The journal ran out of memory and will retry once before failing. Increase the heap size (-Xmx).",
             error));
     }
@@ -141,7 +141,7 @@ final class JournalMaintenance implements Agent
         for (int i = 0; i < pending.size(); i++)
         {
             final StoredSegment segment = pending.get(i);
-            if (segment.active != null && tail.isTruncated(segment) && rangeScan.isScanning(segment))
+            if (segment.active() != null && tail.isTruncated(segment) && rangeScan.isScanning(segment))
             {
                 rangeScan.leaveSegment();
             }
@@ -159,7 +159,7 @@ final class JournalMaintenance implements Agent
         {
             if (!preparation.isInProgress())
             {
-                preparation.begin(nextFirst, context.epochClock.time());
+                preparation.begin(nextFirst, context.epochClock().time());
             }
             final ActiveSegment segment = preparation.step();
             if (segment != null)
@@ -172,11 +172,11 @@ final class JournalMaintenance implements Agent
         }
         catch (final IOException ex)
         {
-            retryNs = nowNs + context.retryIntervalNs;
+            retryNs = nowNs + context.retryIntervalNs();
             if (!isDiskFull)
             {
                 isDiskFull = true;
-                context.errorHandler.onError(new IOException(
+                context.errorHandler().onError(new IOException(
                     "Journal " + context.directory() + " cannot create its next segment and will retry: " +
                     FileFailure.describe(ex) +
                     ". Journaling pauses when the current segment is full. Check the free disk space.", ex));
@@ -193,7 +193,7 @@ final class JournalMaintenance implements Agent
         for (int i = 0; i < pending.size(); i++)
         {
             final StoredSegment segment = pending.get(i);
-            if (segment.active != null && !segment.isScanned())
+            if (segment.active() != null && !segment.isScanned())
             {
                 workCount += tail.follow(segment);
                 if (!segment.isScanned())
@@ -214,11 +214,11 @@ final class JournalMaintenance implements Agent
         {
             final StoredSegment segment = pending.get(i);
             // Check isFull first, because the end offset is stable only once the segment is full.
-            if (segment.active != null && segment.active.isFull() && segment.isScanned() &&
+            if (segment.active() != null && segment.active().isFull() && segment.isScanned() &&
                 !rangeScan.isScanning(segment))
             {
                 tail.release();
-                segment.close(sync.needsForce(segment.active));
+                segment.close(sync.needsForce(segment.active()));
                 count++;
             }
         }
@@ -230,7 +230,7 @@ final class JournalMaintenance implements Agent
     private int complete()
     {
         int count = 0;
-        while (!pending.isEmpty() && pending.get(0).active == null && pending.get(0).unforcedEnd == 0)
+        while (!pending.isEmpty() && pending.get(0).active() == null && pending.get(0).unforcedEnd() == 0)
         {
             pending.remove(0);
             isIndexPending = true;
@@ -249,13 +249,13 @@ final class JournalMaintenance implements Agent
 
         isIndexFailing = !catalog.index();
         isIndexPending = isIndexFailing;
-        indexNs = nowNs + context.retryIntervalNs;
+        indexNs = nowNs + context.retryIntervalNs();
         return isIndexFailing ? 0 : 1;
     }
 
     private int applyRetention()
     {
-        final StoredSegment removed = catalog.applyRetention(context.epochClock.time());
+        final StoredSegment removed = catalog.applyRetention(context.epochClock().time());
         if (removed == null)
         {
             return 0;
@@ -284,7 +284,7 @@ final class JournalMaintenance implements Agent
     {
         for (int i = pending.size() - 1; i >= 0; i--)
         {
-            final ActiveSegment active = pending.get(i).active;
+            final ActiveSegment active = pending.get(i).active();
             if (active != null && active.endOffset() > SegmentDescriptor.HEADER_LENGTH)
             {
                 return active.endPosition();
@@ -299,8 +299,8 @@ final class JournalMaintenance implements Agent
         for (int i = 0; i < pending.size(); i++)
         {
             final StoredSegment segment = pending.get(i);
-            if (segment.active != null && !segment.isScanned() &&
-                segment.firstPosition + segment.scannedOffset < position)
+            if (segment.active() != null && !segment.isScanned() &&
+                segment.firstPosition + segment.scannedOffset() < position)
             {
                 return false;
             }
@@ -330,9 +330,10 @@ final class JournalMaintenance implements Agent
                 tail.release();
                 for (final StoredSegment segment : pending)
                 {
-                    segment.scannedOffset = segment.active == null ? segment.scannedOffset : segment.active.endOffset();
+                    segment.scannedOffset(
+                        segment.active() == null ? segment.scannedOffset() : segment.active().endOffset());
                 }
-                sync.syncAll(pending, context.nanoClock.nanoTime());
+                sync.syncAll(pending, context.nanoClock().nanoTime());
             }
             finally
             {
@@ -345,7 +346,7 @@ final class JournalMaintenance implements Agent
     {
         for (final StoredSegment segment : pending)
         {
-            CloseHelper.close(segment.active);
+            CloseHelper.close(segment.active());
         }
     }
 
@@ -361,12 +362,12 @@ final class JournalMaintenance implements Agent
         rangeScan.leaveSegment();
         rangeScan.unmap();
         releaseAll();
-        sync.syncAll(pending, context.nanoClock.nanoTime());
+        sync.syncAll(pending, context.nanoClock().nanoTime());
         complete();
         tail.release();
         closeActive();
         catalog.index();
-        CloseHelper.close(context.errorHandler, catalog.spare);
+        CloseHelper.close(context.errorHandler(), catalog.spare);
     }
 
     private void removeUnused()
@@ -382,7 +383,7 @@ final class JournalMaintenance implements Agent
             }
             catch (final IOException ex)
             {
-                context.errorHandler.onError(ex);
+                context.errorHandler().onError(ex);
             }
         }
     }

@@ -51,14 +51,14 @@ final class JournalSync
     int sync(final List<StoredSegment> pending, final long nowNs)
     {
         final boolean isEarly = nextNs - nowNs > 0;
-        if (context.syncPolicy == SyncPolicy.NONE || isFailing && isEarly)
+        if (context.syncPolicy() == SyncPolicy.NONE || isFailing && isEarly)
         {
             return 0;
         }
 
         final int count = force(pending, isEarly, nowNs);
         // Syncing a completed segment also restarts the interval, because any remaining unsynced data is recent.
-        nextNs = !isFailing && (count > 0 || !isEarly) ? nowNs + context.syncIntervalNs : nextNs;
+        nextNs = !isFailing && (count > 0 || !isEarly) ? nowNs + context.syncIntervalNs() : nextNs;
         return count;
     }
 
@@ -87,24 +87,24 @@ final class JournalSync
      */
     private boolean shouldDefer(final StoredSegment segment, final boolean isEarly)
     {
-        final ActiveSegment active = segment.active;
+        final ActiveSegment active = segment.active();
         if (active == null)
         {
             return false;
         }
 
-        return active.isFull() ? !segment.isScanned() : context.syncPolicy == SyncPolicy.INTERVAL && isEarly;
+        return active.isFull() ? !segment.isScanned() : context.syncPolicy() == SyncPolicy.INTERVAL && isEarly;
     }
 
     private boolean needsForce(final StoredSegment segment)
     {
-        return segment.active == null ? segment.unforcedEnd > 0 : isDirty(segment.active);
+        return segment.active() == null ? segment.unforcedEnd() > 0 : isDirty(segment.active());
     }
 
     /** Returns true if a full segment must be synced to disk after it is unmapped. */
     boolean needsForce(final ActiveSegment active)
     {
-        return context.syncPolicy != SyncPolicy.NONE && isDirty(active);
+        return context.syncPolicy() != SyncPolicy.NONE && isDirty(active);
     }
 
     private boolean isDirty(final ActiveSegment active)
@@ -117,12 +117,12 @@ final class JournalSync
     {
         try
         {
-            final ActiveSegment active = segment.active;
+            final ActiveSegment active = segment.active();
             if (active == null)
             {
                 forceFile(segment.path);
-                syncedPosition = segment.unforcedEnd;
-                segment.unforcedEnd = 0;
+                syncedPosition = segment.unforcedEnd();
+                segment.unforcedEnd(0);
             }
             else
             {
@@ -136,11 +136,11 @@ final class JournalSync
         catch (final IOException ex)
         {
             failureCount = failureCount + 1;
-            nextNs = nowNs + context.retryIntervalNs;
+            nextNs = nowNs + context.retryIntervalNs();
             if (!isFailing)
             {
                 isFailing = true;
-                context.errorHandler.onError(ex);
+                context.errorHandler().onError(ex);
             }
             return false;
         }

@@ -12,8 +12,8 @@ import io.hearsay.internal.core.spi.MessageJournal.RangeHandler;
 final class OriginRanges
 {
     /** Links in the circular LRU list of the owning {@link RangeTable}. */
-    OriginRanges older = this;
-    OriginRanges newer = this;
+    private OriginRanges older = this;
+    private OriginRanges newer = this;
 
     final long origin;
     private long[] bounds = new long[2];
@@ -22,6 +22,31 @@ final class OriginRanges
     OriginRanges(final long origin)
     {
         this.origin = origin;
+    }
+
+    OriginRanges older()
+    {
+        return older;
+    }
+
+    OriginRanges newer()
+    {
+        return newer;
+    }
+
+    /** Inserts this entry as the newest entry of the LRU list that has the given sentinel. */
+    void link(final OriginRanges sentinel)
+    {
+        older = sentinel.older;
+        newer = sentinel;
+        sentinel.older.newer = this;
+        sentinel.older = this;
+    }
+
+    void unlink()
+    {
+        older.newer = newer;
+        newer.older = older;
     }
 
     int count()

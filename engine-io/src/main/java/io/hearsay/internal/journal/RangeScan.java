@@ -147,7 +147,7 @@ final class RangeScan
 
         segment = candidate;
         final long hint = hints.get(SecretHash.mix(origin));
-        startOffset = hint > candidate.firstPosition && hint < candidate.endPosition ?
+        startOffset = hint > candidate.firstPosition && hint < candidate.endPosition() ?
             (int)(hint - candidate.firstPosition) : SegmentDescriptor.HEADER_LENGTH;
         isWrapped = false;
         cursor.wrap(memory, candidate.firstPosition, startOffset);
@@ -156,9 +156,9 @@ final class RangeScan
 
     private SegmentMemory memoryOf(final StoredSegment candidate)
     {
-        if (candidate.active != null && !candidate.active.isLost())
+        if (candidate.active() != null && !candidate.active().isLost())
         {
-            return candidate.active.memory;
+            return candidate.active().memory;
         }
         if (mappedSegment == candidate)
         {
@@ -185,7 +185,7 @@ final class RangeScan
      */
     private boolean find()
     {
-        if (cursor.nextPosition() >= segment.endPosition || isWrapped && cursor.nextOffset() >= startOffset)
+        if (cursor.nextPosition() >= segment.endPosition() || isWrapped && cursor.nextOffset() >= startOffset)
         {
             if (isWrapped || startOffset == SegmentDescriptor.HEADER_LENGTH)
             {
@@ -208,7 +208,7 @@ final class RangeScan
             return true;
         }
 
-        cursor.moveTo((int)(segment.endPosition - segment.firstPosition));
+        cursor.moveTo((int)(segment.endPosition() - segment.firstPosition));
         return true;
     }
 

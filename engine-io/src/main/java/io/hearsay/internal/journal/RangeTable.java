@@ -38,20 +38,20 @@ final class RangeTable
 
     void add(final long origin, final long first, final long last)
     {
-        OriginRanges ranges = sentinel.older;
+        OriginRanges ranges = sentinel.older();
         if (ranges == sentinel || ranges.origin != origin)
         {
             ranges = byOrigin.get(SecretHash.mix(origin));
             if (ranges == null)
             {
                 ranges = new OriginRanges(origin);
-                link(ranges); // Link the entry first, because growing the map may throw an OutOfMemoryError.
+                ranges.link(sentinel); // Link the entry first, because growing the map may throw an OutOfMemoryError.
                 byOrigin.put(SecretHash.mix(origin), ranges);
             }
             else
             {
-                unlink(ranges);
-                link(ranges);
+                ranges.unlink();
+                ranges.link(sentinel);
             }
         }
 
@@ -61,28 +61,14 @@ final class RangeTable
             closedHoleCount = closedHoleCount + 1;
         }
         total += ranges.count() - before;
-        while (byOrigin.size() > maxOrigins || total > maxTotal && sentinel.newer != sentinel.older)
+        while (byOrigin.size() > maxOrigins || total > maxTotal && sentinel.newer() != sentinel.older())
         {
-            final OriginRanges oldest = sentinel.newer;
+            final OriginRanges oldest = sentinel.newer();
             total -= oldest.count();
             byOrigin.remove(SecretHash.mix(oldest.origin));
-            unlink(oldest);
+            oldest.unlink();
             evictedCount = evictedCount + 1;
         }
-    }
-
-    private void link(final OriginRanges ranges)
-    {
-        ranges.older = sentinel.older;
-        ranges.newer = sentinel;
-        sentinel.older.newer = ranges;
-        sentinel.older = ranges;
-    }
-
-    private static void unlink(final OriginRanges ranges)
-    {
-        ranges.older.newer = ranges.newer;
-        ranges.newer.older = ranges.older;
     }
 
     RangeTable emptyCopy()
@@ -113,7 +99,7 @@ final class RangeTable
     List<OriginRanges> byAge()
     {
         final List<OriginRanges> all = new ArrayList<>(size());
-        for (OriginRanges ranges = sentinel.newer; ranges != sentinel; ranges = ranges.newer)
+        for (OriginRanges ranges = sentinel.newer(); ranges != sentinel; ranges = ranges.newer())
         {
             all.add(ranges);
         }

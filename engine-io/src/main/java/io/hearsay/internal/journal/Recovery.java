@@ -67,7 +67,7 @@ final class Recovery
             try
             {
                 final StoredSegment segment = SegmentIndex.read(index.getValue(), index.getKey());
-                segment.index.forEachInHistory(history::add);
+                segment.index().forEachInHistory(history::add);
                 nextFirst = segment.nextPosition();
                 return segment.firstPosition;
             }
@@ -142,8 +142,8 @@ final class Recovery
         final long length = Files.isRegularFile(path, NOFOLLOW_LINKS) ? Files.size(path) : 0;
         final StoredSegment segment =
             new StoredSegment(path, first, (int)Math.min(length, SegmentDescriptor.MAX_LENGTH), history.emptyCopy());
-        segment.lastMs = Files.getLastModifiedTime(path, NOFOLLOW_LINKS).toMillis();
-        segment.isReadable = false;
+        segment.lastMs(Files.getLastModifiedTime(path, NOFOLLOW_LINKS).toMillis());
+        segment.isReadable(false);
         // The length of the unreadable segment is unknown, so assume the maximum to avoid reusing its positions.
         nextFirst = Math.max(nextFirst, first + SegmentDescriptor.MAX_LENGTH);
         segments.addLast(segment);
@@ -190,8 +190,8 @@ final class Recovery
         segments.addLast(segment);
         if (files.lastKey() == file.firstPosition() && !file.isTruncated() && isOpen(end, file))
         {
-            segment.scannedOffset = scan.endOffset();
-            segment.active = reopen(file, scan.endOffset(), end == RecordCursor.TORN);
+            segment.scannedOffset(scan.endOffset());
+            segment.active(reopen(file, scan.endOffset(), end == RecordCursor.TORN));
         }
         else
         {
@@ -247,7 +247,7 @@ final class Recovery
     /** Returns the segment in which appending resumes, or null if a new segment must be created. */
     ActiveSegment active()
     {
-        return segments.isEmpty() ? null : segments.getLast().active;
+        return segments.isEmpty() ? null : segments.getLast().active();
     }
 
     /** Returns the first position of the next segment, which follows every position used so far. */

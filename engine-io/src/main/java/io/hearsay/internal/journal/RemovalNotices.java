@@ -44,7 +44,7 @@ final class RemovalNotices
             segment = removed;
             next = 0;
         }
-        final SegmentIndex index = removed.index;
+        final SegmentIndex index = removed.index();
         while (index != null && next < index.count())
         {
             message.putLong(ORIGIN_OFFSET, index.origin(next));

@@ -29,7 +29,7 @@ final class SegmentCatalog
     SegmentCatalog(
         final JournalContext context, final Recovery recovery, final RangeTable history, final RemovalNotices notices)
     {
-        spare = new SpareFile(context.segmentLength);
+        spare = new SpareFile(context.segmentLength());
         this.context = context;
         this.history = history;
         this.notices = notices;
@@ -39,11 +39,11 @@ final class SegmentCatalog
         for (final StoredSegment segment : segments)
         {
             sum += segment.length;
-            if (segment.active == null && !segment.isIndexed() && context.isForced())
+            if (segment.active() == null && !segment.isIndexed() && context.isForced())
             {
-                segment.unforcedEnd = segment.endPosition;
+                segment.unforcedEnd(segment.endPosition());
             }
-            if (segment.active != null || segment.unforcedEnd > 0)
+            if (segment.active() != null || segment.unforcedEnd() > 0)
             {
                 pending.add(segment);
             }
@@ -76,7 +76,7 @@ final class SegmentCatalog
     {
         final StoredSegment segment =
             new StoredSegment(active.path, active.firstPosition, active.length, history.emptyCopy());
-        segment.active = active;
+        segment.active(active);
         pending.add(segment);
         segments.addLast(segment);
         totalLength = totalLength + segment.length;
@@ -95,7 +95,7 @@ final class SegmentCatalog
     {
         for (final StoredSegment segment : segments)
         {
-            if (!segment.isIndexed() && segment.active == null && segment.unforcedEnd == 0 && !write(segment))
+            if (!segment.isIndexed() && segment.active() == null && segment.unforcedEnd() == 0 && !write(segment))
             {
                 return false;
             }
@@ -122,7 +122,7 @@ final class SegmentCatalog
             if (!isIndexFailing)
             {
                 isIndexFailing = true;
-                context.errorHandler.onError(ex);
+                context.errorHandler().onError(ex);
             }
             return false;
         }
@@ -135,8 +135,8 @@ final class SegmentCatalog
     StoredSegment applyRetention(final long nowMs)
     {
         final StoredSegment oldest = segments.peekFirst();
-        if (oldest == null || !oldest.isIndexed() || oldest.active != null ||
-            totalLength <= context.retainedLength && nowMs - oldest.lastMs <= context.retainedMs)
+        if (oldest == null || !oldest.isIndexed() || oldest.active() != null ||
+            totalLength <= context.retainedLength() && nowMs - oldest.lastMs() <= context.retainedMs())
         {
             return null;
         }
@@ -150,7 +150,7 @@ final class SegmentCatalog
         catch (final IOException ex)
         {
             // Remove the segment anyway. The agent may then request removed messages, which the responses will omit.
-            context.errorHandler.onError(ex);
+            context.errorHandler().onError(ex);
         }
 
         segments.removeFirst();
@@ -170,7 +170,7 @@ final class SegmentCatalog
             }
             final Path index = context.directory().resolve(SegmentDescriptor.indexName(segment.firstPosition));
             final StoredSegment next = segments.peekFirst();
-            if (next != null && next.isIndexed() && next.isReadable)
+            if (next != null && next.isIndexed() && next.isReadable())
             {
                 Files.deleteIfExists(index);
             }
@@ -181,7 +181,7 @@ final class SegmentCatalog
         }
         catch (final IOException ex)
         {
-            context.errorHandler.onError(ex);
+            context.errorHandler().onError(ex);
         }
     }
 }

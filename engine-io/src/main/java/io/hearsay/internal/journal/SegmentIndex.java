@@ -90,13 +90,13 @@ final class SegmentIndex
             out.writeInt(VERSION);
             out.writeInt(segment.length);
             out.writeLong(segment.firstPosition);
-            out.writeLong(segment.endPosition);
-            out.writeLong(segment.firstMs);
-            out.writeLong(segment.lastMs);
-            out.writeLong(segment.recordCount);
-            out.writeInt(segment.ranges.total());
+            out.writeLong(segment.endPosition());
+            out.writeLong(segment.firstMs());
+            out.writeLong(segment.lastMs());
+            out.writeLong(segment.recordCount());
+            out.writeInt(segment.ranges().total());
             out.writeInt(history.total());
-            for (final OriginRanges ranges : segment.ranges.sorted())
+            for (final OriginRanges ranges : segment.ranges().sorted())
             {
                 write(out, ranges);
             }
@@ -118,7 +118,7 @@ final class SegmentIndex
         }
 
         Files.move(temporary, path, ATOMIC_MOVE, REPLACE_EXISTING);
-        return read(path, segment.firstPosition).index;
+        return read(path, segment.firstPosition).index();
     }
 
     private static void write(final DataOutputStream out, final OriginRanges ranges) throws IOException
@@ -161,10 +161,10 @@ final class SegmentIndex
 
             final StoredSegment segment = new StoredSegment(
                 path.resolveSibling(SegmentDescriptor.segmentName(firstPosition)), firstPosition, length, null);
-            segment.endPosition = end;
-            segment.firstMs = header.getLong(FIRST_MS_OFFSET, BIG_ENDIAN);
-            segment.lastMs = header.getLong(LAST_MS_OFFSET, BIG_ENDIAN);
-            segment.recordCount = header.getLong(RECORDS_OFFSET, BIG_ENDIAN);
+            segment.endPosition(end);
+            segment.firstMs(header.getLong(FIRST_MS_OFFSET, BIG_ENDIAN));
+            segment.lastMs(header.getLong(LAST_MS_OFFSET, BIG_ENDIAN));
+            segment.recordCount(header.getLong(RECORDS_OFFSET, BIG_ENDIAN));
             final SegmentIndex index = new SegmentIndex(path, stored, known);
             index.check(channel, header);
             segment.indexed(index);

@@ -43,7 +43,7 @@ final class SegmentPreparation implements AutoCloseable
     SegmentPreparation(final JournalContext context, final SpareFile spare)
     {
         this.context = context;
-        length = context.segmentLength;
+        length = context.segmentLength();
         this.spare = spare;
     }
 
@@ -119,7 +119,7 @@ final class SegmentPreparation implements AutoCloseable
         {
             SegmentDescriptor.putHeader(new UnsafeBuffer(block), firstPosition, length, createdMs);
         }
-        context.blockWriter.write(channel, block, written);
+        context.blockWriter().write(channel, block, written);
         if (written == 0)
         {
             new UnsafeBuffer(block).setMemory(0, SegmentDescriptor.HEADER_LENGTH, (byte)0);

@@ -22,11 +22,11 @@ final class SegmentTail
     /** Scans a bounded number of newly appended records. Returns the number of bytes scanned. */
     int follow(final StoredSegment stored)
     {
-        final ActiveSegment active = stored.active;
+        final ActiveSegment active = stored.active();
         if (stored != segment)
         {
             segment = stored;
-            cursor.wrap(active.memory, stored.firstPosition, stored.scannedOffset);
+            cursor.wrap(active.memory, stored.firstPosition, stored.scannedOffset());
         }
 
         final int from = cursor.nextOffset();
@@ -38,7 +38,7 @@ final class SegmentTail
             {
                 segment.onRecord(cursor, history);
                 // Advance the offset last, so that the record is scanned again after an OutOfMemoryError.
-                segment.scannedOffset = cursor.nextOffset();
+                segment.scannedOffset(cursor.nextOffset());
             }
             else
             {
@@ -53,7 +53,7 @@ final class SegmentTail
             }
         }
 
-        stored.scannedOffset = cursor.nextOffset();
+        stored.scannedOffset(cursor.nextOffset());
         return cursor.nextOffset() - from;
     }
 
@@ -63,14 +63,14 @@ final class SegmentTail
      */
     boolean isTruncated(final StoredSegment stored)
     {
-        if (!stored.active.isLost() && stored.active.memory.isTruncated())
+        if (!stored.active().isLost() && stored.active().memory.isTruncated())
         {
-            stored.active.markLost();
+            stored.active().markLost();
             damage.onDamage(
                 stored.path, 0, "The file was truncated while the journal was writing to it. Its records are lost.");
         }
 
-        return stored.active.isLost();
+        return stored.active().isLost();
     }
 
     /** Drops the reference to the current segment before it is unmapped. */

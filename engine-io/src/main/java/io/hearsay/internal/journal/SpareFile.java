@@ -35,7 +35,7 @@ final class SpareFile implements AutoCloseable
     /** Renames a removed segment's file to keep it for reuse. Returns false if the caller must delete it instead. */
     boolean keep(final StoredSegment segment)
     {
-        if (path != null || !segment.isReadable || !isUsable(segment.path))
+        if (path != null || !segment.isReadable() || !isUsable(segment.path))
         {
             return false;
         }

@@ -14,22 +14,22 @@ final class StoredSegment
     final long firstPosition;
     final int length;
     /** The sequence ranges in the segment, or null once they have been written to the index. */
-    RangeTable ranges;
+    private RangeTable ranges;
     /** The segment's index, or null until the segment is complete and indexed. */
-    SegmentIndex index;
+    private SegmentIndex index;
     /** The writable mapping, or null once the segment is full and all its records have been scanned. */
-    ActiveSegment active;
+    private ActiveSegment active;
     /** False if the segment header is invalid, in which case the contents are ignored. */
-    boolean isReadable = true;
+    private boolean isReadable = true;
     /** The journal position after the last scanned record. */
-    long endPosition;
+    private long endPosition;
     /** The position up to which this unmapped segment still has to be synced to disk, or 0 if no sync is needed. */
-    long unforcedEnd;
+    private long unforcedEnd;
     /** The offset up to which the segment's records have been scanned. */
-    int scannedOffset = SegmentDescriptor.HEADER_LENGTH;
-    long firstMs;
-    long lastMs;
-    long recordCount;
+    private int scannedOffset = SegmentDescriptor.HEADER_LENGTH;
+    private long firstMs;
+    private long lastMs;
+    private long recordCount;
 
     /** Creates the metadata of an empty segment. The range table collects its sequence ranges until it is indexed. */
     StoredSegment(final Path path, final long firstPosition, final int length, final RangeTable ranges)
@@ -39,6 +39,96 @@ final class StoredSegment
         this.length = length;
         endPosition = firstPosition + SegmentDescriptor.HEADER_LENGTH;
         this.ranges = ranges;
+    }
+
+    RangeTable ranges()
+    {
+        return ranges;
+    }
+
+    SegmentIndex index()
+    {
+        return index;
+    }
+
+    ActiveSegment active()
+    {
+        return active;
+    }
+
+    void active(final ActiveSegment value)
+    {
+        active = value;
+    }
+
+    boolean isReadable()
+    {
+        return isReadable;
+    }
+
+    void isReadable(final boolean value)
+    {
+        isReadable = value;
+    }
+
+    long endPosition()
+    {
+        return endPosition;
+    }
+
+    void endPosition(final long value)
+    {
+        endPosition = value;
+    }
+
+    long unforcedEnd()
+    {
+        return unforcedEnd;
+    }
+
+    void unforcedEnd(final long value)
+    {
+        unforcedEnd = value;
+    }
+
+    int scannedOffset()
+    {
+        return scannedOffset;
+    }
+
+    void scannedOffset(final int value)
+    {
+        scannedOffset = value;
+    }
+
+    long firstMs()
+    {
+        return firstMs;
+    }
+
+    void firstMs(final long value)
+    {
+        firstMs = value;
+    }
+
+    long lastMs()
+    {
+        return lastMs;
+    }
+
+    void lastMs(final long value)
+    {
+        lastMs = value;
+    }
+
+    long recordCount()
+    {
+        return recordCount;
+    }
+
+    void recordCount(final long value)
+    {
+        recordCount = value;
     }
 
     /** Adds the cursor's current record to this metadata, and to the deduplication history unless that is null. */

@@ -28,9 +28,9 @@ final class UdpChannel
     /** The remote address, or null for the unconnected channel. */
     final InetSocketAddress peer;
     /** The datagrams queued for the next GSO send. Null until the first datagram is queued. */
-    DatagramBatch batch;
+    private DatagramBatch batch;
     /** True if GRO is enabled, in which case one read may return several coalesced datagrams. */
-    boolean isGroEnabled;
+    private boolean isGroEnabled;
     private int unreachableCount;
     private int readyAt = -1;
     private boolean isBusy;
@@ -40,6 +40,21 @@ final class UdpChannel
         this.channel = channel;
         this.address = address;
         this.peer = peer;
+    }
+
+    DatagramBatch batch()
+    {
+        return batch;
+    }
+
+    void batch(final DatagramBatch value)
+    {
+        batch = value;
+    }
+
+    boolean isGroEnabled()
+    {
+        return isGroEnabled;
     }
 
     /** Opens the unconnected channel. It binds without SO_REUSEPORT, so that a port conflict is detected. */

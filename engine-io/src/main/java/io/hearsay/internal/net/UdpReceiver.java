@@ -135,7 +135,7 @@ final class UdpReceiver
     private int dispatch(final UdpChannel channel, final int address, final PacketHandler handler)
     {
         final int end = byteBuffer.position();
-        final int length = channel.isGroEnabled ? inferSegmentLength(buffer, end) : end;
+        final int length = channel.isGroEnabled() ? inferSegmentLength(buffer, end) : end;
         if (length > PacketFlyweight.MAX_PACKET_LENGTH)
         {
             counters.increment(TRANSPORT_TRUNCATED);

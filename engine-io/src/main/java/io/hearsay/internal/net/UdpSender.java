@@ -102,7 +102,7 @@ final class UdpSender
     /** Flushes a channel that is about to be closed. Datagrams that cannot be sent are counted and dropped. */
     void onClosing(final UdpChannel channel)
     {
-        final DatagramBatch batch = channel.batch;
+        final DatagramBatch batch = channel.batch();
         if (batch == null)
         {
             return;
@@ -143,12 +143,12 @@ final class UdpSender
 
     private DatagramBatch batchOf(final UdpChannel channel)
     {
-        if (channel.batch == null)
+        if (channel.batch() == null)
         {
-            channel.batch = new DatagramBatch(channel.channel, maxGsoSegments, maxDatagramLength);
+            channel.batch(new DatagramBatch(channel.channel, maxGsoSegments, maxDatagramLength));
         }
 
-        return channel.batch;
+        return channel.batch();
     }
 
     private void enqueue(final UdpChannel channel)
@@ -163,7 +163,7 @@ final class UdpSender
     /** Sends the datagrams queued for a channel. Returns false if they remain queued because of back pressure. */
     private boolean flush(final UdpChannel channel)
     {
-        final DatagramBatch batch = channel.batch;
+        final DatagramBatch batch = channel.batch();
         final int count = batch.count();
         if (count == 0)
         {
@@ -214,9 +214,9 @@ final class UdpSender
         try
         {
             final int length = datagram.remaining();
-            if (channel.batch != null)
+            if (channel.batch() != null)
             {
-                channel.batch.prepareSingleSend(length);
+                channel.batch().prepareSingleSend(length);
             }
             return resultOf(
                 target == null ? channel.channel.write(datagram) : channel.channel.send(datagram, target), length);

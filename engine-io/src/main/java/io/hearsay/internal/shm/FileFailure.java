@@ -31,7 +31,7 @@ public final class FileFailure
         {
             // Operating system messages are capitalized and need a colon after the file name. Hearsay's lowercase
             // messages continue a sentence whose subject is the file name.
-            return (Character.isUpperCase(reason.charAt(0)) || reason.startsWith("there ") ? ": " : " ") + reason;
+            return (Character.isUpperCase(reason.charAt(0)) ? ": " : " ") + reason;
         }
 
         return ex instanceof AccessDeniedException ? ": permission denied" :

@@ -129,7 +129,7 @@ final class FuzzedEngine
             final boolean isExpected = error instanceof IOException || error instanceof IllegalArgumentException ||
                 // The fuzzer may overwrite the response buffer's positions.
                 error instanceof IndexOutOfBoundsException ||
-                error instanceof IllegalStateException && message.matches(".*(nonsense|corrupt).*") ||
+                error instanceof IllegalStateException && message.matches(".*corrupt.*") ||
                 message.startsWith("No other node "); // The engine has no peers, so it may report that it is isolated.
             if (!isExpected)
             {

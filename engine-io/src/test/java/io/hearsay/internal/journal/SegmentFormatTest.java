@@ -95,12 +95,12 @@ class SegmentFormatTest
     {
         final StoredSegment segment =
             new StoredSegment(directory.resolve("0000000000100000.journal"), 1 << 20, 1 << 20, new RangeTable(3, 3));
-        segment.endPosition = (1 << 20) + 0x120;
-        segment.firstMs = 5;
-        segment.lastMs = 6;
-        segment.recordCount = 7;
-        segment.ranges.add(2, 4, 5);
-        segment.ranges.add(1, 9, 9);
+        segment.endPosition((1 << 20) + 0x120);
+        segment.firstMs(5);
+        segment.lastMs(6);
+        segment.recordCount(7);
+        segment.ranges().add(2, 4, 5);
+        segment.ranges().add(1, 9, 9);
         final RangeTable history = new RangeTable(3, 3);
         history.add(2, 1, 3);
         history.add(2, 5, 7);
@@ -117,10 +117,10 @@ class SegmentFormatTest
             "0000000000000002" + "0000000000000005" + "0000000000000007";
         assertEquals(expected, hex(bytes, 0, bytes.length - 4));
         final StoredSegment read = SegmentIndex.read(directory.resolve("0000000000100000.index"), 1 << 20);
-        assertEquals(7, read.recordCount);
+        assertEquals(7, read.recordCount());
         assertEquals(2, read.originCount());
         final RangeTable known = new RangeTable(3, 3);
-        read.index.forEachInHistory(known::add);
+        read.index().forEachInHistory(known::add);
         assertEquals(7, known.get(2).highest());
         for (int i = 0; i < bytes.length; i++)
         {
@@ -154,7 +154,7 @@ class SegmentFormatTest
         final StoredSegment segment = new StoredSegment(
             directory.resolve("0000000000100000.journal"), 1 << 20, 1 << 20, ranges);
         segment.indexed(SegmentIndex.write(segment, ranges, false));
-        assertNull(segment.ranges);
+        assertNull(segment.ranges());
         assertEquals(ranges.size(), segment.originCount());
         for (final OriginRanges expected : ranges.byAge())
         {
@@ -178,9 +178,9 @@ class SegmentFormatTest
             directory.resolve("0000000000100000.journal"), 1 << 20, 1 << 20, new RangeTable(100, 100));
         for (int i = 0; i < 30; i++)
         {
-            segment.ranges.add(i % 5, 1 + 2 * i, 1 + 2 * i);
+            segment.ranges().add(i % 5, 1 + 2 * i, 1 + 2 * i);
         }
-        SegmentIndex.write(segment, segment.ranges, false);
+        SegmentIndex.write(segment, segment.ranges(), false);
         final byte[] bytes = Files.readAllBytes(file);
         int rejectedCount = 0;
         for (int offset = 0; offset < bytes.length - 4; offset += 4)
@@ -203,7 +203,7 @@ class SegmentFormatTest
             final StoredSegment segment = SegmentIndex.read(file, 1 << 20);
             final RangeTable all = new RangeTable(100, 100);
             segment.forEach(all::add);
-            segment.index.forEachInHistory(all::add);
+            segment.index().forEachInHistory(all::add);
             for (int origin = -1; origin < 7; origin++)
             {
                 segment.countWithin(origin, 1, Long.MAX_VALUE);
