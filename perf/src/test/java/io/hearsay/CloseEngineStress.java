@@ -105,6 +105,7 @@ public final class CloseEngineStress
         private final UnsafeBuffer message = new UnsafeBuffer(ByteBuffer.allocateDirect(MESSAGE_LENGTH));
         private long accepted;
         private long received;
+        private long lastSequence;
         private int corrupt;
 
         final void publishUntilClosed()
@@ -112,6 +113,7 @@ public final class CloseEngineStress
             long result = 0;
             while (result != GossipClient.CLOSED && result != GossipClient.NOT_CONNECTED)
             {
+                message.putLong(0, accepted + 1);
                 result = client.offer(message, 0, MESSAGE_LENGTH);
                 accepted += result > 0 ? 1 : 0;
                 client.poll(this::onMessage, 10);
@@ -122,7 +124,10 @@ public final class CloseEngineStress
             final DirectBuffer buffer, final int offset, final int length, final MessageHeader header)
         {
             received++;
-            corrupt += header.sequence() == received && length == MESSAGE_LENGTH ? 0 : 1;
+            // Member entries also use sequences, so a counter in the payload detects losses and duplicates.
+            final boolean isNext = length == MESSAGE_LENGTH && buffer.getLong(offset) == received;
+            corrupt += isNext && header.sequence() > lastSequence ? 0 : 1;
+            lastSequence = header.sequence();
         }
 
         /** Returns the number of accepted messages that were neither published nor counted as abandoned. */

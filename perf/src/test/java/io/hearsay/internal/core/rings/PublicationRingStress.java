@@ -200,11 +200,11 @@ public final class PublicationRingStress
     @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "the claim was skipped and the next record was read")
     @Outcome(expect = Expect.FORBIDDEN, desc = "a record was lost, duplicated or corrupted")
     @State
-    public static class CommitOfAClaimThatIsSkipped extends Drained
+    public static class CommitOfSkippedClaim extends Drained
     {
         private final int index = ring.tryClaim(PublicationDescriptor.MESSAGE_TYPE_ID, MESSAGE_LENGTH);
 
-        public CommitOfAClaimThatIsSkipped()
+        public CommitOfSkippedClaim()
         {
             for (int i = 0; i < MESSAGE_LENGTH; i += Long.BYTES)
             {

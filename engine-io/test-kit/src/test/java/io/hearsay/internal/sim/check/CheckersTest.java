@@ -98,7 +98,7 @@ class CheckersTest
             case JOURNAL_REDELIVERY -> () -> deliverToLaterProcess(a);
             case FALSE_RECEIPT -> this::confirmDuringPartition;
             case LATE_COMPLETION -> () -> request().fail(nowNs + 5 * SECOND_NS, "timed out");
-            case NEEDLESS_FAILURE -> () -> request().fail(nowNs, "refused");
+            case NEEDLESS_FAILURE -> () -> request().fail(nowNs, "rejected");
             case WRONG_RESPONSE -> () -> request().succeed(nowNs, "another payload");
             case LEAKED_THREAD -> () -> b.onThreadsAfterClose(1);
             case REPLICAS_DIVERGED -> () -> tableOfA.put("key", write(Operation.Type.PUT).payload());
