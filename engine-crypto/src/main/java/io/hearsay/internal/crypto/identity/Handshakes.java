@@ -119,7 +119,7 @@ public final class Handshakes implements SenderKeys
     @Override
     public int localKeyId()
     {
-        return nodeKeys.ownKeyId();
+        return nodeKeys.localKeyId();
     }
 
     @Override

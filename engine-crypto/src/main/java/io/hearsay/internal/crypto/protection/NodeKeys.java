@@ -50,7 +50,7 @@ public final class NodeKeys implements AutoCloseable
         active = newest;
     }
 
-    public int ownKeyId()
+    public int localKeyId()
     {
         return newest.id();
     }

@@ -147,7 +147,7 @@ class NodeProtectionTest
         bobsKeys.put(ALICE, late);
         assertEquals(BODY_LENGTH, sealed(ALICE).open(bob, true), "the displaced key must still be accepted");
         distributeKeys();
-        assertEquals(alicesKeys.ownKeyId(), bobsKeys.keyId(ALICE));
+        assertEquals(alicesKeys.localKeyId(), bobsKeys.keyId(ALICE));
         assertEquals(BODY_LENGTH, sealed(ALICE).open(bob, true));
     }
 
@@ -166,7 +166,7 @@ class NodeProtectionTest
             count += bobsKeys.keyId(ALICE + (i << 8)) == SenderKeys.NO_KEY ? 0 : 1;
         }
         assertEquals(8, count);
-        assertEquals(alicesKeys.ownKeyId(), bobsKeys.keyId(ALICE + (99 << 8)));
+        assertEquals(alicesKeys.localKeyId(), bobsKeys.keyId(ALICE + (99 << 8)));
     }
 
     @Test
