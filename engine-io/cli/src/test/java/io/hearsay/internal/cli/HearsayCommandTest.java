@@ -55,14 +55,15 @@ class HearsayCommandTest
         assertUsageError("--bogus", "node", "--bogus");
         assertUsageError("--topic", "node", "--insecure", "--topic", "99999999999");
         assertUsageError("exclusive", "node", "--insecure", "--key-file", "x");
-        assertUsageError("no key", "node", "--bind", "127.0.0.1:0");
+        assertUsageError("No cluster key", "node", "--bind", "127.0.0.1:0");
         assertUsageError("ROT13", "node", "--insecure", "--algorithm", "ROT13");
         assertUsageError("'here'", "node", "--insecure", "--discovery", "127.0.0.1:7402,here");
         assertUsageError("'here:0'", "node", "--insecure", "--discovery", "here:0");
         assertUsageError("FILE", "keygen");
         assertUsageError("ROT13", "node", "--insecure", "--accepted-algorithms", "ROT13");
         assertUsageError("hearsay.acceptedAlgorithms=NONE", "node", "--key-file", "a", "--accepted-algorithms", "NONE");
-        assertUsageError("a: there is no", "node", "--bind", "127.0.0.1:0", "--key-file", "a,b", "--key-file", "c");
+        assertUsageError(
+            "a: The key file does not exist", "node", "--bind", "127.0.0.1:0", "--key-file", "a,b", "--key-file", "c");
         assertUsageError("key FILE", "keys", "add");
         assertUsageError("FILE", "keys", "id");
         assertUsageError("KEY", "keys", "use");
@@ -164,7 +165,7 @@ class HearsayCommandTest
         KeyFile.generate(Path.of(second));
 
         assertUsageError(
-            "third: there is no such", "node", "--bind", "127.0.0.1:0", "--key-file", first + "," + second,
+            "third: The key file does not exist", "node", "--bind", "127.0.0.1:0", "--key-file", first + "," + second,
             "--key-file", directory.resolve("third").toString());
     }
 

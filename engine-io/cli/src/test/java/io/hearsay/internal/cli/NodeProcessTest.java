@@ -219,7 +219,9 @@ class NodeProcessTest
         final String line = processes.run(1, append(node, file.toString()));
         assertTrue(line.startsWith("hearsay: Cannot open journal " + file + ": ") && line.lines().count() == 1, line);
         final String none = processes.run(1, append(node, "/proc/none"));
-        assertTrue(none.startsWith("hearsay: journal /proc/none: /proc/none cannot be created: "), none);
+        assertTrue(
+            none.startsWith("hearsay: Cannot open journal /proc/none: /proc/none: The directory cannot be created: "),
+            none);
         assertFalse(Files.exists(directory.resolve("b")));
     }
 
