@@ -27,7 +27,6 @@ final class TextLayout
     {
         final TextTable table = TextTable.forColumns(Help.defaultColorScheme(Ansi.OFF), columns);
         table.indentWrappedLines = 0;
-        table.setAdjustLineBreaksForWideCJKCharacters(false);
         rows.forEach(row -> table.addRowValues(row.stream().map(TextLayout::literal).toArray(Ansi.Text[]::new)));
         return table.toString().lines().map(String::stripTrailing).toList();
     }

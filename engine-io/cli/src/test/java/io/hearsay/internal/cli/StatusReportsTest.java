@@ -175,6 +175,13 @@ class StatusReportsTest
     }
 
     @Test
+    void shouldWrapAtWordBoundaries()
+    {
+        final String line = "delivery ".repeat(8);
+        assertEquals(List.of("  " + line.strip(), "  " + line.strip()), TextLayout.wrap(line + line.strip(), 2));
+    }
+
+    @Test
     void shouldWrapLongWordsWithoutLosingCharacters()
     {
         for (final String word : List.of("x".repeat(200), "\u6771".repeat(200), "\ud83d\ude00".repeat(100)))
