@@ -122,9 +122,10 @@ class GossipLatencyScenarioTest
         }
         cluster.runUntil(cluster::isComplete, 1_000 * MS_NS);
 
+        // Sequence 1 is the publisher's member entry, so the first message of the stream has sequence 2.
         return cluster.nodes().stream().filter((node) -> node != publisher)
             .flatMapToLong((node) -> node.client().messages().stream()
-                .mapToLong((message) -> message.atNs() - startNs - (message.sequence() - 1) * MS_NS))
+                .mapToLong((message) -> message.atNs() - startNs - (message.sequence() - 2) * MS_NS))
             .sorted().toArray();
     }
 
