@@ -56,6 +56,17 @@
             <artifactId>jazzer-junit</artifactId>
         </dependency>
         <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-simnet</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-simnet</artifactId>
+            <type>test-jar</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
             <groupId>org.junit.jupiter</groupId>
             <artifactId>junit-jupiter</artifactId>
         </dependency>
