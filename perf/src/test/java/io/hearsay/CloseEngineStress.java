@@ -134,7 +134,8 @@ public final class CloseEngineStress
         final int unaccounted()
         {
             final long abandoned = count(CounterDescriptor.PUBLICATIONS_ABANDONED) / RECORD_LENGTH;
-            final long published = count(CounterDescriptor.MESSAGES_PUBLISHED);
+            final long published =
+                Math.max(0, count(CounterDescriptor.MESSAGES_PUBLISHED) - TestEngines.STARTUP_MESSAGES);
             return (int)Math.max(0, accepted - published - abandoned);
         }
 

@@ -1,6 +1,8 @@
 package io.hearsay.internal.scenario.mtu;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.simnet.NetworkEvent;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
@@ -12,13 +14,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Verifies that repair traffic stays bounded when a path silently drops large packets. Four hosts each publish twenty
- * 1,200-byte messages per second, and one host cannot receive IP packets above 1,000 bytes.
+ * messages of the maximum unfragmented length per second, and one host cannot receive IP packets above 1,000 bytes.
  */
 class BlackHoleBackoffScenarioTest
 {
     private static final int MAX_DATAGRAM_LENGTH = 1_000 - 28;
     private static final int MESSAGE_COUNT = 600;
-    private static final int MESSAGE_LENGTH = 1_200;
+    private static final int MESSAGE_LENGTH = BatchFlyweight.MAX_PAYLOAD_LENGTH;
 
     @Test
     void shouldBoundRepairTrafficWhenLargePacketsAreDropped()
@@ -42,12 +44,15 @@ class BlackHoleBackoffScenarioTest
             cluster.run(50 * MS_NS);
         }
 
+        assertTrue(
+            cluster.network().count(NetworkEvent.TOO_LONG) >= 3 * MESSAGE_COUNT,
+            () -> "The path dropped too few datagrams: " + cluster.network().count(NetworkEvent.TOO_LONG));
         for (final SimulatedNode node : cluster.nodes())
         {
             final long sent = bytesSent(node) - before[node.index()];
             assertTrue(
                 sent < 30L * MESSAGE_COUNT * MESSAGE_LENGTH,
-                "Too many bytes were sent for 720,000 bytes of payload: " + sent);
+                "Repair traffic exceeded 30 times the payload. Bytes sent: " + sent);
             if (node.index() < 3)
             {
                 assertEquals(
